@@ -91,7 +91,7 @@ test('a backup is taken, listed, verified and reported as healthy, and only its 
   expect((await list('kept')).backups.map(({ id }) => id)).toEqual([second.backup.id]);
 });
 
-test('the snapshot comes neither from the leader nor from an unreachable Machine, and leaves no file on a Machine', async () => {
+test("a backup's etcd snapshot comes neither from the leader nor from an unreachable Machine, and leaves no file on a Machine", async () => {
   await using world = await startSimulation();
   const { identity, machines } = await world.create(simulatedDesired('members', 3, 0));
   const [first] = machines.map(({ name }) => name).toSorted();
@@ -107,7 +107,7 @@ test('the snapshot comes neither from the leader nor from an unreachable Machine
   expect(after.flatMap(({ snapshots = {} }) => Object.keys(snapshots))).toEqual([]);
 });
 
-test('a backup without a healthy member fails, is not listed, and does not affect the next one', async () => {
+test('a backup without a healthy etcd member fails, is not listed, and does not affect the next one', async () => {
   await using world = await startSimulation();
   const { identity } = await world.create(simulatedDesired('vanish', 1, 0));
   const { backup } = await back('vanish');
@@ -124,7 +124,7 @@ test('a backup without a healthy member fails, is not listed, and does not affec
   await expect.poll(() => ask('observeBackups', { cluster: 'vanish', uid: identity.uid })).not.toHaveProperty('failure');
 });
 
-test("Temporal runs the manifest's schedule, which can be changed and removed, and removes old backups", async () => {
+test("Temporal runs the manifest's backup schedule, which can be changed and removed, and old backups are deleted", async () => {
   await using world = await startSimulation();
   const desired = simulatedDesired('timed', 1, 0);
   const backupSchedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *', keep: { last: 2, hourly: 0, daily: 0 } };
@@ -174,7 +174,7 @@ test("Temporal runs the manifest's schedule, which can be changed and removed, a
   expect((await list('timed')).backups).toHaveLength(3);
 });
 
-test('a schedule set by a command returns with an adopted cluster, and a manifest cannot replace it unnoticed', async () => {
+test('a backup schedule set by a command is restored when the cluster is adopted again, and a manifest with another schedule is refused as a conflict', async () => {
   await using world = await startSimulation();
   const schedule = { ...DEFAULT_BACKUP_SCHEDULE, name: 'command', cron: '0 0 1 1 *' };
   const desired = simulatedDesired('said', 1, 0);
@@ -204,7 +204,7 @@ test('a schedule set by a command returns with an adopted cluster, and a manifes
   expect(await keep('said', { kind: 'remove' })).toBeFalsy();
 });
 
-test("changes that a person makes to Temporal's schedule stay when the cluster's workflow continues as new", async () => {
+test("manual changes to the backup schedule in Temporal stay when the cluster's workflow continues as new", async () => {
   await using _world = await startSimulation();
   const desired = { ...simulatedDesired('anew', 1, 0), backupSchedule: { ...DEFAULT_BACKUP_SCHEDULE, name: 'often', cron: '0 0 1 1 *' } };
   await applyDesired(env(), desired, { continueAsNewEveryPass: true });

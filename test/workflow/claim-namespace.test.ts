@@ -51,7 +51,7 @@ test('only Temporal workers with the same host name and store can serve a Tempor
   await claim({ host: 'local' });
 });
 
-test('after a worker has used a copy of the store, the original and older copies are refused', async () => {
+test("after a Temporal worker has used a copy of Slipway's store, workers with the original or an older copy are refused", async () => {
   const { claim } = await newNamespace();
   await claim({ host: 'local' });
   await claim({ host: 'local', copiedAt: 2_000 });
@@ -62,7 +62,7 @@ test('after a worker has used a copy of the store, the original and older copies
   await expect(claim({ host: 'local', copiedAt: 2_000 })).rejects.toThrow(ForeignStoreError);
 });
 
-test('a worker needs the newest key with which a worker has encrypted payloads', async () => {
+test('a Temporal worker is refused if it lacks the newest payload encryption key that any worker has used in the namespace', async () => {
   const { claim } = await newNamespace();
   const [one, two] = [`${'A'.repeat(43)}=`, `${'B'.repeat(43)}=`];
   await claim({ host: 'local', keys: ['plain', one] });

@@ -8,7 +8,7 @@ import { useClusters } from './use-clusters.ts';
 const { env, startWorld, apply, create, send, untilEnded } = useClusters();
 
 describe("applying a manifest to a cluster's workflow", () => {
-  test('the same manifest changes nothing, an older version is refused, and other replicas start an operation', async () => {
+  test('an unchanged manifest changes nothing, an older Kubernetes version is refused, and a new replica count starts an operation', async () => {
     await using _world = await startWorld();
     await create(desiredCluster('same', 1, 1));
     expect(await apply(desiredCluster('same', 1, 1))).toMatchObject({ result: 'unchanged', operationId: 'same-create-1' });

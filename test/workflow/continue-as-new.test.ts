@@ -23,7 +23,7 @@ test('commands sent between two runs of a workflow are carried out exactly once'
   expect(new Set(operations.map(({ id }) => id)).size).toBe(operations.length);
 });
 
-test('a command repeated in a later run gets its first answer, and is not refused because of its own effect', async () => {
+test('a command that is sent again after continue-as-new gets its original answer, instead of a refusal caused by its first execution', async () => {
   await using _world = await restless('again');
   const before = await untilEnded('again');
   const handle = handleOf('again');

@@ -77,17 +77,20 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
     { stage: 'serve', repaired: ['serve', 'serve'] },
     // The Node may already exist and be Ready, and kubeadm would refuse to join with its name.
     { stage: 'join', repaired: ['join', 'resetMachine', 'deleteNode', 'writeBootstrapData', 'join'] },
-  ])('a failure of kubeadm in stage $stage of a join is repaired, and the stage runs again', async ({ stage, repaired }) => {
-    await using world = await startWorld();
-    const name = `flaky-${stage}${suffix}`;
-    const tries = () => world.calls.filter((call) => call.stage === stage);
-    world.failing.set('runKubeadm', (call) => (call.stage === stage && tries().length === 1 ? kubeadmFailure() : undefined));
-    const state = await create(stage === 'join' ? desiredCluster(name, 1, 1) : desiredCluster(name, 3, 0), { continueAsNewEveryPass });
-    expect(operationOf(state).phase).toBe('Succeeded');
-    const failed = tries()[0]?.machine;
-    const calls = world.calls.filter((call) => call.machine === failed).map((call) => call.stage ?? call.activity);
-    expect(calls.slice(calls.indexOf(stage), calls.indexOf('waitForNode'))).toEqual(repaired);
-  });
+  ])(
+    'if kubeadm join fails once in its stage "$stage", Slipway cleans up as far as needed and runs the stage again',
+    async ({ stage, repaired }) => {
+      await using world = await startWorld();
+      const name = `flaky-${stage}${suffix}`;
+      const tries = () => world.calls.filter((call) => call.stage === stage);
+      world.failing.set('runKubeadm', (call) => (call.stage === stage && tries().length === 1 ? kubeadmFailure() : undefined));
+      const state = await create(stage === 'join' ? desiredCluster(name, 1, 1) : desiredCluster(name, 3, 0), { continueAsNewEveryPass });
+      expect(operationOf(state).phase).toBe('Succeeded');
+      const failed = tries()[0]?.machine;
+      const calls = world.calls.filter((call) => call.machine === failed).map((call) => call.stage ?? call.activity);
+      expect(calls.slice(calls.indexOf(stage), calls.indexOf('waitForNode'))).toEqual(repaired);
+    },
+  );
 
   test('a control plane whose API server did not start is completed in place and keeps its etcd member', async () => {
     await using world = await startWorld();

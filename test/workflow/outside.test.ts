@@ -22,7 +22,7 @@ test('a step terminated in the Web UI blocks its operation, but not a later dele
   expect(await handleOf('cut').result()).toEqual({ outcome: 'deleted' });
 });
 
-test('a step of a lost cluster workflow is stopped before the next one starts', async () => {
+test("a step's workflow left over from a lost cluster workflow is cancelled before a new step with the same ID starts", async () => {
   await using world = await startWithCluster('left', 1, 0);
   const { identity, desired } = world.created;
   world.hanging.add('deleteInfrastructure');
@@ -50,7 +50,7 @@ test("cancelling the cluster's workflow cancels its operation, and the workflow 
   expect(currentOperation(await untilEnded('kept'))?.phase).toBe('Succeeded');
 });
 
-test('a record that the store refuses for good blocks the create without undoing it, and the next version is sent again', async () => {
+test("if the store refuses the cluster's record with a conflict, the create is Blocked instead of undone, and another apply completes it", async () => {
   await using world = await startWorld();
   world.failing.set('recordCluster', () => ApplicationFailure.create({ type: 'RecordConflictError', message: 'two writers' }));
   await apply(desiredCluster('twice', 1, 0), { onFailure: 'undo' });
@@ -62,7 +62,7 @@ test('a record that the store refuses for good blocks the create without undoing
   expect(currentOperation(await untilEnded('twice'))?.phase).toBe('Succeeded');
 });
 
-test('a delete is not blocked by the allocation that it has interrupted', async () => {
+test("a delete that interrupts a create's allocation of addresses is not blocked by that allocation", async () => {
   await using world = await startWorld();
   world.hanging.add('allocateCluster');
   await apply(desiredCluster('early', 1, 0));

@@ -12,7 +12,7 @@ const resourceSets: DesiredCluster['resourceSets'] = ['first', 'second'].map((na
 }));
 
 test.each([undefined, 'provided'] as const)(
-  "ClusterResourceSets are applied after the API server answers and after Slipway's network add-on, if there is one: %s",
+  'ClusterResourceSets are applied after the API server answers, and after the network add-on unless the user provides it (networkAddon: %j)',
   async (networkAddon) => {
     await using world = await startWorld();
     const name = `sets-${networkAddon ?? 'own'}`;

@@ -71,7 +71,7 @@ describe("a step whose result never reached the cluster's workflow", () => {
     expect(ended.steps.find(({ kind }) => kind === 'InitControlPlane')?.generation).toBe(2);
   });
 
-  test("runs again if it was an activity of the cluster's own workflow, because it ended with it", async () => {
+  test("runs again if it was an activity of the cluster's workflow, because such an activity ends with the lost workflow", async () => {
     await using world = await startWorld();
     const { state } = await loseEntityDuring(world, 'alone', 'ensureNetwork');
     world.hanging.clear();

@@ -91,7 +91,7 @@ test('a request from the CLI fails quickly instead of retrying for long', async 
   expect(countCalls(world, 'observeCluster')).toBe(2);
 });
 
-test("Temporal's workflow list shows a request that changes something, and a read-only one only under its TemporalNamespaceDivision", async () => {
+test("Temporal's default workflow list shows CLI requests that change something, and read-only ones only under their TemporalNamespaceDivision", async () => {
   await withWorkers(env(), createFakeWorld(), async () => {
     await runWorkflow(sessionOf(env()), { type: 'listHosts', idPrefix: 'divided/list', input: {} });
     await runWorkflow(sessionOf(env()), { type: 'removeHost', idPrefix: 'divided/remove', input: { name: 'one' } });

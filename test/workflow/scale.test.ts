@@ -247,7 +247,7 @@ test('running drains can be skipped, all at once or a single one', async () => {
   expect(countCalls(world, 'waitForVolumesDetached')).toBe(2);
 });
 
-test('a drain that does not end causes a notice, and ends by --skip or by a time limit that is applied meanwhile', async () => {
+test('a stuck drain causes a notification, and ends by --skip or by a drain timeout that is applied meanwhile', async () => {
   const name = 'budget';
   const budget = 'Pod shop/web-1: PodDisruptionBudget web allows no disruption now';
   // The fake drain times out at once if a drain timeout is set, and otherwise hangs.
@@ -340,7 +340,7 @@ describe('a removal that is Blocked', () => {
     expect(decided).toMatchObject([{ how, actor: 'tester', reason: 'looked at it' }]);
   });
 
-  test('is completed by an abort if it had gone too far, and another Machine replaces the removed one', async () => {
+  test('is completed despite an abort if deleting the machine has begun, and a new Machine replaces the removed one', async () => {
     const name = 'too-far';
     await using world = await startWithCluster(name, 1, 2);
     world.failing.set('deleteMachine', () => ApplicationFailure.nonRetryable('the engine refuses'));

@@ -8,7 +8,7 @@ import { startWriting } from './write-sequence.ts';
 
 const { env, startSimulation, send, until, untilEnded, handleOf } = useClusters();
 
-test('the real workflows and activities create and delete a simulated cluster of 3 + 3 Machines', async () => {
+test('the real workflows and activities create and delete a simulated cluster of three control planes and three workers', async () => {
   await using world = await startSimulation();
   const state = await world.create(simulatedDesired('sim-ha'));
   expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });

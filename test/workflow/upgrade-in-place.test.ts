@@ -8,7 +8,7 @@ import { useClusters } from './use-clusters.ts';
 
 const { startSimulation, send, until, untilEnded } = useClusters();
 
-test('an abort takes an upgrade back until kubeadm upgrade has started on the only control plane; after that a retry finishes it', async () => {
+test('an in-place upgrade can be aborted until kubeadm upgrade has started on the only control plane; after that a retry finishes it', async () => {
   await using world = await startSimulation();
   const name = 'sim-return';
   const before = ofVersion(simulatedDesired(name, 1, 1), releaseBefore);

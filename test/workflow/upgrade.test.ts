@@ -8,7 +8,7 @@ import { startWriting } from './write-sequence.ts';
 
 const { env, startSimulation, until, untilEnded } = useClusters();
 
-test('an upgrade of 3 + 2 Machines follows exactly the plan that the user confirmed, and no acknowledged write is lost', async () => {
+test('an upgrade of three control planes and two workers follows exactly the plan that the user confirmed, and no acknowledged write is lost', async () => {
   await using world = await startSimulation(50);
   const before = ofVersion(simulatedDesired('sim-up', 3, 2), 'v1.33.13');
   const created = await world.create(before);

@@ -12,7 +12,7 @@ const stoppedMachines = ({ steps, machines }: ClusterState) =>
   );
 const joining = ({ machines }: ClusterState) => machines.find(({ role, phase }) => role === 'worker' && phase === 'Bootstrapping');
 
-test('a retry creates a Machine again that disappeared after its bootstrap had failed: first member, learner or worker', async () => {
+test('a retry recreates a Machine that disappeared after its bootstrap had failed, be it the first control plane, a joining one or a worker', async () => {
   const name = 'sim-again';
   await using world = await startSimulation(50);
   const { operationId } = await world.apply(simulatedDesired(name, 3, 1));
@@ -44,7 +44,7 @@ test('a retry creates a Machine again that disappeared after its bootstrap had f
   );
 });
 
-test('a Machine that disappears while kubeadm runs is created again without a person', async () => {
+test('a Machine that disappears while kubeadm runs is recreated automatically', async () => {
   const name = 'sim-heals';
   await using world = await startSimulation(50);
   const { operationId } = await world.apply(simulatedDesired(name, 1, 1));

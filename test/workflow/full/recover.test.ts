@@ -204,7 +204,7 @@ async function expectMade(world: SimulatedWorld, state: ClusterState, keys: 'kep
   for (const { node } of web) expect(names).toContain(node);
 }
 
-test('a new cluster starts from the backup of a lost cluster, or beside a running one with keys of its own', async () => {
+test('a new cluster made from a backup keeps the certificate authorities of a lost cluster, but gets new ones as a clone of a running cluster', async () => {
   const before = await createSimulatedWorld(env(), 50);
   const old = await before.withWorkers(async () => {
     await before.apply(await withFile(simulatedDesired('sim-old', 3, 2)));

@@ -16,7 +16,7 @@ const root = fileURLToPath(new URL('../../../', import.meta.url));
 // This file does not use the useTemporal fixture, whose client cannot list or replay encrypted workflows.
 const [{ address }, namespace] = [inject('temporal'), namespaceOf(import.meta.filename)];
 
-test('a worker with mutual TLS, a token and encrypted payloads follows their renewal, and exits when it is refused', async () => {
+test('a Temporal worker with mutual TLS, a token and encrypted payloads picks up renewed credentials, and exits when Temporal refuses them', async () => {
   const home = await temporaryDirectory();
   const at = (name: string): string => join(home, name);
   const gate = await startGate(home, address);

@@ -28,7 +28,7 @@ test('cancelling an upgrade in place after kubeadm has started lets that Machine
   expect(await nodesOf(world, uid)).toEqual([newestRelease, releaseBefore]);
 });
 
-test('without a free machine, one apply upgrades 3 + 1 Machines in place over two minor versions, as planned', async () => {
+test('without a free host, one apply upgrades three control planes and a worker in place over two minor versions, as planned', async () => {
   await using world = await startSimulation();
   const before = ofVersion(simulatedDesired('sim-place', 3, 1), knownReleases.at(-3) ?? '');
   const created = await createWithoutSpare(world, before);

@@ -53,7 +53,7 @@ test('an upgrade over several minor versions takes them one after the other', as
   expect(state.machines.map(({ version }) => version)).toEqual(['v1.34.4', 'v1.34.4']);
 });
 
-test('etcd members that are too old for the next version are first replaced by a newer 3.5', async () => {
+test('if etcd is too old for the next Kubernetes version, the upgrade first replaces the control planes with ones that run a newer etcd 3.5', async () => {
   const name = 'sim-etcd';
   await using world = await startSimulation(100);
   const before = ofVersion(simulatedDesired(name, 1, 1), 'v1.33.13');

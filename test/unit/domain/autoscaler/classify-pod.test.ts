@@ -31,7 +31,7 @@ describe('parseQuantity', () => {
     ['-1', 1, undefined],
     ['1 Gi', 1, undefined],
     ['constructor', 1, undefined],
-  ] as const)('the quantity %s times %i is %s', (text, scale, amount) => {
+  ] as const)('parses the Kubernetes quantity %j, scaled by %i and rounded up, as %s', (text, scale, amount) => {
     expect(parseQuantity(text, scale)).toBe(amount);
   });
 });
@@ -66,7 +66,7 @@ describe('requests of a Pod', () => {
     ],
     ["include the Pod's overhead", { containers: [asks('100m')], overhead: { cpu: '10m', memory: '1Ki' } }, { cpu: 110, memory: 1024 }],
     [
-      'requests of the whole Pod replace those of its containers',
+      'are the Pod-level requests, if it has any, instead of those of its containers',
       { containers: [asks('100m'), asks('100m')], resources: { requests: { cpu: '150m' } } },
       { cpu: 150 },
     ],
@@ -141,22 +141,46 @@ describe("the autoscaler's table of Pods", () => {
   });
 
   test.each<readonly [string, Parameters<typeof kubernetesPod>[0], boolean]>([
-    ['labels', { metadata: { labels: { app: 'web', track: 'new' } } }, false],
-    ['a missing label', { metadata: { labels: {} } }, false],
-    ['a request', { spec: { containers: [asks('100m')] } }, false],
-    ['only a limit', { spec: { containers: [{ resources: { requests: usual, limits: { 'nvidia.com/gpu': '1' } } }] } }, false],
-    ['another container', { spec: { containers: [{ resources: { requests: usual } }, asks('1m')] } }, false],
-    ['an init container', { spec: { initContainers: [asks('2')] } }, false],
-    ['a host port', { spec: { containers: [{ resources: { requests: usual }, ports: [{ containerPort: 80, hostPort: 80 }] }] } }, false],
-    ['a toleration', { spec: { tolerations: [{ key: 'gpu', operator: 'Exists' }] } }, false],
-    ['a selector', { spec: { nodeSelector: { disk: 'fast' } } }, false],
-    ['an affinity', { spec: { affinity: { podAntiAffinity: apart } } }, false],
-    ['a local volume', { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } }, false],
-    ['the annotation safe-to-evict', { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' } } }, false],
-    ['the annotation daemonset-pod', { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/daemonset-pod': 'true' } } }, false],
-    ['the name of its token volume', { spec: { volumes: [{ name: 'kube-api-access-x7f2p' }] } }, true],
-    ['another annotation', { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } }, true],
-  ])('groups or separates a Pod of the same owner that differs by %s', (_what, parts, isSame) => {
+    ['get separate classes if they differ by a label', { metadata: { labels: { app: 'web', track: 'new' } } }, false],
+    ['get separate classes if one lacks a label', { metadata: { labels: {} } }, false],
+    ['get separate classes if they differ by a request', { spec: { containers: [asks('100m')] } }, false],
+    [
+      'get separate classes if they differ only by a GPU limit',
+      { spec: { containers: [{ resources: { requests: usual, limits: { 'nvidia.com/gpu': '1' } } }] } },
+      false,
+    ],
+    [
+      'get separate classes if one has an extra container',
+      { spec: { containers: [{ resources: { requests: usual } }, asks('1m')] } },
+      false,
+    ],
+    ['get separate classes if they differ by an init container', { spec: { initContainers: [asks('2')] } }, false],
+    [
+      'get separate classes if they differ by a host port',
+      { spec: { containers: [{ resources: { requests: usual }, ports: [{ containerPort: 80, hostPort: 80 }] }] } },
+      false,
+    ],
+    ['get separate classes if they differ by a toleration', { spec: { tolerations: [{ key: 'gpu', operator: 'Exists' }] } }, false],
+    ['get separate classes if they differ by a nodeSelector', { spec: { nodeSelector: { disk: 'fast' } } }, false],
+    ['get separate classes if they differ by an anti-affinity', { spec: { affinity: { podAntiAffinity: apart } } }, false],
+    ['get separate classes if they differ by a local volume', { spec: { volumes: [{ name: 'cache', emptyDir: {} }] } }, false],
+    [
+      'get separate classes if they differ by the annotation safe-to-evict',
+      { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false' } } },
+      false,
+    ],
+    [
+      'get separate classes if they differ by the annotation daemonset-pod',
+      { metadata: { annotations: { 'cluster-autoscaler.kubernetes.io/daemonset-pod': 'true' } } },
+      false,
+    ],
+    ['share a class if they differ only by the name of the token volume', { spec: { volumes: [{ name: 'kube-api-access-x7f2p' }] } }, true],
+    [
+      'share a class if they differ only by an annotation that the autoscaler does not read',
+      { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } },
+      true,
+    ],
+  ])('two Pods of one owner %s', (_what, parts, isSame) => {
     const table = new PodTable();
     for (const pod of [kubernetesPod(), kubernetesPod(parts), kubernetesPod(parts), kubernetesPod()]) table.set(pod);
     expect(table.rowsFor(nodes).pods.map(([, podClass]) => podClass)).toEqual(isSame ? [0, 0, 0, 0] : [0, 1, 1, 0]);

@@ -52,7 +52,7 @@ describe("the autoscaler's node groups of a cluster", () => {
     expect(templates).toMatchObject([{ allocatable: { 'example.com/fpga': 2, cpu: 1930, memory: (3072 - 100) * 2 ** 20 } }]);
   });
 
-  test('a group on SSH hosts can grow by the free hosts that fit, less those that it has already requested', () => {
+  test('a group on SSH hosts can grow by the number of suitable free hosts, minus the Machines that it has already requested', () => {
     const hosts = ['lab', 'lab', 'lab', 'other'].map((pool, index) => ({
       host: { name: `h-${index}`, pool, address: `h-${index}`, port: 22, user: 'root', hostKey: '', labels: {}, facts },
     }));
@@ -85,7 +85,7 @@ describe("the autoscaler's node groups of a cluster", () => {
       },
       { cpu: 200, memory: 2 ** 30 + 200 * 2 ** 20 },
     ],
-  ])('subtracts what the kubelet reserves from the room for Pods: %j', (kubeletExtraArgs, reserved) => {
+  ])('subtracts what a kubelet with the extra arguments %j reserves from the room for Pods', (kubeletExtraArgs, reserved) => {
     const nodeRegistration = { kubeletExtraArgs, ignorePreflightErrors: [] };
     expect(groupOf(cluster({ nodeRegistration }))?.reserved).toEqual(reserved);
   });

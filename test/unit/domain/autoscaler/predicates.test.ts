@@ -32,11 +32,11 @@ describe('node affinity', () => {
     ['DoesNotExist matches a missing key', asks('absent', 'DoesNotExist'), true],
     ['Exists does not match a missing key', asks('absent', 'Exists'), false],
     ['Gt matches a larger number', asks('size', 'Gt', '9'), true],
-    ['numbers are not compared as texts', asks('size', 'Lt', '9'), false],
+    ['Gt and Lt compare numbers by value, not as strings', asks('size', 'Lt', '9'), false],
     ['a value that is not a number matches neither Gt nor Lt', asks(zoneKey, 'Gt', '1'), false],
     ['an empty term matches nothing', { nodeAffinity: [{}] }, false],
-    ['one of several terms is enough', { nodeAffinity: [{}, ...asks('size', 'Exists').nodeAffinity] }, true],
-    ['nodeSelector must hold as well', { nodeSelector: { size: '11' }, ...asks('size', 'Exists') }, false],
+    ['a Node needs to match only one of several terms', { nodeAffinity: [{}, ...asks('size', 'Exists').nodeAffinity] }, true],
+    ['a Node must match the nodeSelector as well as the affinity', { nodeSelector: { size: '11' }, ...asks('size', 'Exists') }, false],
     [
       'a Pod bound to one Node by name fits no new Node',
       { nodeAffinity: [{ fields: [{ key: 'metadata.name', operator: 'In', values: ['n-1'] }] }] },
@@ -67,24 +67,28 @@ describe("taints in the autoscaler's scheduling simulation", () => {
 
 describe("volumes in the autoscaler's scheduling simulation", () => {
   test.each<readonly [string, Readonly<Record<string, VolumeClaim>>, string | undefined]>([
-    ["in the Node's zone", claim({ zones: { [zoneKey]: ['a', 'b'] } }), undefined],
-    ['in another zone', claim({ zones: { [zoneKey]: ['c'] } }), 'VolumeZone'],
-    ["in the Node's zone, by the deprecated label", claim({ zones: { 'failure-domain.beta.kubernetes.io/zone': ['a'] } }), undefined],
-    ['for one Pod only, and unused', claim({ forOnePod: true }), undefined],
+    ["fits a Node if its volume is in the Node's zone", claim({ zones: { [zoneKey]: ['a', 'b'] } }), undefined],
+    ['does not fit a Node if its volume is in another zone', claim({ zones: { [zoneKey]: ['c'] } }), 'VolumeZone'],
     [
-      'local to one Node',
+      "fits a Node if the deprecated zone label of its volume names the Node's zone",
+      claim({ zones: { 'failure-domain.beta.kubernetes.io/zone': ['a'] } }),
+      undefined,
+    ],
+    ['fits a Node if its volume is ReadWriteOncePod and unused', claim({ forOnePod: true }), undefined],
+    [
+      'does not fit a Node if its volume is local to another Node',
       claim({ nodeAffinity: [{ expressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['n-1'] }] }] }),
       'VolumeZone',
     ],
-    ['created for its first Pod', claim({ state: 'WaitForFirstConsumer' }), undefined],
+    ['fits a Node if its claim waits for the first consumer', claim({ state: 'WaitForFirstConsumer' }), undefined],
     [
-      'created for its first Pod, but only in another zone',
+      'does not fit a Node if its claim waits for the first consumer in another zone',
       claim({ state: 'WaitForFirstConsumer', nodeAffinity: [{ expressions: [{ key: zoneKey, operator: 'In', values: ['c'] }] }] }),
       'VolumeZone',
     ],
-    ['missing', claim({ state: 'Unbound' }), 'VolumeUnbound'],
-    ['named by a missing claim', {}, 'VolumeUnbound'],
-  ])('decides whether a Pod fits a Node if its volume is %s', (_what, claims, code) => {
+    ['does not fit a Node if its claim is unbound', claim({ state: 'Unbound' }), 'VolumeUnbound'],
+    ['does not fit a Node if its claim does not exist', {}, 'VolumeUnbound'],
+  ])('a Pod %s', (_what, claims, code) => {
     expect(refuse({ claims: ['data'] }, { claims })?.code).toBe(code);
   });
 
@@ -101,7 +105,7 @@ test('a Pod that uses ResourceClaims never fits, because they are not supported'
   expect(refuse({ dynamicResources: true })).toEqual({ code: 'DynamicResources' });
 });
 
-describe('how many equal Pods the autoscaler fits on an existing Node', () => {
+describe("placing identical pending Pods on existing Nodes in the autoscaler's simulation", () => {
   const own = { matchLabels: { app: 'web' } };
   const hostname = 'kubernetes.io/hostname';
   const selected = { labels: own, namespaces: ['default'] };
@@ -109,13 +113,28 @@ describe('how many equal Pods the autoscaler fits on an existing Node', () => {
   const two = [node('n-1', { labels: { [zoneKey]: 'a' } }), node('n-2', { labels: { [zoneKey]: 'b' } })];
 
   test.each<readonly [string, Partial<PodClass>, Partial<PodClass>, number]>([
-    ['as many as there is room for', {}, {}, 8],
-    ['one if they use a host port', port(), {}, 2],
-    ['none if a Pod has their host port on all addresses', port('10.0.0.1'), port(), 1],
-    ['one if a Pod has their host port on another address', port('10.0.0.1'), port('10.0.0.2'), 2],
-    ['one if they have anti-affinity to each other', { antiAffinity: [{ topologyKey: hostname, pods: selected }] }, {}, 2],
-    ['none if a running Pod has anti-affinity to them', {}, { antiAffinity: [{ topologyKey: hostname, pods: selected }] }, 4],
-    ['none in the zone of a Pod with anti-affinity to them', {}, { antiAffinity: [{ topologyKey: zoneKey, pods: selected }] }, 4],
+    ['places as many Pods as there is room for', {}, {}, 8],
+    ['places one Pod on each Node if they use a host port', port(), {}, 2],
+    ['places none on a Node where a running Pod has their host port on all addresses', port('10.0.0.1'), port(), 1],
+    ['places one on a Node where a running Pod has their host port on another address', port('10.0.0.1'), port('10.0.0.2'), 2],
+    [
+      'places one Pod on each Node if they have anti-affinity to each other',
+      { antiAffinity: [{ topologyKey: hostname, pods: selected }] },
+      {},
+      2,
+    ],
+    [
+      'places none on a Node where a running Pod has anti-affinity to them',
+      {},
+      { antiAffinity: [{ topologyKey: hostname, pods: selected }] },
+      4,
+    ],
+    [
+      'places none in the zone of a running Pod with anti-affinity to them',
+      {},
+      { antiAffinity: [{ topologyKey: zoneKey, pods: selected }] },
+      4,
+    ],
     ['anti-affinity does not apply on a Node without the topology key', { antiAffinity: [{ topologyKey: 'rack', pods: selected }] }, {}, 8],
     ['affinity cannot be met on a Node without the topology key', { affinity: [{ topologyKey: 'rack', pods: selected }] }, {}, 0],
     [
@@ -131,13 +150,13 @@ describe('how many equal Pods the autoscaler fits on an existing Node', () => {
       0,
     ],
     [
-      'they fit beside the Pod that their affinity asks for',
+      'places them only beside the running Pod that their affinity asks for',
       { affinity: [{ topologyKey: hostname, pods: { ...other, namespaces: [], namespaceLabels: {} } }] },
       {},
       4,
     ],
     [
-      'a spread constraint with too few domains limits them',
+      'places only maxSkew Pods in each zone if there are fewer zones than minDomains',
       { spread: [{ topologyKey: zoneKey, maxSkew: 1, minDomains: 3, labels: own }] },
       {},
       2,
@@ -148,9 +167,9 @@ describe('how many equal Pods the autoscaler fits on an existing Node', () => {
       {},
       1,
     ],
-    ['one if their volume allows only one Pod', { claims: ['data'] }, {}, 1],
-    ['none if another Pod uses their single-Pod volume', { claims: ['data'] }, { claims: ['data'] }, 0],
-    ['an empty selector counts no Pod', { spread: [{ topologyKey: zoneKey, maxSkew: 1 }] }, {}, 8],
+    ['places only one Pod if they share a ReadWriteOncePod volume', { claims: ['data'] }, {}, 1],
+    ['places none if a running Pod uses their ReadWriteOncePod volume', { claims: ['data'] }, { claims: ['data'] }, 0],
+    ['a spread constraint without a label selector does not limit them', { spread: [{ topologyKey: zoneKey, maxSkew: 1 }] }, {}, 8],
   ])('%s', (_what, fields, others, count) => {
     const classes = [app('web', fields), app('other', { requests: {}, ...others })];
     const { waiting } = decideAutoscaling(

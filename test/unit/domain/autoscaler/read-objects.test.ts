@@ -97,12 +97,15 @@ test.each([
   ['Pod', { kind: 'Pod', metadata: { name: 'a' }, spec }, 1, undefined],
   ['Deployment', { kind: 'Deployment', metadata: { name: 'a' }, spec: { replicas: 3, template } }, 3, 'ReplicaSet'],
   ['Job', { kind: 'Job', metadata: { name: 'a' }, spec: { parallelism: 5, completions: 2, template } }, 2, 'Job'],
-])('the autoscaler reads the Pods of a %s, using limits where requests are missing', (_kind, manifest, count, owner) => {
-  const { podClass, ...pods } = podsOf(workloadSchema.parse(manifest));
-  expect(pods).toEqual({ name: 'a', count });
-  expect(podClass).toMatchObject({ namespace: 'default', requests: { cpu: 500, memory: 2 ** 30 } });
-  expect(podClass.owner?.kind).toBe(owner);
-});
+])(
+  'the autoscaler derives count and requests of Pods from a %s manifest, using limits where requests are missing',
+  (_kind, manifest, count, owner) => {
+    const { podClass, ...pods } = podsOf(workloadSchema.parse(manifest));
+    expect(pods).toEqual({ name: 'a', count });
+    expect(podClass).toMatchObject({ namespace: 'default', requests: { cpu: 500, memory: 2 ** 30 } });
+    expect(podClass.owner?.kind).toBe(owner);
+  },
+);
 
 test('readNode reads a Node as the API returns it', () => {
   const node = {
@@ -136,7 +139,7 @@ test.each([
   ['true', true],
   ['false', undefined],
   ['True', 'True'],
-])('readNode reads the annotation scale-down-disabled: "%s"', (value, disabled) => {
+])('readNode reads the value %j of the annotation scale-down-disabled as %j', (value, disabled) => {
   const annotations = { 'cluster-autoscaler.kubernetes.io/scale-down-disabled': value };
   const node = { metadata: { name: 'n-1', creationTimestamp: '2026-12-20T10:00:00Z', annotations } };
   expect(readNode(node).scaleDownDisabled).toBe(disabled);
@@ -150,7 +153,7 @@ test.each([
   [{ kind: 'Deployment' }, undefined],
   [{ kind: 'CronJob' }, undefined],
   [{}, undefined],
-])('an object of a Helm chart, %j, is skipped for this reason: %s', (object, reason) => {
+])("whyNoPods says why the autoscaler skips a Helm chart's object, or undefined if it does not: for %j it returns %j", (object, reason) => {
   expect(whyNoPods(object)).toBe(reason);
 });
 

@@ -16,22 +16,22 @@ const growing = { group: 'md-1', from: 1, to: 2, reason: '1 Pod has no Node' };
 
 test.each([
   [
-    'both are still unneeded',
+    'it removes both if both are still unneeded',
     decision({ scaleDown: { nodes: ['a', 'b'].map((node) => ({ node, group: 'md-0', pods: 0 })) } }),
     [leaving, growing],
   ],
   [
-    'a new decision would remove them only later',
+    'it removes both even if a new decision would only postpone one removal',
     decision({ staying: [{ node: 'a', reason: { code: 'NextTurn', atOnce: 1 } }] }),
     [leaving, growing],
   ],
   [
-    'Pods were scheduled on one',
+    'it keeps the one on which Pods were scheduled meanwhile',
     decision({ staying: [{ node: 'a', reason: { code: 'Utilized', resource: 'cpu', utilization: 0.9, threshold: 0.5 } }] }),
     [{ ...leaving, machines: ['b'], to: 3 }, growing],
   ],
   [
-    'Pods were scheduled on both',
+    'it keeps both if Pods were scheduled on both meanwhile',
     decision({ staying: ['a', 'b'].map((node) => ({ node, reason: { code: 'NoPlace', pod: 'default/web' } })) }),
     [growing],
   ],

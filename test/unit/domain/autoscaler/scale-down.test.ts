@@ -27,14 +27,18 @@ test('the autoscaler removes a Node whose Pods fit elsewhere once it has been un
   expect(decide({ memory: first.memory, now: now + 10 * minute }).scaleDown).toBeDefined();
 });
 
-describe('the autoscaler keeps a Node because', () => {
+describe('the autoscaler keeps a Node', () => {
   test.each<readonly [string, Facts, object]>([
     ['it belongs to no node group', { nodes: [{ ...node('n-1'), group: 'control-plane' }, node('n-2')] }, { code: 'NoGroup' }],
     ['its group is being rolled out', { nodeGroups: [group('md', { target: 2, rollingOut: true })] }, { code: 'RollingOut' }],
     ['its group is at its minimum size', { nodeGroups: [group('md', { target: 2, minSize: 2 })] }, { code: 'MinSize', min: 2 }],
-    ['its annotation prevents it', { nodes: [node('n-1', { scaleDownDisabled: true }), node('n-2')] }, { code: 'ScaleDownDisabled' }],
     [
-      'its annotation cannot be read',
+      'it has the annotation scale-down-disabled',
+      { nodes: [node('n-1', { scaleDownDisabled: true }), node('n-2')] },
+      { code: 'ScaleDownDisabled' },
+    ],
+    [
+      'its annotation scale-down-disabled has an invalid value',
       { nodes: [node('n-1', { scaleDownDisabled: 'yes' }), node('n-2')] },
       { code: 'ScaleDownUnreadable', value: 'yes' },
     ],
@@ -70,12 +74,12 @@ describe('the autoscaler keeps a Node because', () => {
     ],
     ['the cluster is paused', { held: 'cluster demo is paused' }, { code: 'Held', message: 'cluster demo is paused' }],
     ['scale-down is off', { settings: { scaleDownEnabled: false } }, { code: 'ScaleDownOff' }],
-  ])('%s', (_what, facts, reason) => {
+  ])('because %s', (_what, facts, reason) => {
     expect(reasonOf(facts)).toEqual(reason);
     expect(leaving(facts)).not.toContain('n-1');
   });
 
-  test('while most Nodes are not ready, the autoscaler scales nothing and restarts its timers for unneeded Nodes', () => {
+  test('while most Nodes are not ready: it scales nothing, and restarts its timers for unneeded Nodes', () => {
     const lost = ['n-3', 'n-4', 'n-5', 'n-6'].map((name) => unreadyNode(name));
     const decision = decide({ nodes: [node('n-1'), node('n-2'), ...lost], pods: pods(0, -1, 90) });
     expect(decision).toMatchObject({
@@ -94,7 +98,7 @@ test('a Blocked removal delays scale-downs for three minutes, also if it is resu
   expect([reasonOf(blocked), reasonOf({ memory: decide(blocked).memory })]).toEqual([delay, delay]);
 });
 
-test("the autoscaler repeats its reason for keeping a Node with the time of that check, until it checks the Node again", () => {
+test('the autoscaler repeats its reason for keeping a Node with the time of that check, until it checks the Node again', () => {
   const facts: Facts = { nodes: [node('n-1'), node('n-2', { cordoned: true })] };
   const first = decide(facts);
   expect(first.staying[0]).toEqual({ node: 'n-1', reason: { code: 'NoPlace', pod: 'default/pod-0-0-0' } });
@@ -124,24 +128,34 @@ describe('whether a Pod keeps the autoscaler from removing its Node', () => {
     ],
     ['a Pod whose controller was deleted does', {}, { controllers: {} }, 'ControllerGone'],
     [
-      'a controller of another API group is assumed to exist',
+      'a Pod whose controller is of another API group does not, because that controller is assumed to exist',
       { owner: { kind: 'StatefulSet', name: 'web', group: 'apps.kruise.io' } },
       { controllers: {} },
       undefined,
     ],
     ['a Pod with the annotation daemonset-pod does not', { daemonSetPod: true, localVolumes: ['data'] }, {}, undefined],
     [
-      'a Pod whose controller has too few replicas does',
+      'a Pod whose controller has fewer replicas than minReplicaCount does',
       {},
       { controllers: { 'default/ReplicaSet/web': 1 }, settings: { minReplicaCount: 2 } },
       'TooFewReplicas',
     ],
     ['a Pod whose annotation forbids eviction does', { safeToEvict: 'false' }, {}, 'NotSafeToEvict'],
-    ['a Pod whose annotation cannot be read does', { unreadable: { 'safe-to-evict': 'False' } }, {}, 'UnreadableAnnotation'],
+    [
+      'a Pod whose annotation safe-to-evict has an invalid value does',
+      { unreadable: { 'safe-to-evict': 'False' } },
+      {},
+      'UnreadableAnnotation',
+    ],
     ['a Pod that may be evicted only on completion does', { safeToEvict: 'on-completion' }, {}, 'OnCompletion'],
     ['a young Pod of kube-system does', system, { age: young }, 'SystemPod'],
     ['an old Pod of kube-system does not', { ...system, localVolumes: ['data'] }, { age: old }, undefined],
-    ['an old Pod of kube-system does if its annotation says so', { ...system, safeToEvict: 'false' }, { age: old }, 'NotSafeToEvict'],
+    [
+      'an old Pod of kube-system does if its annotation forbids eviction',
+      { ...system, safeToEvict: 'false' },
+      { age: old },
+      'NotSafeToEvict',
+    ],
     ['a Pod with local storage does', { localVolumes: ['data'] }, {}, 'LocalStorage'],
     [
       'a Pod with local storage does not if the settings allow that',

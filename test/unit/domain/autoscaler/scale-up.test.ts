@@ -28,7 +28,7 @@ const overZones = [{ topologyKey: zoneKey, maxSkew: 1, labels: web }];
 describe('how many Nodes the autoscaler adds', () => {
   const startupTaint = { key: 'startup-taint.cluster-autoscaler.kubernetes.io/cni', effect: 'NoSchedule' } as const;
 
-  test('adds as many Nodes for 51,000 Pods in one group as the published example of Cluster Autoscaler', () => {
+  test('as many for 51,000 Pods in one group as in the published example of Cluster Autoscaler', () => {
     const capacity = { cpu: 1000, memory: 5000 * 2 ** 20, pods: 100 };
     const classes = [
       app('small', { requests: { cpu: 50, memory: 100 * 2 ** 20 } }),
@@ -117,14 +117,14 @@ describe('how many Nodes the autoscaler adds', () => {
     expect(decideAutoscaling(facts).waiting).toEqual([{ podClass: 0, pods: waiting, groups: { md: { code: 'NoHost', spare } } }]);
   });
 
-  test("Pods that wait because a provisioner's pool is full name its maxMachines", () => {
+  test("none beyond maxMachines of a provisioner's pool, and the reason given for the waiting Pods names that limit", () => {
     const nodeGroups = [group('md', { spareHosts: 0, pool: { name: 'cloud', maxMachines: 4 } })];
     const { waiting } = decideAutoscaling(input({ classes: [app('web')], pods: pods(0, -1, 5), nodeGroups }));
     const reasons = waiting.flatMap(({ groups }) => Object.values(groups).map((reason) => explainRefusal(reason, now)));
     expect(reasons).toEqual(['pool cloud may have at most 4 machines (maxMachines)']);
   });
 
-  test('with one Node left below the limit, the group grows that can place Pods of a zone spread', () => {
+  test("if maxNodesTotal allows one more Node, it goes to a zone where the pending Pod's spread constraint lets it run", () => {
     const facts = input({
       classes: [app('web', { requests: { cpu: 100, memory: 6 * GiB }, spread: overZones })],
       nodes: ['a', 'a', 'b', 'c'].map((zone, index) => nodeIn(zone, `n-${index}`)),
@@ -151,7 +151,7 @@ describe('how many Nodes the autoscaler adds', () => {
   test.each([
     [1, 2],
     [2, 1],
-  ])('with minDomains 3, existing and upcoming Nodes take their share: a group of %i gets %i more', (target, more) => {
+  ])('for Pods spread over at least 3 Nodes, existing and upcoming Nodes count: a group of %i grows by %i', (target, more) => {
     const spread = [{ topologyKey: 'kubernetes.io/hostname', labels: { matchLabels: { app: 'web' } }, maxSkew: 1, minDomains: 3 }];
     const nodeGroups = [group('md', { target, unregistered: target === 1 ? [] : [{ machine: 'm-2', since: now }] })];
     const facts = { classes: [app('web', { spread })], nodes: [node('n-1')], nodeGroups, pods: [...pods(0, 0, 1), ...pods(0, -1, 11)] };
@@ -198,7 +198,7 @@ describe('which node group the autoscaler grows', () => {
       { claims: ['data'] },
       { 'default/data': { state: 'Bound', nodeAffinity: [{ expressions: [{ key: zoneKey, operator: 'In', values: ['a'] }] }] } },
     ],
-  ])('balancing leaves Nodes to the zone that their Pods are bound to by %s', (_what, bound, claims) => {
+  ])('when it balances zones, Pods that are bound to one zone by %s still get their Nodes in that zone', (_what, bound, claims) => {
     const zones = [zoned('a'), zoned('b')];
     const common = { classes: [app('db', bound), app('web')], claims, nodeGroups: zones, settings: { balanceSimilarNodeGroups: true } };
     expect(grown({ ...common, pods: pods(0, -1, 8) })).toEqual({ 'md-a': 2 });
@@ -215,12 +215,12 @@ describe('which node group the autoscaler grows', () => {
     expect(again).toEqual(drawn);
   });
 
-  test('the replacement of a repaired Machine counts as upcoming while its machine is ordered', () => {
+  test('none while the replacement for a failed Machine is on order at the provisioner, because it counts as an upcoming Node', () => {
     const groups = [0, 1].map((ordered) => group('large', { capacity: large, target: 1, ordered }));
     expect(groups.map((each) => grown({ ...facts, nodeGroups: [each] }))).toEqual([{ large: 1 }, {}]);
   });
 
-  test('a group whose provisioner refuses some machines keeps the others', () => {
+  test("if a provisioner refuses one of three machines, the group's target drops only by that one", () => {
     const short = group('small', { target: 3, failure: { at: now - minute, message: 'quota exceeded', undelivered: 1 } });
     const memory = { requests: { small: { at: now - minute } } };
     const { giveUp } = decide({ ...facts, memory, nodeGroups: [short] });
@@ -258,12 +258,12 @@ describe('Nodes whose device plugin has not started yet', () => {
     expect(decision.staying).toMatchObject([{ reason: { code: 'NotStarted' } }]);
   });
 
-  test('count as upcoming if only the other Nodes of their group tell of devices', () => {
+  test('count as upcoming even if only the other Nodes of their group show that the group has devices', () => {
     const known = facts(minute, [node('n-0', { allocatable: withGpu, capacity: withGpu })]);
     expect(grown({ ...known, pods: [...known.pods, ...pods(0, 1, 1)], nodeGroups: [group('md', { target: 2 })] })).toEqual({});
   });
 
-  test('after the startup time, a Node without devices means that its group has none at present', () => {
+  test('stop counting as upcoming after the startup time, and their group does not grow for Pods that need a device', () => {
     const decision = decideAutoscaling(facts(16 * minute));
     expect(decision.scaleUp).toBeUndefined();
     expect(decision.waiting).toMatchObject([{ groups: { md: { code: 'Insufficient', resource: gpu, free: 0 } } }]);
@@ -272,7 +272,7 @@ describe('Nodes whose device plugin has not started yet', () => {
     expect(grown(later)).toEqual({ md: 1 });
   });
 
-  test('a Node without its devices does not stop a group whose other Nodes have them', () => {
+  test('do not keep their group from growing if its other Nodes have their devices', () => {
     const busy = node('n-0', { allocatable: withGpu, capacity: withGpu, createdAt: now - 60 * minute });
     const { nodes, pods: waiting, ...rest } = facts(16 * minute, [busy]);
     expect(grown({ ...rest, nodes, pods: [...waiting, ...pods(0, 1, 1)] })).toEqual({ md: 1 });

@@ -21,7 +21,7 @@ test.each([
   expect(Object.entries(DEFAULT_SETTINGS)).toContainEqual([name, parseDuration(duration)]);
 });
 
-test('the defaults of thresholds and counts are as expected, and only four switches are on', () => {
+test("the autoscaler's thresholds and counts have fixed defaults, and of its switches only scale-down and three skip-nodes rules are on", () => {
   expect(DEFAULT_SETTINGS).toMatchObject({
     scaleDownUtilizationThreshold: 0.5,
     scaleDownGpuUtilizationThreshold: 0.5,

@@ -63,7 +63,7 @@ const backups = fc.uniqueArray(
 );
 const rules = fc.record({ last: fc.integer({ min: 1, max: 10 }), hourly: fc.nat(30), daily: fc.nat(10) });
 
-test('any rule removes only older scheduled backups, each once, keeps no more than it says, and removes nothing the second time', () => {
+test('any retention rule removes only older scheduled backups, keeps no more than its counts allow, and removes nothing when applied again', () => {
   fc.assert(
     fc.property(backups, rules, (all, rule) => {
       const [removed, kept] = [backupsToRemove(all, rule), keep(all, rule)];

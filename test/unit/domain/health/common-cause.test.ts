@@ -9,7 +9,10 @@ test.each([
   [3, 3, undefined],
   [40, 100, undefined],
   [41, 100, '41 of 100 clusters of this installation are unhealthy at the same time'],
-])('a common cause is reported only if more than 40 % of clusters are unhealthy: %i of %i', (sick, all, expected) => {
-  expect(findCommonCause({ uid: 'one of them', lost: [{ name: 'w-1', state: 'stopped' }] }, clusters(sick, all))).toBe(expected);
-  expect(findCommonCause({ uid: 'well', lost: [] }, clusters(sick, all))).toBeUndefined();
-});
+])(
+  'a cause common to several clusters is suspected only if more than 3 and more than 40 % of them are unhealthy (case: %i of %i)',
+  (sick, all, expected) => {
+    expect(findCommonCause({ uid: 'one of them', lost: [{ name: 'w-1', state: 'stopped' }] }, clusters(sick, all))).toBe(expected);
+    expect(findCommonCause({ uid: 'well', lost: [] }, clusters(sick, all))).toBeUndefined();
+  },
+);

@@ -15,14 +15,14 @@ const names = ({ lost }: HealthReport): string =>
 
 describe("confirming a change of a cluster's health", () => {
   test.each([
-    { what: 'no new fault', told: 'a', before: 'a', seen: 'a', next: 'a' },
-    { what: 'a fault seen once', told: '', before: '', seen: 'a', next: '' },
-    { what: 'a fault seen twice', told: '', before: 'a', seen: 'a', next: 'a' },
-    { what: 'a fault seen twice, and another seen once', told: '', before: 'a', seen: 'ab', next: 'a' },
-    { what: 'a fault that is missing once', told: 'a', before: 'a', seen: '', next: 'a' },
-    { what: 'a fault that is missing twice in a row', told: 'a', before: '', seen: '', next: '' },
-    { what: 'a fault that was missing in between', told: 'a', before: '', seen: 'a', next: 'a' },
-    { what: 'one fault has begun and another has ended', told: 'a', before: 'b', seen: 'b', next: 'b' },
+    { what: 'a known fault that both checks see stays reported', told: 'a', before: 'a', seen: 'a', next: 'a' },
+    { what: 'a fault seen once is not reported', told: '', before: '', seen: 'a', next: '' },
+    { what: 'a fault seen twice is reported', told: '', before: 'a', seen: 'a', next: 'a' },
+    { what: 'of a fault seen twice and another seen once, only the first is reported', told: '', before: 'a', seen: 'ab', next: 'a' },
+    { what: 'a known fault that one check misses stays reported', told: 'a', before: 'a', seen: '', next: 'a' },
+    { what: 'a known fault that two checks in a row miss is cleared', told: 'a', before: '', seen: '', next: '' },
+    { what: 'a known fault that returns after one check stays reported', told: 'a', before: '', seen: 'a', next: 'a' },
+    { what: 'a new fault seen twice replaces a known one missed twice', told: 'a', before: 'b', seen: 'b', next: 'b' },
   ])('reports a change only after two checks agree: $what', ({ told, before, seen, next }) => {
     expect(names(confirmHealth(report(told), { before: report(before), seen: report(seen) }))).toBe(next);
   });

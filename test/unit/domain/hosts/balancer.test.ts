@@ -86,21 +86,31 @@ describe('a host chosen for the load balancer', () => {
   });
 
   test.each([
-    ['its own network', '10.0.0.11', '10.0.0.100', { own: 'eth0', virtual: 'eth0' }],
-    ['another of its networks', '10.0.0.11', '10.5.9.9', { own: 'eth0', virtual: 'vlan.5' }],
     [
-      'a network that the host is not in',
+      "uses its main interface for a virtual address in that interface's network",
+      '10.0.0.11',
+      '10.0.0.100',
+      { own: 'eth0', virtual: 'eth0' },
+    ],
+    [
+      "uses another interface for a virtual address in that interface's network",
+      '10.0.0.11',
+      '10.5.9.9',
+      { own: 'eth0', virtual: 'vlan.5' },
+    ],
+    [
+      'is refused if the virtual address is in none of its networks',
       '10.0.0.11',
       '10.9.0.1',
       '10.9.0.1 is in none of its networks (10.0.0.11/24 on eth0, 10.0.0.100/32 on eth0, 10.5.0.11/16 on vlan.5)',
     ],
     [
-      "the host's own network, in which it has lost its address",
+      'is refused if it no longer has the address at which the other hosts reach it',
       '10.0.0.9',
       '10.0.0.100',
       'it no longer has the address 10.0.0.9, at which the other hosts reach it',
     ],
-  ])('chooses the interface for a virtual address in %s', (_, address, virtualAddress, expected) => {
+  ])('%s', (_, address, virtualAddress, expected) => {
     expect(chooseLinks(look, { address, virtualAddress })).toEqual(expected);
   });
 });

@@ -24,23 +24,23 @@ const pool = { ...empty, orders: [order] };
 const larger = { ...request, requirements: { pool: 'cloud', parameters: { flavor: 'large' } } };
 
 test.each([
-  ['the request that it was made for', cluster, request, 'claim'],
-  ['another cluster', { uid: 'uid-2' }, request, 'wait'],
-  ['another role', cluster, { ...request, role: 'control-plane' }, 'wait'],
-  ['another failure domain', cluster, { ...request, failureDomain: 'north' }, 'wait'],
-  ['other parameters', cluster, larger, 'wait'],
-  ['a template without a pool', cluster, { ...request, requirements: {} }, 'lack'],
+  ['is claimed by the request that it was ordered for', cluster, request, 'claim'],
+  ['is not given to another cluster, which waits', { uid: 'uid-2' }, request, 'wait'],
+  ['is not given to a Machine of another role, which waits', cluster, { ...request, role: 'control-plane' }, 'wait'],
+  ['is not given to a Machine of another failure domain, which waits', cluster, { ...request, failureDomain: 'north' }, 'wait'],
+  ['is not given to a Machine with other provisioner parameters, which waits', cluster, larger, 'wait'],
+  ['is not given to a Machine whose template names no pool, which lacks a host', cluster, { ...request, requirements: {} }, 'lack'],
   [
-    'a selector that no machine of the pool matches',
+    'is not given to a Machine whose hostSelector does not match the pool, which lacks a host',
     cluster,
     { ...request, requirements: { pool: 'cloud', hostSelector: { matchLabels: { a: 'b' } } } },
     'lack',
   ],
-] as const)('an idle machine and %s', (_what, asker, asked, action) => {
+] as const)("an idle machine in a provisioner's pool %s", (_what, asker, asked, action) => {
   expect(decideSupply(asker, [asked], { pools: [pool], hosts: [{ host }] }).action).toBe(action);
 });
 
-test('a full pool gives up an idle machine that does not fit', () => {
+test("a provisioner's pool at maxMachines discards an idle machine that does not fit a new request", () => {
   const decision = decideSupply(cluster, [larger], { pools: [{ ...pool, maxMachines: 1 }], hosts: [{ host }] });
   expect(decision).toMatchObject({ action: 'wait', order: [], discard: ['m-1'] });
 });
@@ -50,15 +50,23 @@ const unlisted = { ...pool, listing: { at: 0, unknown: [], missing: ['m-1'] } };
 const claimed = hostsWith({ claim: { cluster, machine: 'w-1', at: 0 } });
 
 test.each<readonly [string, Partial<PoolFacts>, boolean]>([
-  ['stays for idleTimeout', { now: 599 }, false],
-  ['goes after idleTimeout', {}, true],
-  ['stays for minMachines', { pool: { ...pool, minMachines: 1 } }, false],
-  ['stays while its cluster waits for more of its kind', { wanted: new Set([spec.hash]) }, false],
-  ['goes at once from quarantine', { now: 0, ...hostsWith({ host: { ...host, quarantined: { at: 0, actor: '', reason: '' } } }) }, true],
-  ['goes at once if the cloud has lost it', { now: 0, pool: unlisted }, true],
-  ['stays while a Machine has it, whatever the cloud lists', { pool: unlisted, idleSince: new Map(), ...claimed }, false],
-  ['goes with its cluster', { deleted: new Set([cluster.uid]), ...claimed }, true],
-])('a machine %s', (_what, change, goes) => {
+  ['is kept until it has been idle for idleTimeout', { now: 599 }, false],
+  ['is retired once it has been idle for idleTimeout', {}, true],
+  ['is kept beyond idleTimeout if the pool needs it for minMachines', { pool: { ...pool, minMachines: 1 } }, false],
+  ['is kept while its cluster waits for more machines of the same specification', { wanted: new Set([spec.hash]) }, false],
+  [
+    'is retired at once if it is quarantined',
+    { now: 0, ...hostsWith({ host: { ...host, quarantined: { at: 0, actor: '', reason: '' } } }) },
+    true,
+  ],
+  ['is retired at once if it is idle and the cloud no longer lists it', { now: 0, pool: unlisted }, true],
+  [
+    'is kept while a Machine has claimed it, even if the cloud no longer lists it',
+    { pool: unlisted, idleSince: new Map(), ...claimed },
+    false,
+  ],
+  ['is retired when its cluster is deleted', { deleted: new Set([cluster.uid]), ...claimed }, true],
+])("a machine in a provisioner's pool %s", (_what, change, goes) => {
   const idle = {
     pool,
     ...hostsWith({}),

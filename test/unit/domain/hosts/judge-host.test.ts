@@ -37,7 +37,7 @@ test.each([
   expect(judge({ system })).toEqual([]);
 });
 
-describe('the check of a host with one fault reports it', () => {
+describe('the preflight check of a host with one fault', () => {
   test.each<[string, Partial<HostFacts>]>([
     [
       'failure system: it runs Fedora Linux 41, which is not supported',
@@ -109,7 +109,7 @@ describe('the check of a host with one fault reports it', () => {
       "failure clock: its clock is 60 s behind this machine's: certificates and etcd need the same time everywhere",
       { clock: installation.clock - 60_000 },
     ],
-  ])('%s', (finding, facts) => {
+  ])('reports %j', (finding, facts) => {
     expect(judge(facts)).toEqual([finding]);
   });
 
@@ -122,7 +122,7 @@ describe('the check of a host with one fault reports it', () => {
     ]);
   });
 
-  test('swap causes a warning that explains the risk for the kubelet', () => {
+  test('warns of swap, and explains the risk for the kubelet', () => {
     expect(judge({ swapMiB: 2048 })).toEqual([
       expect.stringMatching(/^warning swap: swap is on \(2 GiB\): Pods use no swap, but the kubelet .*can appear lost$/),
     ]);
@@ -157,7 +157,7 @@ test('the host check returns all findings of a host at once', () => {
   ]);
 });
 
-describe('a host that belongs to a cluster already', () => {
+describe('the preflight check of a host that already belongs to a cluster', () => {
   const cluster = {
     networks: ['/etc/cni/net.d/10-calico.conflist'],
     files: ['/etc/kubernetes/admin.conf', '/etc/kubernetes/kubelet.conf', '/etc/kubernetes/manifests/etcd.yaml', '/var/lib/etcd/member'],
@@ -197,7 +197,7 @@ function other(name: string, change: Partial<Host> = {}, facts?: Partial<HostFac
     : { ...entry, installation, facts: { ...good, machineId: `id-${name}`, nodeAddress: `10.0.0.${name.length + 10}`, ...facts } };
 }
 
-describe('a host compared with other hosts', () => {
+describe('the preflight check that compares a host with other hosts', () => {
   const known = { at: 1, nodeAddress: '10.0.0.1', system: '', architecture: '', cpus: 1, memoryMiB: 1, diskMiB: 1, machineId: 'ida' };
 
   test('distinguishes one host with two names from two hosts made from the same image', () => {

@@ -84,7 +84,7 @@ describe('a host list in CSV', () => {
       ['2: labels "rack" has "rack", which is not a label', '3: labels "a=b,a=c" has a twice'],
     ],
     [
-      'a key of another type',
+      'an SSH host key of an unsupported type',
       `address,host key\n192.0.2.1,3072 ${fingerprint} root@a (RSA)\n192.0.2.2,MD5:00:11\n`,
       [
         '2: host key "3072 SHA256:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA root@a (RSA)" is of type RSA: Slipway supports only Ed25519 host keys',
@@ -112,7 +112,7 @@ test.each([
   ['what ssh-keygen -l prints', `256 ${fingerprint} root@web (ED25519)`, fingerprint],
   ['a public key', `ssh-ed25519 ${blob} root@web`, `ssh-ed25519 ${blob}`],
   ['a line of known_hosts', `192.0.2.1 ssh-ed25519 ${blob}`, `ssh-ed25519 ${blob}`],
-])('a host key may be %s', (_, text, hostKey) => {
+])('the SSH host key in a CSV host list may be %s', (_, text, hostKey) => {
   expect(hostsOf(`address,host key\n192.0.2.1,${text}\n`)).toEqual([{ address: '192.0.2.1', hostKey }]);
 });
 
@@ -221,7 +221,7 @@ slipway_failure_domain=north
       { _meta: meta, all: { children: ['ungrouped', 'kube-node'] }, 'kube-node': { hosts: ['node1', 'node2'] } },
     ],
     ['what older inventory scripts print', { _meta: meta, 'kube-node': ['node1', 'node2'] }],
-  ])('reads a JSON inventory with lists, %s', (_, inventory) => {
+  ])('reads a JSON inventory whose groups list their hosts, such as %s', (_, inventory) => {
     expect(hostsOf(JSON.stringify(inventory, undefined, 2))).toEqual(listed);
   });
 
@@ -233,7 +233,7 @@ slipway_failure_domain=north
     ],
     ['10.0.0.1 ansible_ssh_extra_args="-o ProxyJump=ann@192.0.2.10"\n', 1, 'ProxyJump'],
     ['10.0.0.1 ansible_ssh_args="-C -J ann@192.0.2.10"\n', 1, '-J'],
-  ])('refuses a whole inventory whose hosts are behind a jump host: %j', (text, line, option) => {
+  ])('refuses a whole inventory whose hosts are behind a jump host, as in %j', (text, line, option) => {
     expect(problemsOf(`gate ansible_host=192.0.2.10\n${text}`)).toEqual([
       `${line + 1}: the inventory uses a jump host (${option}), which Slipway does not support`,
     ]);
@@ -259,7 +259,7 @@ slipway_failure_domain=north
     ['an unknown group', '[web:children]\nwbe\n[web]\nweb1\n', ['2: there is no group wbe']],
     ['a connection type other than SSH', 'localhost ansible_connection=local\n', ['1: localhost is reached by "local", not by SSH']],
     [
-      'a template',
+      'a Jinja template as a value',
       'web1 ansible_host="{{ ip }}"\n',
       ['1: ansible_host is a template, which only Ansible can expand', '1: address "{{ ip }}" is neither an IP address nor a host name'],
     ],
@@ -282,7 +282,7 @@ slipway_failure_domain=north
       'all:\n  hosts:\n    web1: {ansible_host: "ENC[AES256_GCM,data:8QmB,type:str]"}\nsops: {version: 3.9.0}\n',
       ['3: the file is encrypted with SOPS'],
     ],
-    ['the fence of a Markdown page', '```ini\nweb1\n```\n', ['1: this line is a Markdown fence']],
+    ['a Markdown code fence that was copied into the file', '```ini\nweb1\n```\n', ['1: this line is a Markdown fence']],
     ['a file without hosts', '\n# nobody\n', ['1: the file names no host']],
     ['too many hosts', 'node[0001:1001]\n', ['1: there are 1001 hosts']],
   ])('refuses an inventory, and reports %s', (_, text, problems) => {

@@ -11,4 +11,4 @@ test.each([
   ['PoweredOff', true],
   ['', false],
   ['Error: Unable to establish IPMI v2 session', false],
-])('reads the output %j of a power status command as off: %s', (printed, off) => expect(saysOff(printed)).toBe(off));
+])('whether the output %j of a power status command means that the host is off: %s', (printed, off) => expect(saysOff(printed)).toBe(off));

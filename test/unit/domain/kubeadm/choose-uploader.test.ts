@@ -10,7 +10,7 @@ const next = (phase: Machine['phase']): Machine => machine('cp-3', phase, { vers
 test.each([
   { name: "a joined control plane of the configuration's version", machines: [old, newer, next('Running')], machine: 'cp-3', node: 'cp-3' },
   {
-    name: "an unjoined control plane of that version, using another's Node, if no joined one has it",
+    name: "a control plane of the configuration's version that has not joined yet, if no joined one has that version",
     machines: [old, newer, next('Provisioned')],
     machine: 'cp-3',
     node: 'cp-2',

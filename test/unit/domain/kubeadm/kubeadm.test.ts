@@ -124,17 +124,20 @@ describe('kubeadm configuration', () => {
     [['addon'], { dns: { disabled: true }, proxy: { disabled: true } }],
     [['addon/coredns'], { dns: { disabled: true } }],
     [['addon/kube-proxy'], { proxy: { disabled: true } }],
-  ])('an upgrade installs no add-on that kubeadm init has skipped with the skipPhases %j', (skipPhases, disabled) => {
-    const init = skipPhases === undefined ? {} : { skipPhases };
-    const without = { ...plain.desired, controlPlane: { ...plain.desired.controlPlane, init } };
-    for (const config of [
-      renderInitConfig({ desired: without, allocation, machine: machine('cp-1'), unusedToken }),
-      renderUploadConfig({ desired: without, allocation, machine: machine('cp-1'), node: 'cp-1', version: 'v1.34.4' }),
-    ]) {
-      const { dns, proxy } = clusterConfigurationSchema.parse(parseAllDocuments(config)[1]?.toJS());
-      expect({ dns, proxy }).toEqual(disabled);
-    }
-  });
+  ])(
+    'with the skipPhases %j for kubeadm init, the ClusterConfiguration disables the skipped add-ons for upgrades too: %j',
+    (skipPhases, disabled) => {
+      const init = skipPhases === undefined ? {} : { skipPhases };
+      const without = { ...plain.desired, controlPlane: { ...plain.desired.controlPlane, init } };
+      for (const config of [
+        renderInitConfig({ desired: without, allocation, machine: machine('cp-1'), unusedToken }),
+        renderUploadConfig({ desired: without, allocation, machine: machine('cp-1'), node: 'cp-1', version: 'v1.34.4' }),
+      ]) {
+        const { dns, proxy } = clusterConfigurationSchema.parse(parseAllDocuments(config)[1]?.toJS());
+        expect({ dns, proxy }).toEqual(disabled);
+      }
+    },
+  );
 
   test('does not override a zone label that the manifest sets', () => {
     const labelled = {
@@ -255,7 +258,7 @@ describe('kubeadm init, in three runs', () => {
   test.each([
     [{}, '/var/lib/kubelet/pki'],
     [{ kubeletCertificates: '/srv/kubelet' }, '/srv/kubelet'],
-  ])('after init, the kubelet reads the client certificate that it renews: %j', (options, folder) => {
+  ])('with the options %j, init points kubelet.conf at the rotating client certificate in %s', (options, folder) => {
     const [line = ''] = script('init', options)
       .split('\n')
       .filter((each) => each.includes('sed -i'));

@@ -42,7 +42,7 @@ describe('creating the users of a kubeadm configuration', () => {
   });
 
   test.each([[[everything]], [[hostile]], [[everything, hostile]], [[]]])(
-    'the script that creates users has valid shell syntax: %#',
+    'the script has valid shell syntax for ordinary users, names with shell characters, and no users (case %#)',
     (users) => {
       const script = renderUsers(
         users,

@@ -23,7 +23,7 @@ describe("the kubelet's settings", () => {
     [1, 1, { cpu: '60m', memory: '256Mi' }, '200Mi'],
     [2, 4, { cpu: '70m', memory: '1024Mi' }, '205Mi'],
     [16, 64, { cpu: '110m', memory: '1465Mi' }, '1024Mi'],
-  ] as const)('a host of %i cores and %i GiB reserves by its size', ([cores, gibibytes, kubeReserved, soft]) => {
+  ] as const)('on a host with %i cores and %i GiB, kubeReserved is %j', ([cores, gibibytes, kubeReserved, soft]) => {
     expect(kubeletSettings(onHost(), { cpu: cores * 1000, memory: gibibytes * 2 ** 30 })).toMatchObject({
       kubeReserved,
       evictionSoft: { 'memory.available': soft },
@@ -31,25 +31,25 @@ describe("the kubelet's settings", () => {
     });
   });
 
-  test("a container reserves nothing, and its Pods are not evicted for the engine's disk", () => {
+  test('a Machine that is a container reserves no resources, and its Pods are not evicted for disk pressure', () => {
     expect(kubeletSettings(controlPlane, size)).toEqual({ podPidsLimit: 4096, evictionHard: { 'memory.available': '100Mi' } });
   });
 
-  test("the manifest's maps are merged key by key", () => {
+  test("kubeReserved and evictionHard from the manifest override Slipway's defaults key by key", () => {
     expect(kubeletSettings(onHost({ kubeReserved: { cpu: '1' }, evictionHard: { 'memory.available': '1Gi' } }), size)).toMatchObject({
       kubeReserved: { cpu: '1', memory: '1024Mi' },
       evictionHard: { 'memory.available': '1Gi', 'nodefs.available': '10%' },
     });
   });
 
-  test('a cluster without safeguards gets no file', () => {
+  test('a cluster whose specification has no safeguards gets neither a kubelet drop-in nor extra API server settings', () => {
     const { controlPlane: older } = desired();
     expect(renderDropIn(older, { registration: older.joinNodeRegistration, size })).toEqual([]);
     expect(guardApiServer(older)).toEqual({ files: [], extraArgs: {}, extraVolumes: [] });
   });
 });
 
-describe("the API server's own arguments", () => {
+describe("API server arguments from the user's manifest", () => {
   const { clusterConfiguration: configuration } = controlPlane;
   const guarded = (extraArgs: ExtraArgs) =>
     guardApiServer({ ...controlPlane, clusterConfiguration: { ...configuration, apiServer: { ...configuration.apiServer, extraArgs } } });
@@ -59,14 +59,14 @@ describe("the API server's own arguments", () => {
     expect([files, extraVolumes, extraArgs['audit-policy-file']]).toEqual([[], [], undefined]);
   });
 
-  test('keep the admission plugins that they enable and disable', () => {
+  test("that enable or disable admission plugins are merged with Slipway's default plugins", () => {
     expect(guarded({}).extraArgs['enable-admission-plugins']).toBe('NodeRestriction,PodNodeSelector,PodTolerationRestriction');
     const { extraArgs } = guarded({ 'enable-admission-plugins': 'AlwaysPullImages', 'disable-admission-plugins': 'PodNodeSelector' });
     expect(extraArgs['enable-admission-plugins']).toBe('AlwaysPullImages,PodTolerationRestriction');
   });
 });
 
-test('an API server writes with one key and reads with all', () => {
+test("the API server's EncryptionConfiguration encrypts with the chosen key and decrypts with all keys", () => {
   const keys = { 1: 'one', 2: 'two' };
   const [one, two] = [
     { name: 'key-1', secret: 'one' },

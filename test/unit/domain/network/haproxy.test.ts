@@ -91,7 +91,7 @@ describe('servers of the running HAProxy', () => {
     ]);
   });
 
-  test.each(['', 'Permission denied\n', '1\n'])('reads no servers from the answer %j', (text) => {
+  test.each(['', 'Permission denied\n', '1\n'])('finds no servers if HAProxy answers %j', (text) => {
     expect(parseServersState(text)).toEqual([]);
   });
 });

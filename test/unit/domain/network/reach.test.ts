@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { apiAddress, describeAddress, sshAddress, sshReach } from '../../../../domain/network/reach.ts';
 
 test.each([
-  ['that has only a port on record', { sshPort: 22_001 }, { host: '127.0.0.1', port: 22_001, user: 'root' }],
+  ['whose record has only a port is root at 127.0.0.1', { sshPort: 22_001 }, { host: '127.0.0.1', port: 22_001, user: 'root' }],
   [
-    'with an address of its own',
+    'whose record has a host and a user is that user at that host',
     { sshPort: 22, ssh: { host: '192.0.2.7', user: 'admin' } },
     { host: '192.0.2.7', port: 22, user: 'admin' },
   ],
-])('returns the SSH address of a Machine %s', (_of, machine, expected) => {
+])('the SSH address of a Machine %s', (_of, machine, expected) => {
   expect(sshAddress({ ...machine })).toEqual(expected);
   expect(sshReach({ ...machine })).toEqual(machine);
 });

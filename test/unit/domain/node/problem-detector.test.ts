@@ -84,7 +84,10 @@ test("node-problem-detector reports under its Node's name", () => {
 test.each([
   [true, { plugin: 'kmsg', logPath: '/dev/kmsg' }],
   [false, { plugin: 'filelog', logPath: '/var/log/kern.log' }],
-])("node-problem-detector reads the kernel's log only if the machine has its own kernel: %s", (hasOwnKernel, log) => {
-  const setup = renderProblemDetector({ monitors: [] }, { ...node, hasOwnKernel });
-  expect(parse(contentOf(setup, '/etc/node-problem-detector/kernel-monitor.json'))).toMatchObject(log);
-});
+])(
+  'node-problem-detector reads /dev/kmsg if the machine has its own kernel, else /var/log/kern.log (own kernel: %s)',
+  (hasOwnKernel, log) => {
+    const setup = renderProblemDetector({ monitors: [] }, { ...node, hasOwnKernel });
+    expect(parse(contentOf(setup, '/etc/node-problem-detector/kernel-monitor.json'))).toMatchObject(log);
+  },
+);

@@ -13,19 +13,22 @@ const own: ServingRequest = {
   names: ['dns:w-1', 'ip:192.0.2.1'],
 };
 
-test("approves a kubelet's request for its own name and address", () => {
+test("approves a kubelet's serving-certificate request (CSR) for its own name and address", () => {
   expect(decideServingRequest(own, machines).action).toBe('approve');
 });
 
 test.for<[string, Partial<ServingRequest>]>([
-  ["another Machine's address", { names: ['dns:w-1', 'ip:192.0.2.2'] }],
-  ['another name', { names: ['dns:w-1', 'dns:kubernetes'] }],
-  ['no name', { names: [] }],
-  ['another user', { username: 'system:node:w-2' }],
-  ['a user who is no kubelet', { groups: ['system:authenticated'] }],
-  ['a Node that is no Machine', { username: 'system:node:w-3', subject: ['O=system:nodes', 'CN=system:node:w-3'], names: ['dns:w-3'] }],
-  ['a second group in the subject', { subject: [...own.subject, 'O=system:masters'] }],
-  ['the usage of a client', { usages: [...own.usages, 'client auth'] }],
-])('leaves a request with %s pending', ([, change]) => {
+  ["for another Machine's address", { names: ['dns:w-1', 'ip:192.0.2.2'] }],
+  ["for a DNS name that is not the Node's", { names: ['dns:w-1', 'dns:kubernetes'] }],
+  ['without a DNS name or address', { names: [] }],
+  ['that another Node has sent', { username: 'system:node:w-2' }],
+  ['from a user who is not a kubelet', { groups: ['system:authenticated'] }],
+  [
+    'from a Node that belongs to no Machine',
+    { username: 'system:node:w-3', subject: ['O=system:nodes', 'CN=system:node:w-3'], names: ['dns:w-3'] },
+  ],
+  ['with a second group in its subject', { subject: [...own.subject, 'O=system:masters'] }],
+  ['with the usage "client auth"', { usages: [...own.usages, 'client auth'] }],
+])('does not approve a kubelet serving-certificate request (CSR) %s', ([, change]) => {
   expect(decideServingRequest({ ...own, ...change }, machines).action).toBe('leave');
 });

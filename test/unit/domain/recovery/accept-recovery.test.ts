@@ -40,7 +40,7 @@ describe('an accepted recovery from a backup', () => {
     });
   });
 
-  test('installs the add-ons again if the backup is older than they are', () => {
+  test('installs the add-ons again if the backup was taken before they were installed', () => {
     expect(recovering(running(1, 1), { beforeAddons: true }).addonsReady).toBe(false);
   });
 

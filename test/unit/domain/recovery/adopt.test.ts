@@ -51,7 +51,7 @@ const sights: readonly Sight[] = [
 
 describe('adopting a cluster again after its workflow was lost', () => {
   test.each(sights)(
-    'a Machine for which the adoption finds "%s", and that was recorded as %s, is %s afterwards',
+    'looking for the provider machine and the Node of a Machine, the adoption finds %j: the recorded phase %s becomes %s',
     (seen, recorded, expected) => {
       const found = adoptable([machine('cp-1', recorded)], {
         nodes: seen === 'Node and machine' ? ['cp-1'] : [],

@@ -43,18 +43,18 @@ describe('a new cluster from a backup is refused', () => {
   });
 });
 
-describe('a new cluster from a backup that is allowed', () => {
+describe("making a new cluster from an old cluster's backup", () => {
   test.each<[string, Standing, boolean, boolean]>([
-    ['of a cluster that this installation does not know', 'unknown', false, false],
-    ['of a cluster that is managed here and does not answer', 'managed', false, false],
-    ['as a clone of a cluster that answers', 'managed', true, true],
-    ['as a clone of a cluster that runs elsewhere', 'unknown', true, true],
-    ['as a clone of a cluster that is being recovered', 'recovering', false, true],
-  ])('a new cluster from a backup may be made %s', (_of, standing, answers, allowClone) => {
+    ['if this installation does not know the old cluster', 'unknown', false, false],
+    ['if this installation manages the old cluster and it does not answer', 'managed', false, false],
+    ['with --allow-clone although the old cluster answers', 'managed', true, true],
+    ['with --allow-clone although the old cluster runs elsewhere', 'unknown', true, true],
+    ['with --allow-clone although the old cluster is being recovered', 'recovering', false, true],
+  ])('is allowed %s', (_of, standing, answers, allowClone) => {
     expect(decide({ checked: checked(standing), answers, allowClone }).action).toBe('recover');
   });
 
-  test('if it replaces the old cluster, the answer lists what is restored, what is lost and what remains to do', () => {
+  test('as a replacement tells the user what is restored, what is lost and what remains to do', () => {
     expect(decide({ checked: checked('managed') }).reasons).toEqual([
       'cluster new is made from backup 20261120-130000-abcdef of cluster demo (UID uid-demo): 3 control-plane Machines and 2 workers, all new, with a network, an endpoint and SSH keys of its own',
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',
@@ -65,7 +65,7 @@ describe('a new cluster from a backup that is allowed', () => {
     ]);
   });
 
-  test('if it runs beside the old cluster, the answer warns that both will run the same workloads', () => {
+  test('as a clone warns that both clusters will run the same workloads', () => {
     const { reasons } = decide({
       checked: checked('managed', { backup: { ...checked().backup, desired: desired(1, 0) } }),
       answers: true,
@@ -81,7 +81,7 @@ describe('a new cluster from a backup that is allowed', () => {
     ]);
   });
 
-  test('the new cluster gets the old keys only if it replaces the old cluster', () => {
+  test('keeps the old certificate authorities and service-account keys for a replacement, but not for a clone', () => {
     expect([keysFor({ allowClone: false }), keysFor({ allowClone: true })]).toEqual(['kept', 'own']);
   });
 });

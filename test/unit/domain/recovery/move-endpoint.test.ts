@@ -44,23 +44,23 @@ const moved = (name: string) => ({ name, env: [{ name: 'KUBERNETES_SERVICE_HOST'
 describe('moving containers to a new API address', () => {
   test.each<[string, PodTemplateSpec, ReturnType<typeof moveContainers>]>([
     [
-      'in containers with the old address',
+      'changes the API address variable only in containers that have the old address',
       { containers: [{ name: 'a', env: env('172.30.4.2') }, { name: 'b', env: env('10.0.0.1') }, { name: 'c' }] },
       { containers: [moved('a')] },
     ],
     [
-      'in init containers too',
+      'changes the API address variable in init containers too',
       { initContainers: [{ name: 'i', env: env('172.30.4.2') }], containers: [{ name: 'a', env: env('172.30.4.2') }] },
       { initContainers: [moved('i')], containers: [moved('a')] },
     ],
-    ['not a second time', { containers: [{ name: 'a', env: env('172.30.9.2') }] }, undefined],
+    ['changes nothing in a container that already has the new address', { containers: [{ name: 'a', env: env('172.30.9.2') }] }, undefined],
     [
-      'not if another variable holds the address',
+      'changes nothing if only an unrelated variable holds the old address',
       { containers: [{ name: 'a', env: [{ name: 'DATABASE', value: '172.30.4.2' }] }] },
       undefined,
     ],
-    ['not if there are no containers', {}, undefined],
-  ])('replaces the API address in environment variables of containers: %s', (_which, spec, expected) => {
+    ['changes nothing in a Pod template without containers', {}, undefined],
+  ])('%s', (_which, spec, expected) => {
     expect(moveContainers(spec, move)).toEqual(expected);
   });
 });

@@ -109,7 +109,7 @@ describe('removal of the old control plane', () => {
     expect(next(end(prepared, 'RemoveMachine'))).toEqual(['JoinControlPlane cp-5']);
   });
 
-  test('more lost control planes than the largest possible control plane has are removed in groups', () => {
+  test('at most seven lost control planes are removed at a time', () => {
     const lost = Array.from({ length: 9 }, (_, index) => machine(`cp-${index + 20}`, 'Deleting'));
     const many = at({ ...withNew, machines: lost }, { lost: lost.map(({ name }) => name) });
     expect(planLostMachines(many)).toHaveLength(7);

@@ -22,7 +22,7 @@ test.each([
   ['Waiting', '{ "tried": [{ "rung": "restart", "at": 1, "endedAt": 2 }] }'],
   ['Replacing', '{ "tried": [{ "rung": "restart", "at": 1, "endedAt": 2 }, { "rung": "breakfix", "at": 2 }] }'],
   ['Replaced', '{ "tried": [{ "rung": "reprovision", "at": 1, "endedAt": 2 }], "endedAt": 2, "outcome": "Replaced" }'],
-])('gives the phase %s to a remediation that was stored without one', (phase, stored) => {
+])('loading a state of an earlier release derives the phase %s for a remediation from the repairs that it has tried', (phase, stored) => {
   const upgraded = upgradeState({ ...wholeCluster(1, 1), remediations: [JSON.parse(stored)] });
   expect(upgraded.remediations).toEqual([{ ...JSON.parse(stored), outcome: undefined, phase }]);
   expect(upgradeState(upgraded)).toBe(upgraded);

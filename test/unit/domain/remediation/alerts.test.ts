@@ -28,12 +28,12 @@ const hear = (state: ClusterState, change: Partial<AlertReport>, at = now): Clus
 
 describe('alerts from Alertmanager', () => {
   test.each([
-    ['alert/KubeNodeNotReady', 'restart'],
-    ['alert/KubeNodeUnreachable', 'restart'],
-    ['alert/NodeRAIDDegraded', 'breakfix'],
-    ['alert/NodeRAIDDiskFailure', 'breakfix'],
-    ['alert/NodeClockSkewDetected', 'none'],
-  ])('the remediation for the signal %s begins with %s', (signal, action) => {
+    ['alert/KubeNodeNotReady', 'restarts the Machine', 'restart'],
+    ['alert/KubeNodeUnreachable', 'restarts the Machine', 'restart'],
+    ['alert/NodeRAIDDegraded', 'sets the Machine aside for manual repair', 'breakfix'],
+    ['alert/NodeRAIDDiskFailure', 'sets the Machine aside for manual repair', 'breakfix'],
+    ['alert/NodeClockSkewDetected', 'causes no repair', 'none'],
+  ])('the signal %s %s', (signal, _effect, action) => {
     const seen = signal.startsWith('alert/KubeNode') ? { ...atRest, health } : atRest;
     expect(decide(hear(seen, { firing: [alert(signal, 'w-1')] }), 'w-1', now).action).toBe(action);
   });
@@ -49,7 +49,7 @@ describe('alerts from Alertmanager', () => {
     expect(decide({ ...eager, health }, 'w-1', now).action).toBe('reprovision');
   });
 
-  test('a repeated alert changes nothing, and a resolved one is removed without others of its name', () => {
+  test('a repeated alert changes nothing, and resolving an alert keeps other alerts of the same name', () => {
     const [first, other] = [alert('alert/NodeRAIDDiskFailure', 'w-1', now, 'md0'), alert('alert/NodeRAIDDiskFailure', 'w-1', now, 'md1')];
     const told = hear(atRest, { firing: [first, other] });
     expect(hear(told, { firing: [other] })).toBe(told);
@@ -58,7 +58,7 @@ describe('alerts from Alertmanager', () => {
     expect(hear(atRest, { resolved: [first] })).toBe(atRest);
   });
 
-  test('an alert ends 13 hours after Alertmanager has last repeated it, as the only alert of a silenced group does', () => {
+  test('an alert that is never resolved, as in a silenced group, expires 13 hours after Alertmanager last sent it', () => {
     const hour = 60 * minute;
     const firing = [alert('alert/KubeNodeNotReady', 'w-1')];
     const repeated = hear(hear(atRest, { firing }), { firing }, now + 12 * hour);
@@ -97,7 +97,7 @@ describe('alerts from Alertmanager', () => {
     });
   });
 
-  test('an alert about a fault that no restart repairs still counts after one', () => {
+  test('a RAID alert from before a restart still sets the Machine aside for manual repair, because a restart does not fix a disk', () => {
     const state = hear({ ...atRest, remediations: [recovered] }, { firing: [alert('alert/NodeRAIDDegraded', 'w-1')] });
     expect(decide(state, 'w-1', now + 5 * minute).action).toBe('breakfix');
   });

@@ -58,7 +58,7 @@ describe('deciding on the remediation of a Machine', () => {
       /NodeGone/,
     ],
     ['sets a Machine with a read-only file system aside for a person', tells('ReadonlyFilesystem=True', 'w-1'), 'breakfix', /Readonly/],
-    ['ignores a condition that passes by itself', tells('MemoryPressure=True', 'w-1'), 'none', /./],
+    ['ignores a Node condition that is known to clear by itself', tells('MemoryPressure=True', 'w-1'), 'none', /./],
     ['does nothing for a healthy Machine', undefined, 'none', /./],
   ])('%s', (_what, health, action, reason) => {
     const decision = decide({ ...atRest, ...defined({ health }) }, 'w-1');
@@ -119,7 +119,7 @@ describe('deciding on the remediation of a Machine', () => {
   });
 });
 
-describe('no Machine is remediated', () => {
+describe('limits on remediation', () => {
   const nodeConditions = [{ type: 'Ready', status: 'Unknown', timeoutSeconds: 60 }] as const;
   const checked = (change: Partial<MachineHealthCheck>): ClusterState => withCheck(atRest, { nodeConditions, ...change });
   const inFlight = (maxInFlight: Amount): ClusterState => ({ ...atRest, desired: withPools({ maxInFlight })(atRest.desired) });
@@ -139,7 +139,7 @@ describe('no Machine is remediated', () => {
       /requires at most 1:/,
     ],
     [
-      "outside the manifest's range of unhealthy Machines",
+      "if the number of unhealthy Machines is outside the manifest's range",
       { ...checked({ unhealthyRange: { min: 3, max: 4 } }), health: tells('Ready=Unknown', 'w-1', 'w-2') },
       'w-1',
       /requires 3 to 4:/,
@@ -165,7 +165,7 @@ describe('no Machine is remediated', () => {
       'w-1',
       /2 of 5 .* at most 1/,
     ],
-    ['if maxInFlight is 0, not even a Machine that is off', { ...inFlight(0), health: stopped('w-1') }, 'w-1', /maxInFlight .* is 0/],
+    ['if maxInFlight is 0, even for a Machine that is off', { ...inFlight(0), health: stopped('w-1') }, 'w-1', /maxInFlight .* is 0/],
     ['if maxInFlight is 0 %', { ...inFlight('0%'), health: absent('w-1') }, 'w-1', /maxInFlight .* is 0%/],
     [
       'if the manifest turns remediation off',
@@ -185,7 +185,7 @@ describe('no Machine is remediated', () => {
       'cp-1',
       /slipway recover cluster\/demo/,
     ],
-  ])('%s', (_what, state, name, reason) => {
+  ])('remediation waits %s', (_what, state, name, reason) => {
     const decision = decide(state, name, later);
     expect(decision.action).toBe('wait');
     expect(decision.reasons.join()).toMatch(reason);
@@ -255,7 +255,7 @@ describe('a Machine that cannot be started again', () => {
     expect(decide(state, name, now + minute).action).toBe(action);
   });
 
-  test('is replaced during an outage of the API server if a person asks for it', () => {
+  test('is replaced during an outage of the API server if a person asks for the replacement', () => {
     const state = afterFailedRestart('w-1', poolOwner, { unseen });
     const [machine] = state.machines.filter(({ name }) => name === 'w-1');
     expect(machine && decideRemediation(state, machine, now + minute, true).action).toBe('reprovision');
@@ -271,7 +271,7 @@ test('running control planes are repaired one at a time', () => {
   });
 });
 
-describe('a second unhealthy control plane', () => {
+describe('with two unhealthy control planes, the second', () => {
   const first = remediation('cp-1', [{ rung: 'reprovision', at: now }], { owner: controlPlaneOwner });
   const notHelped = { ...failed, machine: 'cp-2', owner: controlPlaneOwner };
   const others = without(atRest, 'cp-1').machines;
@@ -332,7 +332,7 @@ describe('a repair that replaces a Machine', () => {
     ]);
   });
 
-  test('does not end because its replacement is replaced in turn', () => {
+  test('stays open while its replacement is itself replaced, and ends when the last new Machine runs', () => {
     const remediations = [...(gone.remediations ?? []), remediation('w-6', [{ rung: 'reprovision', at: now + 10 * minute }])];
     const phases = (phase: MachinePhase) =>
       beginRemediations(
@@ -372,7 +372,7 @@ test('after four replacements in a row have failed, Slipway leaves the Machine t
   });
 });
 
-describe('a Machine that does not become a Node', () => {
+describe('a new Machine whose Node has not registered', () => {
   const bootstrapping = { phase: 'Bootstrapping', createdAt: now - 60 * minute } as const;
   const starting = {
     ...withMachine(withMachine(atRest, 'w-1', bootstrapping), 'cp-1', bootstrapping),
@@ -386,14 +386,14 @@ describe('a Machine that does not become a Node', () => {
     ["is replaced after the check's own nodeStartupTimeout", checked(60), minute, ['w-1']],
     ['is waited for without limit if nodeStartupTimeout is 0', checked(0), 100 * minute, []],
     ['is waited for without limit if no check selects it', starting, 100 * minute, []],
-    ['is not late while it waits for its turn to join', { ...checked(), steps: [] }, 100 * minute, []],
+    ['does not time out while it waits for its turn to join', { ...checked(), steps: [] }, 100 * minute, []],
     [
-      'is not late while its infrastructure is being created',
+      'does not time out while its infrastructure is being created',
       { ...checked(), steps: [step('ProvisionMachine', { machine: 'w-1' })] },
       100 * minute,
       [],
     ],
-    ['is not late once it has a Node, Ready or not', { ...checked(), health: tells('Ready=False', 'w-1') }, 100 * minute, []],
+    ['no longer times out once the Node registers, Ready or not', { ...checked(), health: tells('Ready=False', 'w-1') }, 100 * minute, []],
   ])('%s', (_what, state, ms, gone) => {
     expect(goneAfter(state, ms)).toEqual(gone);
   });
@@ -414,7 +414,7 @@ describe('a Machine that does not become a Node', () => {
     expect(goneAfter(recordHealth(checked(), { uid: atRest.identity.uid, lost: [], nodes }, now), 15 * minute)).toEqual([]);
   });
 
-  test('a user can have the Machine replaced, which stops its join', () => {
+  test("can be replaced on a user's request after ten minutes, which stops its join", () => {
     const request = { machine: 'w-1', actor: 'ada@laptop' };
     expect(remediate(checked(), request, now + minute).action).toBe('refuse');
     expect(stepsToStop(accepted(remediate(checked(), request, now + 10 * minute)))).toMatchObject([{ machine: 'w-1' }]);

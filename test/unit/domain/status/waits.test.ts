@@ -189,7 +189,7 @@ describe('the explanation of what a cluster waits for', () => {
     ['a Machine that stays unhealthy after a mass failure', storm, /^the other Machines to recover by themselves$/, false],
     ['repairs that the manifest turns off', { ...silent('w-1'), desired: off }, /^a manifest that turns remediation on$/, true],
     ['a paused cluster', { ...silent('w-1'), paused }, /^$/, true],
-  ])('a held repair says what has to happen first, and whether a person is needed: %s', (_name, state, waitsFor, person) => {
+  ])('for a repair held back by %s, it says what has to happen first and whether a person is needed', (_name, state, waitsFor, person) => {
     const wait = findWaits({ state }, later).find(({ kind }) => kind === 'RepairHeld');
     expect(wait?.waitsFor ?? '').toMatch(waitsFor);
     expect(wait?.person ?? false).toBe(person);

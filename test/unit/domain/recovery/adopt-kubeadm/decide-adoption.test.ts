@@ -71,7 +71,7 @@ describe('adoption of a cluster made with kubeadm', () => {
   });
 });
 
-describe('settings of the existing cluster', () => {
+describe("the adoption of a kubeadm cluster's settings", () => {
   test("adopts settings that a manifest can express, from any version of kubeadm's configuration", () => {
     const { desired, differences } = described({
       ...withCluster({
@@ -125,7 +125,7 @@ describe('settings of the existing cluster', () => {
   });
 });
 
-test('workers with another version or with taints become MachineDeployments of their own', () => {
+test('on adoption, workers with another version or with taints become MachineDeployments of their own', () => {
   const taints = [
     { key: 'gpu', effect: 'NoSchedule' },
     { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' },
@@ -143,7 +143,7 @@ test('workers with another version or with taints become MachineDeployments of t
   ]);
 });
 
-test('control planes without taints keep accepting Pods', () => {
+test('adopted control planes without taints keep accepting Pods', () => {
   const untainted = withNodes(...[1, 2, 3].map((number) => sampleNode(number, { taints: [] })));
   expect(described(untainted).desired.controlPlane.joinNodeRegistration.taints).toEqual([]);
 });
@@ -160,7 +160,7 @@ test('a single control plane whose own address is the endpoint is recorded as ha
   expect(reportAdoption(facts, { name: 'lab', adoption: decide(facts) }).endpoint).toBe('10.0.0.1:6443');
 });
 
-test('refuses a cluster whose Pod network no manifest can describe', () => {
+test('refuses to adopt a cluster whose Pod network no manifest can describe', () => {
   const dual = withSettings({ networking: { podSubnet: '10.244.0.0/16,fd00::/56', serviceSubnet: '10.96.0.0/12' } });
   expect(decide(dual).reasons[0]?.message).toBe(
     'no manifest can describe the cluster: spec.clusterNetwork.pods.cidrBlocks: has 2 networks; dual-stack clusters are not supported',

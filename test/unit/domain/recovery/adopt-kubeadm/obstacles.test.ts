@@ -22,7 +22,7 @@ const claimedBy = (uid: string) => ({
   claim: { cluster: { installation: 'here', name: 'lab', uid }, machine: 'node-4' },
 });
 
-test('remains of an interrupted adoption are no obstacle', () => {
+test('host claims and traces of Slipway from an interrupted adoption do not prevent adopting the kubeadm cluster', () => {
   expect(messages(withHosts({ ...claimedBy('own'), seen: sampleHost(4, { otherTools: ['another Slipway'] }).seen }))).toEqual([]);
 });
 
@@ -133,7 +133,7 @@ test.each<readonly [string, KubeadmFacts, readonly RegExp[]]>([
   expect(messages(facts)).toEqual(expected.map((message) => expect.stringMatching(message)));
 });
 
-test('a single control plane may have its own address as endpoint, stated or not', () => {
+test("a kubeadm cluster with one control plane can be adopted whether controlPlaneEndpoint is that machine's address or unset", () => {
   const alone = { nodes: [sampleNode(1), sampleNode(4)], members: members.slice(0, 1) };
   const hosts = [sampleHost(1), sampleHost(4)];
   const { controlPlaneEndpoint: _endpoint, ...silent } = configuration;
