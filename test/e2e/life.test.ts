@@ -90,7 +90,7 @@ function manifestOf(version: string, controlPlanes: number): Promise<string> {
   });
 }
 
-test('three control planes and a worker Node are created although the Temporal worker is killed, and all three vote and are in HAProxy', async () => {
+test('three control planes and a worker Node are created although the Temporal worker is killed, and all control planes are etcd voters and HAProxy backends', async () => {
   const installation = installed();
   cluster = installation.clusterName('life');
   await mkdir(sharedFolder());

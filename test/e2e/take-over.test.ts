@@ -66,7 +66,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
     expect(await machines('rested')).toHaveLength(8);
   });
 
-  test('pauses are still there with their actor and reason, and can be ended', async () => {
+  test('pauses set under the older release keep their actor and reason, and can be ended', async () => {
     const described = await succeed('describe', 'cluster', 'held');
     expect(described).toMatch(/all new steps of the cluster.*\n +paused by root@vm: audit week/);
     expect(described).toMatch(/its rollout is paused by root@vm: (shop opens at nine|audit week)/);
@@ -92,7 +92,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
   });
 
   test.each(clusters.filter((name) => name === 'mended'))(
-    'a Machine set aside for manual repair and a restarted Machine are still listed, and the first can be retired',
+    'a Machine set aside for manual repair and a restarted Machine are still listed, and the one set aside can be retired',
     async () => {
       expect(await succeed('get', 'breakfix')).toMatch(/mended-\S+ .*KernelDeadlock/);
       expect(await succeed('get', 'remediations')).toContain('mended-');
@@ -108,8 +108,8 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
 
   test.each([
     ['version', { version: '0.0.1' }, 'it replaces a worker of version 0.0.1'],
-    ['generation, as in a checkout that was updated', { generation: 5 }, 'it replaces a worker that ran older code'],
-  ])('`slipway up` replaces a worker of another %s, and changes nothing else', async (_what, other, message) => {
+    ['workflow generation, as after a git pull', { generation: 5 }, 'it replaces a worker that ran older code'],
+  ])('`slipway up` replaces a Temporal worker of another %s, and changes nothing else', async (_what, other, message) => {
     const path = join(installation.home.run, 'worker.json');
     const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
     writeFileSync(path, JSON.stringify({ ...Object(record), ...other }));

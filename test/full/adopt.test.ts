@@ -65,7 +65,7 @@ test("clusters keep running without Temporal's database, their names stay reserv
   expect(await listOpenWorkflows(await installation.temporal())).toEqual([]);
 });
 
-test('adopt brings the cluster back under management, and touches no machine', async () => {
+test("after Temporal's database was lost, slipway adopt brings a cluster back under management, and touches no machine", async () => {
   const installation = installed();
   const { sound, before } = created();
   const adopt = await installation.run(['adopt', `cluster/${cluster}`]);
@@ -80,7 +80,7 @@ test('adopt brings the cluster back under management, and touches no machine', a
   expect([again.code, again.stderr]).toEqual([12, expect.stringContaining('already manages cluster')]);
 });
 
-test('an adopted cluster has the same description and Machines, and commands can reach them', async () => {
+test('an adopted cluster has the same description and Machines as before, and CLI commands can reach the Machines', async () => {
   const installation = installed();
   const { machines, uid } = created().sound;
   expect((await expectSound(installation, cluster)).machines).toEqual(machines);

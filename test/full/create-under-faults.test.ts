@@ -102,7 +102,7 @@ test('the CLI describes a cluster that was created under faults, and reaches its
   expect((await installation.run(['ssh', worker ?? '', '--', 'sh', '-c', 'exit 7'])).code).toBe(7);
 });
 
-test('Pods on both machines reach each other by name', async () => {
+test('in a cluster that was created under faults, Pods on its two machines reach each other by name', async () => {
   const kubectl = createKubectl(join(installed().home.root, `${cluster}.kubeconfig`));
   const [controlPlane = '', worker = ''] = created().machines.map(({ name }) => name);
   await kubectl(['taint', 'node', controlPlane, 'node-role.kubernetes.io/control-plane-']);

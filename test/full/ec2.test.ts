@@ -56,13 +56,13 @@ beforeAll(async () => {
 });
 afterAll(() => moto?.stop());
 
-test('prepares one security group, however often it is asked', async () => {
+test('the EC2 provisioner creates one security group, even if the PrepareRequest is repeated', async () => {
   ({ shared } = await program.ask('PrepareRequest'));
   expect((await program.ask('PrepareRequest')).shared).toEqual(shared);
   expect(await listGroups()).toEqual([shared?.['group']]);
 });
 
-test('makes one instance for an order, in its zone and with its user data', async () => {
+test('the EC2 provisioner creates one instance for a repeated CreateRequest, in the requested zone and with the requested user data', async () => {
   const order = { order: 'first', shared, failureDomain: 'eu-west-1b' };
   const made = await program.ask('CreateRequest', order);
   expect(await program.ask('CreateRequest', order)).toEqual(made);
@@ -76,7 +76,7 @@ test('makes one instance for an order, in its zone and with its user data', asyn
   expect((await program.ask('ListRequest', { pool: 'other' })).machines).toEqual([]);
 });
 
-test('refuses with the reason if EC2 has no room, and fails with its words otherwise', async () => {
+test("the EC2 provisioner answers NoCapacity or QuotaExceeded if EC2 lacks capacity or quota, and fails with EC2's message on other errors", async () => {
   let code = '';
   // moto has no limits, so this server answers RunInstances itself and passes the other requests on.
   const server = createServer((request, response) => {
@@ -104,7 +104,7 @@ test('refuses with the reason if EC2 has no room, and fails with its words other
   await expect(full.ask('CreateRequest', order)).rejects.toThrow('RequestLimitExceeded');
 });
 
-test('leaves nothing after the order is deleted and the cluster is cleaned up', async () => {
+test('the EC2 provisioner leaves no instance and no security group after the DeleteRequests and the CleanUpRequest', async () => {
   await program.ask('DeleteRequest', { order: 'second' });
   expect(await listRunning()).toHaveLength(1);
   await program.ask('DeleteRequest', { order: 'first' });

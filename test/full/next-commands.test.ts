@@ -122,7 +122,7 @@ test('a command whose operation is superseded suggests watching the newer operat
   await succeed(commands.join());
 });
 
-test.each(['--retry', '--abort'])('a Blocked operation suggests %s, which ends it', async (flag) => {
+test.each(['--retry', '--abort'])('a Blocked operation suggests slipway resume with %s, and that command succeeds', async (flag) => {
   const [client, { uid: cluster }] = [simulator(), await getCluster(installed(), 'in-memory')];
   const fault = { cluster, id: 'join', operation: 'kubeadm/discovery', effect: { kind: 'fail' }, times: 'always' } as const;
   await client.call('control/addFault', fault, anyAnswer());
@@ -158,7 +158,7 @@ test('the commands that the CLI suggests schedule backups and export the backup 
   expect(await succeed('describe cluster in-memory')).not.toContain('never exported');
 });
 
-test('the commands that describe suggests end a pause, and recover a cluster without a majority', async () => {
+test('the commands that slipway describe suggests end a pause, and recover a cluster that has lost its etcd quorum', async () => {
   await succeed('pause cluster in-memory');
   const [client, { uid: cluster }] = [simulator(), await getCluster(installed(), 'in-memory')];
   const controlPlanes = (await getMachines(installed(), 'in-memory')).filter(({ role }) => role === 'control-plane');
@@ -178,12 +178,15 @@ test('the commands that describe suggests end a pause, and recover a cluster wit
 test.each([
   ['store', 0o777, /chmod go-w \S+/],
   ['keys/store.json', 0o644, /chmod 600 \S+/],
-])('the Temporal worker starts after the user runs the chmod that the error suggests for %s', async (path, mode, command) => {
-  await killProcess(requireProcess(installed().home, 'worker'));
-  await chmod(join(installed().home.root, path), mode);
-  await paste(installed(), await run('up'), command);
-  expect(await run('up')).toMatchObject({ code: 0 });
-});
+])(
+  "if %j in Slipway's home folder has unsafe permissions, the Temporal worker starts after the chmod that the error suggests",
+  async (path, mode, command) => {
+    await killProcess(requireProcess(installed().home, 'worker'));
+    await chmod(join(installed().home.root, path), mode);
+    await paste(installed(), await run('up'), command);
+    expect(await run('up')).toMatchObject({ code: 0 });
+  },
+);
 
 test("the kill command that the CLI suggests frees Temporal's port from a process whose working directory was deleted", async () => {
   const [, port] = requireProcess(installed().home, 'temporal').address.split(':');
@@ -238,7 +241,7 @@ test('the commands that the CLI suggests replace a Temporal worker that uses ano
   expect(await follow('up', { env })).toEqual(['down', 'up']);
 });
 
-test('the worker of a new store starts with the key that the suggested command generates', async () => {
+test("a Temporal worker with a new store starts once the command that the error suggests has generated the store's encryption key", async () => {
   const fresh = await createInstallation('next-key');
   onTestFinished(() => fresh.remove());
   const env = { SLIPWAY_STORE_KEY_FILE: join(fresh.home.root, 'FILE') };

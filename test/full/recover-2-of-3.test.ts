@@ -108,7 +108,7 @@ const moments: readonly Omit<Interruption, 'signal' | 'afterMs'>[] = [
 ];
 const kills = moments.map((moment, index): Interruption => ({ ...moment, signal: 'SIGKILL', afterMs: 20 + ((seed >> index) % 1500) }));
 
-test('a recovery completes although its worker is killed between and during its steps, and removes objects newer than the backup', async () => {
+test('a recovery completes although the Temporal worker is killed between and during its steps, and removes objects newer than the backup', async () => {
   const installation = installed();
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it)`);
   await writeTooLate(kubectl);

@@ -17,7 +17,7 @@ import { applyWorkload, untilPodRuns } from '../e2e/harness/workload.ts';
 
 const first = useInstallation('nothing-before');
 
-test('a cluster is recovered in a new installation from a backup, the exported key and one worker that is still running', async () => {
+test('a cluster is recovered in a new installation from a backup, the exported backup key and one worker Node that is still running', async () => {
   const before = first();
   const cluster = before.clusterName('non');
   await before.succeed(['apply', '-f', await writeManifest(before, { cluster, controlPlanes: 3, workers: 1 }), '--yes']);

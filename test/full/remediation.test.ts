@@ -30,7 +30,7 @@ const tell = (what: string, { since, endedAt, tried }: Remediation): void =>
     `${what}: ${tried.map(({ rung }) => rung).join(', ')} in ${((Date.parse(endedAt ?? '') - Date.parse(since)) / 1000).toFixed(1)} s after it was noticed`,
   );
 
-test('each failed machine of a 3 + 2 cluster is repaired by the least expensive action', async () => {
+test('in a cluster of 3 control planes and 2 workers, each failed machine is repaired by the least expensive remediation', async () => {
   const installation = installed();
   const cluster = installation.clusterName('repair');
   await installation.succeed(['apply', '-f', await writeManifest(installation, { cluster, controlPlanes: 3, workers: 2 }), '--yes']);

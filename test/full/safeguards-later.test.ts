@@ -30,7 +30,7 @@ async function manifest(request: Omit<ManifestRequest, 'cluster'>, safeguards?: 
   return file;
 }
 
-test('a cluster without safeguards gets none and keeps its Machines when a manifest that does not name them adds a worker', async () => {
+test('a cluster created without security safeguards, such as Secret encryption, gets none and keeps its Machines when a manifest that omits them adds a worker', async () => {
   await apply(await manifest({ workers: 0 }, all(false)));
   const before = await names();
   await apply(await manifest({ workers: 1 }));
@@ -41,7 +41,7 @@ test('a cluster without safeguards gets none and keeps its Machines when a manif
   expect(await kubectl(...privileged)).toContain('created');
 });
 
-test("the plan for a kubelet's limit shows the field, and replaces only the Machines of its pool", async () => {
+test('the plan for a changed kubelet limit shows the changed field, and replaces only the Machines of that pool', async () => {
   const [controlPlane = '', worker = ''] = await names();
   const { stdout } = await installed().run(['plan', '-f', await manifest({ spec: limited })]);
   expect(stdout).toMatch(/podPidsLimit.*1024/);
@@ -49,7 +49,7 @@ test("the plan for a kubelet's limit shows the field, and replaces only the Mach
   expect(stdout).not.toContain(controlPlane);
 });
 
-test('a manifest that asks for all safeguards replaces all Machines, and the safeguards take effect', async () => {
+test('a manifest that turns on all security safeguards of an existing cluster replaces all Machines, and the safeguards take effect', async () => {
   const before = await names();
   await apply(await manifest({ spec: limited }, { ...all(true), secretsKey: 0 }));
   const [controlPlane = '', worker = ''] = (await expectSound(installed(), cluster)).machines.map(({ name }) => name);

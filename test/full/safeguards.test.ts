@@ -116,7 +116,7 @@ describe('a new cluster', () => {
     expect(log).not.toContain(Buffer.from('open-sesame').toString('base64'));
   });
 
-  test('admits a Pod in the network of its Node only in kube-system', async () => {
+  test('admits a Pod with hostNetwork only in kube-system', async () => {
     const onHost = { spec: { hostNetwork: true, nodeSelector: { never: 'scheduled' } } };
     await expect(create(admin, pod('default', 'on-host', onHost))).rejects.toThrow(/violates PodSecurity "baseline/);
     expect(await create(admin, pod('kube-system', 'on-host', onHost))).toContain('created');
@@ -144,7 +144,7 @@ describe('a new cluster', () => {
     expect([...failed]).toEqual([...page.matchAll(/^\| (\d+\.\d+\.\d+) /gm)].map(([, number]) => number));
   });
 
-  test("approves a kubelet's later request for its own address, and leaves one for another address pending", async () => {
+  test("approves a kubelet's later certificate signing request for its own address, and leaves a request for another address pending", async () => {
     const request = async (name: string, address: string): Promise<void> => {
       const subject = `-subj /O=system:nodes/CN=system:node:${shared} -addext subjectAltName=DNS:${shared},IP:${address}`;
       const pem = await readInside(
@@ -163,7 +163,7 @@ describe('a new cluster', () => {
 });
 
 describe('Nodes', () => {
-  test('run the program for NetworkPolicies in little memory, and note what it costs at rest', async () => {
+  test('run kube-network-policies in less than 30 MiB of anonymous memory', async () => {
     const read = 'cd /proc/$(pgrep -x netpol) && cat task/*/schedstat | awk "{ sum += \\$1 } END { print sum / 1e6 }"';
     const script = `${read} && sleep 30 && ${read} && awk '/^(RssAnon|VmRSS)/ { print $2 / 1024 }' status`;
     const [before = 0, after = 0, resident = 0, own = 0] = (await readInside(shared, script)).split('\n').map(Number);
@@ -174,7 +174,7 @@ describe('Nodes', () => {
     expect(own).toBeLessThan(30);
   });
 
-  test("have Slipway's limits and, over them, the manifest's", async () => {
+  test("have Slipway's default kubelet limits, unless the manifest overrides them", async () => {
     expect(JSON.parse(await admin('get', '--raw', `/api/v1/nodes/${shared}/proxy/configz`))).toMatchObject({
       kubeletconfig: {
         podPidsLimit: 4096,
@@ -225,7 +225,7 @@ describe('two tenants that are added to the running cluster', () => {
   let red: Kubectl;
   let blue: Kubectl;
 
-  test('replace no Machine, and their admins can create Pods', async () => {
+  test('cause no Machine to be replaced, and their admins can create Pods', async () => {
     const installation = installed();
     const before = await getMachines(installation, cluster);
     await appendFile(manifest, await installation.succeed(['generate', 'tenant', 'red', '--cluster', cluster, '--pool']));
@@ -250,7 +250,7 @@ describe('two tenants that are added to the running cluster', () => {
     await expect(create(red, pod('red', 'guest', { spec: { nodeSelector: { [POOL_KEY]: 'blue' } } }))).rejects.toThrow(/conflicts/);
   });
 
-  test("neither read nor fill the other's Namespace", async () => {
+  test("can neither read nor create objects in each other's Namespace", async () => {
     await red('-n', 'red', 'create', 'secret', 'generic', 'own');
     await expect(blue('-n', 'red', 'get', 'secret', 'own')).rejects.toThrow(/Forbidden/);
     await expect(red('-n', 'blue', 'logs', 'web')).rejects.toThrow(/Forbidden/);
@@ -261,7 +261,7 @@ describe('two tenants that are added to the running cluster', () => {
     );
   });
 
-  test('reach their own Pods and DNS, and no Pod of another', async () => {
+  test('reach their own Pods and DNS, and no Pod of the other tenant', async () => {
     const [redWeb, blueWeb, outside] = await Promise.all([running('red', 'web'), running('blue', 'web'), running('default', 'slow')]);
     await red('-n', 'red', 'label', 'pod', 'web', 'app=web');
     await red('-n', 'red', 'expose', 'pod', 'web', '--port=8080');
@@ -304,7 +304,7 @@ describe('two tenants that are added to the running cluster', () => {
     expect(await create(admin, open)).toContain('created');
   });
 
-  test("get back what the cluster's administrator has deleted or changed with kubectl", async () => {
+  test('have their NetworkPolicy and ResourceQuota restored after an administrator has deleted or changed them with kubectl', async () => {
     const pods = () => admin('-n', 'blue', 'get', 'resourcequota', 'tenant', '-o', 'jsonpath={.spec.hard.pods}');
     const before = await pods();
     await admin('-n', 'red', 'delete', 'networkpolicy', 'tenant');
@@ -317,7 +317,7 @@ describe('two tenants that are added to the running cluster', () => {
   });
 });
 
-describe('the key for Secrets', () => {
+describe('the key that encrypts Secrets in etcd', () => {
   test('is rotated without a new Machine', async () => {
     const safeguards = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster } };
     await appendFile(manifest, `---\n${stringify({ ...safeguards, spec: { clusterName: cluster, secretsKey: 2 } })}`);

@@ -94,7 +94,7 @@ test("scaling the control planes 1 → 3 → 1 and replacing the etcd leader's m
   }
 });
 
-test('a PodDisruptionBudget without allowed evictions delays a drain, describe names Pod and budget, and the drain continues without the budget', async () => {
+test('a PodDisruptionBudget that allows no eviction delays a drain, slipway describe names Pod and budget, and the drain continues once the budget is gone', async () => {
   const installation = installed();
   const { kubectl } = running();
   const [worker = ''] = named(running(), 'worker');

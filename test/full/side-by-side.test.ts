@@ -15,7 +15,7 @@ const [from, to] = [releaseBefore, newestRelease];
 const installed = useInstallation('side-by-side');
 const operationsSchema = z.object({ items: z.array(z.object({ id: z.string(), verb: z.string(), phase: z.string(), actor: z.string() })) });
 
-test('a 3 + 2 cluster is upgraded while a pool is scaled, a worker is removed by hand and a budget delays a drain', async () => {
+test('a cluster of 3 control planes and 2 workers is upgraded while a pool is scaled, a worker is removed by hand and a PodDisruptionBudget delays a drain', async () => {
   const installation = installed();
   const cluster = installation.clusterName('sbs');
   const size = { cluster, controlPlanes: 3, workers: 2 };

@@ -70,7 +70,7 @@ async function countContainers(cluster: string): Promise<readonly number[]> {
   return lists.map(({ length }) => length);
 }
 
-test('a second provider host joins the installation with one command, but not under a used name or with a separate backup destination', async () => {
+test('a second provider host (a computer with its own Docker engine and Temporal worker) joins with one command, but not under a name in use or with another backup destination', async () => {
   expect(await onB('up', { SLIPWAY_HOST: 'a' })).toEqual(saying(22, /provider host a has the Docker engine .* is second\//));
   expect(await onB('up', { SLIPWAY_BACKUPS: '' })).toEqual(saying(22, /provider host a keeps backups in .*shared, and does not see/));
   expect(await onB('up')).toEqual(saying(0, 'provider host b, one of a, b'));

@@ -37,7 +37,7 @@ function tell(what: string, { requests, failed, longestGapMs }: Asked, allowed: 
   for (const { second, node, error } of failed.slice(0, 30)) note(`  after ${second} s by ${node}: ${error}`);
 }
 
-test('a 3 + 2 cluster is upgraded without a failed request to its Service and without a lost write', async () => {
+test('a cluster of 3 control planes and 2 workers is upgraded without a failed request to its Service and without a lost write', async () => {
   const installation = installed();
   const cluster = installation.clusterName('up32');
   const size = { cluster, controlPlanes: 3, workers: 2 };

@@ -39,7 +39,7 @@ describe('backups in a directory', () => {
     expect(readdirSync(root)).not.toContain('mounted');
   });
 
-  test('do not include old unfinished files, which are removed', async () => {
+  test('are listed without unfinished files, and old unfinished files are removed', async () => {
     const path = join(root, 'abandoned');
     const destination = createDirectoryDestination({ path, create: true });
     await destination.put('demo/uid/1', object(), quiet);

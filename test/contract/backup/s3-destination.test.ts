@@ -86,7 +86,7 @@ describe('backups in S3', () => {
     }
   });
 
-  test('a server that does not answer causes an error that it is unreachable', async () => {
+  test('a server that does not answer is reported as unreachable', async () => {
     const nobody = createS3Destination({ kind: 's3', bucket: 'backups', prefix: '', region: 'us-east-1', endpoint: 'http://127.0.0.1:9' });
     await expect(nobody.list('a/', signal)).rejects.toMatchObject({ name: 'BackupDestinationUnreachableError' });
   });

@@ -39,7 +39,7 @@ export function describeMachines(create: () => Promise<ContractWorld>): void {
       expect(await list()).toMatchObject([{ state: 'running' }]);
     });
 
-    test('a restart happens once for each request, whether the Machine is running or not', async () => {
+    test('a restart succeeds for a Machine that is off or running, also if the request is repeated, and leaves the Machine running', async () => {
       await world.powerOff(machine);
       const since = Date.now();
       for (let time = 0; time < 2; time += 1) await world.machines.restart({ ...reference(), since }, world.signal);

@@ -106,7 +106,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect((await world.run(first, 'init', 11_002)).exitCode).toBe(failed.exitCode);
     });
 
-    test('after a reset and with bootstrap data, init succeeds; a repeated request returns its result, and an older attempt is refused', async () => {
+    test('after a reset and with bootstrap data, init succeeds; a later attempt returns the same result, and a delayed earlier attempt is refused', async () => {
       for (let time = 0; time < 2; time += 1) expect(await reset(first, 10)).toMatchObject({ exitCode: 0 });
       await world.writeBootstrapData(first, 'init');
       expect(await world.run(first, 'init', 12_001)).toMatchObject({ exitCode: 0 });
@@ -150,7 +150,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await world.workload.listNodes(world.access, world.signal)).toHaveLength(1);
     });
 
-    test("an update of a Node sets its Machine's labels and other values, removes those set earlier, and keeps those that others have set", async () => {
+    test("updating a Node applies its Machine's labels and other metadata, removes what Slipway set earlier, and keeps what other clients have set", async () => {
       const { workload, access, signal } = world;
       const taint = { key: 'example.com/own', value: 'yes', effect: 'PreferNoSchedule' } as const;
       const wanted = {
@@ -199,7 +199,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await observe()).toHaveLength(1);
     });
 
-    test('a second control plane joins in three commands, and votes after the second', async () => {
+    test('a second control plane joins in three steps (prepare, etcd, serve), and is an etcd voter after the second step', async () => {
       await world.join(second, 'join-control-plane', ['prepare', 'etcd']);
       expect((await observe()).map(({ name, learner }) => [name, learner])).toEqual(
         expect.arrayContaining([
@@ -317,7 +317,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       ]);
     });
 
-    test('an eviction is accepted, refused with the name of the budget, or impossible because of several budgets', async () => {
+    test('an eviction is reported as accepted, as refused by a named PodDisruptionBudget, or as impossible for a Pod with several budgets', async () => {
       const [free] = await podsOf('free');
       expect(await evictOne('free')).toEqual({ kind: 'accepted' });
       await expect.poll(async () => (await podsOf('free')).map(({ uid }) => uid === free?.uid)).toEqual([false]);
@@ -336,7 +336,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await podsOf('web')).toHaveLength(2);
     });
 
-    test('a Pod can be deleted in spite of its budgets, and is created again only where a Node accepts it', async () => {
+    test('a Pod can be deleted in spite of its PodDisruptionBudgets, and is created again only where a Node accepts it', async () => {
       expect(await world.maintenance.cordon(world.access, worker.name, world.signal)).toBe(true);
       for (const pod of [...(await podsOf('web')), ...(await podsOf('free'))]) {
         await world.maintenance.deletePod(world.access, pod, 0, world.signal);
@@ -354,7 +354,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(mirrors).toHaveLength(4);
     });
 
-    test('uncordoning restores only Nodes that a removal has cordoned, can be repeated, and ignores missing Nodes', async () => {
+    test('uncordoning affects only Nodes that Slipway cordoned to remove their Machine, can be repeated, and ignores missing Nodes', async () => {
       expect(await world.maintenance.cordon(world.access, worker.name, world.signal)).toBe(true);
       for (let time = 0; time < 2; time += 1) expect(await world.maintenance.uncordon(world.access, worker.name, world.signal)).toBe(true);
       await expect.poll(async () => (await podsOf('web')).length).toBe(2);
@@ -408,7 +408,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await world.workload.isReady(world.access, world.signal)).toBe(false);
     });
 
-    test('refuses a snapshot whose content differs from the announced one', async () => {
+    test('an etcd snapshot copied to a Machine is refused if its content does not match the declared SHA-256 hash', async () => {
       const wrong = { id: '20261121-150000-aaaaaa', bytes: 14, sha256: '0'.repeat(64), content: somethingElse };
       await expect(world.snapshots.deliver(world.target(third), wrong, world.signal)).rejects.toMatchObject({
         name: 'SnapshotFailedError',
@@ -449,7 +449,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
 
     test.each(['kept', 'own'] as const)(
-      'moving the API endpoint can be repeated and leaves the API server ready, with %s cluster keys',
+      "moving a restored cluster to a new API endpoint can be repeated and leaves the API server ready (mode for the cluster's keys: %j)",
       async (keys) => {
         const move = { from: `https://${world.allocation.loadBalancerAddress}:${world.apiServerPort}`, to: 'https://192.0.2.1:6443', keys };
         for (let time = 0; time < 2; time += 1) await world.workload.moveEndpoint(world.access, move, world.signal);

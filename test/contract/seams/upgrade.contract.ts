@@ -105,7 +105,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       expect(await world.workload.listComponents(access, signal)).toHaveLength(4);
     });
 
-    test("the add-ons' Pods are replaced where the images are available, and the remaining ones are reported", async () => {
+    test('the rollouts of CoreDNS and kube-proxy are listed, and that of kube-proxy completes once the old worker has the new image', async () => {
       const { images, scope, signal, workload, access } = world;
       const rollouts = await workload.listAddonRollouts(access, signal);
       expect(rollouts.map(({ name }) => name).toSorted()).toEqual(['coredns', 'kube-proxy']);

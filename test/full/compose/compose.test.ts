@@ -96,7 +96,7 @@ async function noteMemory(when: string): Promise<void> {
   note(`${when}:\n${await sh(`docker stats --no-stream --format '{{.Name}} {{.MemUsage}} {{.CPUPerc}}' $(docker compose ps --quiet)`)}`);
 }
 
-test('the Docker Compose installation starts with two healthy Temporal workers and 512 shards once its passwords are generated', async () => {
+test('the Docker Compose installation starts with two healthy Temporal workers and 512 history shards once its passwords are generated', async () => {
   for (const { version } of Object.values(temporalModules)) expect(composeFile).toContain(`:${version.slice(1)}\n`);
   await expect(sh('docker compose up --detach --wait')).rejects.toThrow(/SLIPWAY_\w+_PASSWORD/);
   await sh(/^# {3}(\(umask.*)$/m.exec(composeFile)?.[1] ?? 'false');

@@ -23,7 +23,7 @@ test('every Prometheus alert rule fires for its cause, and none fires for a heal
   expect(await sh('promtool test rules alerts.yml')).toContain('SUCCESS');
 });
 
-test("the dashboard follows Grafana's schema", async () => {
+test("Slipway's dashboard is valid under Grafana's schema", async () => {
   const folder = scratchOfTest();
   const sdk = 'github.com/grafana/grafana-foundation-sdk/go@v0.0.22';
   await sh(

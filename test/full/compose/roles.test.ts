@@ -136,7 +136,7 @@ test('for a read-only user, the Temporal worker refuses requests that change som
   expect(JSON.stringify(observed)).toContain(names['MACHINE']);
 });
 
-test("a CLI request that no cluster's journal covers still records who sent it and why", async () => {
+test("a request that concerns no single cluster, such as rotating the backup key, records its actor and reason in the workflow's memo", async () => {
   await installation.succeed(['backup', 'key', 'rotate', '--yes', '--reason', 'a leak'], as('write'));
   const { workflowService } = connect('read');
   const query = 'WorkflowType="rotateBackupKey"';

@@ -82,7 +82,7 @@ test.each([
   expect(await inspect()).toMatchObject({ code: 0 });
 });
 
-test('inspecting a kubeadm cluster changes nothing, and finds its other host', async () => {
+test('inspecting a kubeadm cluster through one of its two hosts changes nothing, and finds the other host', async () => {
   const before = await takeFingerprint();
   const looked = await installed().run(['adopt', 'kubeadm', '--host', names[0] ?? '', '--name', cluster, '-o', 'json']);
   expect([looked.code, looked.stderr]).toEqual([0, expect.stringContaining('--take-over')]);

@@ -25,7 +25,7 @@ const capacity = 'capacity.cluster-autoscaler.kubernetes.io';
 
 const isRunning = async (name: string): Promise<boolean> => (await docker.getContainer(name).inspect()).State.Running;
 
-test('the autoscaler switches on as many hosts as there are for Pods without a Node, and the hosts are free again afterwards', async () => {
+test('the autoscaler switches on the available hosts for unschedulable Pods, and the hosts are free again afterwards', async () => {
   const installation = installed();
   const cluster = installation.clusterName('lab');
   const [first = '', ...others] = lent.hosts.map(({ name }) => name);

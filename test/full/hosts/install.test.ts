@@ -78,7 +78,7 @@ describe('packages that a host lacks', () => {
     expect(await inHost(ownSources)).toBe(before);
   });
 
-  test('are installed completely after a full disk has space again', async () => {
+  test('are installed completely once a disk that was full has space again', async () => {
     const full = /its disk is full, installing .* did not finish: .*the next attempt continues from there/;
     // Fills the disk at each step of the installation: downloaded packages, installed packages, Slipway's programs and images.
     for (const [path, size] of [

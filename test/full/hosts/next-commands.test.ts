@@ -62,14 +62,17 @@ test.each([
   { finding: 'it has no machine-id', fault: ': >/etc/machine-id', command: /sudo sh -c ".*"/ },
   { finding: 'without a password', fault: 'rm /etc/sudoers.d/lender', command: /echo '.*/ },
   { finding: 'it lacks sysctl', fault: 'dpkg --purge --force-depends procps', command: /sudo apt-get install .*/ },
-])('the command that host check suggests on the host ends the finding "$finding"', async ({ finding, fault, command }) => {
-  await onFirstHost(fault);
-  const { stdout } = await installed().run(wordsOf('host check a'));
-  const advice = stdout.slice(stdout.indexOf(finding));
-  expect(advice).toMatch(command);
-  await onFirstHost(withNameServer(`yes | { ${command.exec(advice)?.[0]}; }`));
-  expect(await succeed('host check a')).not.toContain(finding);
-});
+])(
+  'if slipway host check reports "$finding", running the suggested command on the host fixes the problem',
+  async ({ finding, fault, command }) => {
+    await onFirstHost(fault);
+    const { stdout } = await installed().run(wordsOf('host check a'));
+    const advice = stdout.slice(stdout.indexOf(finding));
+    expect(advice).toMatch(command);
+    await onFirstHost(withNameServer(`yes | { ${command.exec(advice)?.[0]}; }`));
+    expect(await succeed('host check a')).not.toContain(finding);
+  },
+);
 
 test('the command that host check suggests for a port in use shows the program that listens', async () => {
   await onFirstHost('systemd-run --unit=holder systemd-socket-activate --listen=10250 true');

@@ -93,7 +93,7 @@ function withProvisioner(generated: string, cluster: string, provisioner: object
 
 const hostList = z.object({ items: z.array(z.object({ name: z.string(), hostKey: z.string(), machine: z.string().nullable() })) });
 
-test('a cluster makes its own machines from the first to the last, and nothing is left of them after its deletion', async () => {
+test('all machines of a cluster are created on demand by a provisioner, and none is left after the cluster is deleted', async () => {
   const installation = installed();
   const { succeed, home } = installation;
   const cluster = installation.clusterName('own');

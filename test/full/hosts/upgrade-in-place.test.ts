@@ -18,7 +18,7 @@ let lent: TestHosts;
 beforeAll(async () => void (lent = await startTestHosts({ count: 2, label: 'in-place' })));
 afterAll(() => lent.remove());
 
-test('a lone control plane and its worker are upgraded in place: an abort before kubeadm changes nothing, and a killed worker does not stop the upgrade', async () => {
+test('a single control plane and a worker Node are upgraded in place: an abort before kubeadm changes nothing, and killing the Temporal worker does not stop the upgrade', async () => {
   const installation = installed();
   const cluster = installation.clusterName('home');
   const inHome = async (name: string, content: string): Promise<string> => {

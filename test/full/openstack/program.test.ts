@@ -38,7 +38,7 @@ beforeAll(async () => {
 });
 afterAll(() => cloud?.stop());
 
-test("prepares a network, security groups and the endpoint's port, also after it was killed half-way", async () => {
+test("the OpenStack provisioner creates a network, security groups and the API endpoint's port, also after it was killed half-way", async () => {
   const killed = program.start('PrepareRequest', { endpoint: { port: 6443 } });
   await expect
     .poll(async () => (await listResources(cloud, 'security_groups')).some((group) => group.security_group_rules.length === 3), often)
@@ -72,7 +72,7 @@ test("prepares a network, security groups and the endpoint's port, also after it
   ]);
 });
 
-test('puts control planes on different hypervisors of their zone, and answers NoCapacity when none is left', async () => {
+test('the OpenStack provisioner puts control planes on different hypervisors of their zone, and answers NoCapacity when no hypervisor is left', async () => {
   const inNorth = { role: 'control-plane', failureDomain: 'north', parameters: { flavor: 'large' } };
   const { id, address } = await program.ask('CreateRequest', order('first', inNorth));
   await program.ask('CreateRequest', order('second', { ...inNorth, parameters: { rootVolume: { sizeGiB: 30 } } }));
@@ -100,7 +100,7 @@ test('puts control planes on different hypervisors of their zone, and answers No
   expect(await listEverything(cloud)).toEqual(before);
 });
 
-test("finds its server again after it was killed, and lets a load balancer's port use the endpoint's address", async () => {
+test("the OpenStack provisioner reuses the server that a killed attempt has created, and allows the endpoint's virtual address on a load balancer's port", async () => {
   const before = await listEverything(cloud);
   const balancer = order('balancer', { role: 'load-balancer' });
   const killed = program.start('CreateRequest', balancer);
@@ -117,7 +117,7 @@ test("finds its server again after it was killed, and lets a load balancer's por
   expect(readdirSync(temporary)).toEqual([]);
 });
 
-test('lists and deletes only the machines of its pool', async () => {
+test('the OpenStack provisioner lists and deletes only the machines of the requested pool', async () => {
   await program.ask('DeleteRequest', { order: 'first', pool: 'other' });
   expect((await program.ask('ListRequest', { pool: 'other' })).machines).toEqual([]);
   const { machines } = await program.ask('ListRequest');
@@ -125,7 +125,7 @@ test('lists and deletes only the machines of its pool', async () => {
   expect(await listResources(cloud, 'floatingips')).toHaveLength(4);
 });
 
-test("answers QuotaExceeded with Nova's and Neutron's words", async () => {
+test('the OpenStack provisioner answers QuotaExceeded with the message of Nova or Neutron', async () => {
   await cloud.ask('nova', `/os-quota-sets/${cloud.projectID}`, { quota_set: { instances: 3 } }, 'PUT');
   const ofNova = await program.refusal('CreateRequest', order('fourth'));
   expect(ofNova).toMatchObject({ reason: 'QuotaExceeded', message: expect.stringContaining('already used 3 of 3 instances') });
@@ -134,19 +134,19 @@ test("answers QuotaExceeded with Nova's and Neutron's words", async () => {
   expect(ofNeutron).toMatchObject({ reason: 'QuotaExceeded', message: expect.stringContaining('floatingip') });
 });
 
-test("fails with the cloud's words for an unknown flavor or a wrong credential", async () => {
+test("the OpenStack provisioner fails with the cloud's error message for an unknown flavor or a wrong credential", async () => {
   await expect(program.ask('CreateRequest', order('fourth', { parameters: { flavor: 'tiny' } }))).rejects.toThrow(/No flavor .*tiny/i);
   const wrong = withClouds(cloud.cloudsYaml.replace(/secret: .*/, 'secret: wrong'));
   await expect(wrong.ask('ListRequest')).rejects.toThrow('requires authentication');
 });
 
-test('leaves nothing after each order is deleted and the cluster is cleaned up', async () => {
+test('the OpenStack provisioner leaves nothing in the cloud after the DeleteRequests and the CleanUpRequest', async () => {
   await Promise.all(['first', 'second', 'balancer', 'fourth', 'fifth'].map((name) => program.ask('DeleteRequest', { order: name })));
   await program.ask('CleanUpRequest');
   expect(await listEverything(cloud)).toEqual([]);
 });
 
-test('uses a network and a floating IP that the project has, and leaves them', async () => {
+test('the OpenStack provisioner can use an existing network and floating IP of the project, and does not delete them', async () => {
   const make = async (kind: string, fields: object) =>
     z
       .record(z.string(), z.object({ id: z.string(), floating_ip_address: z.string().optional() }))

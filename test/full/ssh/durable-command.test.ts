@@ -53,7 +53,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(1);
   });
 
-  it('returns its failure, and starts again only for a higher generation number', async () => {
+  it('returns its stored failure when Temporal retries the activity, and runs again only when the workflow repeats the step', async () => {
     const script = counting(`[ -e /root/${operation}.mended ] || { echo no >&2; exit 9; }`);
     await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9, stderr: 'no\n' });
     await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9 });
@@ -64,7 +64,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(2);
   });
 
-  it('runs again after another command has undone it, but an outdated attempt is still refused', async () => {
+  it('runs again after a reset command has undone it, but still refuses a delayed attempt from before its first run', async () => {
     const script = counting('true');
     await attempt({ script, generation: 1001 });
     await attempt({ operation: `${operation}-reset`, script: 'true', undoes: [operation, 'never-run'] });
@@ -78,7 +78,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(2);
   });
 
-  it('refuses an attempt older than the last one', async () => {
+  it('refuses an attempt with a lower attempt number (generation) than the one recorded on the Machine', async () => {
     await attempt({ script: 'exit 1', generation: 3002 });
     const late = attempt({ script: counting('true'), generation: 3001 });
     await expect(late).rejects.toThrow(FencedAttemptError);

@@ -34,7 +34,7 @@ async function listed(open: OpenInventory) {
 }
 
 describe('adding a host to the inventory', () => {
-  test('checks the host and makes it free, and stores its private key only encrypted', async () => {
+  test('checks the host, lists it as free for Machines, and stores its private key only encrypted', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     const added = await add(open, host, { name: 'web-1', labels: { rack: '7' }, failureDomain: 'north' });
     expect(added).toMatchObject({
@@ -225,7 +225,7 @@ describe('a host in quarantine', () => {
     expect(await listed(open)).toEqual([{ name: 'web-1', state: 'free' }]);
   });
 
-  test('stays in quarantine if it does not answer, and a host in use is not cleaned', async () => {
+  test('stays in quarantine if it presents another SSH host key, and cleaning is refused for a host in use', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await add(open, host, { name: 'web-1' });
     await open.inventory.claim('web-1', { cluster, machine: 'demo-md-0-x' });

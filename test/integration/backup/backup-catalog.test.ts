@@ -36,7 +36,7 @@ describe('the catalog of backups', () => {
     });
   });
 
-  test('names files that are no backups or have the wrong name, and does not count them', async () => {
+  test('reports files that are not backups or have the wrong file name, and does not count them as backups', async () => {
     const good = await put('20261121-100000-aaaaaa', 1);
     await copyFile(good, good.replace('100000', '110000'));
     await writeFile(good.replace('100000', '120000'), 'something else');
@@ -57,7 +57,7 @@ describe('the catalog of backups', () => {
     });
   });
 
-  test('finds backups beside copies, renamed files and other clusters', async () => {
+  test("finds a cluster's backups although the destination also holds copies, renamed files and other clusters' backups", async () => {
     const good = await put('20261121-100000-aaaaaa', 1);
     for (const folderOfCopy of ['demo/a-copy', 'a-cluster/uid-demo']) {
       await mkdir(join(folder, folderOfCopy), { recursive: true });

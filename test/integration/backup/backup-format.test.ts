@@ -136,7 +136,7 @@ describe('writing a backup', () => {
     ],
     ['cut off', (bytes, onChunk) => onChunk(bytes.subarray(1)), /of its 300000 bytes arrived/],
     ['too long', (bytes, onChunk) => onChunk(Buffer.concat([bytes, bytes])), /larger than its announced size of 300000 bytes/],
-    ['not the announced one', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
+    ['altered in transit', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
   ])('fails without a complete file if the snapshot is %s', async ([, source, message]) => {
     const parts = sampleParts();
     const packed = packWith(parts, (onChunk) => source(parts['etcd-snapshot.db'], onChunk));
@@ -172,10 +172,10 @@ describe('an exported backup key', () => {
   test.for<readonly [string, unknown]>([
     ['not JSON', 'nothing'],
     ['another kind of file', { kind: 'Config' }],
-    ['missing its key', { ...exported, keys: [] }],
-    ['holding the wrong private key', { ...exported, keys: [{ ...key, privateKey: createBackupKey(0).privateKey }] }],
-    ['missing its private key', { ...exported, keys: [{ ...key, privateKey: 'none' }] }],
-  ])('that is %s is refused, and its content is not shown', ([, content]) => {
+    ['without any key', { ...exported, keys: [] }],
+    ['a key pair with the wrong private key', { ...exported, keys: [{ ...key, privateKey: createBackupKey(0).privateKey }] }],
+    ['without a valid private key', { ...exported, keys: [{ ...key, privateKey: 'none' }] }],
+  ])('is refused if its file is %s, and the error does not show the key', ([, content]) => {
     const text = typeof content === 'string' ? content : JSON.stringify(content);
     expect(() => parseExportedKeys(text)).toThrow(
       expect.objectContaining({ name: 'BackupKeyFileError', message: expect.not.stringContaining('MC4CAQ') }),

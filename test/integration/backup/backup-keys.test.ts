@@ -43,7 +43,7 @@ test('private backup keys are stored encrypted', async () => {
   expect(texts.some((bytes) => bytes.includes(privateKey) || bytes.includes(Buffer.from(privateKey, 'base64')))).toBe(false);
 });
 
-test('listing backups creates no backup key, so a key imported later seals the next backup', async () => {
+test('listing backups creates no backup key, so a key imported later encrypts the next backup', async () => {
   const { activities, keys } = await openBackups();
   expect(await run(() => activities.observeBackups({ cluster: demo.name, uid: demo.uid }))).toEqual({ count: 0 });
   expect(await keys.list()).toEqual([]);

@@ -21,7 +21,7 @@ describe('notifications about backups', () => {
     expect(stale({ count: 1, key: { keyId: 'k' }, newest: { id: 'b', createdAt: now + 3 * hour } })).toBeUndefined();
   });
 
-  test('are sent once for the same fault, and again after it had disappeared', () => {
+  test('are sent once while a problem lasts, and again if the problem returns', () => {
     const state = clusterWith([machine('cp-1', 'Running')]);
     const stale = recordBackupStale(state, { since: now, reasons: ['TooOld'] });
     expect(currentNotices(stale, now)).toEqual([

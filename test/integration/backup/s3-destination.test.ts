@@ -87,7 +87,7 @@ describe('an S3 server with a certificate of a private authority', () => {
 });
 
 describe('a bucket in another region', () => {
-  test.for([undefined, 'us-west-2'])('is used in its own region, whether the region is set to %s', async (region) => {
+  test.for([undefined, 'us-west-2'])('is reached in the region that S3 redirects to, if the configured region is %s', async (region) => {
     const { destination, requests } = await serve(inFrankfurt, { region });
     expect(await destination.list('demo/', signal)).toEqual([]);
     expect(requests.map((request) => request.region)).toEqual([region ?? 'us-east-1', 'eu-central-1']);

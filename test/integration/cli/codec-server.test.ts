@@ -42,7 +42,7 @@ test.each([
   ['/decode', 'no JSON', 400],
   ['/decode', '{"payloads":[{"data":"no base64"}]}', 400],
   ['/other', '{"payloads":[]}', 404],
-])('the codec server answers a request to %s with the body %s with status %d', async (path, body, status) => {
+])("a request to the codec server's path %s with the body %j gets status %d", async (path, body, status) => {
   expect((await (await start())(path, body)).status).toBe(status);
 });
 
@@ -51,8 +51,11 @@ test.each([
   [['codec-server'], { SLIPWAY_PAYLOAD_KEYS_FILE: 'canary' }, 22, 'must be the absolute path of a file'],
   [['codec-server'], { SLIPWAY_PAYLOAD_KEYS_FILE: '/canary' }, 22, 'cannot be read: ENOENT'],
   [['get', 'clusters'], { SLIPWAY_TEMPORAL_TOKEN_FILE: '/canary' }, 22, 'SLIPWAY_TEMPORAL_TOKEN_FILE names cannot be read'],
-])('slipway %j with the environment %j is refused', async (args, env, code, message) => {
-  const ended = await slipwayIn(await temporaryDirectory())(args, { env });
-  expect(ended).toMatchObject({ code, stderr: expect.stringContaining(message) });
-  expect(ended.stderr).not.toContain('canary');
-});
+])(
+  "slipway %j with the environment %j is refused as misconfigured, and the error shows no variable's value",
+  async (args, env, code, message) => {
+    const ended = await slipwayIn(await temporaryDirectory())(args, { env });
+    expect(ended).toMatchObject({ code, stderr: expect.stringContaining(message) });
+    expect(ended.stderr).not.toContain('canary');
+  },
+);

@@ -123,7 +123,7 @@ describe('a private key file', () => {
     expect({ code, sent: session.payloads }).toEqual({ code: 2, sent: [] });
   });
 
-  test('that other users can read causes a warning as in ssh, and one with Windows line ends works', async () => {
+  test('causes a warning if other users can read it, and is accepted with Windows line ends', async () => {
     const host = await lendHost();
     const path = join(folder, 'key');
     await writeFile(path, `\uFEFF${host.clientKey.privateKey.replaceAll('\n', '\r\n')}`);
@@ -198,7 +198,7 @@ describe('slipway host import', () => {
       ['--user', 'a', '--key-file', '/nowhere/key'],
       ['hosts.csv:2  /nowhere/key cannot be read'],
     ],
-  ])('refuses a whole list with %s before anything is sent', async (_, text, flags, messages) => {
+  ])('refuses the whole list of hosts, before anything is sent, if the list has %s', async (_, text, flags, messages) => {
     const { code, stderr } = await importing(text, ...flags);
     for (const message of messages) expect(stderr).toContain(message);
     expect({ code, sent: session.payloads }).toEqual({ code: 10, sent: [] });
@@ -226,7 +226,7 @@ describe('slipway host check', () => {
     });
   });
 
-  test('with --clean, removes the remains of a Machine, and those of another cluster only after a confirmation', async () => {
+  test('with --clean, removes what a Machine has left on the host, and what a foreign cluster has left only after a confirmation', async () => {
     const host = await lendHost();
     await add(host, 'one', '--trust-on-first-use');
     await inventory.inventory.update('one', (before) => ({

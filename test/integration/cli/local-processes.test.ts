@@ -84,10 +84,13 @@ describe('a background process that the CLI has recorded', () => {
     expect(isRunning(record)).toBe(true);
   });
 
-  it.each(['', '{', '{}', '{"name":"worker","pid":"1"}', '{"name":"temporal"}'])('is not found if its record contains %j', (content) => {
-    writeFileSync(join(home.run, 'worker.json'), content);
-    expect(readRecord(home, 'worker')).toBeUndefined();
-  });
+  it.each(['', '{', '{}', '{"name":"worker","pid":"1"}', '{"name":"temporal"}'])(
+    'counts as unknown if its record file has the invalid content %j',
+    (content) => {
+      writeFileSync(join(home.run, 'worker.json'), content);
+      expect(readRecord(home, 'worker')).toBeUndefined();
+    },
+  );
 });
 
 describe('starting a background process', () => {
@@ -96,7 +99,7 @@ describe('starting a background process', () => {
     await expect(child.exited).resolves.toBe('exit status 3');
   });
 
-  it('does not keep its parent process running, even if that fails before the process answers', () => {
+  it('does not keep the CLI from exiting, even if the CLI fails before the background process answers', () => {
     const request = node('setTimeout(() => undefined, 60_000)');
     const program = new URL('../../../cli/local/start-process.ts', import.meta.url).href;
     const starter = `const { startProcess } = await import('${program}');
@@ -157,13 +160,13 @@ describe("ports of Temporal's server", () => {
     },
   );
 
-  it('are stored for the next start', () => {
+  it('the chosen ports are stored for the next start', () => {
     expect(rememberedPorts(home)).toBeUndefined();
     rememberPorts(home, { port: 7300, uiPort: 8300 });
     expect(rememberedPorts(home)).toEqual({ port: 7300, uiPort: 8300 });
   });
 
-  it.each(['0', '65536', 'abc', '-1', '80.5', ''])('refuses the port "%s"', (text) => {
+  it.each(['0', '65536', 'abc', '-1', '80.5', ''])('"%s" is refused as a port number', (text) => {
     expect(() => parsePort(text, '--port')).toThrow(UsageError);
   });
 });
@@ -182,7 +185,7 @@ describe("the lock on Slipway's home folder", () => {
     expect(events.map((event) => event.slice(2))).toEqual(['in', 'out', 'in', 'out']);
   });
 
-  it('takes the lock over from a process that is gone', async () => {
+  it('is taken over from a process that is gone', async () => {
     writeFileSync(join(home.run, 'lock'), JSON.stringify({ pid: 999_999_999, identity: 'long ago' }));
     await expect(withHomeLock(home, async () => readFileSync(join(home.run, 'lock'), 'utf8'))).resolves.toContain(String(process.pid));
   });

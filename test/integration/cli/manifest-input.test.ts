@@ -108,7 +108,7 @@ test.for([
   [['a.yaml'], 'a.yaml'],
   [['a.yaml', 'b.yaml'], 'a.yaml and 1 more file'],
   [['a.yaml', 'b.yaml', 'c.yaml'], 'a.yaml and 2 more files'],
-] as const)('the files %j are called %s in messages', ([sources, name]) => {
+] as const)('messages refer to the manifest files %j as %j', ([sources, name]) => {
   expect(nameFiles(sources.map((source) => ({ source })))).toBe(name);
 });
 

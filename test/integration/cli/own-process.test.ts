@@ -32,7 +32,7 @@ it('the CLI ends without an error when the reader of its output closes the pipe'
 it.each([
   [{ FORCE_COLOR: '1' }, true],
   [{ NO_COLOR: '1', FORCE_COLOR: '1' }, false],
-])('with the variables %j, the CLI writes an error to standard error, in colour: %s, and ends with its exit code', (more, coloured) => {
+])('with the variables %j, the CLI writes an error to standard error and exits with code 2 (coloured output: %s)', (more, coloured) => {
   const { status, stdout, stderr } = spawnSync(process.execPath, [bin, 'get', 'pods'], { env: environment(more), encoding: 'utf8' });
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
   expect(stderr).toContain('does not take the kind "pods"');

@@ -15,7 +15,7 @@ afterEach(() => {
 });
 
 test.for(['my files', '100% of "it"', '$HOME ${HOME} ~', "Ben's"])(
-  'slipway ssh works if the path of the temporary folder contains %s',
+  'slipway ssh works if the path of the temporary folder contains %j',
   async (name) => {
     const temporary = join(folder, name);
     mkdirSync(temporary);

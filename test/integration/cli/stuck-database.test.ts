@@ -24,10 +24,10 @@ const interrupted = { status: 14, message: 'ListNamespaces operation failed. Fai
 const other = { status: 14, message: 'ListNamespaces operation failed. Error: database is locked (5)' };
 
 test.each([
-  ['each time', [interrupted], true],
-  ['once, because a request was cancelled', [interrupted, other], false],
-  ['never', [other], false],
-])("the CLI decides whether Temporal's database is stuck if Temporal reports an interruption %s", async (_when, errors, expected) => {
+  ['counts as stuck if every request fails with the database\'s "interrupted" error', [interrupted], true],
+  ['does not count as stuck if only the first request fails with the database\'s "interrupted" error', [interrupted, other], false],
+  ['does not count as stuck if requests fail with another error', [other], false],
+])("Temporal's database %s", async (_when, errors, expected) => {
   expect(await hasStuckDatabase(await serve(errors))).toBe(expected);
 });
 

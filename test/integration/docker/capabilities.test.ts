@@ -18,6 +18,6 @@ test.each([
   ['', '40\n'],
   ['cat: /proc/0/status: No such file or directory\n', '40\n'],
   [status('000001ffffffffff'), ''],
-])('parsing a text that is no Linux capability set returns undefined', (text, last) => {
+])('parsing Linux capabilities returns undefined if the process status %j or the highest capability number %j is invalid', (text, last) => {
   expect(missingCapabilities(text, last)).toBeUndefined();
 });

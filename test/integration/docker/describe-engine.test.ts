@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { describeEngine } from '../../../activities/docker/describe-engine.ts';
 import { listen } from '../../listen.ts';
 
-it('describing a Docker engine that does not answer returns the reason instead of failing, because simulated clusters need none', async () => {
+it('describing a Docker engine that does not answer returns the reason instead of failing, because simulated clusters work without Docker', async () => {
   const description = await describeEngine(new Docker({ socketPath: '/nowhere/docker.sock' }));
   expect(description).toEqual({
     dockerProblem: expect.stringMatching(/no Docker engine answers .*nowhere.*DOCKER_HOST/),

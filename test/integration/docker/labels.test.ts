@@ -18,14 +18,14 @@ test("the labels contain the Machine's failure domain, if it has one", () => {
 });
 
 test.each(['machine', 'machine-uid', 'role', 'owner', 'version', 'address', 'ssh-port'])(
-  'a container without the label %s is no Machine',
+  'a container without the label dev.slipway.%s is not recognized as a Machine',
   (name) => {
     const { [`dev.slipway.${name}`]: _, ...rest } = labels;
     expect(readMachineLabels(rest)).toBeUndefined();
   },
 );
 
-test('a load balancer is no Machine', () => {
+test("a load balancer's container is not recognized as a Machine", () => {
   expect(readMachineLabels({ ...clusterLabels(request.cluster), 'dev.slipway.role': 'load-balancer' })).toBeUndefined();
 });
 
@@ -46,9 +46,12 @@ describe('ownership of containers', () => {
     expect(check({ ...labels, 'dev.slipway.machine-uid': 'other' }, clusterLabels(request.cluster))).not.toThrow();
   });
 
-  test.each(['installation', 'cluster-uid', 'machine-uid'])('is refused for another %s', (name) => {
-    expect(check({ ...labels, [`dev.slipway.${name}`]: 'other' })).toThrow(OwnedByAnotherError);
-  });
+  test.each(['installation', 'cluster-uid', 'machine-uid'])(
+    'a container counts as foreign if its label dev.slipway.%s has another value',
+    (name) => {
+      expect(check({ ...labels, [`dev.slipway.${name}`]: 'other' })).toThrow(OwnedByAnotherError);
+    },
+  );
 
   test('the error for a foreign container lists its labels, and says that nothing was changed', () => {
     expect(check({ maintainer: 'somebody' })).toThrow(/^container demo-x .*no label of Slipway.*not touched, and nothing was created/);

@@ -56,7 +56,7 @@ test('a host whose cleaning was interrupted is given to no Machine until another
 
 test.each([
   ['leaves a host alone that is being cleaned', Date.now, 0],
-  ['repeats a clean that was abandoned', () => 0, 1],
+  ['repeats a cleaning that was abandoned', () => 0, 1],
 ])('the periodic check of hosts %s', async (_, since, cleans) => {
   const { inventory, host, runner } = await open();
   await setQuarantine(inventory, 'one', { at: since(), actor: quarantineActor, reason: beingCleaned });

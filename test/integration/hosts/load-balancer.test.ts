@@ -68,7 +68,7 @@ test.each<[string, Partial<Host>, RegExp]>([
     { cordoned: note },
     /^cluster demo: host lb-2 cannot run its load balancer, because it is cordoned\. Nothing was changed\./,
   ],
-  ['was not clean', { quarantined: note }, /it is in quarantine/],
+  ['is in quarantine', { quarantined: note }, /it is in quarantine/],
 ])('a load balancer claims none of its hosts if one of them %s', async (_, change, expected) => {
   const { endpoint, hosts, claims } = await start({ change });
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(expected);

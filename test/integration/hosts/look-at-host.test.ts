@@ -42,12 +42,12 @@ test.each([
     /^sudo does not let admin run commands without a password: sudo: a password is required$/,
   ],
   [
-    "asks for one in the host's language",
+    "asks for a password in the host's language",
     { sudo: 'echo "sudo: Ein Passwort ist notwendig" >&2; exit 1' },
     /^sudo does not let admin .*Ein Passwort ist notwendig$/,
   ],
   [
-    'is not for that user',
+    'does not allow the SSH user to run commands',
     { sudo: 'echo "Sorry, user admin is not allowed to execute \'/usr/bin/timeout 32 sh\' as root on rack-1." >&2; exit 1' },
     /^sudo does not let admin .*not allowed/,
   ],
@@ -66,7 +66,7 @@ test('inspecting a host distinguishes a missing sudo from one that refuses the u
 test.each([
   ['a kernel that is not Linux', { uname: 'echo FreeBSD' }, 'system', 'it runs FreeBSD, not Linux'],
   [
-    'a Mac, which lacks a command',
+    'a Mac, which lacks the timeout command',
     { sudo: 'echo "sudo: timeout: command not found" >&2; exit 1' },
     'system',
     'the host does not run Linux shell commands: sudo: timeout: command not found',
@@ -78,7 +78,7 @@ test.each([
     'the host does not run Linux shell commands: This account is currently not available.',
   ],
   [
-    'a cloud image that wants another user',
+    'a cloud image that requires logging in as another user',
     { sudo: 'echo \'Please login as the user "ubuntu" rather than the user "admin".\'; exit 142' },
     'ssh',
     'its image requires logging in as ubuntu, not as admin',

@@ -109,7 +109,7 @@ test("the uptime script prints a machine's uptime in seconds", async () => {
 
 const notAnswering = { name: 'HostPowerError', message: expect.stringContaining('does not answer 300 s after the command') };
 
-test('a host that is on after the power cycle is not switched on, and a retry gives it time to start', async () => {
+test('if a host\'s power status is still "on" after the off command, the on command is not run, and a retry does not switch the host off again', async () => {
   const { note, read } = await logOfPower();
   const restart = await unreachable({ power: { off: note('off'), on: note('on'), status: ['echo', 'on'] } });
   for (let attempt = 0; attempt < 2; attempt += 1) {
@@ -118,7 +118,7 @@ test('a host that is on after the power cycle is not switched on, and a retry gi
   }
 });
 
-test('a host that is off after the power cycle is switched on', async () => {
+test('if a host\'s power status is "off" after the off command, the on command is run', async () => {
   const { note, read } = await logOfPower();
   const restart = await unreachable({ power: { off: note('off'), on: note('on'), status: ['echo', 'off'] } });
   await expect(restart(racingClock())).rejects.toMatchObject(notAnswering);

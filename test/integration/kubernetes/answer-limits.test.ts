@@ -68,7 +68,7 @@ test.each([
   [503, true],
   [429, true],
   [403, false],
-])('an API server that answers with %i counts as busy: %s', async (code, isBusy) => {
+])('whether an API server that answers with status %i counts as busy is %s', async (code, isBusy) => {
   const { access, maintenance } = await serve((_request, response) => {
     response.statusCode = code;
     response.end(JSON.stringify({ kind: 'Status', message: 'etcdserver: leader changed' }));

@@ -47,12 +47,16 @@ test('a failed object of a ClusterResourceSet does not prevent the others, and t
 
 const webhookStarts = new ApiBusyError('https://demo:6443/api/v1', { code: 500, answer: 'failed calling webhook: connection refused' });
 test.each([
-  ['an admission webhook that does not answer yet', { Service: webhookStarts }, 'ObjectsNotAcceptedError'],
-  ['a kind that an operator defines once it runs', { Service: new UnknownKindError('v1', 'Service') }, 'ObjectsNotAcceptedError'],
-  ['a namespace that an operator creates', { Service: refusal(404) }, 'ObjectsNotAcceptedError'],
-  ['a field that is not valid', { Service: refusal(422) }, 'DeliveryError'],
-  ['one temporary and one permanent error', { Service: refusal(422), Secret: webhookStarts }, 'DeliveryError'],
-])('the error for an object of a ClusterResourceSet says whether a later attempt can succeed: %s', async (_what, answers, name) => {
+  ['retryable for an admission webhook that does not answer yet', { Service: webhookStarts }, 'ObjectsNotAcceptedError'],
+  [
+    'retryable for a kind that an operator has not defined yet',
+    { Service: new UnknownKindError('v1', 'Service') },
+    'ObjectsNotAcceptedError',
+  ],
+  ['retryable for a namespace that does not exist yet', { Service: refusal(404) }, 'ObjectsNotAcceptedError'],
+  ['permanent for an invalid field', { Service: refusal(422) }, 'DeliveryError'],
+  ['permanent if one object fails temporarily and another permanently', { Service: refusal(422), Secret: webhookStarts }, 'DeliveryError'],
+])('the error from applying the objects of a ClusterResourceSet is %s', async (_what, answers, name) => {
   const { api } = apiThat(answers);
   const delivered = deliverObjects({ ...request, api, objects: objectsOf('Service', 'Secret'), strategy: 'Reconcile' });
   await expect(delivered).rejects.toMatchObject({ name });
@@ -67,7 +71,7 @@ test.each([
 });
 
 test.each(['a: {', 'just text', 'kind: A\nmetadata: {name: a}', 'apiVersion: v1\nkind: A', `a: &a [x]\n${'b: [*a, *a]\n'.repeat(2)}`])(
-  'reading Kubernetes objects returns undefined for a text that contains anything else: %s',
+  "parsing a ClusterResourceSet's text returns undefined for %j, which is not a valid list of Kubernetes objects",
   (text) => {
     expect(readObjects(text)).toBeUndefined();
   },

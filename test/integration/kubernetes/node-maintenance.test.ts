@@ -20,7 +20,7 @@ const release = { metadata: { name: 'kube-controller-manager', resourceVersion: 
 
 test.each([
   ['releases a Lease that it holds', 'cp-a_1f', 200, [release]],
-  ['keeps the Lease of a Node whose name begins the same', 'cp-ab_1f', 200, []],
+  ["keeps the Lease of another Node whose name has the deleted Node's name as a prefix", 'cp-ab_1f', 200, []],
   ['succeeds if another process takes the Lease meanwhile', 'cp-a_1f', 409, [release]],
 ])('deleting a Node %s', async (_rule, holderIdentity, patchStatus, expected) => {
   const patches: unknown[] = [];
@@ -56,11 +56,14 @@ async function serveNode(taints: readonly object[], conflicts: number) {
 test.each([
   ['taintBreakfix', [], [foreign, breakfixTaint]],
   ['uncordon', [breakfixTaint], [foreign]],
-] as const)('%s keeps a taint that another writer sets at the same time', async (call, before, after) => {
-  const { access, maintenance, node } = await serveNode(before, 1);
-  await maintenance[call](access, 'a', signal);
-  expect(node.taints).toEqual(after);
-});
+] as const)(
+  "%s(), which changes a Node's taint for manual repair, keeps a taint that another client sets at the same time",
+  async (call, before, after) => {
+    const { access, maintenance, node } = await serveNode(before, 1);
+    await maintenance[call](access, 'a', signal);
+    expect(node.taints).toEqual(after);
+  },
+);
 
 test('tainting a Node fails if every patch meets a conflict, instead of leaving the taint out', async () => {
   const { access, maintenance } = await serveNode([], Infinity);

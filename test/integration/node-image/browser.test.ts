@@ -16,20 +16,24 @@ function program(folder: string, name: string, mode = 0o755): string {
   return path;
 }
 
-describe('which browser set-up uses', () => {
+describe('choosing the browser for the Web UI tests', () => {
   const chrome = program('chrome', 'google-chrome');
   const chromium = program('chromium', 'chromium');
   program('file', 'chromium', 0o644);
   const inFolder = (name: string) => join(scratch, name);
 
   test.each<[string, NodeJS.ProcessEnv, string | undefined]>([
-    ['none if PATH has no browser', { PATH: scratch }, undefined],
-    ['none if PATH is not set', {}, undefined],
-    ['Chromium before Chrome, in any order of PATH', { PATH: `${inFolder('chrome')}:${inFolder('chromium')}` }, chromium],
-    ['Chrome', { PATH: inFolder('chrome') }, chrome],
-    ['not a file that is not executable', { PATH: inFolder('file') }, undefined],
-    ['the one that the variable names', { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: chrome }, chrome],
-    ['none if the named one is missing', { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: '/nowhere' }, undefined],
+    ['finds no browser if PATH has none', { PATH: scratch }, undefined],
+    ['finds no browser if PATH is not set', {}, undefined],
+    ['prefers Chromium, even if Chrome comes first on PATH', { PATH: `${inFolder('chrome')}:${inFolder('chromium')}` }, chromium],
+    ['uses Chrome if it is the only browser on PATH', { PATH: inFolder('chrome') }, chrome],
+    ['ignores a file that is not executable', { PATH: inFolder('file') }, undefined],
+    ['prefers the browser that SLIPWAY_TEST_BROWSER names', { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: chrome }, chrome],
+    [
+      'finds no browser if the path in SLIPWAY_TEST_BROWSER does not exist',
+      { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: '/nowhere' },
+      undefined,
+    ],
   ])('%s', (_, env, expected) => {
     expect(findBrowser(env, 'linux')).toBe(expected);
   });
@@ -44,8 +48,13 @@ describe('a missing browser', () => {
 
   test.each<[string, Partial<BrowserFacts>, RegExp, RegExp]>([
     ['a user without root is told what root can install', { root: false }, /only root may install/, /apt-get install chromium/],
-    ['on another system the user is told to install one', { debian: false }, /none on PATH/, /install Chromium or Google Chrome/],
-    ['a wrong path in the variable is reported', { named: '/nowhere' }, /SLIPWAY_TEST_BROWSER names \/nowhere/, /correct it/],
+    [
+      'on a system other than Debian, the user is told to install Chromium or Chrome',
+      { debian: false },
+      /none on PATH/,
+      /install Chromium or Google Chrome/,
+    ],
+    ['a wrong path in SLIPWAY_TEST_BROWSER is reported', { named: '/nowhere' }, /SLIPWAY_TEST_BROWSER names \/nowhere/, /correct it/],
   ])('%s', (_, facts, what, next) => {
     const expected = { code: 18, message: expect.stringMatching(what), next: expect.arrayContaining([expect.stringMatching(next)]) };
     expect(() => requireInstallable({ ...may, ...facts })).toThrow(expect.objectContaining(expected));
@@ -60,7 +69,7 @@ describe('whether set-up looks for a browser', () => {
     [['--for-tests'], { SLIPWAY_TEST_FULL: '1' }, true],
     [['--only', 'tools', '--for-tests'], { SLIPWAY_TEST_FULL: '1' }, true],
     [['--only', 'browser'], {}, true],
-  ])('with the arguments %j and the variables %j, it looks for one: %s', (argv, env, expected) => {
+  ])('with the arguments %j and the variables %j, the answer is %s', (argv, env, expected) => {
     expect(parseSetupArguments(argv, env).only.has('browser')).toBe(expected);
   });
 });
@@ -71,6 +80,9 @@ test.each([
   [['--for-tests', '--kubernetes-version', releaseBefore], {}, []],
   [['--for-tests', '--only', 'tools'], {}, []],
   [['--kubernetes-version', 'v1.35.12', '--kubernetes-version', 'v1.36.8'], {}, ['v1.36.8']],
-])('set-up with the arguments %j and the variables %j also prepares machine images of the versions %j', (argv, env, expected) => {
-  expect(parseSetupArguments(argv, env).otherVersions).toEqual(expected);
-});
+])(
+  'with the arguments %j and the variables %j, the extra Kubernetes versions for which set-up prepares machine images are %j',
+  (argv, env, expected) => {
+    expect(parseSetupArguments(argv, env).otherVersions).toEqual(expected);
+  },
+);

@@ -36,12 +36,12 @@ describe('what set-up does about the Docker engine on the host', () => {
       /DOCKER_HOST or the current context/,
       /docker context use default/,
     ],
-    ['macOS', { os: 'darwin' }, /no Docker engine answers/, /colima/],
-    ['not root, nothing installed', { root: false }, /only root may/, /apt-get install docker\.io/],
-    ['not root, stopped', { root: false, daemon: true }, /only root may/, /systemctl start docker/],
-    ['root without apt', { debian: false }, /has no apt/, /docs\.docker\.com/],
+    ['no engine answers on macOS', { os: 'darwin' }, /no Docker engine answers/, /colima/],
+    ['the user is not root, and Docker is not installed', { root: false }, /only root may/, /apt-get install docker\.io/],
+    ['the user is not root, and the engine is stopped', { root: false, daemon: true }, /only root may/, /systemctl start docker/],
+    ['Docker is not installed, and the host has no apt', { debian: false }, /has no apt/, /docs\.docker\.com/],
     ['an engine that is too old', { engine: { ...ready, version: '19.03.15' } }, /19\.03\.15 is too old/, /upgrade/],
-    ['Windows containers', { engine: { ...ready, os: 'windows' } }, /windows containers/, /Linux containers/],
+    ['the engine runs Windows containers', { engine: { ...ready, os: 'windows' } }, /windows containers/, /Linux containers/],
   ])('explains what to do, and changes nothing, in this case: %s', (_, facts, what, next) => {
     const problem = problemOf(() => decideEngine({ ...debianRoot, ...facts }));
     expect(problem.code).toBe(exitCodes.docker);

@@ -113,7 +113,7 @@ describe('versions in the output of programs', () => {
     ['1.9.7', '1.25.0', -1],
     ['1.25.10', '1.25.9', 1],
     ['1.25', '1.25.0', 0],
-  ])('compares Go %s with %s', (left, right, sign) => {
+  ])('comparing Go %s with %s gives %i (-1 older, 0 equal, 1 newer)', (left, right, sign) => {
     expect(Math.sign(compareGoVersions(left, right))).toBe(sign);
   });
 
@@ -125,7 +125,7 @@ describe('versions in the output of programs', () => {
     ['v1.34.4-rc.1', 'v1.34.4', false],
     ['v1.34.4+k3s1', 'v1.34.4', false],
     ['temporal version 0.0.0-DEV (Server 1.29.1)', 'v1.5.1', false],
-  ])('in the output "%s", version %s is found: %s', (answer, version, expected) => {
+  ])('whether the output %j names exactly version %s is %s', (answer, version, expected) => {
     expect(namesVersion(answer, version)).toBe(expected);
   });
 });

@@ -10,19 +10,23 @@ const locked = {
 };
 const yaml = { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-a' } };
 
-describe('whether the npm packages are installed', () => {
+describe("set-up's comparison of the installed npm packages with the lock file", () => {
   test.each([
-    ['all are installed, except an optional one for another system', { packages: yaml }, true],
-    ['one more package is installed than the lock file has', { packages: { ...yaml, 'node_modules/extra': { version: '1.0.0' } } }, true],
-    ['nothing is installed', {}, false],
-    ['one has another version', { packages: { 'node_modules/yaml': { version: '2.9.0', integrity: 'sha512-a' } } }, false],
-    ['one has other content', { packages: { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-z' } } }, false],
+    ['passes if only an optional package for another system is missing', { packages: yaml }, true],
+    ['passes if an extra package is installed', { packages: { ...yaml, 'node_modules/extra': { version: '1.0.0' } } }, true],
+    ['fails if nothing is installed', {}, false],
+    ['fails if a package has another version', { packages: { 'node_modules/yaml': { version: '2.9.0', integrity: 'sha512-a' } } }, false],
     [
-      'an optional one has another version',
+      'fails if a package has another integrity hash',
+      { packages: { 'node_modules/yaml': { version: '2.9.1', integrity: 'sha512-z' } } },
+      false,
+    ],
+    [
+      'fails if an optional package has another version',
       { packages: { ...yaml, 'node_modules/binding-darwin': { version: '0.9.0', integrity: 'sha512-b' } } },
       false,
     ],
-  ])('are judged against the lock file if %s: %o', (_, installed, expected) => {
+  ])('%s', (_, installed, expected) => {
     expect(isInstalled(locked, installed)).toBe(expected);
   });
 });

@@ -25,7 +25,7 @@ test('set-up requires PostgreSQL only if it prepares for the tests', () => {
 test.each([
   [{ root: false, apt: true }, 'sudo apt-get install postgresql'],
   [{ root: true, apt: false }, 'put its initdb on PATH'],
-])('on a host with %j, the user is told how to install PostgreSQL', (facts, next) => {
+])('if set-up cannot install PostgreSQL itself (host: %j), the error suggests %j', (facts, next) => {
   const expected = { code: 19, next: expect.arrayContaining([expect.stringContaining(next)]) };
   expect(() => requirePostgresqlInstallable(facts)).toThrow(expect.objectContaining(expected));
 });

@@ -55,7 +55,7 @@ describe('error messages of set-up', () => {
     ['old Go', goProblem({ found: '1.19.8', minimum: '1.25.0', parts: ['kubernetes'], withPip: [] })],
     ['registry', registryProblem({ registry: 'the npm registry', evidence: 'E403' })],
     ['step', stepProblem({ step: 'etcd v3.6.5', evidence: 'exit status 1', log: '/c/logs/etcd.log' })],
-  ])('explains what to do for %s', async (name, problem) => {
+  ])('the message for the problem %j matches its golden file', async (name, problem) => {
     const golden = `../../golden/node-image/problem-${name.replace(' ', '-')}.txt`;
     await expect(`${problem.render()}\n`).toMatchFileSnapshot(golden);
   });
@@ -74,7 +74,7 @@ describe('arguments of set-up', () => {
     expect(wanted).toMatchObject({ check: false, help: false, kubernetesVersion: versions.kubernetes });
   });
 
-  test('accepts scopes and a Kubernetes version', () => {
+  test('accepts the parts to prepare (--only) and a Kubernetes version', () => {
     const argv = ['--check', '--only', 'image', '--only=tools', '--kubernetes-version', 'v1.33.13'];
     const wanted = parseSetupArguments(argv);
     expect([...wanted.only]).toEqual(['tools', 'image']);

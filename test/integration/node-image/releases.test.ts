@@ -78,7 +78,7 @@ describe('downloads of official releases', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  test('releasesReachable is true only if a site with published files answers', async () => {
+  test('release downloads count as reachable only if a site with published files answers', async () => {
     expect(await releasesReachable(publishedAt(site))).toBe(true);
     expect(await releasesReachable(publishedAt('http://127.0.0.1:1'))).toBe(false);
     expect(await releasesReachable([])).toBe(false);
@@ -88,13 +88,13 @@ describe('downloads of official releases', () => {
 describe('checksum files', () => {
   const sum = digest('x');
   test.each([
-    ['a file with only a digest', `${sum}\n`, 'a.tgz', sum],
-    ['a file with two columns', `${digest('y')}  b.tgz\n${sum}  a.tgz\n`, 'a.tgz', sum],
-    ['a line with binary mode and a folder', `${sum} *dist/a.tgz\n`, 'a.tgz', sum],
-    ['a list of other files', `${sum}  b.tgz\n`, 'a.tgz', undefined],
-    ["a proxy's error page", '<html>sign in</html>', 'a.tgz', undefined],
-    ['a digest of the wrong length', 'abc123', 'a.tgz', undefined],
-  ])('finds the digest, or none, in %s', (_, text, name, expected) => {
+    ['the digest of a download is found in a file with only a digest', `${sum}\n`, 'a.tgz', sum],
+    ['the digest of a download is found in a list of digests and file names', `${digest('y')}  b.tgz\n${sum}  a.tgz\n`, 'a.tgz', sum],
+    ['the digest of a download is found if its name has a "*" and a folder in front', `${sum} *dist/a.tgz\n`, 'a.tgz', sum],
+    ['no digest is found in a list that names only other files', `${sum}  b.tgz\n`, 'a.tgz', undefined],
+    ["no digest is found in a proxy's error page", '<html>sign in</html>', 'a.tgz', undefined],
+    ['a digest of the wrong length is ignored', 'abc123', 'a.tgz', undefined],
+  ])('%s', (_, text, name, expected) => {
     expect(findChecksum(text, name)).toBe(expected);
   });
 });

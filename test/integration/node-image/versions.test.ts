@@ -42,7 +42,7 @@ describe('Kubernetes releases', () => {
     expect(() => releaseOf(text)).toThrow(/must be a full release such as v1\.\d+\.\d+/);
   });
 
-  test('the error for a minor version without a row lists the available ones', () => {
+  test('the error for a minor version that the table of releases lacks lists the available versions', () => {
     expect(() => releaseOf('v1.20.0')).toThrow(/no etcd, CoreDNS and pause .* are pinned for v1\.20.*v1\.33, v1\.34/);
   });
 });

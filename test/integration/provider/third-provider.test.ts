@@ -16,7 +16,7 @@ const systemctl = '#!/bin/sh\nif [ "$1" = is-system-running ]; then echo running
 const sudo = '#!/bin/sh\nshift\nexec "$@"\n';
 
 /** Adds a provider that the product does not know to the table of providers, and creates Machines with it. */
-describe('a provider that is not part of the product', () => {
+describe('a third-party provider, written for this test', () => {
   const folder = scratchOfFile();
   writeFileSync(join(folder, 'systemctl'), systemctl, { mode: 0o755 });
   writeFileSync(join(folder, 'sudo'), sudo, { mode: 0o755 });

@@ -30,19 +30,27 @@ test.each<readonly [what: string, script: string, reason: string | RegExp]>([
   ],
   ['is killed', 'kill -9 $$', 'sh was killed by SIGKILL'],
   ['prints nothing', 'true', 'sh printed no answer'],
-  ['prints nonsense', String.raw`printf '<html>\033[2J502'`, 'printed something other than one JSON value (<html> [2J502)'],
+  [
+    'prints something other than JSON',
+    String.raw`printf '<html>\033[2J502'`,
+    'printed something other than one JSON value (<html> [2J502)',
+  ],
   ['prints a megabyte', 'head -c 1048576 /dev/zero', 'printed more than 512 KiB to standard output, and was stopped'],
   ['prints without end', 'yes', 'printed more than 512 KiB'],
-  ['complains with a megabyte', 'yes | head -c 1048576 >&2; echo last >&2; exit 1', /it said: y \| y \| y \| y \| last$/],
-  ['answers another request', `echo '{${version}, "kind": "DeleteAnswer"}'`, /not valid \(kind: .*"ListAnswer"; machines: /],
-  ['answers in another version', `echo '{"apiVersion": "v9", "kind": "ListAnswer", "machines": []}'`, /not valid \(apiVersion: /],
-  ['repeats a secret', 'echo "login with $TOKEN failed" >&2; exit 1', /it said: login with \[removed: secret\] failed$/],
-])('a provisioner that %s gives a clear reason', async (_what, script, reason) => {
+  ['writes a megabyte to standard error', 'yes | head -c 1048576 >&2; echo last >&2; exit 1', /it said: y \| y \| y \| y \| last$/],
+  ['answers with the wrong kind', `echo '{${version}, "kind": "DeleteAnswer"}'`, /not valid \(kind: .*"ListAnswer"; machines: /],
+  ['answers with another apiVersion', `echo '{"apiVersion": "v9", "kind": "ListAnswer", "machines": []}'`, /not valid \(apiVersion: /],
+  [
+    'fails and prints a secret, which the error hides',
+    'echo "login with $TOKEN failed" >&2; exit 1',
+    /it said: login with \[removed: secret\] failed$/,
+  ],
+])('the error says what went wrong if a provisioner program %s', async (_what, script, reason) => {
   const pool = poolOf(script, { env: [{ name: 'TOKEN', value: 'canary', isSecret: true }] });
   await expect(callProvisioner(pool, list, signal)).rejects.toThrow(reason);
 });
 
-test('a provisioner that does not exist is named', async () => {
+test('the error for a provisioner program that does not exist names its path', async () => {
   await expect(callProvisioner(poolOf('', { command: '/nowhere/cloud' }), list, signal)).rejects.toThrow(
     /\/nowhere\/cloud ended with status 127 \(.*cannot be run on the worker's host\)/,
   );
@@ -70,14 +78,14 @@ test('a provisioner ends with its children when the worker is killed', async () 
   await child.ended();
 });
 
-test("a provisioner gets the request and its variables, and none of Slipway's", async () => {
+test("a provisioner program gets the request and its configured environment variables, and none of Slipway's own variables", async () => {
   vi.stubEnv('SLIPWAY_STORE_KEY', 'canary');
   onTestFinished(() => void vi.unstubAllEnvs());
   const pool = poolOf('echo "$(cat) $REGION <$SLIPWAY_STORE_KEY>" >&2; exit 1', { env: [{ name: 'REGION', value: 'north' }] });
   await expect(callProvisioner(pool, list, signal)).rejects.toThrow(/v1alpha1","pool":"cloud","kind":"ListRequest".* north <>$/);
 });
 
-test('the manual shows the provisioner that the tests run', async () => {
+test('the example provisioner in the documentation is the one that the tests run', async () => {
   const [page, program] = await Promise.all(
     ['docs/provisioners.md', 'examples/provisioners/containers.sh'].map((path) =>
       readFile(new URL(`../../../${path}`, import.meta.url), 'utf8'),
@@ -86,7 +94,7 @@ test('the manual shows the provisioner that the tests run', async () => {
   expect(page).toContain(program);
 });
 
-test('slipway-openstack runs without being on PATH, and refuses wrong parameters before it needs the client', async () => {
+test('slipway-openstack runs without being on PATH, and refuses wrong parameters before it needs the OpenStack client', async () => {
   const pool = poolOf('', { command: 'slipway-openstack', args: [], env: [{ name: 'PATH', value: await temporaryDirectory() }] });
   const tags = { 'slipway-installation': 'a', 'slipway-pool': 'cloud', 'slipway-cluster': 'b' };
   const cluster = { name: 'prod', uid: 'b', apiServerPort: 6443, podCIDR: '10.244.0.0/16' };

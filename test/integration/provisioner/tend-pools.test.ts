@@ -83,7 +83,7 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
   };
 }
 
-test('a provisioner that is killed half-way gets the same order again, and a deleted cluster leaves nothing', async () => {
+test('a provisioner that is killed while it creates a machine gets the same request again, and a deleted cluster leaves nothing', async () => {
   const cloud = await openCloud();
   await cloud.write('CreateRequest', 'kill -9 $$');
   await cloud.start();
@@ -101,7 +101,7 @@ test('a provisioner that is killed half-way gets the same order again, and a del
   expect(await cloud.inventory.pools.listKeys()).toEqual(['pools/cloud/listing.json', 'pools/cloud/pool']);
 });
 
-test("a refusal is reported in the cloud's words, its half machine is removed, and its order ends when no cluster asks any more", async () => {
+test('if the cloud refuses a machine, its message is reported, the partly created machine is removed, and retries end when no cluster needs the machine', async () => {
   const cloud = await openCloud();
   await cloud.write('CreateRequest', `answer '"Refusal", "reason": "QuotaExceeded", "message": "20 of 20 cores"'`);
   await cloud.start();
@@ -112,7 +112,7 @@ test("a refusal is reported in the cloud's words, its half machine is removed, a
   expect((await cloud.calls()).filter((kind) => kind === 'CreateRequest')).toHaveLength(2);
 });
 
-test('a machine that shows another host key than that of its user data never becomes a host, and is removed', async () => {
+test('a provisioned machine whose SSH host key differs from the one in its user data never becomes a host, and is removed', async () => {
   const cloud = await openCloud({ timeoutMs: 20_000 });
   await cloud.start();
   await cloud.claim(1);
@@ -123,7 +123,7 @@ test('a machine that shows another host key than that of its user data never bec
   expect(await cloud.inventory.list()).toEqual([]);
 });
 
-test('a request above maxMachines orders nothing, and minMachines orders spare machines', async () => {
+test("a request that would exceed a pool's maxMachines creates no machine, and minMachines creates spare machines", async () => {
   const cloud = await openCloud({ minMachines: 2, maxMachines: 2 });
   await cloud.start();
   expect(await cloud.claim(3)).toMatch(/^NoHostError: .*has 0 of at most 2 machines \(maxMachines\), and 3 more are needed/);
@@ -145,7 +145,7 @@ test('a machine that no cluster knows is listed with its age, and stays until a 
   expect(await cloud.machines()).toEqual([]);
 });
 
-test('another worker takes the lease of one that has stopped renewing it', async () => {
+test('a Temporal worker takes over the provisioning lease that another worker has stopped renewing', async () => {
   const store = await openFileStore(await temporaryDirectory());
   await store.put('provisioning/lease/7', Buffer.from('last beat'));
   let terms: readonly string[] = [];
@@ -155,7 +155,7 @@ test('another worker takes the lease of one that has stopped renewing it', async
   expect(terms).toEqual(['provisioning/lease/8']);
 });
 
-test('machines for a load balancer are ordered with the others, and only made once the provisioner has prepared an endpoint', async () => {
+test("machines for a load balancer are requested with the cluster's other machines, and created only once the provisioner has prepared an API endpoint", async () => {
   const cloud = await openCloud({}, { endpoint: { port: 443, ordered: { pool: 'cloud', replicas: 2 } } });
   await cloud.start();
   expect(await cloud.claim(1)).toBe('HostsOrderedError: pool cloud is making 3 machines');

@@ -45,7 +45,7 @@ describe('adding a member to the simulated etcd', () => {
     expect(refusal(addLearner(drive.cluster, machine))).toBeUndefined();
   });
 
-  test('is refused beside a learner or with an address that another member has', () => {
+  test('is refused while another member is a learner, or if another member has the same address', () => {
     const drive = runningCluster(1);
     const [a, b] = [drive.addMachine('a', 'control-plane'), drive.addMachine('b', 'control-plane')];
     const added = addLearner(drive.cluster, a);

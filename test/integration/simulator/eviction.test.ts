@@ -30,11 +30,11 @@ function evictFirst(drive: Drive): unknown {
   return drive.ask('evictPod', { namespace, name: pod?.name ?? 'none' });
 }
 
-describe('the eviction API', () => {
+describe('the simulated eviction API, with PodDisruptionBudgets', () => {
   test.each([
     { what: 'no budget', objects: [], status: 201 },
-    { what: 'a budget with room', objects: [budget('b', { minAvailable: 2 })], status: 201 },
-    { what: 'a budget without room', objects: [budget('b', { minAvailable: 3 })], status: 429 },
+    { what: 'a budget that allows a disruption', objects: [budget('b', { minAvailable: 2 })], status: 201 },
+    { what: 'a budget that allows no further disruption', objects: [budget('b', { minAvailable: 3 })], status: 429 },
     { what: 'a budget of zero unavailable Pods', objects: [budget('b', { maxUnavailable: 0 })], status: 429 },
     { what: "another app's budget", objects: [budget('b', { maxUnavailable: 0 }, 'other')], status: 201 },
     { what: 'two budgets', objects: [budget('a', { maxUnavailable: 3 }), budget('b', { maxUnavailable: 3 })], status: 500 },

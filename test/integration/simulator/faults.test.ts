@@ -4,7 +4,7 @@ import { chooseTiming } from '../../../simulator/rules/timing.ts';
 import { runningCluster } from './support/drive.ts';
 
 describe('a fault injected into the simulator', () => {
-  test('affects only its operation and machine, and as often as requested', () => {
+  test('affects only the named operation and machine, and only as many times as requested', () => {
     const drive = runningCluster(1, 2);
     const effect = { kind: 'fail', message: 'on purpose' } as const;
     drive.ask('control/addFault', { id: 'f', operation: 'listMembers', machine: 'cp-1', effect, times: 2 });
@@ -33,7 +33,7 @@ describe('a fault injected into the simulator', () => {
     { effect: { kind: 'hang', after: true }, delivery: 'never', cordoned: true },
     { effect: { kind: 'late', milliseconds: 500 }, delivery: 'late', cordoned: true },
   ] as const)(
-    'with the effect $effect, the answer arrives $delivery, and the call has taken effect: $cordoned',
+    'of the form $effect makes the answer to a cordon call arrive $delivery (Node cordoned afterwards: $cordoned)',
     ({ effect, delivery, cordoned }) => {
       const drive = runningCluster(1, 1);
       drive.ask('control/addFault', { id: 'f', operation: 'cordonNode', effect, times: 1 });

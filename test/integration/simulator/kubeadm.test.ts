@@ -6,7 +6,7 @@ function seconds(startup: number, startupJitter = 0) {
 }
 
 describe('simulated kubeadm init', () => {
-  test('takes the durations of the manifest, plus those of etcd, HAProxy and the kubelet', () => {
+  test('takes the simulated times that the manifest configures, plus the start-up times of etcd, HAProxy and the kubelet', () => {
     const drive = firstMachine('cp-1', { vm: seconds(2), etcd: seconds(3), apiServer: seconds(4), node: seconds(5) });
     expect(drive.ask('waitForSsh', { machine: 'cp-1', waitMs: 0 })).toMatchObject({ done: false });
     expect(drive.startKubeadm('cp-1', 'init')).toMatchObject({ name: 'SshUnreachableError' });

@@ -15,7 +15,7 @@ function bareCluster(): Drive {
 }
 const readiness = ({ cluster: { nodes } }: Drive) => Object.fromEntries(nodes.map(({ name, ready }) => [name, ready]));
 
-test('no Node is Ready without a network add-on, and each becomes Ready in its own time with one', () => {
+test('no simulated Node is Ready without a network add-on, and once one is applied, each Node becomes Ready after its own delay', () => {
   const drive = bareCluster();
   drive.wait(2000);
   expect(readiness(drive)).toEqual({ 'cp-1': 'False', 'w-1': 'False' });
@@ -59,11 +59,11 @@ const flannel = flannelObjects({ podCIDR: '10.244.0.0/16', image: 'flannel', api
 const read = (manifests: string): readonly unknown[] => parseAllDocuments(manifests).map((document): unknown => document.toJS());
 
 test.each([
-  { what: "Slipway's own", objects: flannel, brings: 1 },
-  { what: 'one that configures the container runtime', objects: read(NETWORK), brings: 1 },
-  { what: "Calico's operator", objects: read(operator), brings: 1 },
-  { what: 'another DaemonSet', objects: read(logs), brings: 0 },
-  { what: 'a Namespace', objects: read(NAMESPACE), brings: 0 },
-])('the simulator decides by its objects whether a manifest is a network add-on: $what', ({ objects, brings }) => {
+  { what: "recognizes Slipway's flannel manifest", objects: flannel, brings: 1 },
+  { what: "recognizes a manifest that configures the container runtime's network", objects: read(NETWORK), brings: 1 },
+  { what: "recognizes Calico's operator", objects: read(operator), brings: 1 },
+  { what: 'does not count an unrelated DaemonSet', objects: read(logs), brings: 0 },
+  { what: 'does not count a Namespace', objects: read(NAMESPACE), brings: 0 },
+])('the simulator $what as a network add-on', ({ objects, brings }) => {
   expect(objects.filter(makesNodesReady)).toHaveLength(brings);
 });

@@ -47,13 +47,13 @@ beforeEach(async () => {
 
 describe('running a command over SSH', () => {
   test.each([
-    ['an exit code', 'echo out; echo err >&2; exit 7', { exitCode: 7, stdout: 'out\n', stderr: 'err\n' }],
-    ['a signal', 'kill -KILL $$', { exitCode: 137 }],
-    ['a syntax error', 'if', { exitCode: 2 }],
-    ['no input at all', 'wc -c', { exitCode: 0, stdout: '0\n' }],
-    ['quotes and blanks', `printf '%s|' "a b" 'c"d' $(echo e f)`, { stdout: 'a b|c"d|e|f|' }],
-    ['no arguments of its own', 'echo "$#"', { stdout: '0\n' }],
-  ])('returns the result of a script with %s', async (_, script, expected) => {
+    ['exits with code 7', 'echo out; echo err >&2; exit 7', { exitCode: 7, stdout: 'out\n', stderr: 'err\n' }],
+    ['is killed by a signal', 'kill -KILL $$', { exitCode: 137 }],
+    ['has a syntax error', 'if', { exitCode: 2 }],
+    ['reads its empty standard input', 'wc -c', { exitCode: 0, stdout: '0\n' }],
+    ['contains quotes and blanks', `printf '%s|' "a b" 'c"d' $(echo e f)`, { stdout: 'a b|c"d|e|f|' }],
+    ['counts its arguments, of which it gets none', 'echo "$#"', { stdout: '0\n' }],
+  ])('returns the result of a script that %s', async (_, script, expected) => {
     await expect(runner.run(server.target, script, options())).resolves.toMatchObject(expected);
   });
 
@@ -155,7 +155,7 @@ describe('the SSH connection', () => {
     await expect(runner.run(server.target, 'true', options())).rejects.toThrow(HostKeyChangedError);
   });
 
-  it('the error says that the client key was refused', async () => {
+  it('fails with an error that says so if the server refuses the client key', async () => {
     const clientKey = createKeyPair();
     runner = makeRunner({ clientKey });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
@@ -223,7 +223,7 @@ describe('the SSH connection', () => {
     expect(server.accepted()).toBe(2);
   });
 
-  it('the error says that the Machine accepts no more sessions', async () => {
+  it('fails with an error that says so if the Machine accepts no more sessions', async () => {
     await runner.run(server.target, 'true', options());
     server.refuseSessions();
     const running = runner.run(server.target, 'true', options());
@@ -243,7 +243,7 @@ describe('the SSH connection', () => {
     });
   });
 
-  it('is closed when its cluster is forgotten, and not for another cluster', async () => {
+  it('is closed when the connections of its cluster are dropped, but not when those of another cluster are', async () => {
     await runner.run(server.target, 'true', options());
     runner.forget('cluster-2');
     await runner.run(server.target, 'true', options());

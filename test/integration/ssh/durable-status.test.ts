@@ -24,9 +24,12 @@ describe('parsing the systemd status of a remote command', () => {
     ],
     ['a failed unit whose process succeeded', ['failed', 'protocol', 'exited', '0'], 1, 'err\nslipway: ended by systemd: protocol\n'],
     ['a unit that never started a process', ['failed', 'resources', '', ''], 255, 'err\nslipway: could not be run: resources\n'],
-  ] as const)('reads how a remote command ended: %s', (_, [verdict, result, code, status], exitCode, stderr) => {
-    expect(ended(verdict, result, code, status)).toEqual({ exitCode, stdout: 'out', stderr });
-  });
+  ] as const)(
+    'derives the exit code and error output from this outcome of the unit: %s',
+    (_, [verdict, result, code, status], exitCode, stderr) => {
+      expect(ended(verdict, result, code, status)).toEqual({ exitCode, stdout: 'out', stderr });
+    },
+  );
 
   it('returns undefined for an incomplete record', () => {
     expect(parseDurableStatus('')).toBeUndefined();

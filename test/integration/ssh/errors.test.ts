@@ -44,7 +44,7 @@ describe('SSH errors', () => {
     expect(message).toMatch(/refused the SSH key for admin .* ~admin\/\.ssh\/authorized_keys/);
   });
 
-  it('show the end of the output without secrets', () => {
+  it("include the end of the command's output, with secrets removed", () => {
     const error = new commandErrors.CommandFailedError({ target, what: 'kubeadm init', result, next: 'Retry.' });
     expect(error.message).toContain(
       'kubeadm init failed with exit code 3: --token [removed: bootstrap token]. Its last lines:\none\ntwo\n--token [removed: bootstrap token]\n',

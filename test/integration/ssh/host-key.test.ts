@@ -16,8 +16,8 @@ describe('parsing a pinned SSH host key', () => {
   });
 
   test.each([
-    ['nothing', ''],
-    ['a key of another type', createKeyPair('ecdsa').publicKey],
+    ['an empty line', ''],
+    ['a key that is not ed25519', createKeyPair('ecdsa').publicKey],
     ['a truncated key', createKeyPair().publicKey.slice(0, 60)],
     ['a key whose content has another type than its prefix', `ssh-ed25519 ${createKeyPair('ecdsa').publicKey.split(' ')[1]}`],
     ['a private key', createKeyPair().privateKey],

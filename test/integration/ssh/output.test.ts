@@ -53,7 +53,7 @@ describe("splitting a command's output into lines", () => {
     );
   });
 
-  it('returns a line without an end in parts', () => {
+  it('returns a very long line in parts, without waiting for its line break', () => {
     const lines: string[] = [];
     const splitter = createLineSplitter((line) => lines.push(line));
     splitter.push(Buffer.alloc(100_000, 'x'));
@@ -95,7 +95,7 @@ describe("the reader of a remote command's framed output", () => {
   });
 
   test.each(['hello\n', 'q 3\nabc', 'o -1\n', 'o 12345678901\n', 'o 1048577\n', 'o three\n', 'a line that never ends at all'])(
-    'refuses %j',
+    'refuses %j, which has no valid frame header',
     (sent) => {
       expect(() => createFrameReader()(Buffer.from(FRAMES_BEGIN + sent))).toThrow(FrameError);
     },

@@ -33,25 +33,28 @@ describe('scripts for a Machine', () => {
   });
 });
 
-describe('invalid parameters are refused before anything is sent to a Machine', () => {
-  test.each(['', 'Init', 'a b', 'a;reboot', '-a', 'a-', 'a/b', '../a', 'a\n', 'a'.repeat(201)])('the operation name %j', (operation) => {
-    expect(() => renderDurableScript({ ...command, operation })).toThrow(RangeError);
-  });
-  test.each([-1, 1.5, Number.NaN, 2 ** 53])('the generation %d', (generation) => {
+describe('rendering a script for a Machine refuses invalid parameters', () => {
+  test.each(['', 'Init', 'a b', 'a;reboot', '-a', 'a-', 'a/b', '../a', 'a\n', 'a'.repeat(201)])(
+    "%j is refused as a command's operation name",
+    (operation) => {
+      expect(() => renderDurableScript({ ...command, operation })).toThrow(RangeError);
+    },
+  );
+  test.each([-1, 1.5, Number.NaN, 2 ** 53])("%d is refused as a command's attempt number (generation)", (generation) => {
     expect(() => renderDurableScript({ ...command, generation })).toThrow(RangeError);
   });
-  test.each([0, -1, Number.NaN, Number.POSITIVE_INFINITY])('the timeout %d', (timeoutSeconds) => {
+  test.each([0, -1, Number.NaN, Number.POSITIVE_INFINITY])("%d is refused as a command's timeout in seconds", (timeoutSeconds) => {
     expect(() => renderDurableScript({ ...command, timeoutSeconds })).toThrow(RangeError);
   });
   test.each([
     ['a relative path', { ...file, path: 'etc/x' }],
-    ['a folder', { ...file, path: '/etc/' }],
+    ['the path of a folder', { ...file, path: '/etc/' }],
     ['a path with a NUL', { ...file, path: '/etc/a\0b' }],
     ['a symbolic mode', { ...file, mode: 'u+rwx' }],
     ['a mode with a command in it', { ...file, mode: '0600; reboot' }],
     ['an owner with a command in it', { ...file, owner: 'root;reboot' }],
     ['an owner that is an option', { ...file, owner: '--reference=/etc/shadow' }],
-  ])('%s', (_, bad) => {
+  ])('a file to write is refused if it has %s', (_, bad) => {
     expect(() => frameScript(renderWriteFiles([bad]))).toThrow(RangeError);
   });
 });

@@ -38,11 +38,15 @@ describe('scrubbing secrets from a text', () => {
       '{"certificate-authority-data":"[removed: credential]","x":1}',
     ],
     ['PEM in base64', `x=${Buffer.from(PEM).toString('base64')} y`, 'x=[removed: base64 PEM] y'],
-    ['a web token', 'got eyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrIn0.c2ln end', 'got [removed: web token] end'],
+    ['a JSON web token', 'got eyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrIn0.c2ln end', 'got [removed: web token] end'],
     ['a bearer token', 'Authorization: Bearer abc.def-ghi123', 'Authorization: Bearer [removed: credential]'],
     ['a password', 'password="hunter2;x" b', 'password="[removed: credential];x" b'],
     ['a number that is a password', '{"password": 4711}', '{"password": "[removed: credential]"}'],
-    ['JSON inside JSON', String.raw`"{\"password\":\"hunter2\"}"`, String.raw`"{\"password\":\"[removed: credential]\"}"`],
+    [
+      'a secret in JSON that is nested in a JSON string',
+      String.raw`"{\"password\":\"hunter2\"}"`,
+      String.raw`"{\"password\":\"[removed: credential]\"}"`,
+    ],
     ['a password after an escaped line end', String.raw`"first\npassword: hunter2"`, String.raw`"first\npassword: [removed: credential]"`],
     [
       'a bootstrap token after an escaped line end',
@@ -56,7 +60,7 @@ describe('scrubbing secrets from a text', () => {
       String.raw`"first\r\nBearer [removed: credential]"`,
     ],
     [
-      'a web token after an escaped line end',
+      'a JSON web token after an escaped line end',
       String.raw`"\neyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrIn0.c2ln"`,
       String.raw`"\n[removed: web token]"`,
     ],
@@ -72,7 +76,7 @@ describe('scrubbing secrets from a text', () => {
     '{"token":null,"password":true}',
     'https://127.0.0.1:6443/api/v1/nodes?timeout=10s',
     'kube-system/coredns-6f6b679f8f-abcde',
-  ])('leaves %j as it is', (text) => {
+  ])('does not change a text without a secret: %j', (text) => {
     expect(scrub(text)).toBe(text);
   });
 

@@ -8,13 +8,13 @@ import { DEFAULT_SETTINGS } from '../../../domain/autoscaler/settings.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { input } from '../../unit/domain/autoscaler/support/inputs.ts';
 
-test('a stored input of the autoscaler can be loaded unchanged, with its limit of 320 cores', async () => {
+test('the stored input of an autoscaler decision is loaded unchanged, including its limit of 320 cores', async () => {
   const ledger = createLedger(await openFileStore(scratchOfTest()));
   const stored = input({ settings: { coresTotal: { min: cores(0), max: cores(320) } } });
   expect(await ledger.load('uid-1', await ledger.add('uid-1', stored))).toEqual(stored);
 });
 
-test('an autoscaler input that an older release stored with the default of 320,000 without a unit has no limit on cores', async () => {
+test("the stored input of an autoscaler decision with an older release's default core limit (320,000) is loaded as having no core limit", async () => {
   const store = await openFileStore(scratchOfTest());
   const older = { ...input({}), settings: { ...DEFAULT_SETTINGS, coresTotal: { min: 0, max: 320_000 } } };
   await store.put(clusterKey('uid-1', 'autoscaler', 'then.input.json.gz'), gzipSync(JSON.stringify(older)));

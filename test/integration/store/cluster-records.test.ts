@@ -65,7 +65,7 @@ test('the store refuses a different cluster record under the same version, becau
   expect(await records.load('uid-1')).toEqual(first);
 });
 
-test('refuses the record of a cluster that belongs to another store', async () => {
+test('the store refuses the record of a cluster that belongs to another store', async () => {
   const { records, store } = await openTestStore();
   await expect(records.save(sampleRecord({ installation: 'other', version: 1 }))).rejects.toThrow(
     `cluster demo (UID uid-1) belongs to store other, this is store ${store.id}`,
@@ -73,7 +73,7 @@ test('refuses the record of a cluster that belongs to another store', async () =
   expect(await store.list('clusters/')).toEqual([]);
 });
 
-test.each(['', 'a/b', '../x', 'A', 'x'.repeat(64)])("refuses %j as a cluster's UID", async (uid) => {
+test.each(['', 'a/b', '../x', 'A', 'x'.repeat(64)])("the store refuses %j as a cluster's UID", async (uid) => {
   const { records, installation } = await openTestStore();
   await expect(records.load(uid)).rejects.toThrow(StoreKeyError);
   await expect(records.save(sampleRecord({ installation, version: 1, uid }))).rejects.toThrow(StoreKeyError);
@@ -168,7 +168,7 @@ test('the recorded deletion of a cluster is final, and keeps the time of the fir
   expect((await records.load('uid-1'))?.deletedAt).toBe(5_000);
 });
 
-test('a record that contains a deletion time counts as deleted only with a tombstone', async () => {
+test("a cluster record that was saved with a deletedAt field does not count as deleted unless the store has also recorded the cluster's deletion", async () => {
   const { records, installation } = await openTestStore();
   await records.save({ ...sampleRecord({ installation, version: 1 }), deletedAt: 4_000 });
   expect((await records.load('uid-1'))?.deletedAt).toBeUndefined();
@@ -181,7 +181,7 @@ test('the store refuses a cluster record with another schema version', async () 
   await expect(records.load('uid-1')).rejects.toThrow(StoreVersionError);
 });
 
-test('refuses a record or revision with a secret in clear text instead of a reference', async () => {
+test('the store refuses a cluster record or specification revision that contains a secret in clear text instead of a reference', async () => {
   const { records, store, installation } = await openTestStore();
   const file = { path: '/etc/x', owner: 'root:root', permissions: '0600', append: false };
   const user = { name: 'u', sshAuthorizedKeys: [] };

@@ -185,7 +185,7 @@ test('refuses a stored secret that was changed or exchanged, and does not show i
   expect(inspect(error)).not.toContain('canary');
 });
 
-test('a cluster made from a backup gets the secrets chosen from that backup, and new ones for the rest', async () => {
+test('a cluster created from a backup gets the secrets that were selected from the backup, and newly generated ones for all others', async () => {
   const { secrets, identity } = await openTestStore();
   const old = { ...identity, uid: 'uid-old' };
   await secrets.ensure(old);

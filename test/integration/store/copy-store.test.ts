@@ -18,7 +18,7 @@ async function prepare() {
   return { source, folder, destination, copy };
 }
 
-test('an interrupted copy of a store cannot be opened, and copying again completes it without keys deleted in the meantime', async () => {
+test('an interrupted copy of a store cannot be opened, and copying again completes it and drops entries that the source has deleted meanwhile', async () => {
   const { source, folder, destination, copy } = await prepare();
   const put: StoreValues['put'] = async (key, value) => {
     if (key === 'store.json') throw new Error('interrupted');
@@ -62,7 +62,7 @@ test.each([
   ...['postgres:/me:canary@db/x', 'postgres//db/x', 'host=db password=canary', 'me:canary@db/x', '~/store', 's3://bucket/x'].map(
     (store) => [['up'], { SLIPWAY_STORE: store }, 'SLIPWAY_STORE is not a store address'] satisfies [string[], object, string],
   ),
-])('slipway %j with the environment %j is refused before anything is created', async (args, env, message) => {
+])('slipway %j with the environment %j is refused for its store address before anything is created', async (args, env, message) => {
   const home = scratchOfTest();
   const { code, stderr } = await slipwayIn(home)(args, { env });
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(message) });

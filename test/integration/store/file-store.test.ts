@@ -68,7 +68,7 @@ test('refuses a store of a later schema version, and does not change it', async 
 });
 
 test.each(['', 'no json', '{"schemaVersion":1}', '{"schemaVersion":1,"id":"x"}'])(
-  'refuses a store whose identity file contains %j',
+  'refuses a store whose identity file has the invalid content %j',
   async (content) => {
     const root = scratchOfTest();
     await (await openFileStore(root)).put('store.json', Buffer.from(content));

@@ -70,17 +70,20 @@ test.each([
   ['a missing password', withoutPassword, 'the server asks for a password: set PGPASSWORD'],
   ['a missing database', (place: string) => place.replace('/postgres?', '/none?'), 'database "none" does not exist'],
   ['a server without TLS', (place: string) => `${place}&sslmode=require`, 'does not support SSL'],
-])('the error for %s says why, without the password', async (_, change, reason) => {
-  vi.stubEnv('PGPASSWORD', undefined);
-  vi.stubEnv('PGPASSFILE', '/nowhere');
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const error = await failureOf(open(change(await server.newPlace())));
-  expect(error).toBeInstanceOf(StoreUnavailableError);
-  expect(String(error)).toContain(reason);
-  expect(inspect(error)).not.toContain('canary');
-});
+])(
+  'if connecting to PostgreSQL fails because of %s, the error gives the reason and does not show the password',
+  async (_, change, reason) => {
+    vi.stubEnv('PGPASSWORD', undefined);
+    vi.stubEnv('PGPASSFILE', '/nowhere');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const error = await failureOf(open(change(await server.newPlace())));
+    expect(error).toBeInstanceOf(StoreUnavailableError);
+    expect(String(error)).toContain(reason);
+    expect(inspect(error)).not.toContain('canary');
+  },
+);
 
-test('a role that may not create tables can use those that exist', async () => {
+test("a PostgreSQL role that may not create tables can use the store's existing tables", async () => {
   const place = await server.newPlace();
   const { id } = await open(place);
   const schema = place.split('%3D').at(-1);
@@ -94,7 +97,7 @@ test('a role that may not create tables can use those that exist', async () => {
 describe('slipway store copy', () => {
   const copied = z.object({ id: z.string(), count: z.number(), digest: z.string() });
 
-  test("copies a release's store to PostgreSQL and back, with its ID, records, journal and secrets", async () => {
+  test('copies a store written by an earlier release to PostgreSQL and back, with its ID, records, journal and secrets', async () => {
     const home = scratchOfTest();
     await unpackReleasedHome('8f7c8551', home);
     const [place, back] = [await server.newPlace(), join(home, 'back')];

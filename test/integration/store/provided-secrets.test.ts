@@ -30,7 +30,7 @@ test('a cluster uses the certificates that its manifest provides, and gets new o
   expect(await secrets.loadPki('uid-1')).toEqual(pki);
 });
 
-test("creating a Machine's SSH key first does not replace certificates of the manifest", async () => {
+test('a cluster whose SSH key is created before its certificates still uses the certificate authority from its manifest, and keeps the SSH key', async () => {
   const { secrets, intern, identity } = await openSecrets();
   const line = await secrets.ensureSshKey(identity);
   const ca = await createCertificateAuthority({ commonName: 'mine', now: Date.now() });

@@ -117,7 +117,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       await expect(store.delete(key)).rejects.toThrow(StoreKeyError);
     });
 
-    test.each(['../', 'a/../', '/', 'a//', 'A'])('refuses the prefix %j', async (prefix) => {
+    test.each(['../', 'a/../', '/', 'a//', 'A'])('list refuses the invalid key prefix %j', async (prefix) => {
       await expect((await open()).list(prefix)).rejects.toThrow(StoreKeyError);
     });
   });

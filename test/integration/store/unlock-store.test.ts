@@ -83,21 +83,24 @@ test.each<[KeySource, string]>([
 });
 
 describe('a store that has secrets but no record of its key', () => {
-  test.each(['8bf4e5a', '8f7c8551'])('written by release %s accepts only the key of its secrets, and records it', async (release) => {
-    const home = scratchOfTest();
-    await unpackReleasedHome(release, home);
-    const [store, path] = [await openFileStore(join(home, 'store')), join(home, 'keys', 'store.json')];
-    const [{ keyId }, before, second, other] = [await loadStoreKey(path), await store.list(''), await newHost(), await usedStore()];
-    await expect(unlockStore(store, second)).rejects.toThrow(`encrypted with key ${keyId}`);
-    expect(existsSync(second.path)).toBe(false);
-    await expect(unlockStore(store, other.first)).rejects.toThrow(`holds key ${other.keyId}`);
-    await expect(unlockStore(store, { kind: 'environment', text: other.text.replace(other.keyId, keyId) })).rejects.toThrow('altered');
-    expect(await store.list('')).toEqual(before);
-    await unlockStore(store, { kind: 'file', path, create: true });
-    expect(await store.list('')).toEqual([...before, 'key-id.json'].toSorted());
-  });
+  test.each(['8bf4e5a', '8f7c8551'])(
+    'accepts only the key that encrypted its secrets, and records that key (store written by release %s)',
+    async (release) => {
+      const home = scratchOfTest();
+      await unpackReleasedHome(release, home);
+      const [store, path] = [await openFileStore(join(home, 'store')), join(home, 'keys', 'store.json')];
+      const [{ keyId }, before, second, other] = [await loadStoreKey(path), await store.list(''), await newHost(), await usedStore()];
+      await expect(unlockStore(store, second)).rejects.toThrow(`encrypted with key ${keyId}`);
+      expect(existsSync(second.path)).toBe(false);
+      await expect(unlockStore(store, other.first)).rejects.toThrow(`holds key ${other.keyId}`);
+      await expect(unlockStore(store, { kind: 'environment', text: other.text.replace(other.keyId, keyId) })).rejects.toThrow('altered');
+      expect(await store.list('')).toEqual(before);
+      await unlockStore(store, { kind: 'file', path, create: true });
+      expect(await store.list('')).toEqual([...before, 'key-id.json'].toSorted());
+    },
+  );
 
-  test('accepts the key that replaced a lost one', async () => {
+  test('accepts the newer key if some secrets are encrypted with a lost key and others with its replacement', async () => {
     const [store, lost, present] = [await openFileStore(scratchOfTest()), await newHost(), await newHost()];
     await store.put('a', createSecretBox(await loadStoreKey(lost.path)).encrypt('old', 'a'));
     await store.put('b', createSecretBox(await loadStoreKey(present.path)).encrypt('new', 'b'));

@@ -65,7 +65,7 @@ describe('completion in bash', () => {
     [['completion', 'z'], ['zsh']],
     [['get', 'pods', 'x'], []],
     [[''], expect.arrayContaining(['up', 'get', 'help'])],
-  ])('completes %j', async (words, expected) => {
+  ])('for the typed words %j, suggests %j', async (words, expected) => {
     expect(await bash(words)).toEqual(expected);
   });
 
