@@ -84,7 +84,7 @@ const notReady = (node: string, more: Partial<Sent> = {}): Sent => ({ labels: { 
 const of = (cluster: string, node = 'w-1'): Sent => ({ labels: { ...notReady(node).labels, cluster } });
 
 describe('webhook messages from Alertmanager', () => {
-  test('each firing or resolved alert is sent to its cluster once', async () => {
+  test("each firing or resolved alert is forwarded once to its cluster's workflow", async () => {
     const { post, told } = await listen();
     const first = { machine: 'w-1', signal: 'alert/KubeNodeNotReady', id: 'KubeNodeNotReady-w-1' };
     expect(await post(message(notReady('w-1'), notReady('w-2')))).toBe(200);
@@ -102,7 +102,7 @@ describe('webhook messages from Alertmanager', () => {
     expect(told[2]?.[1].firing).toHaveLength(1);
   });
 
-  test('an alert that Alertmanager repeats hours later is sent again, so that it does not expire', async () => {
+  test("an alert that Alertmanager repeats hours later is forwarded again, so that it does not expire in the cluster's workflow", async () => {
     const { post, told } = await listen();
     await post(message(notReady('w-1')));
     vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 4 * 3_600_000 });
@@ -111,7 +111,7 @@ describe('webhook messages from Alertmanager', () => {
     expect(told.map(([, { firing }]) => firing.length)).toEqual([1, 1]);
   });
 
-  test('an alert that is missing from its group has been resolved', async () => {
+  test('an alert counts as resolved if the next complete message of its alert group no longer lists it', async () => {
     const { post, told } = await listen();
     await post(message(notReady('w-1'), notReady('w-2')));
     await post(messageWith({ groupKey: '{}:{another}' }, notReady('w-3')));
@@ -123,7 +123,7 @@ describe('webhook messages from Alertmanager', () => {
     expect(told).toHaveLength(3);
   });
 
-  test('resolves alerts that the cluster has received through another worker', async () => {
+  test('an alert that a message no longer lists is resolved even if another Temporal worker received it', async () => {
     const before = await listen();
     await before.post(message(notReady('w-1'), notReady('w-2')));
     const { post, told } = await listen({ alerts: before.told[0]?.[1].firing ?? [] });
@@ -131,7 +131,7 @@ describe('webhook messages from Alertmanager', () => {
     expect(told).toMatchObject([['demo', { firing: [{ machine: 'w-2' }], resolved: [{ machine: 'w-1' }] }]]);
   });
 
-  test('alerts that name their cluster load no list of all clusters, and still resolve those of other clusters', async () => {
+  test("a message with only another cluster's alerts resolves the first cluster's alerts, without listing all clusters", async () => {
     const before = await listen();
     await before.post(message(of('demo'), of('No/Name'), { labels: { alertname: 'Watchdog' } }));
     const after = await listen({ alerts: before.told[0]?.[1].firing ?? [] });
@@ -205,7 +205,7 @@ describe("the receiver of Alertmanager's webhook refuses a request", () => {
 describe('the worker refuses to start its Alertmanager receiver', () => {
   const env = { SLIPWAY_HOME: scratch };
 
-  test.each(['9095', '127.0.0.1', 'http://127.0.0.1:9095', '127.0.0.1:70000', ':9095'])('with the address %s', (address) => {
+  test.each(['9095', '127.0.0.1', 'http://127.0.0.1:9095', '127.0.0.1:70000', ':9095'])('with the invalid listen address %j', (address) => {
     expect(() => readWorkerConfig({ ...env, SLIPWAY_ALERTS_ADDRESS: address, SLIPWAY_ALERTS_TOKEN_FILE: tokenFile })).toThrow(
       /SLIPWAY_ALERTS_ADDRESS/,
     );

@@ -45,9 +45,12 @@ describe('BackupSchedule', () => {
     // As in Kubernetes, a day matches if either the day of the month or the weekday fits.
     ['0 2 1 * mon', 7.5 * day + 2 * hour, 7 * day],
     ['0 0 29 2 *', (2921 * 13 * day) / 12, 2921 * day],
-  ])('derives maxAge and catchupWindow from the time between two backups: %s', ([cron, maxAgeMs, catchupWindowMs]) => {
-    expect(scheduleOf({ schedule: cron })).toMatchObject({ cron, maxAgeMs, catchupWindowMs });
-  });
+  ])(
+    'derives the default maxAge and catchupWindow from the longest gap between two backups of the schedule %j',
+    ([cron, maxAgeMs, catchupWindowMs]) => {
+      expect(scheduleOf({ schedule: cron })).toMatchObject({ cron, maxAgeMs, catchupWindowMs });
+    },
+  );
 
   test.for<readonly [object, object]>([
     [
@@ -75,7 +78,7 @@ describe('BackupSchedule', () => {
   test.for<readonly [string, string, object, string]>([
     ['a cron expression with seconds', 'spec.schedule', { schedule: '* * * * * *' }, 'has 6 fields'],
     ['a missing schedule', 'spec.schedule', { schedule: '' }, 'has 0 fields'],
-    ['the name of a member of every JavaScript object', 'spec.schedule', { schedule: 'constructor' }, 'has 1 field'],
+    ['the schedule "constructor" (a property of every JavaScript object)', 'spec.schedule', { schedule: 'constructor' }, 'has 1 field'],
     ['an invalid minute', 'spec.schedule', { schedule: '60 * * * *' }, 'the minute must be within 0 and 59, and is "60"'],
     ['a day that its month does not have', 'spec.schedule', { schedule: '0 0 31 2 *' }, 'never runs'],
     ['a day that none of its months has', 'spec.schedule', { schedule: '0 0 31 4,jun,9-9,11 *' }, 'never runs'],
@@ -87,7 +90,12 @@ describe('BackupSchedule', () => {
       { schedule: 'CRON_TZ=Mars/A 0 2 * * *' },
       'begins with "Mars/A", which is not the name',
     ],
-    ['two time zones', 'spec.timeZone', { schedule: 'TZ=UTC 0 2 * * *', timeZone: 'UTC' }, 'is also set in the schedule'],
+    [
+      'a time zone in both schedule and timeZone',
+      'spec.timeZone',
+      { schedule: 'TZ=UTC 0 2 * * *', timeZone: 'UTC' },
+      'is also set in the schedule',
+    ],
     ['keeping no backup', 'spec.keep.last', { keep: { last: 0 } }, 'must be at least 1'],
     ['keeping a negative number of backups', 'spec.keep.hourly', { keep: { hourly: -1 } }, 'must be at least 0'],
     ['keeping a fraction of a backup', 'spec.keep.daily', { keep: { daily: 0.5 } }, 'must be a whole number'],
@@ -95,7 +103,7 @@ describe('BackupSchedule', () => {
     ['a maxAge with an unknown unit', 'spec.maxAge', { maxAge: '5 parsecs' }, 'must be a duration that is not negative'],
     ['the name of another cluster', 'spec.clusterName', { clusterName: 'other' }, "is not the name of the manifest's Cluster"],
     ['an unknown field', 'spec.cron', { cron: '* * * * *' }, 'there is no field cron here'],
-  ])('%s is refused, naming %s', ([, path, spec, message]) => {
+  ])('%s is refused with an error at %s', ([, path, spec, message]) => {
     expect(problemsIn(writeManifest(schedule(spec)))).toMatchObject([{ path, message: expect.stringContaining(message) }]);
   });
 });
@@ -106,9 +114,12 @@ describe('cron expressions', () => {
     ['0 2 */2 6 1-5', ['0 2 */2 6 *', '0 2 * 6 1-5']],
     ['0 2 1,15 * *', ['0 2 1,15 * *']],
     ['0 2 * * mon', ['0 2 * * mon']],
-  ] as const)('%s: splits days of the month and weekdays, because Temporal requires both to match', ([cron, expressions]) => {
-    expect(toTemporalCron(cron)).toEqual(expressions);
-  });
+  ] as const)(
+    '%j becomes %j for Temporal, which would otherwise require both day of the month and weekday to match',
+    ([cron, expressions]) => {
+      expect(toTemporalCron(cron)).toEqual(expressions);
+    },
+  );
 
   test.for([
     '* * * * *',
@@ -121,7 +132,7 @@ describe('cron expressions', () => {
     '0 0 31 2 mon',
     '0 0 */30 2 *',
     '@daily',
-  ])('accepts the cron expression %s', (text) => {
+  ])('accepts the cron expression %j', (text) => {
     expect(checkCron(text)).toBeUndefined();
   });
 
@@ -139,7 +150,7 @@ describe('cron expressions', () => {
     '-1 * * * *',
     ',1 * * * *',
     '1 * * * *; rm',
-  ])('refuses the cron expression %s', (text) => {
+  ])('refuses the cron expression %j', (text) => {
     expect(checkCron(text)?.expected).toContain('five fields');
   });
 });

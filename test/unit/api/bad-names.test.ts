@@ -28,10 +28,10 @@ describe('names of objects', () => {
   });
 
   test.for([
-    ['metadata:\n  name: full\n', 50],
-    ['metadata:\n  name: full-cp\n', 57],
-    ['metadata:\n  name: full-md\n', 51],
-  ] as const)("an object's name must leave room for the suffix of its Machines' names: %s", ([find, max]) => {
+    ['Cluster', 'metadata:\n  name: full\n', 50],
+    ['KubeadmControlPlane', 'metadata:\n  name: full-cp\n', 57],
+    ['MachineDeployment', 'metadata:\n  name: full-md\n', 51],
+  ] as const)("the name of a %s is limited in length, to leave room for the suffix of its Machines' names", ([, find, max]) => {
     const reasonsFor = (length: number): readonly string[] => {
       const problems = problemsIn(edit(FULL, find, `metadata:\n  name: «${'n'.repeat(length)}\n`).text);
       return problems.filter(({ path }) => path === 'metadata.name').map(({ reason }) => reason);

@@ -42,7 +42,7 @@ describe('certificate settings in v1beta2', () => {
     expect(clusterWith(defaults)).toEqual(clusterOf());
   });
 
-  test('writing out RSA-2048 replaces no Machine of a cluster that has it as an older default', () => {
+  test('setting encryptionAlgorithm to its implicit default RSA-2048 replaces no Machine, but RSA-4096 does', () => {
     const plain = clusterOf().controlPlane;
     const rsa = clusterWith({ encryptionAlgorithm: 'RSA-2048' }).controlPlane;
     const large = clusterWith({ encryptionAlgorithm: 'RSA-4096' }).controlPlane;
@@ -53,16 +53,22 @@ describe('certificate settings in v1beta2', () => {
   });
 
   test.for([
-    [{ certificateValidityPeriodDays: 1096 }, 'certificateValidityPeriodDays: must be at most 1095; use a number of days from 1 to 1095'],
     [
+      'a validity of more than 1095 days',
+      { certificateValidityPeriodDays: 1096 },
+      'certificateValidityPeriodDays: must be at most 1095; use a number of days from 1 to 1095',
+    ],
+    [
+      'certificates that would outlast their authority',
       { certificateValidityPeriodDays: 90, caCertificateValidityPeriodDays: 60 },
       'certificateValidityPeriodDays: certificates would outlast their authority, which is valid for 60 days; use at most 60, or raise caCertificateValidityPeriodDays',
     ],
     [
+      'the key algorithm ED25519',
       { encryptionAlgorithm: 'ED25519' },
       'encryptionAlgorithm: is not an allowed value; use "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256" or "ECDSA-P384"',
     ],
-  ] as const)('refuses the certificate settings %j', ([settings, problem]) => {
+  ] as const)('refuses %s', ([, settings, problem]) => {
     expect(adviceOf(configured(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
   });
 

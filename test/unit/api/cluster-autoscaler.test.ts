@@ -33,7 +33,7 @@ describe('ClusterAutoscaler', () => {
     for (const [name, [value]] of Object.entries({ ...shares, ...counts })) expect(DEFAULT_SETTINGS).toHaveProperty(name, Number(value));
   });
 
-  test('the error for a bare number or a percentage says what to write instead', () => {
+  test('the error for a duration without a unit, or a threshold written as a percentage, says what to write instead', () => {
     const problems = problemsIn(autoscaler({ scanInterval: 10, scaleDownUtilizationThreshold: '50%' }));
     expect(problems.map(({ expected }) => expected)).toEqual([
       'write a duration such as "90s", "10m" or "1h30m"',
@@ -68,13 +68,13 @@ describe('ClusterAutoscaler', () => {
     ],
     ['a range whose minimum exceeds its maximum', { coresTotal: '64:2' }, 'spec.coresTotal', 'write "2:64"'],
     [
-      'a pattern with flags',
+      'a priority pattern with regular expression flags',
       { priorities: { '10': ['(?i)spot'] } },
       'spec.priorities.10[0]',
       'write both cases of a letter, such as "[Ss]pot"',
     ],
     [
-      'a share written as a percentage',
+      'a threshold written as a percentage',
       { scaleDownUtilizationThreshold: 50 },
       'spec.scaleDownUtilizationThreshold',
       'use a number from 0 to 1, such as 0.5',
@@ -84,14 +84,15 @@ describe('ClusterAutoscaler', () => {
   });
 });
 
-test.for<readonly [fields: Readonly<Record<string, string>>, expected: object]>([
-  [{ expander: 'price,random' }, { autoscaler: { expander: ['price', 'random'] } }],
+test.for<readonly [what: string, fields: Readonly<Record<string, string>>, expected: object]>([
+  ['splits a list of expanders at commas', { expander: 'price,random' }, { autoscaler: { expander: ['price', 'random'] } }],
   [
+    'converts durations, numbers and booleans',
     { scaleDownUnneededTime: '1m', maxNodesTotal: '7', scaleDownEnabled: 'false' },
     { autoscaler: { scaleDownUnneededTime: 60_000, maxNodesTotal: 7, scaleDownEnabled: false } },
   ],
-  [{ expnder: 'price' }, { problem: 'expnder: a ClusterAutoscaler has no such field' }],
-])("reads the autoscaler's settings from a command line: %j", ([fields, expected]) => {
+  ['refuses an unknown field', { expnder: 'price' }, { problem: 'expnder: a ClusterAutoscaler has no such field' }],
+])('parsing autoscaler settings from the command line %s', ([, fields, expected]) => {
   expect(readAutoscalerFields(fields)).toEqual(expected);
 });
 
@@ -101,7 +102,7 @@ test.for<readonly [sizes: Readonly<Record<string, string>>, replicas: number]>([
   [{ 'min-size': '7', 'max-size': '5' }, 1],
   [{ 'max-size': '5' }, 1],
   [{}, 1],
-])('a MachineDeployment without replicas and with the sizes %j begins with %d', ([sizes, replicas]) => {
+])('a MachineDeployment with the autoscaler annotations %j and no spec.replicas starts with a replica count of %d', ([sizes, replicas]) => {
   const annotations = Object.fromEntries(Object.entries(sizes).map(([bound, value]) => [`${GROUP_ANNOTATIONS.size}${bound}`, value]));
   expect(usualReplicas(annotations)).toBe(replicas);
 });

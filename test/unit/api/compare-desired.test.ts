@@ -25,17 +25,50 @@ describe('comparing two specifications of a cluster', () => {
     expect(compareDesired(cluster, structuredClone(cluster))).toEqual([]);
   });
 
-  test.for<readonly [find: string, replace: string, field: string, from: unknown, to: unknown, effect: string]>([
-    ['replicas: 3', 'replicas: 5', `${CONTROL_PLANE}.replicas`, 3, 5, 'machines'],
-    ['version: v1.34.4', 'version: v1.34.5', `${CONTROL_PLANE}.version`, 'v1.34.4', 'v1.34.5', 'rollout'],
-    ['replicas: 4', 'replicas: 0', `${DEPLOYMENT}.spec.replicas`, 4, 0, 'machines'],
-    ['version: v1.33.13', 'version: v1.34.4', `${DEPLOYMENT}.spec.template.spec.version`, 'v1.33.13', 'v1.34.4', 'rollout'],
-    ['- 10.200.0.0/16', '- 10.202.0.0/16', `${NETWORK}.pods.cidrBlocks`, '10.200.0.0/16', '10.202.0.0/16', 'immutable'],
-    ['- 10.201.0.0/20', '- 10.202.0.0/20', `${NETWORK}.services.cidrBlocks`, '10.201.0.0/20', '10.202.0.0/20', 'immutable'],
-    ['serviceDomain: full.local', 'serviceDomain: a.local', `${NETWORK}.serviceDomain`, 'full.local', 'a.local', 'immutable'],
-    ['apiServerPort: 7443', 'apiServerPort: 6443', `${NETWORK}.apiServerPort`, 7443, 6443, 'immutable'],
-    ['example.com/team: a', 'example.com/team: b', 'Cluster/full.metadata.labels[example.com/team]', 'a', 'b', 'record'],
+  test.for<readonly [what: string, find: string, replace: string, field: string, from: unknown, to: unknown, effect: string]>([
+    ["the control plane's replicas", 'replicas: 3', 'replicas: 5', `${CONTROL_PLANE}.replicas`, 3, 5, 'machines'],
+    ["the control plane's version", 'version: v1.34.4', 'version: v1.34.5', `${CONTROL_PLANE}.version`, 'v1.34.4', 'v1.34.5', 'rollout'],
+    ["the workers' replicas", 'replicas: 4', 'replicas: 0', `${DEPLOYMENT}.spec.replicas`, 4, 0, 'machines'],
     [
+      "the workers' version",
+      'version: v1.33.13',
+      'version: v1.34.4',
+      `${DEPLOYMENT}.spec.template.spec.version`,
+      'v1.33.13',
+      'v1.34.4',
+      'rollout',
+    ],
+    ['the Pod network', '- 10.200.0.0/16', '- 10.202.0.0/16', `${NETWORK}.pods.cidrBlocks`, '10.200.0.0/16', '10.202.0.0/16', 'immutable'],
+    [
+      'the Service network',
+      '- 10.201.0.0/20',
+      '- 10.202.0.0/20',
+      `${NETWORK}.services.cidrBlocks`,
+      '10.201.0.0/20',
+      '10.202.0.0/20',
+      'immutable',
+    ],
+    [
+      'the service domain',
+      'serviceDomain: full.local',
+      'serviceDomain: a.local',
+      `${NETWORK}.serviceDomain`,
+      'full.local',
+      'a.local',
+      'immutable',
+    ],
+    ["the API server's port", 'apiServerPort: 7443', 'apiServerPort: 6443', `${NETWORK}.apiServerPort`, 7443, 6443, 'immutable'],
+    [
+      'a label of the Cluster',
+      'example.com/team: a',
+      'example.com/team: b',
+      'Cluster/full.metadata.labels[example.com/team]',
+      'a',
+      'b',
+      'record',
+    ],
+    [
+      'a label of the control plane',
       'example.com/part: control-plane',
       'example.com/part: cp',
       'KubeadmControlPlane/full-cp.metadata.labels[example.com/part]',
@@ -43,12 +76,37 @@ describe('comparing two specifications of a cluster', () => {
       'cp',
       'record',
     ],
-    ['audit-log-maxage: "7"', 'audit-log-maxage: "8"', `${KUBEADM}.apiServer.extraArgs.audit-log-maxage`, '7', '8', 'rollout'],
-    ['imageTag: 3.6.6-0', 'imageTag: 3.6.7-0', `${KUBEADM}.etcd.local.imageTag`, '3.6.6-0', '3.6.7-0', 'rollout'],
-    ['        taints: []\n', '', `${CONFIG}.joinConfiguration.nodeRegistration.taints`, [], undefined, 'rollout'],
-    ['          - 192.0.2.10\n', '', `${KUBEADM}.apiServer.certSANs`, ['api.example.com', '192.0.2.10'], ['api.example.com'], 'rollout'],
-    ['- echo before', '- echo earlier', `${CONFIG}.preKubeadmCommands`, ['(hidden)'], ['(hidden)'], 'rollout'],
     [
+      'an argument of the API server',
+      'audit-log-maxage: "7"',
+      'audit-log-maxage: "8"',
+      `${KUBEADM}.apiServer.extraArgs.audit-log-maxage`,
+      '7',
+      '8',
+      'rollout',
+    ],
+    ["etcd's image tag", 'imageTag: 3.6.6-0', 'imageTag: 3.6.7-0', `${KUBEADM}.etcd.local.imageTag`, '3.6.6-0', '3.6.7-0', 'rollout'],
+    [
+      'the taints of joining Nodes',
+      '        taints: []\n',
+      '',
+      `${CONFIG}.joinConfiguration.nodeRegistration.taints`,
+      [],
+      undefined,
+      'rollout',
+    ],
+    [
+      'certSANs',
+      '          - 192.0.2.10\n',
+      '',
+      `${KUBEADM}.apiServer.certSANs`,
+      ['api.example.com', '192.0.2.10'],
+      ['api.example.com'],
+      'rollout',
+    ],
+    ['preKubeadmCommands', '- echo before', '- echo earlier', `${CONFIG}.preKubeadmCommands`, ['(hidden)'], ['(hidden)'], 'rollout'],
+    [
+      'the machine image',
       'customImage: registry.example.com:5000/slipway/node:v1.34.4',
       'customImage: a/b:c',
       'DevMachineTemplate(KubeadmControlPlane/full-cp).spec.template.spec.backend.docker.customImage',
@@ -56,7 +114,7 @@ describe('comparing two specifications of a cluster', () => {
       'a/b:c',
       'rollout',
     ],
-  ])('reports the change from %j to %j', ([find, replace, field, from, to, effect]) => {
+  ])('a change of %s is reported with its field, old value, new value and effect', ([, find, replace, field, from, to, effect]) => {
     expect(compareDesired(cluster, parseGood(replaceOnce(FULL, find, replace)).cluster)).toEqual([{ field, from, to, effect }]);
   });
 

@@ -29,7 +29,7 @@ test.for([
 
 test.for([
   ['a gzip file', gzipSync(TEXT), 'the file is compressed with gzip'],
-  ['a workbook', Buffer.from('PK\u0003\u0004\u0014\u0000'), 'the file is a ZIP archive or an Excel workbook'],
+  ['an Excel workbook', Buffer.from('PK\u0003\u0004\u0014\u0000'), 'the file is a ZIP archive or an Excel workbook'],
 ] as const)('the error for a manifest file that is really %s names that format', async ([, bytes, message]) => {
   expect(await decodeManifest(give(bytes), 'a.yaml')).toMatchObject({ problem: { line: 1, column: 1, message } });
 });

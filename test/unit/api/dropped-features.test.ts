@@ -35,10 +35,13 @@ describe('features that a Kubernetes version has removed', () => {
       'Kubernetes v1.36 dropped the feature gate MemoryManager',
     ],
     ['clusterConfiguration.etcd', { local: { imageTag: '3.5.35-0' } }, 'v1.35.12', 'v1.36.8', 'Kubernetes v1.36 dropped etcd 3.5'],
-  ])('the field %j with the value %j is refused from the version that removed it', ([path, value, last, first, message]) => {
-    expect(messagesFor(last, path, value)).toEqual([]);
-    expect(messagesFor(first, path, value)).toEqual([message]);
-  });
+  ])(
+    'a removed feature in the field %s is accepted before the version that removed it, and refused afterwards',
+    ([path, value, last, first, message]) => {
+      expect(messagesFor(last, path, value)).toEqual([]);
+      expect(messagesFor(first, path, value)).toEqual([message]);
+    },
+  );
 
   test('every removed feature gate is listed for exactly one minor version', () => {
     const gates = Object.values(kubernetesMinors).flatMap(({ dropped }) => dropped.featureGates ?? []);

@@ -53,11 +53,11 @@ test('the payload codec refuses a Temporal payload whose data or encoding was al
 });
 
 test.each([
-  ['', 'has no key'],
-  ['plain', 'has no key'],
-  [`${old}\ncanary`, 'line 2 of'],
-  [randomBytes(16).toString('base64'), 'line 1 of'],
-])('refuses an invalid file of payload keys without quoting it (%#)', (text, message) => {
+  ['it is empty', '', 'has no key'],
+  ['it has only the word "plain"', 'plain', 'has no key'],
+  ['its second line is not a key', `${old}\ncanary`, 'line 2 of'],
+  ['its key is too short', randomBytes(16).toString('base64'), 'line 1 of'],
+])('a file of keys for Temporal payloads is refused, without quoting its content, if %s', (_what, text, message) => {
   expect(() => parsePayloadKeys(text)).toThrow(PayloadKeyError);
   expect(() => parsePayloadKeys(text)).toThrow(message);
   expect(() => parsePayloadKeys(text)).not.toThrow('canary');

@@ -20,11 +20,20 @@ test('a MachineDeployment may name any failure domain if the infrastructure list
 
 test.each([
   [
+    "a MachineDeployment's failure domain that the infrastructure does not list",
     writeManifest(domains({ a: {} }), chosen('b')),
     /failureDomain: Not found: "b": the infrastructure has no failure domain of this name; use "a"/,
   ],
-  [writeManifest(chosen('not a label')), /failureDomain: Invalid value: .*is not a valid label value/],
-  [writeManifest(domains({ 'not a label': {} })), /failureDomains.*is not a valid label value/],
-])('refuses a failure domain that does not exist or is no label value: %#', (text, expected) => {
+  [
+    "a MachineDeployment's failure domain that is not a valid label value",
+    writeManifest(chosen('not a label')),
+    /failureDomain: Invalid value: .*is not a valid label value/,
+  ],
+  [
+    "an infrastructure's failure domain that is not a valid label value",
+    writeManifest(domains({ 'not a label': {} })),
+    /failureDomains.*is not a valid label value/,
+  ],
+])('refuses %s', (_what, text, expected) => {
   expect(problemsOf(text)).toEqual([expect.stringMatching(expected)]);
 });

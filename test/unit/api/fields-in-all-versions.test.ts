@@ -62,7 +62,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
     },
   );
 
-  test('any combination of honoured fields gives the same cluster in all forms', () => {
+  test('for any combination of supported fields', () => {
     const fields = listFields('honoured').filter(isEverywhere);
     // A cluster has either Docker or SSH machines, so their fields are not combined.
     const anyFields = ['Docker', 'SSH'].map((other) =>

@@ -52,7 +52,7 @@ describe('fields of a manifest', () => {
   describe('unsupported fields are accepted if their values are empty', () => {
     const refused = listFields('refused').filter((field) => isField(field) && isForbidden(field));
 
-    test('no unsupported field lies within another one', () => {
+    test('the list of unsupported fields that these tests use has no field nested in another', () => {
       const places = refused.map(({ kind, path }) => `${kind} ${formatPath(path)}`);
       expect(places.filter((place) => places.some((other) => place.startsWith(`${other}.`)))).toEqual([]);
     });
@@ -147,7 +147,7 @@ test.for<readonly [kind: string, field: string, value: unknown]>([
   ['MachineDeployment', 'spec.strategy', { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }],
   ['MachineDeployment', 'spec.progressDeadlineSeconds', 600],
   ['MachineDeployment', 'spec.minReadySeconds', 0],
-])('accepts %s %s without a warning if its value %j changes nothing', ([kind, field, value]) => {
+])('%s %s with an empty or default value causes no warning and does not change the cluster', ([kind, field, value]) => {
   expect(parseGoodFields(makeManifest(set(kind, field, value)))).toEqual({ cluster: bareCluster(kind), warnings: [] });
 });
 

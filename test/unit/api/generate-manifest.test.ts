@@ -97,15 +97,16 @@ describe('generating a manifest refuses invalid options', () => {
     expect(refusalOf(options).message).toContain(path);
   });
 
-  test.for<readonly [Partial<GenerateOptions>, readonly string[]]>([
-    [{ name: 'Demo' }, ['metadata.name: Invalid value: "Demo"']],
-    [{ name: 'n'.repeat(45) }, [`metadata.name: Too long: "${'n'.repeat(45)}-control-plane"`]],
-    [{ kubernetesVersion: '1.34.4' }, ['spec.version: Invalid value: "1.34.4"']],
+  test.for<readonly [string, Partial<GenerateOptions>, readonly string[]]>([
+    ['a name in upper case', { name: 'Demo' }, ['metadata.name: Invalid value: "Demo"']],
+    ['a name of 45 characters', { name: 'n'.repeat(45) }, [`metadata.name: Too long: "${'n'.repeat(45)}-control-plane"`]],
+    ['a version without "v"', { kubernetesVersion: '1.34.4' }, ['spec.version: Invalid value: "1.34.4"']],
     [
+      'an invalid namespace and two invalid counts',
       { namespace: 'Team', controlPlaneMachineCount: 2, workerMachineCount: 1001 },
       ['metadata.namespace: Invalid value: "Team"', 'spec.replicas: Invalid value: 2', 'spec.replicas: Invalid value: 1001'],
     ],
-  ])('reports each invalid option once: %j', ([options, expected]) => {
+  ])('with exactly one error for each invalid option, given %s', ([, options, expected]) => {
     expect(refusalOf(options).problems.map(describeProblem)).toEqual(expected.map((text) => expect.stringContaining(text)));
   });
 });

@@ -154,7 +154,7 @@ test.for<readonly [string, string, RegExp]>([
   ],
   ['a key with a passphrase', withKey([keySecret('all', LOCKED)]), /ssh-privatekey: .*has a passphrase/],
   [
-    'an older key with a passphrase',
+    'a key in the older format with a passphrase',
     withKey([
       keySecret(
         'all',
@@ -194,7 +194,7 @@ describe('the provisioner of an SSHHostPool', () => {
       secret('cloud', { stringData: { token: 'canary' } }),
     );
 
-  test('gets its defaults, and the values of Secrets', () => {
+  test('gets default limits and timeouts, and environment variables from Secrets', () => {
     const env = [{ name: 'TOKEN', value: 'canary', isSecret: true }];
     const limits = { minMachines: 0, maxMachines: 100, idleTimeoutMs: 600_000, timeoutMs: 600_000 };
     expect(parseHostPools(withProvisioner({ parameters: { disks: [10] } }))).toMatchObject({
@@ -204,15 +204,19 @@ describe('the provisioner of an SSHHostPool', () => {
     });
   });
 
-  test.each<readonly [Fields, RegExp]>([
-    [{ command: 'my-cloud --fast' }, /command.*arguments go into args/s],
-    [{ command: './my-cloud' }, /command.*absolute path/s],
-    [{ minMachines: 3, maxMachines: 2 }, /minMachines.*above maxMachines/s],
-    [{ timeout: '0s' }, /timeout.*from 1s to 24h/s],
-    [{ parameters: { memory: 'much' } }, /memory.*not a quantity/s],
-    [{ env: [token, { name: 'REGION' }] }, /env\[1\].*exactly one/s],
-    [{ env: [{ ...token, valueFrom: { secretKeyRef: { name: 'cloud', key: 'tokn' } } }] }, /no such key.*token/s],
-  ])('refuses %j', (fields, problem) => {
+  test.each<readonly [string, Fields, RegExp]>([
+    ['arguments in its command', { command: 'my-cloud --fast' }, /command.*arguments go into args/s],
+    ['a relative path as its command', { command: './my-cloud' }, /command.*absolute path/s],
+    ['minMachines above maxMachines', { minMachines: 3, maxMachines: 2 }, /minMachines.*above maxMachines/s],
+    ['a timeout of zero', { timeout: '0s' }, /timeout.*from 1s to 24h/s],
+    ['a memory parameter that is not a quantity', { parameters: { memory: 'much' } }, /memory.*not a quantity/s],
+    ['an environment variable without a value', { env: [token, { name: 'REGION' }] }, /env\[1\].*exactly one/s],
+    [
+      'an environment variable from a key that its Secret lacks',
+      { env: [{ ...token, valueFrom: { secretKeyRef: { name: 'cloud', key: 'tokn' } } }] },
+      /no such key.*token/s,
+    ],
+  ])('is refused with %s', (_what, fields, problem) => {
     expect(refusalsOf(withProvisioner(fields))).toEqual([expect.stringMatching(problem)]);
   });
 });

@@ -6,7 +6,7 @@ import { readExample } from './support/edit-manifest.ts';
 const example = readExample('in-memory.yaml');
 
 describe("the simulator's backend inMemory in a manifest", () => {
-  test('reads the durations of the example in milliseconds, and leaves out unset ones', () => {
+  test('reads the startup durations of the example manifest in milliseconds, and leaves out unset ones', () => {
     const { cluster, warnings } = parseGood(example);
     const { controlPlane, machineDeployments } = cluster;
     expect(controlPlane.infrastructure).toEqual({
@@ -29,14 +29,19 @@ describe("the simulator's backend inMemory in a manifest", () => {
 
   const vm = 'spec.template.spec.backend.inMemory.vm.provisioning';
   test.each([
-    ['startupDuration: 2s\n              startupJitter', 'startupDuration: 2 s\n              startupJitter', `${vm}.startupDuration`],
-    ['startupJitter: "0.2"', 'startupJitter: 0.2', `${vm}.startupJitter`],
-    ['startupJitter: "0.2"', 'startupJitter: "-1"', `${vm}.startupJitter`],
-    ['startupJitter: "0.2"', 'startupJiter: "0.2"', `${vm}.startupJiter`],
-    ['vm: #', 'machine: #', 'spec.template.spec.backend.inMemory.machine'],
-    ['inMemory: {} # at once', 'docker: {}', 'spec.template.spec.backend.docker'],
-    ['inMemory: {} # and', 'docker: {} # and', 'spec.template.spec.backend.inMemory'],
-  ])('refuses the example with %j changed to %j, at the field %s', (from, to, path) => {
+    [
+      'a startupDuration with a space before its unit',
+      'startupDuration: 2s\n              startupJitter',
+      'startupDuration: 2 s\n              startupJitter',
+      `${vm}.startupDuration`,
+    ],
+    ['a startupJitter that is not a string', 'startupJitter: "0.2"', 'startupJitter: 0.2', `${vm}.startupJitter`],
+    ['a negative startupJitter', 'startupJitter: "0.2"', 'startupJitter: "-1"', `${vm}.startupJitter`],
+    ['a mistyped field name', 'startupJitter: "0.2"', 'startupJiter: "0.2"', `${vm}.startupJiter`],
+    ['an unknown component', 'vm: #', 'machine: #', 'spec.template.spec.backend.inMemory.machine'],
+    ['a Docker machine template in a simulated cluster', 'inMemory: {} # at once', 'docker: {}', 'spec.template.spec.backend.docker'],
+    ['simulated machine templates in a Docker cluster', 'inMemory: {} # and', 'docker: {} # and', 'spec.template.spec.backend.inMemory'],
+  ])('refuses %s, and names the field', (_what, from, to, path) => {
     expect(example).toContain(from);
     expect(problemsIn(example.replace(from, to)).map((problem) => problem.path)).toContain(path);
   });

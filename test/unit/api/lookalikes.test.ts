@@ -17,27 +17,27 @@ test.for([
 
 test.for([
   [
-    'in place of a dash',
+    'an en dash in place of a hyphen',
     'name: full-infra\n  namespace',
     'name: «full\u2013infra\n  namespace',
     expect.stringMatching(/, and holds an en dash \(U\+2013\)$/),
     'replace it with -',
   ],
   [
-    'in place of quotes',
+    'curly quotes in place of straight ones',
     'serviceDomain: full.local',
     'serviceDomain: «\u201Cfull.local\u201D',
     expect.stringMatching(/, and holds a curly quote \(U\+201C\)$/),
     'replace it with "',
   ],
   [
-    'a Markdown fence',
+    'a Markdown code fence',
     'kind: DockerCluster\nmeta',
     'kind: DockerCluster\n«```\nmeta',
     'this line is a Markdown fence, which is not part of the manifest',
     'remove the line',
   ],
-] as const)('the error names a character in a manifest that only looks like the right one: %s', ([, find, replace, message, expected]) => {
+] as const)('the error for a manifest with %s names the character and says how to fix it', ([, find, replace, message, expected]) => {
   const { text, line, column } = edit(FULL, find, replace);
   expect(problemsIn(text)).toMatchObject([{ line, column, message, expected }]);
 });

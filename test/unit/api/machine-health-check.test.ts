@@ -39,42 +39,58 @@ describe('MachineHealthCheck', () => {
     }
   });
 
-  test.for<readonly [selector: object, owners: readonly HealthCheckedOwner[]]>([
-    [{ matchLabels: { 'cluster.x-k8s.io/cluster-name': 'demo' } }, [controlPlane, workers]],
-    [{ matchLabels: { 'cluster.x-k8s.io/control-plane': '' } }, [controlPlane]],
-    [{ matchLabels: { 'cluster.x-k8s.io/control-plane-name': 'demo-cp' } }, [controlPlane]],
-    [{ matchLabels: { 'cluster.x-k8s.io/deployment-name': 'demo-md' } }, [workers]],
-    [{ matchLabels: { pool: 'a' } }, [workers]],
-    [{ matchExpressions: [{ key: 'cluster.x-k8s.io/control-plane', operator: 'DoesNotExist' }] }, [workers]],
+  test.for<readonly [what: string, selector: object, owners: readonly HealthCheckedOwner[]]>([
     [
+      "on the cluster's name selects control plane and workers",
+      { matchLabels: { 'cluster.x-k8s.io/cluster-name': 'demo' } },
+      [controlPlane, workers],
+    ],
+    ['on the control-plane label selects the control plane', { matchLabels: { 'cluster.x-k8s.io/control-plane': '' } }, [controlPlane]],
+    [
+      "on the control plane's name selects the control plane",
+      { matchLabels: { 'cluster.x-k8s.io/control-plane-name': 'demo-cp' } },
+      [controlPlane],
+    ],
+    ["on a MachineDeployment's name selects its workers", { matchLabels: { 'cluster.x-k8s.io/deployment-name': 'demo-md' } }, [workers]],
+    ["on a label of a MachineDeployment's template selects its workers", { matchLabels: { pool: 'a' } }, [workers]],
+    [
+      'that excludes the control-plane label selects the workers',
+      { matchExpressions: [{ key: 'cluster.x-k8s.io/control-plane', operator: 'DoesNotExist' }] },
+      [workers],
+    ],
+    [
+      "on the cluster's name that excludes the workers' label selects the control plane",
       {
         matchLabels: { 'cluster.x-k8s.io/cluster-name': 'demo' },
         matchExpressions: [{ key: 'pool', operator: 'NotIn', values: ['a', 'b'] }],
       },
       [controlPlane],
     ],
-  ])('the selector %j selects the owners of Machines with these labels', ([selector, owners]) => {
+  ])('a selector %s', ([, selector, owners]) => {
     const labelled = set('MachineDeployment', 'spec.template.metadata.labels', { pool: 'a' });
     expect(clusterOf(labelled, check('spec.selector', selector)).remediation?.healthChecks?.[0]?.owners).toEqual(owners);
   });
 
-  test.for<readonly [selector: object, path: string, expected: string]>([
+  test.for<readonly [what: string, selector: object, path: string, expected: string]>([
     [
+      "on another cluster's name",
       { matchLabels: { 'cluster.x-k8s.io/cluster-name': 'other' } },
       'spec.selector.matchLabels[cluster.x-k8s.io/cluster-name]',
       'use "demo"',
     ],
     [
+      "on a MachineSet's name, which matches no Machine",
       { matchLabels: { 'cluster.x-k8s.io/set-name': 'demo-md-x2f9k' } },
       'spec.selector',
       'use labels of the template of Machines, or cluster.x-k8s.io/deployment-name with "demo-md"',
     ],
     [
+      'that is empty',
       { matchExpressions: [] },
       'spec.selector',
       'write matchLabels, such as cluster.x-k8s.io/deployment-name and the name of a MachineDeployment',
     ],
-  ])('refuses the selector %j, because it selects no Machines', ([selector, path, expected]) => {
+  ])('refuses a selector %s', ([, selector, path, expected]) => {
     expect(problemsIn(writeManifest(check('spec.selector', selector)))).toMatchObject([{ path, expected }]);
   });
 

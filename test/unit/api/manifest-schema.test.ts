@@ -73,13 +73,13 @@ const OLDER = makeManifest();
 const NEWER = OLDER.map(asNewest);
 
 const IN_BOTH: readonly Mistake[] = [
-  [
-    'a field that is not there',
-    set('Cluster', 'spec.clusterNetworks', {}),
-    'spec additionalProperties {"additionalProperty":"clusterNetworks"}',
-  ],
+  ['an unknown field', set('Cluster', 'spec.clusterNetworks', {}), 'spec additionalProperties {"additionalProperty":"clusterNetworks"}'],
   ['a number in quotes', set('MachineDeployment', 'spec.replicas', '3'), 'spec/replicas type {"type":["integer","null"]}'],
-  ['an even control plane', set('KubeadmControlPlane', 'spec.replicas', 2), 'spec/replicas enum {"allowedValues":[1,3,5,7,null]}'],
+  [
+    'an even number of control-plane replicas',
+    set('KubeadmControlPlane', 'spec.replicas', 2),
+    'spec/replicas enum {"allowedValues":[1,3,5,7,null]}',
+  ],
   [
     'a version without "v"',
     set('KubeadmControlPlane', 'spec.version', '1.34.4'),
@@ -91,13 +91,13 @@ const IN_BOTH: readonly Mistake[] = [
     'spec/topology/classRef/name enum {"allowedValues":[null,"",0,false]}',
   ],
   [
-    'another provider',
+    'an unsupported provider',
     set('Cluster', 'spec.infrastructureRef.kind', 'AWSCluster'),
     'spec/infrastructureRef/kind enum {"allowedValues":["DockerCluster","DevCluster","SSHCluster","OpenStackCluster"]}',
   ],
-  ['a reference to nothing', set('Cluster', 'spec.controlPlaneRef', {}), 'spec/controlPlaneRef required {"missingProperty":"name"}'],
+  ['an incomplete reference', set('Cluster', 'spec.controlPlaneRef', {}), 'spec/controlPlaneRef required {"missingProperty":"name"}'],
   [
-    'another effect of a taint',
+    'an unknown effect of a taint',
     set('KubeadmConfigTemplate', 'spec.template.spec.joinConfiguration.nodeRegistration.taints', [{ key: 'a', effect: 'No' }]),
     'spec/template/spec/joinConfiguration/nodeRegistration/taints/0/effect enum {"allowedValues":["NoSchedule","PreferNoSchedule","NoExecute"]}',
   ],
@@ -105,31 +105,31 @@ const IN_BOTH: readonly Mistake[] = [
 
 const OF_THE_OTHER_VERSION: readonly (readonly [...Mistake, documents: readonly Fields[]])[] = [
   [
-    'a map of arguments in v1beta2',
+    "extraArgs as v1beta1's map in v1beta2",
     set('KubeadmControlPlane', 'spec.kubeadmConfigSpec.clusterConfiguration.scheduler.extraArgs', { v: '2' }),
     'spec/kubeadmConfigSpec/clusterConfiguration/scheduler/extraArgs type {"type":["array","null"]}',
     NEWER,
   ],
   [
-    'a strategy in v1beta2',
+    "v1beta1's spec.strategy in v1beta2",
     set('MachineDeployment', 'spec.strategy', { type: 'RollingUpdate' }),
     'spec additionalProperties {"additionalProperty":"strategy"}',
     NEWER,
   ],
   [
-    'a rollout in v1beta1',
+    "v1beta2's spec.rollout in v1beta1",
     set('MachineDeployment', 'spec.rollout', {}),
     'spec additionalProperties {"additionalProperty":"rollout"}',
     OLDER,
   ],
   [
-    'a group in v1beta1',
+    "v1beta2's apiGroup in a v1beta1 reference",
     set('Cluster', 'spec.controlPlaneRef.apiGroup', 'controlplane.cluster.x-k8s.io'),
     'spec/controlPlaneRef additionalProperties {"additionalProperty":"apiGroup"}',
     OLDER,
   ],
   [
-    'a version that is no longer served',
+    'an apiVersion that is no longer served',
     set('Cluster', 'apiVersion', 'cluster.x-k8s.io/v1alpha4'),
     'apiVersion enum {"allowedValues":["cluster.x-k8s.io/v1beta2","cluster.x-k8s.io/v1beta1"]}',
     OLDER,

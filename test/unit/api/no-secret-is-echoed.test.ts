@@ -86,7 +86,7 @@ describe('secrets of a manifest in messages', () => {
   });
 
   test.for(['{ name: api-token, value: "canary\\u0007" }', '{ api-token: canary }', '{ name: canary.0123456789abcdef, value: v }'])(
-    'messages do not show the secret argument of v1beta2: %s',
+    'no message shows the secret "canary" in the invalid extraArgs entry %s',
     (argument) => {
       const text = MANIFESTS.v1beta2.replace('- name: audit-log-maxage\n            value: "7"', `- ${argument}`);
       expect(text).toContain(argument);
@@ -95,21 +95,21 @@ describe('secrets of a manifest in messages', () => {
   );
 
   test.for([
-    ['as a number', 'content: canary horse battery staple', 'content: [canary, 1]'],
+    ['in a list', 'content: canary horse battery staple', 'content: [canary, 1]'],
     ['as a map', 'content: canary horse battery staple', 'content: {password: canary}'],
     ['as the name of a field', 'content: canary horse battery staple', 'canaryPassphrase7: x'],
     ['as the name of a field, twice', 'content: canary horse battery staple', 'canary: x\n        canary: y'],
     ['under a mistyped field', 'content: canary horse', 'contnet: canary horse'],
-    ['folded into a path', '        content: canary', '         canary'],
-    ['as an alias', 'passwd: $6$canary$wXyZ', 'passwd: *canary'],
-    ['as a tag', 'passwd: $6$canary$wXyZ', 'passwd: !canary x'],
+    ['as a continuation line of a path', '        content: canary', '         canary'],
+    ['as a YAML alias', 'passwd: $6$canary$wXyZ', 'passwd: *canary'],
+    ['as a YAML tag', 'passwd: $6$canary$wXyZ', 'passwd: !canary x'],
     [
       'in a selector, which the advice would quote',
       'example.com/pool: general\n  template',
       'example.com/pool: canary.0123456789abcdef\n  template',
     ],
     ['as a public key', '- ssh-ed25519 AAAA', '- "canary"\n          - ssh-ed25519 AAAA'],
-  ])('messages do not show a secret %s', ([, find = '', replace = '']) => {
+  ])('errors do not show a secret that was mistakenly written %s', ([, find = '', replace = '']) => {
     expect(PLANTED).toContain(find);
     const text = PLANTED.replace(find, () => replace);
     const result = parseManifest(text);
@@ -117,7 +117,7 @@ describe('secrets of a manifest in messages', () => {
     expect(findEchoes(text)).toEqual([]);
   });
 
-  test("messages show no secret after any change of the file's lines", () => {
+  test("messages show no secret after random edits of the manifest's lines", () => {
     const anyManifest = constantFrom(...Object.values(MANIFESTS));
     const isSilent = property(anyManifest, array(anyMutation, { minLength: 1, maxLength: 4 }), (text, mutations) => {
       expect(findEchoes(mutate(text, mutations))).toEqual([]);

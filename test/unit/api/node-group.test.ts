@@ -67,7 +67,7 @@ describe('autoscaler annotations that describe the Nodes of a node group', () =>
   test.each([
     ['memory without cpu', capacity({ memory: '1Gi' }), /must both be set/],
     ['a device without its count', capacity({ cpu: '1', memory: '1Gi', 'gpu-type': 'nvidia.com/gpu' }), /gpu-count/],
-  ])('%s causes a note, and the group is still used', (_what, annotations, note) => {
+  ])('%s in the capacity annotations causes a note but no error, and the node group is still autoscaled', (_what, annotations, note) => {
     const { group, notes, problems } = readNodeGroup({ ...sizes('0', '3'), ...annotations });
     expect([notes.join(), problems]).toEqual([expect.stringMatching(note), []]);
     expect(group).toMatchObject({ maxSize: 3, taints: [], options: {} });
@@ -106,7 +106,7 @@ describe('an autoscaler annotation without the required number, quantity or dura
   });
 
   test.each([sizes('3x', '5'), sizes('1', '5x')])(
-    'makes a MachineDeployment that an older release has stored no node group: %j',
+    'turns autoscaling off for a MachineDeployment that an older release has already stored: %j',
     (annotations) => {
       expect(readNodeGroup(annotations).group).toBeUndefined();
     },

@@ -45,7 +45,7 @@ function read(text: string) {
   return { ...result, pool, machine, warned: result.warnings.map(({ path }) => path) };
 }
 
-test('the example becomes a cluster of hosts from a pool of its own, and only the pool has the credential', () => {
+test('the OpenStack example becomes an SSH cluster with its own host pool, and only the pool has the cloud credential', () => {
   const { cluster, pool } = read(example);
   expect(cluster.machineDeployments[0]?.infrastructure.ssh).toEqual({
     pool: pool?.name,
@@ -65,7 +65,7 @@ test('the example becomes a cluster of hosts from a pool of its own, and only th
   expect(JSON.stringify(cluster)).not.toContain('FILL-IN');
 });
 
-test('both versions give the same parameters', () => {
+test('OpenStack manifests in v1beta1 and v1beta2 give the same provisioner parameters', () => {
   const rule = { name: 'metrics', direction: 'ingress', protocol: 'tcp', portRangeMin: 9100, remoteIPPrefix: '10.9.0.0/16' };
   const cluster = {
     network: { filter: { tags: ['k8s'] } },
@@ -131,7 +131,7 @@ test('both versions give the same parameters', () => {
   });
 });
 
-test("an SSHHostPool of the pool's name gives the limits, and flavor and image where the template has none", () => {
+test("an SSHHostPool named like an OpenStack cluster's pool sets its limits, and flavor and image where the machine template has none", () => {
   const provisioner = {
     command: 'slipway-openstack',
     maxMachines: 9,
@@ -148,14 +148,14 @@ test("an SSHHostPool of the pool's name gives the limits, and flavor and image w
   expect(machine).toEqual({ flavor: '42' });
 });
 
-test('an endpoint that the manifest names gets a load balancer only if the manifest asks for one', () => {
+test('an OpenStack cluster with its own controlPlaneEndpoint gets a load balancer only if the manifest asks for one', () => {
   const controlPlaneEndpoint = { host: 'API.example.com', port: 8443 };
   expect(read(manifest({ cluster: { controlPlaneEndpoint } })).cluster.endpoint).toEqual({ host: 'api.example.com', port: 8443 });
   const withAddress = read(manifest({ cluster: { controlPlaneEndpoint, apiServer: { floatingIP: '192.0.2.7' } } }));
   expect(withAddress.cluster.endpoint).toMatchObject({ host: 'api.example.com', ordered: { replicas: 1 } });
 });
 
-test('each field that changes nothing gets a warning, and changes nothing', () => {
+test('each OpenStack field that Slipway ignores causes a warning, and does not change the cluster', () => {
   const machine = { flavor: { id: '1' }, image: { id: '2' } };
   const plain = read(manifest({ machine }));
   const full = read(
@@ -189,12 +189,12 @@ test('each field that changes nothing gets a warning, and changes nothing', () =
   ]);
 });
 
-describe('a manifest is refused', () => {
+describe('an OpenStack manifest is refused', () => {
   const machine = { flavor: { id: '1' }, image: { id: '2' } };
   test.for<readonly [string, Changes, RegExp]>([
     ['without an image', { machine: { flavor: { id: '1' } } }, /image: is missing; .*"openstack-openstack"/],
-    ['with a second port', { machine: { ...machine, ports: [{}, {}] } }, /ports: has 2 entries/],
-    ['with a flavor that looks like a flag', { machine: { ...machine, flavor: { id: '--help' } } }, /does not begin with "-"/],
+    ['with a second network port on a machine', { machine: { ...machine, ports: [{}, {}] } }, /ports: has 2 entries/],
+    ['with a flavor that looks like a command-line flag', { machine: { ...machine, flavor: { id: '--help' } } }, /does not begin with "-"/],
     [
       'with a template of another cloud',
       { machine: { ...machine, identityRef: { ...identityRef, cloudName: 'b' } } },
@@ -208,7 +208,11 @@ describe('a manifest is refused', () => {
       /has no cloud "b"; .*"openstack"/,
     ],
     ["with a subnet inside the Pods' network", { cluster: { managedSubnets: [{ cidr: '192.168.7.0/24' }] } }, /inside the network of Pods/],
-    ['with a pool of its name that has no provisioner', { pool: { hosts: [] } }, /provisioner: is missing/],
+    [
+      "with an SSHHostPool that is named like the cluster's pool but has no provisioner",
+      { pool: { hosts: [] } },
+      /provisioner: is missing/,
+    ],
   ])('%s', ([, changes, advice]) => {
     expect(adviceOf(manifest(changes)).join('\n')).toMatch(advice);
   });

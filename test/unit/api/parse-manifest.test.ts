@@ -70,7 +70,7 @@ describe('manifest fields that are left out', () => {
     } satisfies DesiredCluster['network']);
   });
 
-  test.for(['replicas: 3', 'replicas: 4'])('null has the same effect as an omitted field: %s', (find) => {
+  test.for(['replicas: 3', 'replicas: 4'])('writing null in the line %j has the same effect as omitting the line', (find) => {
     const [absent, asNull] = [FULL.replace(`  ${find}\n`, ''), FULL.replace(find, 'replicas: null')];
     expect(parseGood(asNull).cluster).toEqual(parseGood(absent).cluster);
   });
@@ -86,10 +86,10 @@ describe('errors of a whole manifest', () => {
   const SOURCE = { source: 'cluster.yaml' };
 
   test.for([
-    ['', 'the manifest is empty'],
-    ['# only a comment\n---\n', 'the manifest is empty'],
-    [FULL.split('---\n').slice(1, 2).join(''), 'the manifest has no Cluster'],
-  ])('refuses the manifest %j, because it has no Cluster', ([text = '', message = '']) => {
+    ['is empty', '', 'the manifest is empty'],
+    ['has only a comment', '# only a comment\n---\n', 'the manifest is empty'],
+    ['has only a DockerCluster', FULL.split('---\n').slice(1, 2).join(''), 'the manifest has no Cluster'],
+  ])('refuses a manifest that %s, and advises adding a Cluster', ([, text = '', message = '']) => {
     expect(problemsIn(parseManifest(text, SOURCE))).toContainEqual({
       source: 'cluster.yaml',
       document: 1,

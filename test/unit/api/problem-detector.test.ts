@@ -30,13 +30,13 @@ const program = {
 };
 
 describe('node-problem-detector in a RemediationPolicy', () => {
-  test.for<readonly [written: unknown, expected: unknown]>([
-    [undefined, undefined],
-    [null, undefined],
-    [{}, { monitors: [] }],
-    [{ monitors: [log] }, { monitors: [log] }],
-    [{ monitors: [program] }, { monitors: [program] }],
-  ])('reads nodeProblemDetector: %j', ([written, expected]) => {
+  test.for<readonly [what: string, written: unknown, expected: unknown]>([
+    ['is off if nodeProblemDetector is omitted', undefined, undefined],
+    ['is off if nodeProblemDetector is null', null, undefined],
+    ['is on, without extra monitors, if nodeProblemDetector is {}', {}, { monitors: [] }],
+    ['accepts a monitor that reads a log', { monitors: [log] }, { monitors: [log] }],
+    ['accepts a monitor that runs a program', { monitors: [program] }, { monitors: [program] }],
+  ])('%s', ([, written, expected]) => {
     expect(parseGood(policy(written)).cluster.remediation?.problemDetector).toEqual(expected);
   });
 
@@ -48,9 +48,9 @@ describe('node-problem-detector in a RemediationPolicy', () => {
 
   test.for<readonly [what: string, monitor: object, path: string, expected: string]>([
     ['a log plugin that needs a C library', { ...log, plugin: 'journald' }, 'plugin', 'use "kmsg", "filelog" or "custom"'],
-    ['a log without a path', { ...log, logPath: undefined }, 'logPath', 'add it: the path of the log'],
+    ['a log monitor without logPath', { ...log, logPath: undefined }, 'logPath', 'add it: the path of the log'],
     [
-      'a log without patterns for its lines',
+      'a log monitor without a timestamp format',
       { ...log, pluginConfig: { timestamp: '^.{15}', message: '(.*)' } },
       'pluginConfig.timestampFormat',
       'add it: the monitor needs it to parse log lines',
@@ -74,7 +74,7 @@ describe('node-problem-detector in a RemediationPolicy', () => {
       'close each bracket, and write "\\(" for a bracket of the text itself',
     ],
     [
-      'a program without a path',
+      'a custom monitor without the path of its program',
       { ...program, rules: [{ type: 'temporary', reason: 'Odd' }] },
       'rules[0].path',
       'add it: the path of a program on the Machine',
@@ -92,11 +92,12 @@ describe('node-problem-detector in a RemediationPolicy', () => {
 
 test.each([
   [
+    'would be missing on new Machines causes a warning',
     '/opt/disk.sh',
     [expect.stringMatching(/rules\[0\]\.path: Not found: .*new Machines of KubeadmControlPlane demo-cp, .* do not have this program/)],
   ],
-  ['/usr/bin/true', []],
-])('warns if a monitor runs the program %s and new Machines would not have it', (path, expected) => {
+  ['is in /usr/bin causes no warning', '/usr/bin/true', []],
+])('a node-problem-detector monitor whose program %s', (_what, path, expected) => {
   const monitor = { ...program, rules: [{ ...program.rules[0], path }] };
   expect(parseGood(policy({ monitors: [monitor] })).warnings).toEqual(expected);
 });

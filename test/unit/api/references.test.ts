@@ -26,11 +26,32 @@ describe('manifest errors that only follow from another error are not reported',
 
 describe('references between documents', () => {
   test.for([
-    ['name: full-infra\n---', 1, 'spec.infrastructureRef.name', 2, 'DockerCluster'],
-    ['name: full-cp-machine\n  kubeadmConfigSpec', 3, 'spec.machineTemplate.infrastructureRef.name', 4, 'DockerMachineTemplate'],
-    ['name: full-md-config\n      infra', 5, 'spec.template.spec.bootstrap.configRef.name', 7, 'KubeadmConfigTemplate'],
-    ['name: full-md-machine\n---', 5, 'spec.template.spec.infrastructureRef.name', 6, 'DockerMachineTemplate'],
-  ] as const)('reports both the wrong reference and the document that is unused because of it: %j', ([find, from, path, to, kind]) => {
+    ['the DockerCluster', 'name: full-infra\n---', 1, 'spec.infrastructureRef.name', 2, 'DockerCluster'],
+    [
+      "the control plane's machine template",
+      'name: full-cp-machine\n  kubeadmConfigSpec',
+      3,
+      'spec.machineTemplate.infrastructureRef.name',
+      4,
+      'DockerMachineTemplate',
+    ],
+    [
+      'the KubeadmConfigTemplate',
+      'name: full-md-config\n      infra',
+      5,
+      'spec.template.spec.bootstrap.configRef.name',
+      7,
+      'KubeadmConfigTemplate',
+    ],
+    [
+      "the workers' machine template",
+      'name: full-md-machine\n---',
+      5,
+      'spec.template.spec.infrastructureRef.name',
+      6,
+      'DockerMachineTemplate',
+    ],
+  ] as const)('a mistyped reference to %s is reported, and so is the document that it leaves unused', ([, find, from, path, to, kind]) => {
     const target = find.split('\n')[0]?.replace('name: ', '') ?? '';
     const text = FULL.replace(find, find.replace(target, `${target}x`));
     expect(findingsOf(text)).toEqual([
@@ -39,7 +60,7 @@ describe('references between documents', () => {
     ]);
   });
 
-  test('a reference without a name does not make its document unused', () => {
+  test('a reference without a name causes one error, and no second one about an unused document', () => {
     expect(findingsOf(FULL.replace('    name: full-cp\n    namespace: team-a\n', ''))).toEqual([
       [1, 'spec.controlPlaneRef.name', 'Required value', undefined, 'add it: a string'],
     ]);

@@ -11,7 +11,7 @@ const withRule = (rule: object) => withPolicy({ rules: [rule] }).remediation?.ru
 const WITHOUT = clusterOf();
 
 describe('RemediationPolicy', () => {
-  test('the generated RemediationPolicy has the built-in rules, and gives the same cluster as none', async () => {
+  test('the generated RemediationPolicy has the built-in rules, and gives the same cluster as a manifest without a policy', async () => {
     const text = generateRemediationPolicy({ cluster: 'demo' });
     await expect(text).toMatchFileSnapshot('../../golden/api/remediation-policy.yaml');
     expect(parseGood(`${text}---\n${writeManifest()}`)).toEqual({ cluster: WITHOUT, warnings: [] });
@@ -35,10 +35,13 @@ describe('RemediationPolicy', () => {
     ]);
   });
 
-  test.for(['restart', 'reprovision', 'breakfix', 'ignore'])('accepts "rung: %s" as the older spelling of the field "action"', (action) => {
-    expect(withRule({ signal: 'Own', rung: action, after: '1m' })).toEqual(withRule({ signal: 'Own', action, after: '1m' }));
-    expect(withRule({ signal: 'Own', rung: action, action: null })).toEqual(withRule({ signal: 'Own', action }));
-  });
+  test.for(['restart', 'reprovision', 'breakfix', 'ignore'])(
+    'accepts the older field name "rung" in place of "action", with the value %j',
+    (action) => {
+      expect(withRule({ signal: 'Own', rung: action, after: '1m' })).toEqual(withRule({ signal: 'Own', action, after: '1m' }));
+      expect(withRule({ signal: 'Own', rung: action, action: null })).toEqual(withRule({ signal: 'Own', action }));
+    },
+  );
 
   test('the order of rules makes no difference', () => {
     const rules = [
@@ -55,7 +58,7 @@ describe('RemediationPolicy', () => {
     [true, false],
     [null, false],
     [undefined, false],
-  ])('reads remediation: %j', ([remediation, isOff]) => {
+  ])('spec.remediation set to %j turns remediation off: %s', ([remediation, isOff]) => {
     expect(withPolicy({ remediation }).remediation).toEqual(isOff ? { off: true } : undefined);
   });
 
@@ -63,8 +66,8 @@ describe('RemediationPolicy', () => {
   const anyAction = '"restart", "reprovision", "breakfix" or "ignore"';
   const noRestart = 'use "reprovision", "breakfix" or "ignore"';
   test.for<readonly [what: string, rule: object, field: string, expected: string]>([
-    ['a restart of a Machine that is gone', { signal: 'MachineGone', action: 'restart' }, 'action', noRestart],
-    ['a restart for a Node that is gone', { signal: 'NodeGone', action: 'restart' }, 'action', noRestart],
+    ['a rule that restarts a Machine that is gone', { signal: 'MachineGone', action: 'restart' }, 'action', noRestart],
+    ['a rule that restarts a Machine whose Node is gone', { signal: 'NodeGone', action: 'restart' }, 'action', noRestart],
     ['a rule that matches every healthy Node', { ...rule, signal: 'Ready' }, 'signal', 'use the status "False" or "Unknown"'],
     ['a signal in the wrong letter case', { ...rule, signal: 'ready=Unknown' }, 'signal', 'use "Ready"'],
     [
@@ -80,14 +83,14 @@ describe('RemediationPolicy', () => {
       'use "alert/KubeNodeNotReady"',
     ],
     ['an alert without a name', { ...rule, signal: 'alert/' }, 'signal', 'write one such as "alert/KubeNodeNotReady"'],
-    ['a status for a signal that has none', { ...rule, signal: 'MachineStopped=True' }, 'signal', 'use "MachineStopped"'],
+    ['a status on a signal that is not a Node condition', { ...rule, signal: 'MachineStopped=True' }, 'signal', 'use "MachineStopped"'],
     ['an unknown status', { ...rule, signal: 'Ready=Maybe' }, 'signal', 'write "Ready=Unknown", with True, False or Unknown'],
     ['a rule without a signal', { ...rule, signal: '' }, 'signal', 'write one such as "Ready" or "KernelDeadlock"'],
     ['a rule without an action', { signal: 'Ready=Unknown' }, 'action', `add it: ${anyAction}`],
     ['an action that does not exist', { ...rule, action: 'pray' }, 'action', `use ${anyAction}`],
-    ['a wrong action under the older name rung', { signal: 'Own', rung: 'pray' }, 'rung', `use ${anyAction}`],
-    ['a restart of a Machine that is gone, under the older name rung', { signal: 'MachineGone', rung: 'restart' }, 'rung', noRestart],
-    ['a rule with both action and rung', { ...rule, rung: 'ignore' }, 'rung', 'leave it out'],
+    ['an unknown action in the older field "rung"', { signal: 'Own', rung: 'pray' }, 'rung', `use ${anyAction}`],
+    ['a rule whose older field "rung" restarts a Machine that is gone', { signal: 'MachineGone', rung: 'restart' }, 'rung', noRestart],
+    ['a rule with both "action" and its older name "rung"', { ...rule, rung: 'ignore' }, 'rung', 'leave it out'],
     ['an unknown field', { ...rule, colour: 'red' }, 'colour', 'use one of signal, action, after, taint'],
     ['a duration with an unknown unit', { ...rule, after: '5 parsecs' }, 'after', 'write a duration such as "90s", "10m" or "1h30m"'],
     [

@@ -11,7 +11,7 @@ const open = configMap('open', { a: NAMESPACE });
 /** A ClusterResourceSet that delivers the ConfigMap `open`. */
 const extras = (rest: Fields = {}) => resourceSet('extras', [named('ConfigMap', 'open')], rest);
 
-describe('a ClusterResourceSet that selects the Cluster', () => {
+describe('a ClusterResourceSet in a manifest', () => {
   test('applies its ConfigMaps and Secrets in the listed order, and the texts in each sorted by key', () => {
     const base64 = Buffer.from(NAMESPACE.replace('extra', 'encoded')).toString('base64');
     const { cluster, warnings } = parseGood(
@@ -44,18 +44,30 @@ describe('a ClusterResourceSet that selects the Cluster', () => {
   });
 
   test.for<readonly [string, object, boolean]>([
-    ['by a label', { matchLabels: { addons: 'all' } }, true],
-    ['by another value', { matchLabels: { addons: 'none' } }, false],
-    ['by a value of a list', { matchExpressions: [{ key: 'addons', operator: 'In', values: ['some', 'all'] }] }, true],
-    ['by a value that it must not have', { matchExpressions: [{ key: 'addons', operator: 'NotIn', values: ['all'] }] }, false],
-    ['by a label that exists', { matchExpressions: [{ key: 'addons', operator: 'Exists' }] }, true],
-    ['by a label that is missing', { matchExpressions: [{ key: 'constructor', operator: 'Exists' }] }, false],
+    ['applies if matchLabels matches a label of the Cluster', { matchLabels: { addons: 'all' } }, true],
+    ['is ignored with a warning if matchLabels has another value', { matchLabels: { addons: 'none' } }, false],
     [
-      'by two requirements, of which one fails',
+      "applies if an In expression lists the Cluster's label value",
+      { matchExpressions: [{ key: 'addons', operator: 'In', values: ['some', 'all'] }] },
+      true,
+    ],
+    [
+      "is ignored with a warning if a NotIn expression lists the Cluster's label value",
+      { matchExpressions: [{ key: 'addons', operator: 'NotIn', values: ['all'] }] },
+      false,
+    ],
+    ['applies if an Exists expression names a label of the Cluster', { matchExpressions: [{ key: 'addons', operator: 'Exists' }] }, true],
+    [
+      'is ignored with a warning if an Exists expression names a missing label',
+      { matchExpressions: [{ key: 'constructor', operator: 'Exists' }] },
+      false,
+    ],
+    [
+      'is ignored with a warning if one of two requirements fails',
       { matchLabels: { addons: 'all' }, matchExpressions: [{ key: 'addons', operator: 'DoesNotExist' }] },
       false,
     ],
-  ])('decides whether the Cluster is selected %s', ([, clusterSelector, isSelected]) => {
+  ])('%s', ([, clusterSelector, isSelected]) => {
     const manifest = writeWith([extras({ clusterSelector }), open]);
     const { cluster, warnings } = parseGood(manifest);
     expect(cluster.resourceSets?.map(({ name }) => name)).toEqual(isSelected ? ['extras'] : undefined);
@@ -92,7 +104,7 @@ describe('whether Slipway installs its own network add-on beside a ClusterResour
   });
 });
 
-describe('errors about a ClusterResourceSet and its resources', () => {
+describe('a mistake in a ClusterResourceSet or its resources is refused', () => {
   const setOf = (name: string) => resourceSet('extras', [named('Secret', name)]);
   test.for<readonly [string, readonly Fields[], RegExp]>([
     [
@@ -132,30 +144,30 @@ describe('errors about a ClusterResourceSet and its resources', () => {
       [extras(), configMap('open', { a: 'apiVersion: v1\nkind: Namespace\n' })],
       /data\.a: Invalid value: \(hidden\): is not a list/,
     ],
+    ['an empty clusterSelector', [extras({ clusterSelector: {} }), open], /spec\.clusterSelector: Required value: must not be empty/],
     [
-      'a selector that selects nothing',
-      [extras({ clusterSelector: {} }), open],
-      /spec\.clusterSelector: Required value: must not be empty/,
-    ],
-    [
-      'a selector without values',
+      'an In expression without values',
       [extras({ clusterSelector: { matchExpressions: [{ key: 'a', operator: 'In' }] } }), open],
       /matchExpressions\[0\]\.values: Required value/,
     ],
     [
-      'a resource twice',
+      'a resource that is listed twice',
       [resourceSet('extras', [named('ConfigMap', 'open'), named('ConfigMap', 'open')]), open],
       /spec\.resources\[1\]: Duplicate value/,
     ],
     [
-      'another kind of resource',
+      'a resource that is neither ConfigMap nor Secret',
       [resourceSet('extras', [named('Deployment', 'open')]), open],
       /spec\.resources\[0\]\.kind: Unsupported value: "Deployment"/,
     ],
-    ['binary data', [extras(), configMap('open', { a: NAMESPACE }, { binaryData: { b: 'AAAA' } })], /binaryData: Forbidden/],
+    [
+      'a ConfigMap with binaryData',
+      [extras(), configMap('open', { a: NAMESPACE }, { binaryData: { b: 'AAAA' } })],
+      /binaryData: Forbidden/,
+    ],
     ['a value that is not text', [extras(), { ...open, data: { a: 7 } }], /data\.a: Invalid value: \(hidden\): must be a string/],
     [
-      'an invalid key',
+      'a ConfigMap with an invalid key',
       [extras(), { ...open, data: { 'canary passphrase': 'x', a: NAMESPACE } }],
       /data: Invalid value: \(hidden\): a key is not valid/,
     ],

@@ -32,12 +32,12 @@ describe('rollout settings of a control plane', () => {
     }
   });
 
-  test.for<readonly [replicas: number | undefined, isGood: boolean]>([
-    [undefined, false],
-    [1, false],
-    [3, true],
-    [5, true],
-  ])('a control plane with maxSurge 0 and %s replicas is valid: %s', ([replicas, isGood]) => {
+  test.for<readonly [what: string, replicas: number | undefined, isGood: boolean]>([
+    ['refused if replicas is omitted', undefined, false],
+    ['refused with 1 replica', 1, false],
+    ['accepted with 3 replicas', 3, true],
+    ['accepted with 5 replicas', 5, true],
+  ])('maxSurge 0 is %s', ([, replicas, isGood]) => {
     const text = writeManifest(ofControlPlane('replicas', replicas), ofControlPlane(SURGE, 0));
     const advice =
       'a control plane of 1 would lose its majority when the first machine is removed; use 1, or set spec.replicas to 3 or more';
@@ -109,7 +109,7 @@ describe('rollout settings of workers', () => {
     expect(adviceOf(toV1Beta2(text))).toEqual(isGood ? [] : [`spec.rollout.${STRATEGY}.maxSurge: ${wrong}`]);
   });
 
-  test('reads an amount written as text as a number', () => {
+  test('reads maxSurge and maxUnavailable as numbers if they are written as strings', () => {
     const text = writeManifest(ofWorkers(STRATEGY, { maxSurge: '2', maxUnavailable: '1' }));
     for (const form of [text, toV1Beta2(text)]) {
       expect(parseGood(form).cluster.machineDeployments[0]?.rollout).toEqual({ maxSurge: 2, maxUnavailable: 1 });
@@ -137,19 +137,19 @@ describe('rollout settings of workers', () => {
 });
 
 describe('parseDateTime', () => {
-  test.for<readonly [string, number | undefined]>([
-    ['2026-03-09T09:00:00Z', Date.UTC(2026, 2, 9, 9)],
-    ['2026-03-09T09:00:00.25-05:30', Date.UTC(2026, 2, 9, 14, 30, 0, 250)],
-    ['2028-02-29T00:00:00Z', Date.UTC(2028, 1, 29)],
-    ['2026-02-29T00:00:00Z', undefined],
-    ['2026-13-01T00:00:00Z', undefined],
-    ['2026-03-09T24:00:00Z', undefined],
-    ['2026-03-09T09:60:00Z', undefined],
-    ['2026-03-09 09:00:00Z', undefined],
-    ['2026-03-09T09:00:00', undefined],
-    ['2026-03-09', undefined],
-    ['', undefined],
-  ])('parses %j only if it is a valid RFC 3339 time', ([text, time]) => {
+  test.for<readonly [string, string, number | undefined]>([
+    ['parses', '2026-03-09T09:00:00Z', Date.UTC(2026, 2, 9, 9)],
+    ['parses', '2026-03-09T09:00:00.25-05:30', Date.UTC(2026, 2, 9, 14, 30, 0, 250)],
+    ['parses', '2028-02-29T00:00:00Z', Date.UTC(2028, 1, 29)],
+    ['refuses', '2026-02-29T00:00:00Z', undefined],
+    ['refuses', '2026-13-01T00:00:00Z', undefined],
+    ['refuses', '2026-03-09T24:00:00Z', undefined],
+    ['refuses', '2026-03-09T09:60:00Z', undefined],
+    ['refuses', '2026-03-09 09:00:00Z', undefined],
+    ['refuses', '2026-03-09T09:00:00', undefined],
+    ['refuses', '2026-03-09', undefined],
+    ['refuses', '', undefined],
+  ])('%s the time %j', ([, text, time]) => {
     expect(parseDateTime(text)).toBe(time);
   });
 });
@@ -165,7 +165,7 @@ describe('approval gates', () => {
     [' after-canary , control-plane,', ['control-plane', 'after-canary']],
     ['control-plane,control-plane', ['control-plane']],
     ['', []],
-  ])('reads the gates %j', ([value, gates]) => {
+  ])("reads the Cluster's annotation value %j as the gates %j", ([value, gates]) => {
     const { cluster, warnings } = parseGood(annotate('Cluster', GATES, value));
     expect(approvalGates(cluster.metadata)).toEqual(gates);
     expect(warnings).toEqual([]);
@@ -210,7 +210,7 @@ describe('a change of rollout settings', () => {
     ]);
   });
 
-  test('the time limits of kubeadm join apply to the next join, other changes of join replace Machines', () => {
+  test("changing joinConfiguration's control-plane health check timeout replaces no Machine, but its discovery timeout or skipPhases does", () => {
     expect(effectsOfJoin({ timeouts: { controlPlaneComponentHealthCheckSeconds: 100 } })).toEqual(['record']);
     expect(effectsOfJoin({ timeouts: { discoverySeconds: 100 } })).toEqual(['rollout']);
     expect(effectsOfJoin({ skipPhases: ['preflight'] })).toEqual(['rollout']);

@@ -20,7 +20,7 @@ function refusal(open: () => unknown): Error {
   throw new Error('it opened');
 }
 
-test('unseal returns the bytes that were sealed, for any bytes and any context', () => {
+test('decrypting a sealed box returns the bytes that were encrypted, for any bytes and any context string', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2000 }), fc.string(), (plain, context) => {
       expect([...unseal(keys.privateKey, seal(keys.publicKey, plain, context), context)]).toEqual([...plain]);

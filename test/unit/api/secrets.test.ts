@@ -24,7 +24,7 @@ describe('secrets of a cluster', () => {
     for (const [, plain] of SECRETS) expect(json).not.toContain(JSON.stringify(plain).slice(1, -1));
   });
 
-  test('mapSecrets converts a copy, and passes the place of each secret', () => {
+  test("mapSecrets converts a copy of the specification, and passes each secret's field path to the converter", () => {
     const before = structuredClone(cluster);
     const converted = mapSecrets(cluster, (_value, path) => ({ ref: path }));
     expect(collectSecrets(converted)).toEqual(SECRETS.map(([path]) => ({ path, value: { ref: path } })));

@@ -30,9 +30,9 @@ describe('SSHCluster', () => {
   });
 
   test.for<readonly [string, Setting]>([
-    ['an endpoint as Cluster API writes an unset one', cluster({ controlPlaneEndpoint: { host: '', port: 0 } })],
-    ['a selector of all hosts', machines({ hostSelector: { matchLabels: {}, matchExpressions: [] } })],
-  ])('gives the same cluster with %s', ([, setting]) => {
+    ['a controlPlaneEndpoint with an empty host and port 0', cluster({ controlPlaneEndpoint: { host: '', port: 0 } })],
+    ['an empty hostSelector', machines({ hostSelector: { matchLabels: {}, matchExpressions: [] } })],
+  ])('%s has the same effect as omitting the field', ([, setting]) => {
     expect(read(alone, setting)).toEqual(read(alone));
   });
 

@@ -105,7 +105,7 @@ test.for([
   ['all: {hosts: {web1: null}}', 'is missing: this looks like an Ansible inventory'],
   ['services: {web: {image: nginx}}', 'is missing: this looks like a file of Docker Compose'],
   ['replicaCount: 1', 'is missing'],
-])('the error for a file without a kind says what it looks like: %s', ([text = '', message = '']) => {
+])('for the file %j, the error says that "kind" %s', ([text = '', message = '']) => {
   expect(problemsIn(text)).toMatchObject([{ path: 'kind', reason: 'Required value', message }]);
 });
 
@@ -127,7 +127,7 @@ describe('refuses an unsupported apiVersion', () => {
     ]);
   });
 
-  test('a missing kind and a missing apiVersion', () => {
+  test('a missing kind or apiVersion is refused too, with the allowed values', () => {
     expect(problemsIn(FULL.replace('kind: Cluster\n', ''))).toMatchObject([
       { path: 'kind', line: 2, reason: 'Required value', expected: `use one of ${KIND_NAMES.join(', ')}` },
     ]);
@@ -136,7 +136,7 @@ describe('refuses an unsupported apiVersion', () => {
     ]);
   });
 
-  test('a file of an older version causes one error for each document, and no others', () => {
+  test('a manifest in v1alpha4 causes one error for each document, and no others', () => {
     const problems = problemsIn(FULL.replaceAll('/v1beta1', '/v1alpha4'));
     expect(problems.map(({ path }) => path)).toEqual(Array.from({ length: 8 }, () => 'apiVersion'));
   });

@@ -117,7 +117,7 @@ describe('DevCluster and DevMachineTemplate', () => {
     ['DevCluster', 'spec.backend', {}],
     ['DevMachineTemplate', 'spec.template.spec.backend', null],
     ['DevMachineTemplate', 'spec.template.spec.backend', { docker: null }],
-  ] as const)('without a backend, the machines are Docker containers: %s %s %j', ([kind, field, value]) => {
+  ] as const)('default to Docker containers if a %s has %s set to %j', ([kind, field, value]) => {
     expect(parseGood(writeDev(set(kind, field, value)))).toEqual(parseGood(DEV));
   });
 

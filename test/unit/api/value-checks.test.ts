@@ -10,24 +10,24 @@ import { findNearest } from '../../../api/validation/suggestions.ts';
 
 describe('parseDuration', () => {
   test.for([
-    ['0', 0],
-    ['0s', 0],
-    ['90s', 90_000],
-    ['1h30m', 5_400_000],
-    ['1.5m', 90_000],
-    ['.5s', 500],
-    ['1m0s', 60_000],
-    ['250ms', 250],
-    ['2us', 0.002],
-    ['', undefined],
-    ['5', undefined],
-    ['s', undefined],
-    ['-5s', undefined],
-    ['5 s', undefined],
-    ['5d', undefined],
-    ['5 parsecs', undefined],
-    ['1h30', undefined],
-  ] as const)('%j is %s milliseconds', ([text, expected]) => {
+    ['parses', '0', 0],
+    ['parses', '0s', 0],
+    ['parses', '90s', 90_000],
+    ['parses', '1h30m', 5_400_000],
+    ['parses', '1.5m', 90_000],
+    ['parses', '.5s', 500],
+    ['parses', '1m0s', 60_000],
+    ['parses', '250ms', 250],
+    ['parses', '2us', 0.002],
+    ['refuses', '', undefined],
+    ['refuses', '5', undefined],
+    ['refuses', 's', undefined],
+    ['refuses', '-5s', undefined],
+    ['refuses', '5 s', undefined],
+    ['refuses', '5d', undefined],
+    ['refuses', '5 parsecs', undefined],
+    ['refuses', '1h30', undefined],
+  ] as const)('%s the duration %j', ([, text, expected]) => {
     expect(parseDuration(text)).toBe(expected);
   });
 });
@@ -69,20 +69,20 @@ describe('checking the name of a container image', () => {
 
 describe('labels', () => {
   test.for([
-    ['a', true],
-    ['example.com/a.b_c-D', true],
-    ['a'.repeat(63), true],
-    ['a'.repeat(64), false],
-    [`${'a'.repeat(64)}/a`, true],
-    [`${'a'.repeat(254)}/a`, false],
-    ['Example.com/a', false],
-    ['/a', false],
-    ['a/', false],
-    ['a/b/c', false],
-    ['-a', false],
-    ['', false],
-    ['ä', false],
-  ] as const)('the label key %j is valid: %s', ([key, isGood]) => {
+    ['accepts', 'a', true],
+    ['accepts', 'example.com/a.b_c-D', true],
+    ['accepts', 'a'.repeat(63), true],
+    ['refuses', 'a'.repeat(64), false],
+    ['accepts', `${'a'.repeat(64)}/a`, true],
+    ['refuses', `${'a'.repeat(254)}/a`, false],
+    ['refuses', 'Example.com/a', false],
+    ['refuses', '/a', false],
+    ['refuses', 'a/', false],
+    ['refuses', 'a/b/c', false],
+    ['refuses', '-a', false],
+    ['refuses', '', false],
+    ['refuses', 'ä', false],
+  ] as const)('%s the label key %j', ([, key, isGood]) => {
     expect(isQualifiedName(key)).toBe(isGood);
   });
 
@@ -92,17 +92,17 @@ describe('labels', () => {
   });
 
   test.for([
-    ['a=b', true],
-    ['example.com/a=b,topology.kubernetes.io/zone=z', true],
-    ['node.kubernetes.io/a=b,x.kubelet.kubernetes.io/c=d', true],
-    ['a', true],
-    ['kubernetes.io/anything=b', false],
-    ['node-restriction.kubernetes.io/a=b', false],
-    ['storage.k8s.io/a=b', false],
-    ['a=b,', false],
-    ['a=b c', false],
-    ['', false],
-  ] as const)('--node-labels=%s is accepted by the kubelet: %s', ([list, isTaken]) => {
+    ['accepts', 'a=b', true],
+    ['accepts', 'example.com/a=b,topology.kubernetes.io/zone=z', true],
+    ['accepts', 'node.kubernetes.io/a=b,x.kubelet.kubernetes.io/c=d', true],
+    ['accepts', 'a', true],
+    ['refuses', 'kubernetes.io/anything=b', false],
+    ['refuses', 'node-restriction.kubernetes.io/a=b', false],
+    ['refuses', 'storage.k8s.io/a=b', false],
+    ['refuses', 'a=b,', false],
+    ['refuses', 'a=b c', false],
+    ['refuses', '', false],
+  ] as const)("%s %j as the kubelet's --node-labels", ([, list, isTaken]) => {
     expect(checkNodeLabels(list) === undefined).toBe(isTaken);
   });
 
@@ -125,20 +125,20 @@ describe('labels', () => {
 });
 
 test.for([
-  ['localhost', true],
-  ['api.example.com', true],
-  ['*.example.com', true],
-  ['127.0.0.1', true],
-  ['0.0.0.0', true],
-  ['::1', true],
-  ['2001:db8::1', true],
-  ['a.*.example.com', false],
-  ['*', false],
-  ['Example.com', false],
-  ['api_1', false],
-  ['api:6443', false],
-  ['', false],
-] as const)('%j is a valid name in a certificate: %s', ([name, isGood]) => {
+  ['accepts', 'localhost', true],
+  ['accepts', 'api.example.com', true],
+  ['accepts', '*.example.com', true],
+  ['accepts', '127.0.0.1', true],
+  ['accepts', '0.0.0.0', true],
+  ['accepts', '::1', true],
+  ['accepts', '2001:db8::1', true],
+  ['refuses', 'a.*.example.com', false],
+  ['refuses', '*', false],
+  ['refuses', 'Example.com', false],
+  ['refuses', 'api_1', false],
+  ['refuses', 'api:6443', false],
+  ['refuses', '', false],
+] as const)('%s %j as an entry of certSANs', ([, name, isGood]) => {
   expect(checkCertSAN(name) === undefined).toBe(isGood);
 });
 
@@ -171,7 +171,7 @@ describe('SSH public keys', () => {
     ['a key of another type than it says', ed25519.replace('ssh-ed25519', 'ssh-rsa')],
     ['two keys', `${ed25519}\n${ed25519}`],
     ['a DSA key', sshLine('ssh-dss', Buffer.alloc(128, 1))],
-    ['no base64', 'ssh-ed25519 !!!! me@example'],
+    ['a key that is not base64', 'ssh-ed25519 !!!! me@example'],
     ['nothing', ''],
   ])('refuses as SSH public key: %s', ([, key = '']) => {
     const wrong = checkPublicKey(key);
@@ -181,13 +181,13 @@ describe('SSH public keys', () => {
 });
 
 test.for([
-  ['replica', 'replicas'],
-  ['Replicas', 'replicas'],
-  ['verison', 'version'],
-  ['kubeadmConfig', undefined],
-  ['x', undefined],
-  ['completelyDifferent', undefined],
-  ['y'.repeat(100), undefined],
-] as const)('findNearest answers the mistyped word %s with the suggestion %s', ([word, nearest]) => {
+  ['"replicas"', 'replica', 'replicas'],
+  ['"replicas"', 'Replicas', 'replicas'],
+  ['"version"', 'verison', 'version'],
+  ['nothing', 'kubeadmConfig', undefined],
+  ['nothing', 'x', undefined],
+  ['nothing', 'completelyDifferent', undefined],
+  ['nothing', 'y'.repeat(100), undefined],
+] as const)('the spelling help suggests %s for the unknown field %j', ([, word, nearest]) => {
   expect(findNearest(word, ['version', 'replicas', 'template', 'kubeadmConfigSpec'])).toBe(nearest);
 });

@@ -50,16 +50,16 @@ describe('Kubernetes versions', () => {
   });
 
   test.for([
-    ['v1.34.4', 'v1.34.4', true],
-    ['v1.34.4', 'v1.34.0', true],
-    ['v1.34.4', 'v1.31.0', true],
-    ['v1.34.4', 'v1.30.14', false],
-    ['v1.34.4', 'v1.34.5', false],
-    ['v1.34.4', 'v1.35.0', false],
-    ['v1.34.0', 'v1.34.0-rc.1', true],
-    ['v1.34.0-rc.1', 'v1.34.0', false],
-    ['v2.0.0', 'v1.34.0', false],
-  ] as const)('a control plane of %s supports workers of %s: %s', ([controlPlane, workers, isTaken]) => {
+    ['allows', 'v1.34.4', 'v1.34.4', true],
+    ['allows', 'v1.34.4', 'v1.34.0', true],
+    ['allows', 'v1.34.4', 'v1.31.0', true],
+    ['forbids', 'v1.34.4', 'v1.30.14', false],
+    ['forbids', 'v1.34.4', 'v1.34.5', false],
+    ['forbids', 'v1.34.4', 'v1.35.0', false],
+    ['allows', 'v1.34.0', 'v1.34.0-rc.1', true],
+    ['forbids', 'v1.34.0-rc.1', 'v1.34.0', false],
+    ['forbids', 'v2.0.0', 'v1.34.0', false],
+  ] as const)('the version skew policy %s a control plane of %s with workers of %s', ([, controlPlane, workers, isTaken]) => {
     expect(checkSkew({ controlPlane, workers }) === undefined).toBe(isTaken);
   });
 });

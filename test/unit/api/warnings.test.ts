@@ -9,34 +9,58 @@ const INFRA = 'name: full-infra\n  namespace: team-a\n';
 describe('values that have no effect or are unwise cause a warning', () => {
   test.for([
     [
+      'a timeoutForControlPlane of 20 minutes',
       '      apiServer:\n',
       '      apiServer:\n        timeoutForControlPlane: 20m\n',
       /timeoutForControlPlane: Not used: "20m": Slipway stops kubeadm after 8 minutes/,
     ],
     [
+      'useExperimentalRetryJoin',
       '  kubeadmConfigSpec:\n',
       '  kubeadmConfigSpec:\n    useExperimentalRetryJoin: true\n',
       /useExperimentalRetryJoin: Not used: true: Slipway retries a failed join itself/,
     ],
     [
+      "a user's password without lockPassword: false",
       '        lockPassword: false\n',
       '',
       /users\[0\]\.passwd: Not used: \(hidden\): the password is locked by default, as with cloud-init; set lockPassword: false/,
     ],
-    ['example.com/note', 'cluster.x-k8s.io/paused', /metadata\.annotations\[cluster\.x-k8s\.io\/paused\]: Not used/],
     [
+      'the annotation cluster.x-k8s.io/paused',
+      'example.com/note',
+      'cluster.x-k8s.io/paused',
+      /metadata\.annotations\[cluster\.x-k8s\.io\/paused\]: Not used/,
+    ],
+    [
+      'an annotation that is named like a secret',
       'example.com/machine: cp',
       'example.com/api-token: abc123',
       /annotations\[example\.com\/api-token\]: Insecure: \(hidden\): looks like a secret/,
     ],
-    ['node.cluster.x-k8s.io/pool: cp', 'join: abcdef.0123456789abcdef', /labels\.join: Insecure: \(hidden\): looks like a secret/],
-    ['audit-log-maxage: "7"', 'oidc-client-secret: abc123', /oidc-client-secret: Insecure: \(hidden\): looks like a secret/],
-    ['audit-log-maxage: "7"', 'audit-webhook: https://me:pw@example.com', /audit-webhook: Insecure: \(hidden\): looks like a secret/],
-  ] as const)('warns when %j is replaced with %j', ([find, replace, expected]) => {
+    [
+      'a label whose value looks like a bootstrap token',
+      'node.cluster.x-k8s.io/pool: cp',
+      'join: abcdef.0123456789abcdef',
+      /labels\.join: Insecure: \(hidden\): looks like a secret/,
+    ],
+    [
+      'an argument that is named like a secret',
+      'audit-log-maxage: "7"',
+      'oidc-client-secret: abc123',
+      /oidc-client-secret: Insecure: \(hidden\): looks like a secret/,
+    ],
+    [
+      'an argument with a password in its URL',
+      'audit-log-maxage: "7"',
+      'audit-webhook: https://me:pw@example.com',
+      /audit-webhook: Insecure: \(hidden\): looks like a secret/,
+    ],
+  ] as const)('warns of %s', ([, find, replace, expected]) => {
     expect(warningsOf(find, replace)).toEqual([expect.stringMatching(expected)]);
   });
 
-  test('warns of arguments that the container runtime decides, and leaves them out', () => {
+  test('warns of the kubelet argument cgroup-driver and drops it, because the container runtime decides it', () => {
     const text = FULL.replace('          eviction-hard', '          cgroup-driver: cgroupfs\n          eviction-hard');
     const { cluster, warnings } = parseGood(text);
     expect(cluster).toEqual(parseGood(FULL).cluster);

@@ -78,9 +78,9 @@ describe("limits of a manifest's size", () => {
   const named = { contentFrom: { secret: { name: 'large', key: 'a' } } };
   const secret = `---\napiVersion: v1\nkind: Secret\nmetadata: {name: large}\nstringData: {a: ${'x'.repeat(600_000)}}\n`;
   test.for([
-    ['packed files', packed, ''],
-    ['a value that two files name', named, secret],
-  ] as const)('the limit applies to the size after unpacking and copying: %s', ([, file, more]) => {
+    ['compressed files', packed, ''],
+    ['two files from the same Secret value', named, secret],
+  ] as const)('refuses %s whose expanded content exceeds the limit', ([, file, more]) => {
     const files = ['/etc/a', '/etc/b'].map((path) => ({ path, ...file }));
     expect(problemsIn(withFiles(files) + more)).toMatchObject(TOO_LARGE);
   });
@@ -98,7 +98,7 @@ describe('YAML as kubectl reads it', () => {
   test.for([
     ['yes', true],
     ['Off', false],
-  ] as const)('reads %s as a boolean only where a field is one', ([word, append]) => {
+  ] as const)('reads the unquoted word %j as a boolean in a boolean field, and as text in a string field', ([word, append]) => {
     const text = withFiles([{ path: '/etc/a', content: word, append: word }]);
     expect(parseGood(text).cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: word }, append }]);
   });
@@ -128,7 +128,7 @@ describe('YAML as kubectl reads it', () => {
     expect(warnings).toContainEqual(expect.stringContaining(`:${line}:3: Duplicate value`));
   });
 
-  test('reads 1_0 as a number only where a field is one', () => {
+  test('reads the unquoted 1_0 as 10 in a number field, and as text in a string field', () => {
     expect(pool('spec.replicas')?.replicas).toBe(10);
     expect(JSON.stringify(pool('spec.strategy.rollingUpdate.maxSurge'))).toContain('"maxSurge":10');
     expect(JSON.stringify(pool('metadata.labels.build'))).toContain('"build":"1_0"');
@@ -189,7 +189,7 @@ describe('invalid YAML', () => {
     ['a:\n\tb: c', [[1, 2, 1, 'Syntax error', 'a tab is used for indentation']]],
     ['- a\n- b', [[1, 1, 1, 'Syntax error', 'the document is a list, which kubectl does not read either']]],
     ['text', [[1, 1, 1, 'Syntax error', 'the document is not a map of fields']]],
-  ])('%j is reported with its place and reason', ([text, expected]) => {
+  ])('the text %j is refused with its line, column and reason', ([text, expected]) => {
     expect(findingsOf(String(text))).toEqual(expected);
   });
 

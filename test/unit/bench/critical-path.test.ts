@@ -31,7 +31,7 @@ const create = [
   span({ step: 'cluster', phase: 'recordCluster' }, 705, 720),
 ] as const;
 
-describe('critical path of a create', () => {
+describe("the benchmark's critical path of a cluster creation", () => {
   test('leads from the last activity back through those that each one waited for', () => {
     expect(names(create)).toEqual([
       'allocateCluster',

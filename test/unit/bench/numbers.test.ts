@@ -12,7 +12,7 @@ describe('numbers of a benchmark', () => {
     expect(median(values)).toBe(expected);
   });
 
-  test('parseSize and formatSize read and write cluster sizes such as 3+12', () => {
+  test('parseSize and formatSize read and write cluster sizes such as 3+12 (control planes + workers)', () => {
     expect(parseSize('5+0')).toEqual({ controlPlanes: 5, workers: 0 });
     expect(formatSize(parseSize('3+12'))).toBe('3+12');
   });

@@ -6,7 +6,7 @@ import { summarizeRollouts, type Replaced, type RolloutResults } from '../../../
 const time = (seconds: number) => ({ seconds, nanos: 0 });
 const at = (startedAt: number, endedAt: number) => ({ startedAt, endedAt });
 
-test("a benchmark's covered time counts overlapping spans once, and only within the measured window", () => {
+test('the benchmark adds up time spans counting overlaps once, and only within the measured window', () => {
   const window = at(100, 200);
   expect(coveredMs([], window)).toBe(0);
   expect(coveredMs([at(150, 170), at(110, 120)], window)).toBe(30);

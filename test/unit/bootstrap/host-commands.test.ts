@@ -24,16 +24,20 @@ test("a new step restarts a host's services again, but a retry of the same step 
 });
 
 test.each([
-  ['Hit:1 http://mirror bookworm InRelease\nslipway-packages= \n', { packages: [], needsReboot: false }],
-  ['slipway-packages=runc libc6:i386 \nslipway-reboot=yes\n', { packages: ['runc', 'libc6:i386'], needsReboot: true }],
-])("reads a host's pending package updates from the output %j", async (stdout, updates) => {
+  ['no packages', 'Hit:1 http://mirror bookworm InRelease\nslipway-packages= \n', { packages: [], needsReboot: false }],
+  [
+    'two packages and a required reboot',
+    'slipway-packages=runc libc6:i386 \nslipway-reboot=yes\n',
+    { packages: ['runc', 'libc6:i386'], needsReboot: true },
+  ],
+])("the output of a host's update check is parsed when it lists %s", async (_what, stdout, updates) => {
   expect(await answering({ stdout }).bootstrapper.findUpdates(target, options.signal)).toEqual(updates);
 });
 
 test.each([
   [78, 'NoPackageSourcesError'],
   [100, 'CommandFailedError'],
-])('looking for updates that ends with exit code %i fails with %s', async (exitCode, name) => {
+])("a host's check for package updates that exits with code %i fails with %s", async (exitCode, name) => {
   await expect(answering({ exitCode }).bootstrapper.findUpdates(target, options.signal)).rejects.toMatchObject({ name });
 });
 

@@ -9,28 +9,28 @@ const quoted = JSON.stringify(webhook).slice(1, -1);
 
 test.each([
   [
-    'the kubelet gets no certificate',
+    'why the kubelet gets no certificate',
     `E1220 11:08:42.123456     612 certificate_manager.go:596] "Failed while requesting a signed certificate from the control plane" err="cannot create certificate signing request: Internal error occurred: ${quoted}" logger="kubernetes.io/kube-apiserver-client-kubelet.UnhandledError"`,
     webhook,
   ],
   [
-    'the kubelet cannot register its Node',
+    'why the kubelet cannot register its Node',
     `E1220 11:08:42.123456     612 kubelet_node_status.go:107] "Unable to register node with API server" err="Internal error occurred: ${quoted}" node="w-1"`,
     webhook,
   ],
   [
-    'the kubelet does not start',
+    'why the kubelet does not start',
     'E1220 11:08:42.123456     612 run.go:72] "command failed" err="failed to run Kubelet: validate service connection: validate CRI v1 runtime API for endpoint: not found"\n',
     'validate service connection: validate CRI v1 runtime API for endpoint: not found',
   ],
   [
-    'a reason of several lines, which klog writes below',
+    'only the headline of an error whose reason follows on later lines',
     'E1220 11:08:42.123456     612 run.go:72] "command failed" err=<',
     'command failed',
   ],
-  ['nothing', '', undefined],
-  ['any other line', 'systemd[1]: Started kubelet.service', undefined],
-])("reads the kubelet's error from its log: %s", (_what, line, problem) => {
+  ['no error in an empty log', '', undefined],
+  ['no error in an ordinary systemd line', 'systemd[1]: Started kubelet.service', undefined],
+])("reading the kubelet's log finds %s", (_what, line, problem) => {
   expect(readKubeletProblem(line)).toBe(problem);
 });
 

@@ -80,7 +80,7 @@ function testRun(first: Readonly<Record<string, readonly string[]>>, second: Rea
 }
 
 describe("the test runner's repetition of a test file that has failed", () => {
-  test('counts the second result, and the totals name the file', async () => {
+  test('counts the result of the second run, and names the repeated file in the totals', async () => {
     const { check, ran } = testRun({ 'a.ts': ['passed', 'passed'], 'b.ts': ['passed', 'failed'] }, { 'b.ts': ['passed', 'passed'] });
     expect(await runCheck(check, limits())).toMatchObject({ passed: 4, failed: 0, note: 'repeated: b.ts (passed then)' });
     expect(ran()).toBe('\nb.ts\n');
@@ -93,7 +93,7 @@ describe("the test runner's repetition of a test file that has failed", () => {
   });
 
   test.each([
-    ['does not happen in checks that allow none', { repeats: false }, ['b.ts']],
+    ['does not happen in a check that has repetitions turned off', { repeats: false }, ['b.ts']],
     ['does not happen if many files fail', {}, ['b.ts', 'c.ts', 'd.ts', 'e.ts']],
   ])('%s', async (_, more, failing) => {
     const { check, ran } = testRun({ 'a.ts': ['passed'], ...Object.fromEntries(failing.map((file) => [file, ['failed']])) });

@@ -24,7 +24,7 @@ describe('formatAge', () => {
     [3 * day + 4 * hour, '3d4h'],
     [300 * day, '300d'],
     [800 * day, '2y70d'],
-  ])('%d ms is %s, as kubectl prints it', (milliseconds, text) => {
+  ])('prints an age of %d ms as %j, as kubectl does', (milliseconds, text) => {
     expect(formatAge(milliseconds)).toBe(text);
   });
 
@@ -47,7 +47,7 @@ describe('formatDuration', () => {
     [125 * second, '2m05s'],
     [3_599_600, '1h00m'],
     [62 * minute, '1h02m'],
-  ])('%d ms is %s', (milliseconds, text) => {
+  ])('prints %d ms as %j', (milliseconds, text) => {
     expect(formatDuration(milliseconds)).toBe(text);
   });
 });

@@ -15,8 +15,8 @@ const schedule = {
 
 describe('slipway backup schedule', () => {
   test.for<readonly [string, Partial<ScheduleFlags>, object]>([
-    ['only shows the schedule without a flag', {}, { kind: 'show' }],
-    ['sets the given settings', { cron: ' 0  3 * * * ' }, { kind: 'set', given: { cron: '0 3 * * *' } }],
+    ['without a flag, only shows the schedule', {}, { kind: 'show' }],
+    ['--cron sets the schedule, with its spaces normalized', { cron: ' 0  3 * * * ' }, { kind: 'set', given: { cron: '0 3 * * *' } }],
     [
       'sets which backups to keep',
       { keep: { last: 1, hourly: 0, daily: 0 } },
@@ -28,10 +28,10 @@ describe('slipway backup schedule', () => {
       { kind: 'set', given: { cron: '0 0 * * *', timeZone: 'Europe/Berlin' } },
     ],
     ['sets only a time zone', { timeZone: 'Europe/Berlin' }, { kind: 'set', given: { timeZone: 'Europe/Berlin' } }],
-    ['pauses', { pause: true }, { kind: 'pause', paused: true }],
-    ['resumes', { resume: true }, { kind: 'pause', paused: false }],
-    ['triggers', { trigger: true }, { kind: 'trigger' }],
-    ['removes', { remove: true }, { kind: 'remove' }],
+    ['--pause pauses the schedule', { pause: true }, { kind: 'pause', paused: true }],
+    ['--resume resumes the schedule', { resume: true }, { kind: 'pause', paused: false }],
+    ['--trigger requests a backup now', { trigger: true }, { kind: 'trigger' }],
+    ['--remove removes the schedule', { remove: true }, { kind: 'remove' }],
   ])('%s', ([, flags, change]) => {
     expect(readChange({ ...flags, output: 'table' })).toEqual(change);
   });
@@ -41,7 +41,7 @@ describe('slipway backup schedule', () => {
     ['a new schedule together with --pause', { cron: '* * * * *', pause: true }, 'give only one of'],
     ['a cron expression with seconds', { cron: '* * * * * *' }, 'has 6 fields'],
     ['an unknown time zone', { timeZone: 'Berlin' }, '--time-zone "Berlin" is not the name of a time zone'],
-    ['two time zones', { cron: 'TZ=UTC @daily', timeZone: 'UTC' }, 'both --cron and --time-zone name a time zone'],
+    ['giving a time zone twice', { cron: 'TZ=UTC @daily', timeZone: 'UTC' }, 'both --cron and --time-zone name a time zone'],
     ['a maximum age of one second', { maxAge: 1000 }, '--max-age must be at least a minute'],
   ])('%s is refused', ([, flags, message]) => {
     expect(() => readChange({ ...flags, output: 'table' })).toThrow(
@@ -56,7 +56,7 @@ describe('slipway backup schedule', () => {
     expect(completeSchedule({ maxAgeMs: 60_000 }, { backupSchedule: kept })).toEqual({ ...kept.schedule, maxAgeMs: 60_000 });
   });
 
-  test('default limits follow a changed schedule, limits that the user has set stay', () => {
+  test('a new schedule updates the default maxAge and catch-up window, but keeps a maxAge that the user has set', () => {
     const keptAs = (maxAgeMs: number) => ({ backupSchedule: { schedule: { ...schedule, maxAgeMs }, actor: 'ada@laptop', at: 1 } });
     const hourly = { ...schedule, cron: '0 * * * *', catchupWindowMs: 3_600_000 };
     expect(completeSchedule({ cron: '0 * * * *' }, keptAs(schedule.maxAgeMs))).toEqual({ ...hourly, maxAgeMs: 80 * 60_000 });

@@ -65,7 +65,7 @@ describe('usage errors', () => {
     [['up', '--port', 'abc'], '"abc" is not a port'],
     [['cancel', 'demo'], '"demo" is not an operation ID'],
     [['logs', 'demo-cp-x', '--unit', '../etc/passwd'], 'is not the name of a systemd unit'],
-  ])('reports the usage error in %j', async (args, message) => {
+  ])('the arguments %j exit with code 2 and an explanation', async (args, message) => {
     const { code, stdout, stderr } = await slipway(args);
     expect(stderr).toContain(message);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
@@ -150,7 +150,7 @@ describe('slipway generate', () => {
       '--control-plane-endpoint: Invalid value: "127.0.0.1": is an address at which each machine would reach only itself',
     ],
     [['demo', '--control-plane-endpoint', '192.0.2.10'], '--control-plane-endpoint: Forbidden: '],
-  ])('%j names the flag that makes an invalid manifest', async (args, message) => {
+  ])('"generate cluster" refuses the arguments %j, and names the invalid one', async (args, message) => {
     const { code, stdout, stderr } = await slipway(['generate', 'cluster', ...args]);
     expect(stderr).toContain(`Error: ${message}`);
     expect(stderr).not.toContain('generated');
@@ -188,7 +188,7 @@ describe('without a Temporal server', () => {
     [['describe', 'cluster', 'demo']],
     [['delete', 'cluster', 'demo', '--yes']],
     [['create', 'cluster', 'demo']],
-  ])("%j names the server's address", async (args) => {
+  ])("the command %j fails with an error that names the server's address", async (args) => {
     const { code, stdout, stderr } = await slipway(args, nobody);
     expect(stderr).toContain('Temporal at 127.0.0.1:1 does not answer');
     expect({ code, stdout }).toEqual({ code: 20, stdout: '' });
@@ -207,7 +207,7 @@ describe('without a Temporal server', () => {
     expect(code).toBe(1);
   });
 
-  it('down succeeds if nothing is running, and leaves no record', async () => {
+  it('"slipway down" succeeds if nothing is running, and leaves its run folder empty', async () => {
     const { code, stderr } = await slipway(['down']);
     expect(stderr).toContain('worker not running');
     expect(code).toBe(0);
@@ -216,20 +216,23 @@ describe('without a Temporal server', () => {
 });
 
 describe('the flags -v and -q, before and after the command', () => {
-  it.each([[['-v', 'get', 'clusters']], [['get', 'clusters', '--verbose']]])('%j prints the causes of an error', async (args) => {
-    const { code, stderr } = await slipway(args, nobody);
-    expect(stderr).toMatch(/^Error: Temporal at 127\.0\.0\.1:1 does not answer\n/);
-    expect(stderr).toMatch(/ {4}TemporalUnreachableError: .*\n +at .*session/);
-    expect(stderr).toContain('    caused by: ');
-    expect(code).toBe(20);
-  });
+  it.each([[['-v', 'get', 'clusters']], [['get', 'clusters', '--verbose']]])(
+    'the command %j prints the causes of an error',
+    async (args) => {
+      const { code, stderr } = await slipway(args, nobody);
+      expect(stderr).toMatch(/^Error: Temporal at 127\.0\.0\.1:1 does not answer\n/);
+      expect(stderr).toMatch(/ {4}TemporalUnreachableError: .*\n +at .*session/);
+      expect(stderr).toContain('    caused by: ');
+      expect(code).toBe(20);
+    },
+  );
 
   it('leaves out the causes without --verbose', async () => {
     const { stderr } = await slipway(['get', 'clusters'], nobody);
     expect(stderr).not.toMatch(/TemporalUnreachableError|caused by/);
   });
 
-  it.each([[['-q', 'down']], [['down', '--quiet']]])('%j prints no progress', async (args) => {
+  it.each([[['-q', 'down']], [['down', '--quiet']]])('the command %j prints no progress', async (args) => {
     expect(await slipway(args)).toEqual({ code: 0, stdout: '', stderr: '' });
   });
 
@@ -237,7 +240,7 @@ describe('the flags -v and -q, before and after the command', () => {
     [['-q', 'get', 'clusters'], 20, 'does not answer'],
     [['-q', 'apply', '-f', '-'], 10, 'stdin:'],
     [['-q', 'get', 'pods'], 2, 'does not take the kind'],
-  ])('%j still prints the error', async (args, code, message) => {
+  ])('the failing command %j prints its error despite -q', async (args, code, message) => {
     const ended = await slipway(args, { ...nobody, stdin: 'kind: Cluster\n' });
     expect(ended).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
   });
@@ -251,11 +254,11 @@ describe('the flags -v and -q, before and after the command', () => {
 describe('colour of the output', () => {
   const red = '\u001B[31m';
   it.each([
-    [{ NO_COLOR: '', FORCE_COLOR: '' }, false],
-    [{ NO_COLOR: '', FORCE_COLOR: '1' }, true],
-    [{ NO_COLOR: '1', FORCE_COLOR: '1' }, false],
-    [{ NO_COLOR: '', FORCE_COLOR: '0' }, false],
-  ])('with the variables %j and no terminal, the output has colours: %s', async (env, coloured) => {
+    ['off', { NO_COLOR: '', FORCE_COLOR: '' }, false],
+    ['on', { NO_COLOR: '', FORCE_COLOR: '1' }, true],
+    ['off', { NO_COLOR: '1', FORCE_COLOR: '1' }, false],
+    ['off', { NO_COLOR: '', FORCE_COLOR: '0' }, false],
+  ])('is %s without a terminal and with the variables %j', async (_what, env, coloured) => {
     const { stderr } = await slipway(['get', 'pods'], { env });
     expect(stderr.includes(red)).toBe(coloured);
     expect(stderr).not.toContain('Warning');

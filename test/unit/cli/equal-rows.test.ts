@@ -25,7 +25,7 @@ const stepsIn = (text: string): readonly string[] =>
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '));
 
 describe('equal steps of several Machines in a printed plan', () => {
-  test('for more than ten Machines, are one line with their number', () => {
+  test('for more than ten Machines, are collapsed into one line with the count of Machines', () => {
     expect(stepsIn(renderPlan(planOf(400), plain))).toEqual([
       '+ 400 Machines of demo-md-0 | provision | replicas',
       '+ 400 Machines of demo-md-0 | join | replicas',

@@ -42,7 +42,7 @@ describe('translating a Temporal failure for the CLI', () => {
     ['a change that is not supported', refusal('ChangeNotSupported'), 'notSupported'],
     ['an object that does not exist', refusal('NotFound'), 'notFound'],
     ['an unknown error type', refusal('Odd'), 'general'],
-    ['a version without image', failedActivity('VersionNotAvailableError'), 'versionNotAvailable'],
+    ['a Kubernetes version without a node image', failedActivity('VersionNotAvailableError'), 'versionNotAvailable'],
     ['an object with another owner', failedActivity('OwnedByAnotherError'), 'conflict'],
     ['a Docker engine that cannot be reached', failedActivity('DockerUnreachableError'), 'setup'],
     ['a backup that could not be tested', failedActivity('RestoreNotTriedError'), 'setup'],
@@ -52,14 +52,18 @@ describe('translating a Temporal failure for the CLI', () => {
       'noWorker',
     ],
     ['a missing workflow', new WorkflowNotFoundError('x', 'cluster/demo', undefined), 'notFound'],
-    ['UNAVAILABLE', Object.assign(new Error('x'), { code: 14 }), 'temporalUnreachable'],
-    ['UNAVAILABLE as a cause', new Error('x', { cause: Object.assign(new Error('y'), { code: 14 }) }), 'temporalUnreachable'],
-    ['DEADLINE_EXCEEDED', Object.assign(new Error('x'), { code: 4 }), 'noWorker'],
-    ['CANCELLED', new Error('x', { cause: Object.assign(new Error('y'), { code: 1 }) }), 'noWorker'],
-    ['RESOURCE_EXHAUSTED', new Error('x', { cause: Object.assign(new Error('y'), { code: 8 }) }), 'noWorker'],
-    ['FAILED_PRECONDITION', Object.assign(new Error('x'), { code: 9 }), 'noWorker'],
+    ['the gRPC status UNAVAILABLE', Object.assign(new Error('x'), { code: 14 }), 'temporalUnreachable'],
+    [
+      'an error caused by the gRPC status UNAVAILABLE',
+      new Error('x', { cause: Object.assign(new Error('y'), { code: 14 }) }),
+      'temporalUnreachable',
+    ],
+    ['the gRPC status DEADLINE_EXCEEDED', Object.assign(new Error('x'), { code: 4 }), 'noWorker'],
+    ['the gRPC status CANCELLED', new Error('x', { cause: Object.assign(new Error('y'), { code: 1 }) }), 'noWorker'],
+    ['the gRPC status RESOURCE_EXHAUSTED', new Error('x', { cause: Object.assign(new Error('y'), { code: 8 }) }), 'noWorker'],
+    ['the gRPC status FAILED_PRECONDITION', Object.assign(new Error('x'), { code: 9 }), 'noWorker'],
     ['an internal error', new TypeError('x'), 'not translated'],
-  ])("chooses the CLI's error for %s", (_, error, kind) => {
+  ])('chooses the matching kind of CLI error, if there is one, for %s', (_, error, kind) => {
     expect(kindOf(error)).toBe(kind);
   });
 
@@ -78,7 +82,7 @@ describe('connecting the CLI to Temporal', () => {
     });
   });
 
-  it('waits for a server that accepts connections, and says so in the final error', async () => {
+  it('times out on a server that accepts connections but never answers, and the error says so', async () => {
     const { address, stop } = await startSilentServer();
     const silent = { ...target, address, connection: { address } };
     await expect(openSession(silent, { patienceMs: 200 })).rejects.toMatchObject({

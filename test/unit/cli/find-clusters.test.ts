@@ -89,7 +89,7 @@ describe('a cluster whose workflow task keeps failing', () => {
     await expect(fetchCluster(sessionWith({ two: late }, 2), 'two')).rejects.toMatchObject({ kind: 'noWorker' });
   });
 
-  test('does not prevent the list of the others', async () => {
+  test('does not prevent listing the other clusters', async () => {
     expect(await listClusters(sessionWith({ one: named('one'), two: late }, 10))).toHaveLength(1);
   });
 });
@@ -133,7 +133,7 @@ describe('a search for several names', () => {
   });
 });
 
-test("adopt ends a cluster's workflow only if its task keeps failing", async () => {
+test('"slipway adopt" terminates a cluster\'s workflow only if its workflow task keeps failing', async () => {
   expect(await endUnreadable(sessionWith({ one: named('one') }), 'one')).toBe(false);
   expect(terminate).not.toHaveBeenCalled();
   expect(await endUnreadable(sessionWith({ two: broken }), 'two')).toBe(true);

@@ -6,7 +6,7 @@ import { generateTenantFrom, type TenantFlags } from '../../../cli/arguments/ten
 
 const flags: TenantFlags = { cluster: 'demo', cpu: '4', memory: '8Gi', storage: '50Gi', pods: '50' };
 
-test("a tenant that is appended to a cluster's manifest is delivered and kept, its admins' bindings last", () => {
+test("a generated tenant becomes a ClusterResourceSet whose objects are all reconciled, with its admins' RoleBindings last", () => {
   const cluster = generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 });
   const parsed = parseManifest(cluster + generateTenantFrom('red', { ...flags, namespace: ['red-dev', 'red-live'], pool: true }));
   const [set] = parsed.ok ? (parsed.cluster.resourceSets ?? []) : [];
@@ -16,11 +16,11 @@ test("a tenant that is appended to a cluster's manifest is delivered and kept, i
   expect(objects?.slice(-2)).toMatchObject(['red-dev', 'red-live'].map((namespace) => ({ kind: 'RoleBinding', metadata: { namespace } })));
 });
 
-test.for<[string, Partial<TenantFlags>, RegExp]>([
-  ['Red', {}, /^NAME/],
-  ['red', { namespace: ['kube-system'] }, /is reserved by Kubernetes/],
-  ['red', { memory: 'much' }, /^--memory/],
-  ['red', { pods: '1.5' }, /^--pods/],
-])('refuses tenant %s with %o', ([name, change, message]) => {
+test.for<[string, string, Partial<TenantFlags>, RegExp]>([
+  ['a name in upper case', 'Red', {}, /^NAME/],
+  ['a namespace that Kubernetes reserves', 'red', { namespace: ['kube-system'] }, /is reserved by Kubernetes/],
+  ['a --memory that is not a quantity', 'red', { memory: 'much' }, /^--memory/],
+  ['a fractional --pods', 'red', { pods: '1.5' }, /^--pods/],
+])('generating a tenant refuses %s', ([, name, change, message]) => {
   expect(() => generateTenantFrom(name, { ...flags, ...change })).toThrow(message);
 });

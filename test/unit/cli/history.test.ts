@@ -66,7 +66,7 @@ const step: JournalEntry = {
 };
 
 describe("assembling a cluster's history from its journal", () => {
-  test('a command and its end are one entry, and its steps have the same actor', () => {
+  test("a command's start and end become one entry, and its steps show the user who gave the command", () => {
     const items = assembleHistory({ name: 'demo', journal: [accepted, step, ended] });
     expect(items.map(({ id, actor, outcome, startedAt, endedAt }) => ({ id, actor, outcome, startedAt, endedAt }))).toEqual([
       { id: 'demo-create-1', actor: 'ada@laptop', outcome: 'done', startedAt: at(0), endedAt: at(9) },
@@ -76,7 +76,7 @@ describe("assembling a cluster's history from its journal", () => {
   });
 
   test.each([
-    ['whose start is on an earlier page, using its end entry', [ended], ['done']],
+    ['from its end entry alone if its start is on an earlier page of the journal', [ended], ['done']],
     ['without an end entry as accepted', [accepted], ['accepted']],
   ])('shows a command %s', (_, journal, outcomes) => {
     const items = assembleHistory({ name: 'demo', journal });
@@ -84,7 +84,7 @@ describe("assembling a cluster's history from its journal", () => {
     expect(items[0]).toMatchObject({ startedAt: at(0), reason: 'why not', actor: 'ada@laptop' });
   });
 
-  test('a step whose command is on an earlier page has no actor', () => {
+  test('a step shows no user if its command is on an earlier page of the journal', () => {
     expect(assembleHistory({ name: 'demo', journal: [step] })[0]).not.toHaveProperty('actor');
   });
 

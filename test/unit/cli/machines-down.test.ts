@@ -37,7 +37,7 @@ describe('a Machine that was switched off', () => {
     ).toHaveLength(1);
   });
 
-  it('does not count as running in the tree if a new observation finds it stopped or gone', () => {
+  it("does not count as running in the CLI's tree of the cluster if a new observation finds it stopped or gone", () => {
     expect(tree()).toMatch(/0\/1 Machines running\n.*✗ demo-control-plane-x2f9k +60s +the machine exists, but is not running/);
     expect(tree(seeing('demo-md-0-aaaaa', 'absent'))).toMatch(/1\/2 Machines running\n.*✗ demo-md-0-aaaaa +the machine is gone/);
   });

@@ -13,7 +13,7 @@ describe('a kind and a name as separate arguments', () => {
     ['rollout pause md/demo-md-0 --cluster demo', 'rollout pause md/demo-md-0 --cluster demo'],
     ['get cluster one two', 'get cluster one two'],
     ['create cluster demo', 'create cluster demo'],
-  ])('are joined with a slash only where the command needs that: %s', ([typed = '', meant = '']) => {
+  ])('are joined with a slash only where the command needs it, so %j is read as %j', ([typed = '', meant = '']) => {
     expect(joinNames(typed.split(' '))).toEqual(meant.split(' '));
   });
 });

@@ -80,7 +80,7 @@ describe('progress lines of an operation', () => {
     expect(describeChanges(creating(), { ...creating(), at: at(20) })).toEqual([]);
   });
 
-  it('report a repeated step as a new one', () => {
+  it('report a step as started again when it is retried after being Blocked', () => {
     const again: Progress = {
       at: at(70),
       state: sampleState({
@@ -98,7 +98,7 @@ function draining(seconds: number, waitingFor: string, phases: readonly PhaseRec
   return { at: at(seconds), state: sampleState({ steps: [step] }), steps: { [step.id]: { phases, activities: [activity] } } };
 }
 
-describe('a removal that an earlier operation has begun', () => {
+describe("the CLI's progress for a Machine removal that an earlier operation has begun", () => {
   const progress = draining(5, 'Pod web-1: PodDisruptionBudget web');
   const later = {
     ...progress,

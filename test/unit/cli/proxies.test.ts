@@ -36,7 +36,7 @@ describe('exceptions from proxies for the local host', () => {
   });
 });
 
-describe('the proxy between a command and a server', () => {
+describe('the proxy that the CLI reports for the Temporal server', () => {
   test.for<readonly [string, NodeJS.ProcessEnv, string | undefined]>([
     [
       'is named with its variable and without its password',
@@ -49,7 +49,7 @@ describe('the proxy between a command and a server', () => {
       'grpc_proxy b.example:2',
     ],
     ['is none if no_proxy exempts the server', { https_proxy: 'http://a.example:1', no_proxy: 'corp.example,temporal.example' }, undefined],
-    ['is none without a variable', {}, undefined],
+    ['is none if no proxy variable is set', {}, undefined],
   ])('%s', ([, env, expected]) => {
     const found = findProxy('temporal.example:7233', env);
     expect(found === undefined ? undefined : `${found.variable} ${found.proxy}`).toBe(expected);

@@ -15,7 +15,7 @@ describe('parsing kinds and names on the command line', () => {
     [['machines.cluster.x-k8s.io'], 'machine', []],
     [['op', 'demo-create-1'], 'operation', ['demo-create-1']],
     [['kubeconfig', 'demo'], 'kubeconfig', ['demo']],
-  ])('reads %j', (args, kind, names) => {
+  ])('reads the arguments %j as the kind %j with the names %j', (args, kind, names) => {
     expect(parseResources(args, all)).toEqual({ kind, names });
   });
 
@@ -29,7 +29,7 @@ describe('parsing kinds and names on the command line', () => {
     [['cluster', 'a b'], 'is not a valid name'],
     [['cluster/'], 'is not a valid name'],
     [['cluster', '-x'], 'is not a valid name'],
-  ])('refuses %j', (args, message) => {
+  ])('refuses the arguments %j with a usage error', (args, message) => {
     expect(() => parseResources(args, all)).toThrow(message);
     expect(() => parseResources(args, all)).toThrow(UsageError);
   });

@@ -37,7 +37,7 @@ describe('rollout status', () => {
   it.each([
     ['complete', whole],
     ['rolling', rolling()],
-  ])('%s: matches the golden files for the table, lines and JSON', async (name, state) => {
+  ])('the table, lines and JSON of a rollout that is %s match their golden files', async (name, state) => {
     const shown = selectShown(state, nodesOf(state), undefined);
     await expect(`${renderRollout(shown, plain)}\n\n${describeRollout(shown).join('\n')}\n`).toMatchFileSnapshot(
       golden(`rollout-${name}.txt`),
@@ -107,7 +107,7 @@ describe('a rollout in describe and get', () => {
     await expect(paintLines(lines, plain)).toMatchFileSnapshot(golden('describe-rolling.txt'));
   });
 
-  it("get shows it beside a cluster's phase and in a column of machines", () => {
+  it("get shows RollingOut beside a cluster's phase, and an UP-TO-DATE column for Machines", () => {
     const state = rolling();
     expect(renderClusters([viewCluster(state)], { wide: false, now })).toContain('Provisioned (RollingOut)');
     expect(renderClusters([viewCluster(whole)], { wide: false, now })).not.toContain('(');

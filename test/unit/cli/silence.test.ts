@@ -18,7 +18,7 @@ describe('the CLI waiting for a silent Temporal server or worker', () => {
     }
   });
 
-  it('distinguishes slow workers from missing ones, and counts from the last answer', async () => {
+  it('reports workers that still poll as slow, with the time since their last answer', async () => {
     const patience = new Patience(async () => true);
     vi.advanceTimersByTime(40_000);
     patience.answered();
@@ -52,14 +52,14 @@ describe('the CLI waiting for a silent Temporal server or worker', () => {
     });
   });
 
-  it('passes all errors on that are not missing answers', async () => {
+  it('rethrows every error that does not mean a missing answer', async () => {
     const boom = new Error('boom');
     await expect(new Patience(async () => true).endure(boom)).rejects.toBe(boom);
   });
 });
 
 describe("the CLI's messages while Temporal or the worker does not answer", () => {
-  it('repeats the same message every half minute, prints another one at once, and says when the answers return', () => {
+  it('an unchanged message is repeated every half minute, a changed one is printed at once, and the end of the outage is reported once', () => {
     const lines = new SilenceLines();
     const told = [0, 10_000, 29_000, 30_000, 59_000, 61_000].filter((forMs) => lines.next({ who: 'noWorker', forMs }) !== undefined);
     expect(told).toEqual([0, 30_000, 61_000]);
@@ -67,7 +67,7 @@ describe("the CLI's messages while Temporal or the worker does not answer", () =
     expect([lines.over(), lines.over()]).toEqual([true, false]);
   });
 
-  it('reports a full disk at once, and does not suggest a start then', () => {
+  it('a full disk is reported at once, without suggesting "slipway up"', () => {
     const lines = new SilenceLines();
     lines.next({ who: 'noWorker', forMs: 0 });
     const line = lines.next({ who: 'noWorker', forMs: 1000, fullDisk: '/var' });

@@ -39,22 +39,25 @@ function configure(text: string): void {
 describe("Temporal's configuration file", () => {
   test.each([
     ['nothing', ''],
-    ['a comment', '# later\n'],
-    ['other settings than profiles', 'a = 1\n'],
-    ['profiles of other names', '[profile.prod]\naddress = "temporal.example:7233"\n'],
-  ])('with only %s in it, has the same effect as no file', (_what, text) => {
+    ['only a comment', '# later\n'],
+    ['only settings other than profiles', 'a = 1\n'],
+    ['only profiles that were not requested', '[profile.prod]\naddress = "temporal.example:7233"\n'],
+  ])('with %s in it, has the same effect as no file', (_what, text) => {
     configure(text);
     writeRecord(home, record({}));
     expect(resolveTarget(env())).toMatchObject({ address: '127.0.0.1:7300', origin: 'local' });
   });
 
-  test.each(['', '[profile.prod]\n'])('is refused if it lacks the requested profile (%j)', (text) => {
-    configure(text);
-    vi.stubEnv('TEMPORAL_PROFILE', 'staging');
-    expect(() => resolveTarget(env())).toThrow(
-      expect.objectContaining({ kind: 'setup', message: expect.stringContaining("Profile 'staging' not found") }),
-    );
-  });
+  test.each(['', '[profile.prod]\n'])(
+    'with the content %j is refused, because it lacks the profile that TEMPORAL_PROFILE names',
+    (text) => {
+      configure(text);
+      vi.stubEnv('TEMPORAL_PROFILE', 'staging');
+      expect(() => resolveTarget(env())).toThrow(
+        expect.objectContaining({ kind: 'setup', message: expect.stringContaining("Profile 'staging' not found") }),
+      );
+    },
+  );
 });
 
 describe('the Temporal server that commands use', () => {

@@ -22,7 +22,7 @@ describe('the critical path of an operation', () => {
     ],
     ['leaves out spans that run in parallel to it', [span('a', 0, 3), span('b', 3, 9), span('c', 3, 5), span('d', 9, 10)], 'a b d'],
     ['of two spans that end together, takes the longer', [span('a', 2, 4), span('b', 0, 4), span('c', 4, 6)], 'b c'],
-    ['ends even if spans have no duration', [span('a', 4, 4), span('b', 4, 4), span('c', 4, 6)], 'c'],
+    ['is found without an endless loop if spans have no duration', [span('a', 4, 4), span('b', 4, 4), span('c', 4, 6)], 'c'],
   ])('%s', (_, spans, expected) => {
     expect(
       criticalPath(spans)
@@ -96,7 +96,7 @@ describe('the HTML page of the timeline', () => {
     '</pre></figure><a href=//evil>',
     '&lt;b&gt;',
     '${x}`',
-  ])('shows %j as text in every place', (hostile) => {
+  ])('escapes the user input %j wherever the page shows it', (hostile) => {
     const sample = sampleHistory();
     const items = sample.items.map((item) => ({
       ...item,
@@ -132,7 +132,7 @@ describe('the html template tag', () => {
     ['keeps markup that the same function made', html`<p>${html`<b>${'x'}</b>`}${new Html('<i>')}</p>`, '<p><b>x</b><i></p>'],
     ['renders lists and numbers', html`<p>${['a', html`<br>`, 3]}</p>`, '<p>a<br>3</p>'],
     ['escapes an attribute', html`<p title="${'" onclick="x'}">`, '<p title="&quot; onclick=&quot;x">'],
-    ['escapes text that a browser would execute', html`${'a\u0000\u202eb\nc'}`, 'a\\u{0}\\u{202e}b\nc'],
+    ['shows control and text-direction characters as escape sequences', html`${'a\u0000\u202eb\nc'}`, 'a\\u{0}\\u{202e}b\nc'],
   ])('%s', (_, made, expected) => {
     expect(made.markup).toBe(expected);
   });

@@ -122,7 +122,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     ).toEqual([]);
   });
 
-  it('suggest no recovery without a backup, and name the key if this installation lacks it', () => {
+  it("suggest no recovery without a backup, and name the backups' encryption key if this installation lacks it", () => {
     const lost = without(['demo-control-plane-a', 'demo-control-plane-b']);
     const backups = (reason: string): Progress => ({ ...lost, backups: condition('BackupsHealthy', 'False', { reason, message: '' }) });
     expect(commands(backups('NoBackup'))).toEqual([
@@ -133,10 +133,10 @@ describe('suggested commands when control-plane Machines are down', () => {
   });
 
   it.each([
-    ['a Machine still runs, and none can be started again', 'absent', 2, 'ssh', 'show'],
+    ['one Machine still runs and the other two are gone', 'absent', 2, 'ssh', 'show'],
     ['all Machines are gone', 'absent', 3, 'delete cluster', 'started delete'],
-    ['the key is missing', 'stopped', 2, 'recover', 'started recover'],
-  ] as const)('suggest a command that works without a usable backup: %s', async (_name, state, count, verb, result) => {
+    ["the backups' encryption key is missing", 'stopped', 2, 'recover', 'started recover'],
+  ] as const)('suggest a command that works without a usable backup if %s', async (_name, state, count, verb, result) => {
     const lost = without([], { health: { lost: names.slice(0, count).map((name) => ({ name, state, since: at(60) })) } });
     const backups = condition('BackupsHealthy', 'False', { reason: verb === 'recover' ? 'NoKey' : 'NoBackup', message: '' });
     const [command = ''] = commands({ ...lost, backups });

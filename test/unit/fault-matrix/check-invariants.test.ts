@@ -84,7 +84,7 @@ test("the fault matrix's check of invariants finds no violation in a healthy clu
 describe("the fault matrix's check of invariants reports", () => {
   const table: readonly [string, RegExp, Snapshot][] = [
     [
-      'a majority that was lost for a moment',
+      'an etcd majority that was lost for a moment',
       /majority.*1 of 3/,
       memberships({ voters: controlPlane, learners: [], connected: 1 }, { voters: controlPlane, learners: [], connected: 3 }),
     ],
@@ -94,7 +94,7 @@ describe("the fault matrix's check of invariants reports", () => {
       memberships({ voters: controlPlane, learners: ['x'], connected: 3 }, { voters: ['cp-1', 'cp-2'], learners: ['x'], connected: 2 }),
     ],
     [
-      'two learners',
+      'two etcd learners at once',
       /one change/,
       memberships({ voters: controlPlane, learners: ['x'], connected: 3 }, { voters: controlPlane, learners: ['x', 'y'], connected: 3 }),
     ],
@@ -123,12 +123,12 @@ describe("the fault matrix's check of invariants reports", () => {
     ],
     ['an even number of voters', /number of voters is odd: 2/, etcd({ members: held.etcd.members.slice(0, 2) })],
     [
-      'a learner',
+      'an etcd learner that is left over',
       /nobody is a learner/,
       etcd({ members: held.etcd.members.map((member) => ({ ...member, learner: member.name === 'cp-3' })) }),
     ],
     [
-      'a missing backend',
+      'a missing load balancer backend',
       /cp-3 is not in backends/,
       { ...sound, held: { ...held, loadBalancer: { backends: controlPlane.slice(0, 2).map((name) => ({ name })) } } },
     ],

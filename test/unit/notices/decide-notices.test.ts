@@ -27,13 +27,13 @@ describe('which notifications are sent to the webhook', () => {
     expect(decideNotices(previous, current).tell).toEqual(expected);
   });
 
-  test('sends a notice again if its reason had disappeared in between', () => {
+  test('one again for a problem that had disappeared and has returned', () => {
     const { notices } = decideNotices([told], []);
     expect(notices).toEqual([]);
     expect(decideNotices(notices, [blocked]).tell).toEqual([blocked]);
   });
 
-  test('keeps the time at which a notice first applied', () => {
+  test('a notice for a continuing problem keeps the time at which the problem began', () => {
     expect(decideNotices([told], [{ ...blocked, since: now + 9000 }]).notices).toEqual([told]);
   });
 });
@@ -80,18 +80,18 @@ describe('delivery of notices', () => {
     ['underWay', 'sending to the webhook'],
     ['delivered', 'sent to the webhook'],
     ['off', 'not sent: the worker has no SLIPWAY_WEBHOOK_URL'],
-  ] as const)('the delivery status %s is described in words', (delivery, text) => {
+  ] as const)('the delivery status %j is shown as %j', (delivery, text) => {
     expect(describeNotices([{ ...blocked, delivery }], now)).toEqual(['', `Blocked for 0s: ${text}`]);
   });
 
-  test('ignores the result of a delivery whose notice has ended or is another one', () => {
+  test('ignores a delivery result for a notice that has ended, or that has another start time', () => {
     const report = { ...about, since: now + 1, delivery: 'delivered' } as const;
     expect(recordDelivery(state, report)).toBe(state);
     expect(recordDelivery(acceptedCluster(), { ...report, since: now })).toEqual(acceptedCluster());
     expect(describeNotices([], now)).toEqual([]);
   });
 
-  test('does not change the state if the notices are the same', () => {
+  test("recording unchanged notices leaves the cluster's state unchanged", () => {
     expect(recordNotices(state, state.notices ?? [])).toBe(state);
     expect(recordNotices(state, []).notices).toBeUndefined();
   });

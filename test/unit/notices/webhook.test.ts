@@ -89,11 +89,11 @@ describe('the webhook for notifications', () => {
   });
 
   test.each([
-    [500, 'WebhookFailedError'],
-    [429, 'WebhookFailedError'],
-    [404, 'WebhookRefusedError'],
-    [401, 'WebhookRefusedError'],
-  ])('that answers %i is called again only if that may help, and the error does not show its address', async (code, name) => {
+    ['a retryable', 500, 'WebhookFailedError'],
+    ['a retryable', 429, 'WebhookFailedError'],
+    ['a non-retryable', 404, 'WebhookRefusedError'],
+    ['a non-retryable', 401, 'WebhookRefusedError'],
+  ])('causes %s error if it answers HTTP %i, and the error does not show its address', async (_what, code, name) => {
     const { url } = await startReceiver(status(code));
     const { result, counted } = send({ url });
     const error = await result.catch((thrown: unknown) => thrown);

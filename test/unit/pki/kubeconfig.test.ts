@@ -19,12 +19,12 @@ test('a rendered kubeconfig matches its golden file', async () => {
   await expect(renderKubeconfig(content)).toMatchFileSnapshot(golden('kubeconfig.yaml'));
 });
 
-test('a kubeconfig can name the server as its certificate does', async () => {
+test('a kubeconfig can set tls-server-name', async () => {
   const rendered = renderKubeconfig({ ...content, tlsServerName: 'kubernetes' });
   await expect(rendered).toMatchFileSnapshot(golden('kubeconfig-tls-server-name.yaml'));
 });
 
-test('a kubeconfig can have an extension for tools and other entry names', async () => {
+test("a kubeconfig can have custom entry names, and an extension with the cluster's name and UID", async () => {
   const extension = { cluster: 'demo', uid: 'uid-1' };
   const rendered = renderKubeconfig({
     ...content,
@@ -36,8 +36,11 @@ test('a kubeconfig can have an extension for tools and other entry names', async
   await expect(rendered).toMatchFileSnapshot(golden('kubeconfig-extension.yaml'));
 });
 
-test.each(['yes', '1e3', 'a: b', '# x', 'ü'])('the cluster name %j is written as text', (clusterName) => {
-  const kubeconfig = new KubeConfig();
-  kubeconfig.loadFromString(renderKubeconfig({ ...content, clusterName }));
-  expect(kubeconfig.getCurrentCluster()?.name).toBe(clusterName);
-});
+test.each(['yes', '1e3', 'a: b', '# x', 'ü'])(
+  'the cluster name %j stays the same string when a rendered kubeconfig is read back',
+  (clusterName) => {
+    const kubeconfig = new KubeConfig();
+    kubeconfig.loadFromString(renderKubeconfig({ ...content, clusterName }));
+    expect(kubeconfig.getCurrentCluster()?.name).toBe(clusterName);
+  },
+);

@@ -33,11 +33,15 @@ test.each([
 });
 
 test.each([
-  [{}, { kind: 'file', path: '/h/keys/store.json', create: true }],
-  [{ SLIPWAY_STORE_KEY_FILE: '/run/key' }, { kind: 'file', path: '/run/key', create: false }],
-  [{ SLIPWAY_STORE_KEY: '{}' }, { kind: 'environment', text: '{}' }],
-  [{ SLIPWAY_STORE_KEY_COMMAND: 'pass slipway' }, { kind: 'command', command: 'pass slipway' }],
-])("with the environment %j, the store's encryption key comes from %j", (env, source) => {
+  ['keys/store.json, created on demand, if no variable is set', {}, { kind: 'file', path: '/h/keys/store.json', create: true }],
+  [
+    'the file that SLIPWAY_STORE_KEY_FILE names, which is not created',
+    { SLIPWAY_STORE_KEY_FILE: '/run/key' },
+    { kind: 'file', path: '/run/key', create: false },
+  ],
+  ['the text of SLIPWAY_STORE_KEY', { SLIPWAY_STORE_KEY: '{}' }, { kind: 'environment', text: '{}' }],
+  ['the command in SLIPWAY_STORE_KEY_COMMAND', { SLIPWAY_STORE_KEY_COMMAND: 'pass slipway' }, { kind: 'command', command: 'pass slipway' }],
+])("the store's encryption key comes from %s", (_what, env, source) => {
   expect(read(env).storeKey).toEqual(source);
 });
 

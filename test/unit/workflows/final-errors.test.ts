@@ -17,7 +17,7 @@ describe('errors that are not retried', () => {
     expect(named).toContain(name);
   });
 
-  test('no transient error is among them, and each transient error has a class', () => {
+  test('include no transient error, and each listed transient error names an existing error class', () => {
     // An AbortSignal throws this error at its timeout.
     const platform = ['TimeoutError'];
     expect(passingErrors.filter((name) => !named.has(name))).toEqual(platform);

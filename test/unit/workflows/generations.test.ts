@@ -16,17 +16,17 @@ test('the version number (generation) of the current workflow code is higher tha
 });
 
 test.each([
-  ['slipway', 1],
-  ['slipway-host-local', 1],
-  ['slipway-host-3', 1],
-  ['slipway-3', 3],
-  ['slipway-3-host-local', 3],
-  [controlTaskQueue, workflowGeneration],
-  [hostTaskQueue('rack-7'), workflowGeneration],
-  ['orders', undefined],
-  ['slipway-orders', undefined],
-  ['my-slipway', undefined],
-])('the name of the task queue %s gives the workflow generation %s', (queue, generation) => {
+  ['workflow code version (generation) 1', 'slipway', 1],
+  ['workflow code version (generation) 1', 'slipway-host-local', 1],
+  ['workflow code version (generation) 1', 'slipway-host-3', 1],
+  ['workflow code version (generation) 3', 'slipway-3', 3],
+  ['workflow code version (generation) 3', 'slipway-3-host-local', 3],
+  ['the current workflow code version (generation)', controlTaskQueue, workflowGeneration],
+  ['the current workflow code version (generation)', hostTaskQueue('rack-7'), workflowGeneration],
+  ['no workflow code version (generation)', 'orders', undefined],
+  ['no workflow code version (generation)', 'slipway-orders', undefined],
+  ['no workflow code version (generation)', 'my-slipway', undefined],
+])('%s is read from the task queue name %j', (_what, queue, generation) => {
   expect(generationOf(queue)).toBe(generation);
 });
 

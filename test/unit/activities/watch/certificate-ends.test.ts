@@ -7,7 +7,7 @@ import { runningState } from '../../cli/support/sample-cluster.ts';
 const signal = AbortSignal.timeout(60_000);
 const { identity: cluster, machines } = runningState();
 
-test('a health check never waits for the expiry dates of certificates, and reports them at the next check', async () => {
+test('a health check reads the expiry dates of certificates in the background, and the next check reports them', async () => {
   const authority = await createCertificateAuthority({ commonName: 'kubernetes', now: 0 });
   const pki = { ca: authority, etcdCa: authority, frontProxyCa: authority, serviceAccount: { privateKeyPem: '', publicKeyPem: '' } };
   const answer = Promise.withResolvers<number>();

@@ -15,7 +15,7 @@ const texts: Readonly<Record<string, object>> = {
   ApplyOnce: [quota('once')],
 };
 
-test('the watch compares kept objects in batches, stays at a batch with drift, and leaves out what it could not restore', async () => {
+test("the health watch checks a Reconcile ClusterResourceSet's objects for drift in batches, repeats a batch with drift, and ignores objects that it cannot restore", async () => {
   const { identity: cluster, desired } = acceptedCluster();
   const resourceSets = (['ApplyOnce', 'Reconcile'] as const).map((strategy) => ({
     name: strategy,

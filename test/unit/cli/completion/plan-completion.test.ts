@@ -41,7 +41,7 @@ describe('shell completion from the command tree', () => {
     ['get clusters --timeout ', []],
     ['frobnicate ', []],
     ['get clusters -- -', []],
-  ])('completes %j', async (typed, expected) => {
+  ])('after the typed text %j, suggests exactly the words that may follow, if any', async (typed, expected) => {
     expect(await values(...typed.split(' '))).toEqual(expected);
   });
 
@@ -84,11 +84,14 @@ describe('shell completion of names, for which Temporal is asked', () => {
     [['host', 'drain', ''], { kind: 'host', prefix: '' }],
     [['host', 'check', 'one', 't'], { kind: 'host', prefix: '' }],
     [['cancel', ''], { kind: 'operation', prefix: '' }],
-  ])('asks for the names that fit %j', async (words, names) => {
+  ])('after the typed words %j, looks up names of the kind that the command takes', async (words, names) => {
     expect((await plan(...words)).names).toEqual(names);
   });
 
-  it.each([[['describe', 'cluster', 'demo', '']], [['ssh', 'one', '']], [['get', 'pods', '']]])('%j: asks for no names', async (words) => {
-    expect(await plan(...words)).toEqual({ candidates: [], files: false });
-  });
+  it.each([[['describe', 'cluster', 'demo', '']], [['ssh', 'one', '']], [['get', 'pods', '']]])(
+    'after the typed words %j, looks up no names',
+    async (words) => {
+      expect(await plan(...words)).toEqual({ candidates: [], files: false });
+    },
+  );
 });

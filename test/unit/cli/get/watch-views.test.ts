@@ -105,7 +105,7 @@ describe('watching without a terminal', () => {
     ['watch-machines-wide', 'wide'],
     ['watch-machines-name', 'name'],
     ['watch-machines-yaml', 'yaml'],
-  ] as const)('%s: prints a line or document for each change', async (name, output) => {
+  ] as const)('prints a line or document for each change, as in the golden file %s (-o %s)', async (name, output) => {
     await expect(await printed(output)).toMatchFileSnapshot(`../../../golden/cli/${name}.txt`);
   });
 

@@ -27,12 +27,16 @@ function load(path: string): KubeConfig {
 
 describe("finding the user's kubeconfig files", () => {
   it.each([
-    [{ HOME: '/home/ada' }, ['/home/ada/.kube/config']],
-    [{ HOME: '/home/ada', KUBECONFIG: '' }, ['/home/ada/.kube/config']],
-    [{ HOME: '/home/ada', KUBECONFIG: '/a' }, ['/a']],
-    [{ HOME: '/home/ada', KUBECONFIG: ':/a::/b:/a:' }, ['/a', '/b']],
-    [{ HOME: '/home/ada', KUBECONFIG: 'relative' }, [join(process.cwd(), 'relative')]],
-  ])('returns the kubeconfig files for %j', (env, files) => {
+    ['uses ~/.kube/config without KUBECONFIG', { HOME: '/home/ada' }, ['/home/ada/.kube/config']],
+    ['uses ~/.kube/config if KUBECONFIG is empty', { HOME: '/home/ada', KUBECONFIG: '' }, ['/home/ada/.kube/config']],
+    ['uses the file that KUBECONFIG names', { HOME: '/home/ada', KUBECONFIG: '/a' }, ['/a']],
+    ['drops empty and repeated entries of KUBECONFIG', { HOME: '/home/ada', KUBECONFIG: ':/a::/b:/a:' }, ['/a', '/b']],
+    [
+      'resolves a relative KUBECONFIG against the working directory',
+      { HOME: '/home/ada', KUBECONFIG: 'relative' },
+      [join(process.cwd(), 'relative')],
+    ],
+  ])('%s', (_what, env, files) => {
     expect(kubeconfigFiles(env)).toEqual(files);
   });
 });

@@ -12,12 +12,22 @@ const deleting = startOperation(acceptedCluster(), { verb: 'delete', actor: 'ada
  * never starts.
  */
 test.each([
-  { what: 'a delete that runs', state: deleting, result: 'attached' },
-  { what: 'a delete that has just ended', state: inPhase(deleting, 'Succeeded'), result: 'attached' },
-  { what: 'a create that has just been undone', state: inPhase(acceptedCluster(), 'Undone'), result: 'attached' },
-  { what: 'a delete that is Blocked', state: inPhase(deleting, 'Blocked'), result: 'started' },
-  { what: 'a create that runs', state: acceptedCluster(), result: 'started' },
-])('a delete request during or after $what gets the answer "$result"', ({ state, result }) => {
+  { what: 'a delete that runs', state: deleting, result: 'attached', outcome: 'attaches to that operation' },
+  {
+    what: 'a delete that has just ended',
+    state: inPhase(deleting, 'Succeeded'),
+    result: 'attached',
+    outcome: 'attaches to that operation',
+  },
+  {
+    what: 'a create that has just been undone',
+    state: inPhase(acceptedCluster(), 'Undone'),
+    result: 'attached',
+    outcome: 'attaches to that operation',
+  },
+  { what: 'a delete that is Blocked', state: inPhase(deleting, 'Blocked'), result: 'started', outcome: 'starts a new delete' },
+  { what: 'a create that runs', state: acceptedCluster(), result: 'started', outcome: 'starts a new delete' },
+])('a delete request during or after $what $outcome', ({ state, result }) => {
   const inbox = new ClusterInbox({ name: 'demo', state });
   expect(inbox.carryOut('delete', { actor: 'grace@laptop' }).result).toBe(result);
 });
@@ -38,13 +48,16 @@ test.each([
 test.each([
   { said: 'nothing', command: { onFailure: 'undo', onFailureByDefault: true }, kept: 'block' },
   { said: 'undo', command: { onFailure: 'undo' }, kept: 'undo' },
-] as const)('a create with on-failure=block that an apply resumes, specifying $said, then has on-failure=$kept', ({ command, kept }) => {
-  const state = inPhase(acceptedCluster(), 'Blocked');
-  const inbox = new ClusterInbox({ name: 'demo', state });
-  const placement = { ...state.identity, host: state.host };
-  expect(inbox.carryOut('apply', { desired: state.desired, placement, actor: 'ci', ...command }).result).toBe('resumed');
-  expect(currentOperation(inbox.current())).toMatchObject({ verb: 'create', phase: 'Running', onFailure: kept });
-});
+] as const)(
+  'if an apply that specifies $said for --on-failure resumes a Blocked create with --on-failure=block, the create continues with $kept',
+  ({ command, kept }) => {
+    const state = inPhase(acceptedCluster(), 'Blocked');
+    const inbox = new ClusterInbox({ name: 'demo', state });
+    const placement = { ...state.identity, host: state.host };
+    expect(inbox.carryOut('apply', { desired: state.desired, placement, actor: 'ci', ...command }).result).toBe('resumed');
+    expect(currentOperation(inbox.current())).toMatchObject({ verb: 'create', phase: 'Running', onFailure: kept });
+  },
+);
 
 const phases = (seen: ClusterState) => seen.machines.map(({ phase }) => phase);
 

@@ -6,7 +6,7 @@ test.each([
   { kind: 'JoinWorker', machine: 'w-40', names: ['cp-1', 'cp-2', 'cp-3', 'w-40'] },
   { kind: 'JoinControlPlane', machine: 'cp-2', names: ['cp-1', 'cp-2', 'cp-3'] },
   { kind: 'InstallAddons', names: ['cp-1', 'cp-2', 'cp-3'] },
-] as const)('the step $kind of $machine in a cluster of a hundred workers gets only the Machines $names as input', ({ names, ...step }) => {
+] as const)('in a cluster of a hundred workers, the step $kind gets only the Machines $names as input', ({ names, ...step }) => {
   expect(machinesFor(pendingMachines(3, 100), step).map(({ name }) => name)).toEqual(names);
 });
 

@@ -16,9 +16,12 @@ test.each([
   { details: { phase: 'Node ready', waitingFor: 'Node cp-1 to register' }, message: 'still waiting for: Node cp-1 to register' },
   { details: { phase: 'kubeadm init' }, message: 'still waiting for: kubeadm init' },
   { details: undefined, message: 'activity StartToClose timeout' },
-])("the error report of an activity's timeout says what it waited for, if that is known: $message", ({ details, message }) => {
-  expect(toEvidence(timedOut(details), 'cluster/demo')).toMatchObject({
-    error: 'TimeoutFailure',
-    message: `timed out (START_TO_CLOSE): ${message}`,
-  });
-});
+])(
+  "an activity's timeout is reported with what the activity waited for, else with Temporal's message: $message",
+  ({ details, message }) => {
+    expect(toEvidence(timedOut(details), 'cluster/demo')).toMatchObject({
+      error: 'TimeoutFailure',
+      message: `timed out (START_TO_CLOSE): ${message}`,
+    });
+  },
+);
