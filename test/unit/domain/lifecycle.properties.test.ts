@@ -45,24 +45,24 @@ const ofEachPass: Readonly<Record<string, (passed: Passed, before: ClusterState)
     }),
   'nothing joins, and no add-on is applied, before the API server answers': ({ plan }, before) =>
     isInitialized(before) || !plan.start.some(({ kind }) => /^Join|^InstallAddons/.test(kind)),
-  'nothing is initialized once the API server has answered, but what waits for its own Node': ({ plan }, before) =>
+  'once the API server has answered, an init step starts only to wait for the Node of a joined Machine': ({ plan }, before) =>
     !isInitialized(before) ||
     plan.start.every(({ kind, machine }) => kind !== 'InitControlPlane' || rank(before, machine ?? '') === order.indexOf('Joined')),
   'a step that runs is not started again': ({ plan }, before) =>
     !plan.start.some(({ kind, machine }) => running(before).some(({ id }) => id === stepId('demo', kind, machine))),
-  'each start is a new generation': ({ plan, state }, before) =>
+  'each start of a step gets a higher attempt number': ({ plan, state }, before) =>
     plan.start.every(
       ({ kind, machine }) => generation(state, stepId('demo', kind, machine)) > generation(before, stepId('demo', kind, machine)),
     ),
-  'a removal begins only when nothing else runs, and nothing starts beside it': ({ plan, state }, before) =>
+  'the step that deletes the cluster never runs together with another step': ({ plan, state }, before) =>
     (!plan.start.some(({ kind }) => kind === 'DeleteCluster') || running(before).length === 0) &&
     (!running(state).some(({ kind }) => kind === 'DeleteCluster') || running(state).length === 1),
-  'an open operation that has come to rest waits for a person': ({ plan, state }, before) => {
+  'an unfinished operation with no step to run is Blocked': ({ plan, state }, before) => {
     const operation = currentOperation(state);
     const rests = state.version === before.version && plan.start.length === 0 && running(state).length === 0;
     return !rests || operation === undefined || !isOpen(operation) || operation.phase === 'Blocked';
   },
-  'Succeeded means that every Node has been Ready, or that nothing is left': ({ state }) => {
+  'an operation is Succeeded only if every Node has been Ready, or the cluster is deleted': ({ state }) => {
     const operation = currentOperation(state);
     if (operation?.phase !== 'Succeeded') return true;
     if (operation.verb === 'delete') return state.steps.some(({ kind, state: ended }) => kind === 'DeleteCluster' && ended === 'Done');
@@ -73,21 +73,21 @@ const ofEachPass: Readonly<Record<string, (passed: Passed, before: ClusterState)
 /** Rules checked after each change of the state, by a message or by the loop. */
 const ofEachChange: Readonly<Record<string, (after: ClusterState, before: ClusterState) => boolean>> = {
   'phases of Machines never move back': (after, before) => before.machines.every(({ name }) => rank(after, name) >= rank(before, name)),
-  'the version grows with each change': (after, before) =>
+  "the version of the cluster's state grows with each change": (after, before) =>
     after.version === before.version ? JSON.stringify(after) === JSON.stringify(before) : after.version > before.version,
-  'only the newest operation is open': (after) => !after.operations.slice(0, -1).some(isOpen),
-  'an operation that has ended stays as it ended, whoever takes up what it has left': (after, before) =>
+  'only the newest operation can be unfinished': (after) => !after.operations.slice(0, -1).some(isOpen),
+  'the record of an ended operation never changes, except to name the operation that supersedes it': (after, before) =>
     before.operations.every((operation) => {
       const { supersededBy: _taken, ...later } = after.operations.find(({ id }) => id === operation.id) ?? operation;
       const { supersededBy: _before, ...ended } = operation;
       return isOpen(operation) || JSON.stringify(later) === JSON.stringify(ended);
     }),
-  'an operation has an end exactly when it is over': (after) =>
+  'an operation has an end time if and only if it has ended': (after) =>
     after.operations.every((operation) => (operation.endedAt === undefined) === isOpen(operation)),
-  'a cluster that is to go is never anything else again': (after, before) => before.phase !== 'Deleting' || after.phase === 'Deleting',
+  'a cluster never leaves the phase Deleting': (after, before) => before.phase !== 'Deleting' || after.phase === 'Deleting',
 };
 
-const oneInitializes = 'no second Machine initializes, ever';
+const oneInitializes = 'only one Machine ever runs kubeadm init';
 
 /** Returns the names of the invariants that are broken at any point of a sequence of events. */
 function findBroken(cluster: ClusterState, events: readonly Happening[]): ReadonlySet<string> {

@@ -45,7 +45,7 @@ describe('abort of a cancelled operation', () => {
 describe('aborting an operation', () => {
   const shrunk = inPhase(scaleTo(atRest, 1), 'Succeeded');
 
-  test('an abort restores the record of who scaled before, so that a later apply reports the conflict', () => {
+  test('restores the record of the earlier scale command, which a later apply needs to report a conflict', () => {
     expect(shrunk.overrides).toMatchObject([{ at: now + 10 }]);
     const back = abort(inPhase(scaleTo(shrunk, 5, now + 50), 'Blocked'));
     expect(back.overrides).toEqual(shrunk.overrides);
@@ -59,7 +59,7 @@ describe('aborting an operation', () => {
   });
 });
 
-test('a replacement requested beside an aborted operation is still carried out', () => {
+test('aborting a Blocked scale does not cancel the replacement of a Machine that was requested meanwhile', () => {
   const blocked = inPhase(scaleTo(atRest, 3), 'Blocked');
   const replacing = replaced(blocked, 'w-2', now + 60);
   const back = abort(replacing, currentOperation(blocked)?.id);
@@ -74,7 +74,7 @@ test('if an abort keeps a Machine, an earlier request to skip its drain is forgo
   expect(abort(blocked).skipped).toBeUndefined();
 });
 
-test('a scale that succeeds beside a paused rollout also updates the replicas to which an abort of the rollout would return', () => {
+test('after a scale succeeds during a paused rollout, the specification that an abort of the rollout would restore has the new replicas', () => {
   const deployment = firstPool(desired());
   const wanted = {
     ...desired(3, 4),

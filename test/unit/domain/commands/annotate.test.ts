@@ -15,12 +15,12 @@ const ofWorker = (state: typeof plain) => state.machines.find(({ name }) => name
 
 describe('annotations of a Machine', () => {
   test.each([
-    ['a new one is set', plain, change({ set: { [mark]: 'yes' } }), 'changed'],
-    ['one without a value is set', plain, change({ set: { [mark]: '' } }), 'changed'],
+    ['a new annotation is set', plain, change({ set: { [mark]: 'yes' } }), 'changed'],
+    ['an annotation with an empty value is set', plain, change({ set: { [mark]: '' } }), 'changed'],
     ['setting the same value again changes nothing', marked, change({ set: { [mark]: 'yes' } }), 'unchanged'],
     ['another value replaces the old one', marked, change({ set: { [mark]: 'soon' } }), 'changed'],
-    ['one can be removed', marked, change({ remove: [mark] }), 'changed'],
-    ['removing a missing one changes nothing', plain, change({ remove: [mark] }), 'unchanged'],
+    ['an annotation can be removed', marked, change({ remove: [mark] }), 'changed'],
+    ['removing an annotation that is not set changes nothing', plain, change({ remove: [mark] }), 'unchanged'],
   ] as const)('%s', (_name, state, wanted, result) => {
     expect(resultOf(decide(state, wanted))).toBe(result);
   });

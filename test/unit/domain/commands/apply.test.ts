@@ -12,23 +12,23 @@ function cluster(phase: OperationPhase, verb: OperationVerb = 'create'): Cluster
   return verb === 'delete' || phase === 'Undoing' ? { ...state, phase: 'Deleting' } : state;
 }
 
-type Row = readonly [OperationPhase, OperationVerb, ReturnType<typeof resultOf>];
+type Row = readonly [verb: OperationVerb, phase: OperationPhase, effect: string, outcome: ReturnType<typeof resultOf>];
 
 const rows: readonly Row[] = [
-  ['Running', 'create', 'attached'],
-  ['Running', 'adopt', 'attached'],
-  ['Blocked', 'create', 'resumed'],
-  ['Blocked', 'adopt', 'resumed'],
-  ['Cancelling', 'create', 'refused'],
-  ['Cancelled', 'create', 'resumed'],
-  ['Undoing', 'create', 'refused'],
-  ['Undone', 'create', 'refused'],
-  ['Failed', 'create', 'resumed'],
-  ['Succeeded', 'create', 'unchanged'],
-  ['Succeeded', 'adopt', 'unchanged'],
-  ['Running', 'delete', 'refused'],
-  ['Blocked', 'delete', 'refused'],
-  ['Succeeded', 'delete', 'refused'],
+  ['create', 'Running', 'follows that operation and starts no new one', 'attached'],
+  ['adopt', 'Running', 'follows that operation and starts no new one', 'attached'],
+  ['create', 'Blocked', 'resumes that operation', 'resumed'],
+  ['adopt', 'Blocked', 'resumes that operation', 'resumed'],
+  ['create', 'Cancelling', 'is refused', 'refused'],
+  ['create', 'Cancelled', 'resumes that operation', 'resumed'],
+  ['create', 'Undoing', 'is refused', 'refused'],
+  ['create', 'Undone', 'is refused', 'refused'],
+  ['create', 'Failed', 'resumes that operation', 'resumed'],
+  ['create', 'Succeeded', 'changes nothing', 'unchanged'],
+  ['adopt', 'Succeeded', 'changes nothing', 'unchanged'],
+  ['delete', 'Running', 'is refused', 'refused'],
+  ['delete', 'Blocked', 'is refused', 'refused'],
+  ['delete', 'Succeeded', 'is refused', 'refused'],
 ];
 
 describe('applying a manifest', () => {
@@ -39,14 +39,14 @@ describe('applying a manifest', () => {
     });
   });
 
-  test.each(rows)('applying the same manifest while the operation is %s (%s) gives the answer "%s"', (phase, verb, outcome) => {
+  test.each(rows)('while the last operation (%s) is %s, applying the same manifest again %s', (verb, phase, _effect, outcome) => {
     const decision = applying(cluster(phase, verb), desired());
     expect(resultOf(decision)).toBe(outcome);
     expect(decision.reasons.join('')).not.toBe('');
     expect(decision).toMatchObject(outcome === 'refused' ? { refusal: 'Conflict' } : {});
   });
 
-  test('refuses changes that no existing cluster can take, and lists each field with old and new value', () => {
+  test('refuses a change of immutable fields, such as the Pod CIDR, and lists each with its old and new value', () => {
     const other = desired(3, 2);
     const changed = { ...other, network: { ...other.network, podCIDR: '10.99.0.0/16', serviceDomain: 'other.local' } };
     const decision = applying(cluster('Succeeded'), changed);
@@ -62,19 +62,19 @@ describe('applying a manifest', () => {
   });
 
   test.each<Row>([
-    ['Succeeded', 'create', 'started'],
-    ['Succeeded', 'adopt', 'started'],
-    ['Running', 'create', 'refused'],
-    ['Running', 'adopt', 'refused'],
-    ['Cancelling', 'scale', 'refused'],
-    ['Undoing', 'create', 'refused'],
-    ['Running', 'scale', 'started'],
-    ['Running', 'apply', 'started'],
-    ['Blocked', 'scale', 'started'],
-    ['Blocked', 'create', 'started'],
-    ['Cancelled', 'create', 'started'],
-    ['Running', 'delete', 'refused'],
-  ])('applying other replicas while the operation is %s (%s) gives the answer "%s"', (phase, verb, outcome) => {
+    ['create', 'Succeeded', 'starts a new operation', 'started'],
+    ['adopt', 'Succeeded', 'starts a new operation', 'started'],
+    ['create', 'Running', 'is refused', 'refused'],
+    ['adopt', 'Running', 'is refused', 'refused'],
+    ['scale', 'Cancelling', 'is refused', 'refused'],
+    ['create', 'Undoing', 'is refused', 'refused'],
+    ['scale', 'Running', 'starts a new operation', 'started'],
+    ['apply', 'Running', 'starts a new operation', 'started'],
+    ['scale', 'Blocked', 'starts a new operation', 'started'],
+    ['create', 'Blocked', 'starts a new operation', 'started'],
+    ['create', 'Cancelled', 'starts a new operation', 'started'],
+    ['delete', 'Running', 'is refused', 'refused'],
+  ])('while the last operation (%s) is %s, applying a manifest with changed replicas %s', (verb, phase, _effect, outcome) => {
     expect(resultOf(applying(cluster(phase, verb), desired(3, 2)))).toBe(outcome);
   });
 
@@ -104,7 +104,7 @@ describe('fields that a command has changed since the last apply', () => {
     });
   });
 
-  test('a manifest with the same value as the command takes over ownership of the field', () => {
+  test('after an apply of the same value that a scale command has set, the field belongs to the manifest again', () => {
     const same = applying(scaled, desired(1, 5));
     expect(resultOf(same)).toBe('unchanged');
     expect(accepted(same)).not.toHaveProperty('overrides');
@@ -117,7 +117,7 @@ function start(state: ClusterState): ClusterState {
 }
 
 describe('starting an operation', () => {
-  test('a new operation supersedes the open one, and leaves an ended one as it is', () => {
+  test('a new operation supersedes a Blocked one, and leaves a Failed one as it is', () => {
     const [first, second] = start(cluster('Blocked')).operations;
     expect(first).toMatchObject({ phase: 'Superseded', endedAt: now });
     expect(second).toMatchObject({ id: 'demo-create-2', phase: 'Running' });

@@ -48,11 +48,15 @@ describe('scaling by the autoscaler', () => {
   });
 
   test.each<readonly [string, ClusterState, RegExp]>([
-    ['a user is changing that MachineDeployment', scaledByPerson, /has 3 replicas by now/],
-    ['a user is scaling it to the same replicas', { ...scaledByPerson, desired: atRest.desired }, /operation demo-scale-\d+ is changing/],
+    ['a user is scaling it to another size', scaledByPerson, /has 3 replicas by now/],
+    [
+      "a user's scale of it is running, even if its replicas are as the autoscaler expects",
+      { ...scaledByPerson, desired: atRest.desired },
+      /operation demo-scale-\d+ is changing/,
+    ],
     ['the cluster is paused', { ...atRest, paused: { actor: 'ada@laptop', at: now } }, /cannot be autoscaled now/],
     ['the cluster is being deleted', { ...atRest, phase: 'Deleting' }, /cannot be autoscaled now/],
-  ])('the autoscaler changes nothing where %s', (_what, state, reason) => {
+  ])('the autoscaler does not scale a MachineDeployment while %s', (_what, state, reason) => {
     const decision = autoscaleGroup(state, more, now);
     expect(decision.action).toBe('refuse');
     expect(decision.reasons.join()).toMatch(reason);
@@ -90,12 +94,12 @@ function withSizes(min: string, max: string): DesiredCluster {
 }
 const leftOut = withPools({ replicasLeftOut: true });
 
-describe('an apply whose manifest leaves the replicas out', () => {
+describe('an apply whose manifest omits the replicas of an autoscaled MachineDeployment', () => {
   test.each([
     ['0', '5', 2],
     ['3', '5', 3],
     ['0', '1', 1],
-  ])('brings a MachineDeployment of 2 replicas between its new sizes %s and %s', (min, max, replicas) => {
+  ])('with a new minimum size of %s and maximum size of %s, 2 replicas become %i', (min, max, replicas) => {
     const manifest = leftOut(withSizes(min, max));
     expect(replicasOf(mergeApply({ current: atRest.desired, overrides: [], manifest }).desired)).toBe(replicas);
   });
@@ -114,13 +118,13 @@ describe('an apply after the autoscaler has scaled', () => {
   const apply = (replicas: number) =>
     mergeApply({ current: grown.desired, overrides: grown.overrides ?? [], manifest: withPools({ replicas })(atRest.desired) });
 
-  test('applying the same replicas as before keeps what the autoscaler has set', () => {
+  test('a manifest whose replicas are unchanged keeps the replicas that the autoscaler has set', () => {
     const { changes, conflicts, desired, overrides } = apply(2);
     expect([changes, conflicts, replicasOf(desired)]).toEqual([[], [], 5]);
     expect(overrides).toEqual(grown.overrides);
   });
 
-  test('applying other replicas overrides what the autoscaler has set', () => {
+  test('a manifest whose replicas have changed overrides the replicas that the autoscaler has set', () => {
     const { changes, conflicts, desired, overrides } = apply(3);
     expect(changes).toMatchObject([{ from: 5, to: 3 }]);
     expect([conflicts, replicasOf(desired), overrides]).toEqual([[], 3, []]);

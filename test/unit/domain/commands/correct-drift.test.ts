@@ -47,7 +47,7 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     expect(begun({ ...state, desired: atRest.desired })).toEqual([]);
   });
 
-  test('a control-plane Machine that is gone begins a replacement', () => {
+  test('a control-plane Machine that is gone is replaced', () => {
     const state = { ...atRest, health: gone('cp-1') };
     expect(begun(state)).toMatchObject([{ verb: 'replace', scope: [{ role: 'control-plane', machine: 'cp-1' }] }]);
   });

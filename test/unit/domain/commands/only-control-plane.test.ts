@@ -39,14 +39,14 @@ const recovering: Decide = (state) => {
 
 const replacing: Readonly<Record<string, Decide>> = {
   'an apply of another version to an adopted cluster': (state) => applying(state, patched(state)),
-  'an undo': (state) => undo(state, { target: { revision: 1, desired: patched(state) }, actor }, now),
-  'a restart': (state) => restart(state, { owner: controlPlaneOwner, actor }, now),
-  'a replacement': (state) => replace(state, { machine: 'cp-1', actor }, now),
-  'a repair by another Machine': (state) => remediate(state, { machine: 'cp-1', rung: 'reprovision', actor }, now),
+  'an undo to another version': (state) => undo(state, { target: { revision: 1, desired: patched(state) }, actor }, now),
+  'a rollout restart of the control plane': (state) => restart(state, { owner: controlPlaneOwner, actor }, now),
+  'the replacement of that Machine': (state) => replace(state, { machine: 'cp-1', actor }, now),
+  'a remediation that reprovisions that Machine': (state) => remediate(state, { machine: 'cp-1', rung: 'reprovision', actor }, now),
 };
 
-describe('the only control plane, while its own address is the endpoint', () => {
-  test.each(Object.entries(replacing))('refuses %s, because a new Machine would have another address', (_what, decide) => {
+describe('a cluster whose API endpoint is the address of its only control-plane Machine', () => {
+  test.each(Object.entries(replacing))('refuses %s, because a new control-plane Machine would have another address', (_what, decide) => {
     const decision = decide(onHosts());
     expect(decision.action).toBe('refuse');
     expect(decision.reasons.join()).toMatch(
@@ -54,11 +54,11 @@ describe('the only control plane, while its own address is the endpoint', () => 
     );
   });
 
-  test.each(Object.entries(replacing))('allows %s if the cluster has a controlPlaneEndpoint', (_what, decide) => {
+  test.each(Object.entries(replacing))('would allow %s if it had a controlPlaneEndpoint', (_what, decide) => {
     expect(decide(onHosts({ host: '192.0.2.10', port: 6443 })).action).not.toBe('refuse');
   });
 
-  test('refuses a recovery in place, because workers could not reach the new Machine that would replace it', () => {
+  test('refuses to be restored from a backup, because workers could not reach the new control-plane Machine', () => {
     expect(recovering(onHosts())).toMatchObject({
       action: 'refuse',
       reasons: [expect.stringContaining('slipway recover cluster/NEW --from b-1')],
@@ -67,7 +67,7 @@ describe('the only control plane, while its own address is the endpoint', () => 
   });
 
   test.each<readonly [string, Decide]>([
-    ['a restart of its machine', (state) => remediate(state, { machine: 'cp-1', rung: 'restart', actor }, now)],
+    ['a reboot of that Machine', (state) => remediate(state, { machine: 'cp-1', rung: 'restart', actor }, now)],
     ['the replacement of a worker', (state) => replace(state, { machine: 'w-1', actor }, now)],
     ['a new pool of workers', (state) => applying(state, fromPool(state, 'rack-b'))],
     ['more workers', (state) => scale(state, { owner: poolOwner, replicas: 3, actor }, now)],

@@ -52,7 +52,7 @@ function blockedAt(phase: string, last?: PhaseRecord): ClusterState {
 }
 
 describe('the patch command, which installs OS updates on hosts', () => {
-  test('plans one host in each round, the workers first', () => {
+  test('patches one host at a time, the workers first', () => {
     const state = patching();
     const { steps, waiting } = projectSteps(state, id, healthyFacts(state.machines));
     expect(steps.map(({ machine, round }) => `${round} ${machine}`)).toEqual(['1 w-1', '2 w-2', '3 cp-1', '4 cp-2', '5 cp-3']);
@@ -78,7 +78,7 @@ describe('the patch command, which installs OS updates on hosts', () => {
     ['a cluster that is being deleted', after(onHosts(), 'delete', { actor }), {}, 'Conflict', 'being deleted'],
     ['an unknown Machine', onHosts(), { machines: ['w-1', 'w-9'] }, 'NotFound', 'no Machine w-9'],
     ['a second patch', patching(), {}, 'Conflict', `${id} is Running`],
-    ['a second patch beside a Blocked one', blockedAt('reboot'), {}, 'Conflict', `${id} is Blocked`],
+    ['a second patch while the first is Blocked', blockedAt('reboot'), {}, 'Conflict', `${id} is Blocked`],
   ])('refuses %s', (_what, state, request, refusal, reason) => {
     expect(decide('patch', state, { actor, ...request }, now)).toMatchObject({ refusal, reasons: [expect.stringContaining(reason)] });
   });
@@ -91,7 +91,7 @@ describe('the OS patch of the next host', () => {
     ['an etcd member is down', withMember(healthy, 'cp-3', { healthy: false }), 'cp-3'],
     ['etcd cannot be read', { ...healthy, etcd: { known: false, reason: 'no member answers', at: 0 } }, 'no member answers'],
     ['a static Pod is missing', { ...healthy, components: mapObserved(healthy.components, (all) => all.slice(1)) }, 'cp-1'],
-  ])('waits while %s, and so does the end of the patch', (_what, facts, reason) => {
+  ])('waits while %s, and the patch operation does not finish either', (_what, facts, reason) => {
     for (const state of [patching(['cp-2']), end(pass(patching(['cp-3'])), { kind: 'done' })]) {
       expect(planSteps(state, facts)).toMatchObject({
         action: 'wait',
@@ -109,7 +109,7 @@ describe('the OS patch of the next host', () => {
     expect(starts(state).filter((step) => step.startsWith('PatchMachine'))).toEqual([]);
   });
 
-  test('begins beside a cancelled operation, unless a Machine is upgraded halfway', () => {
+  test('begins after another operation was cancelled, unless a Machine is left halfway through an upgrade in place', () => {
     const replacing = after(patching(), 'replace', { actor, machine: 'w-2' });
     const cancelled = pass(after(replacing, 'cancel', { actor, operationId: 'demo-replace-3' }));
     const upgrading = { version: 'v1.35.0', template: 'newer' };
@@ -180,7 +180,7 @@ describe('other operations during an OS patch', () => {
 });
 
 describe('a host that does not come back during an OS patch', () => {
-  test('is reported with what it holds up, and each suggested command works', async () => {
+  test('causes a notice that counts the hosts left unpatched and suggests commands that all work', async () => {
     const state = blockedAt('reboot');
     const [notice] = currentNotices(state, now);
     expect(notice).toMatchObject({ kind: 'Blocked', subject: id });
@@ -190,11 +190,11 @@ describe('a host that does not come back during an OS patch', () => {
   });
 
   test.each([
-    ['retry', 'reboot', ['PatchMachine w-1']],
-    ['skip', 'reboot', ['PatchMachine w-2']],
-    ['skip', 'drain', ['PatchMachine w-1']],
-    ['abort', 'reboot', []],
-  ] as const)('resuming with --%s after a failed %s starts the steps %j', (how, phase, expected) => {
+    ['retry', 'reboot', 'patches the same host again', ['PatchMachine w-1']],
+    ['skip', 'reboot', 'continues with the next host', ['PatchMachine w-2']],
+    ['skip', 'drain', 'patches the same host without a drain', ['PatchMachine w-1']],
+    ['abort', 'reboot', 'patches no further host', []],
+  ] as const)('resuming with --%s after a failed %s %s', (how, phase, _effect, expected) => {
     expect(starts(after(blockedAt(phase), 'resume', { actor, how }))).toEqual(expected);
   });
 
@@ -206,7 +206,7 @@ describe('a host that does not come back during an OS patch', () => {
     expect(findWaits({ state: after(blockedAt('reboot'), 'resume', { actor, how: 'abort' }) }, now)).toEqual([]);
   });
 
-  test('its Node is uncordoned once the API server is back, if the step could not do it', () => {
+  test('has its Node uncordoned once the API server is back, if the patch step could not uncordon it', () => {
     const left = after(blockedAt('reboot', { ...uncordoned, gaveUp: ['no answer'] }), 'resume', { actor, how: 'abort' });
     const away = { ...left, health: { lost: [], unseen: 'no answer' } };
     expect(correctDrift(away, now)).toBe(away);
@@ -224,24 +224,24 @@ describe('the schedule for OS patches', () => {
   const due = Date.UTC(2026, 10, 21, 2);
   const scheduled = (state = onHosts()): ClusterState => after(state, 'schedulePatches', { actor, schedule });
 
-  test('is stored with its next time until it is removed', () => {
+  test('is stored with the time of its next run until it is removed', () => {
     expect(standingOf(scheduled()).patchSchedule).toEqual({ ...schedule, actor, nextAt: due });
     expect(resultOf(decide('schedulePatches', scheduled(), { actor, schedule }, now))).toBe('unchanged');
     expect(after(scheduled(), 'schedulePatches', { actor }).patchSchedule).toBeUndefined();
     expect(resultOf(decide('schedulePatches', wholeCluster(), { actor, schedule }, now))).toBe('refused');
   });
 
-  test('starts nothing before its time', () => {
+  test('starts no patch before the scheduled time', () => {
     const state = scheduled();
     expect(beginScheduledPatch(state, due - 1)).toBe(state);
   });
 
   test.each([
-    ['starts a patch at its time', onHosts(), 0, 1],
-    ['starts a patch that is a little late', onHosts(), 59 * minute, 1],
-    ['skips a time that was missed by more than an hour', onHosts(), 61 * minute, 0],
-    ['skips a time while the cluster is paused', after(onHosts(), 'pause', { actor, paused: true }), 0, 0],
-    ['skips a time while a patch is Blocked', blockedAt('reboot'), 0, 0],
+    ['starts a patch at the scheduled time', onHosts(), 0, 1],
+    ['still starts a patch 59 minutes after the scheduled time', onHosts(), 59 * minute, 1],
+    ['skips a run that was missed by more than an hour', onHosts(), 61 * minute, 0],
+    ['skips a run while the cluster is paused', after(onHosts(), 'pause', { actor, paused: true }), 0, 0],
+    ['skips a run while an earlier patch is Blocked', blockedAt('reboot'), 0, 0],
   ])('%s', (_what, state, lateMs, count) => {
     const next = beginScheduledPatch(scheduled(state), due + lateMs);
     expect(next.operations.filter((operation) => operation.verb === 'patch' && operation.actor === 'slipway')).toHaveLength(count);

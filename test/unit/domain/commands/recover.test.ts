@@ -11,7 +11,7 @@ const own = { ...backup(), cluster: { name: 'demo', uid: 'uid-demo' } };
 
 const decide = (state: ClusterState, given = own) => recover(state, { backup: given, actor: 'ada@laptop' }, recoveredAt);
 
-describe('a recovery is refused', () => {
+describe('a recovery from a backup is refused', () => {
   test.each([
     ["with another cluster's backup", { name: 'other', uid: 'uid-other' }, 'of cluster other (UID uid-other), not of demo (UID uid-demo)'],
     ['with a backup of an earlier cluster of that name', { name: 'demo', uid: 'uid-before' }, 'UID uid-before'],
@@ -20,8 +20,12 @@ describe('a recovery is refused', () => {
   });
 
   test.each<[string, ClusterState, string]>([
-    ['another one is running', recovering(running(3, 0)), 'being recovered from backup 20261120-130000-abcdef already (demo-recover-3)'],
-    ['another is Blocked', inPhase(recovering(running(3, 0)), 'Blocked'), 'slipway resume'],
+    [
+      'another recovery is running',
+      recovering(running(3, 0)),
+      'being recovered from backup 20261120-130000-abcdef already (demo-recover-3)',
+    ],
+    ['another recovery is Blocked', inPhase(recovering(running(3, 0)), 'Blocked'), 'slipway resume'],
     ['the cluster is being deleted', { ...running(3, 0), phase: 'Deleting' }, 'is being deleted'],
     ['an operation is being cancelled', inPhase(running(3, 0), 'Cancelling'), 'is cancelling; try again'],
     ['an operation is being undone', inPhase(running(3, 0), 'Undoing'), 'is undoing; try again'],
@@ -30,7 +34,7 @@ describe('a recovery is refused', () => {
   });
 });
 
-describe('a recovery is accepted', () => {
+describe('a recovery from a backup is accepted', () => {
   test.each<[string, ClusterState]>([
     ['for an idle cluster', running(3, 2)],
     ['for a cluster with a running operation', inPhase(running(3, 2), 'Running')],
@@ -41,7 +45,7 @@ describe('a recovery is accepted', () => {
     expect(resultOf(decide(state))).toBe('started');
   });
 
-  test('lists what a recovery loses: writes since the backup, Machines, and each field that it resets', () => {
+  test('with a list of what it loses: writes since the backup, control-plane Machines, and each field that it resets', () => {
     const { reasons } = decide(running(3, 2), { ...own, desired: desired(3, 5) });
     expect(reasons).toEqual([
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',

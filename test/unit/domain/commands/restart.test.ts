@@ -42,7 +42,7 @@ describe('a rollout restart', () => {
       'try again when it has been created',
     ],
     [
-      'an owner whose rollout.after is still in the future',
+      'a control plane whose rollout.after is still in the future',
       { ...state, desired: withControlPlane({ rollout: { after: later + 60_000 } })(state.desired) },
       controlPlaneOwner,
       'Conflict',
@@ -62,7 +62,7 @@ describe('a rollout restart', () => {
     expect(applied.overrides?.map(({ field }) => field)).toEqual(['MachineDeployment/demo-md-0.spec.rolloutAfter']);
   });
 
-  test('a manifest with a later rollout.after than the restart replaces its time', () => {
+  test('a forced apply with a later rollout.after overwrites the time that the restart has set', () => {
     const after = { ...restarting, operations: state.operations };
     const applied = accepted(applying(after, withPools({ rollout: { after: later + 5000 } })(state.desired), { force: true }));
     expect(applied.desired.machineDeployments[0]?.rollout?.after).toBe(later + 5000);

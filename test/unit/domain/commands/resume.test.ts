@@ -50,16 +50,19 @@ describe('resuming a Blocked operation with --skip', () => {
     'add-ons rolled out',
     'backup',
     'ClusterResourceSet cni',
-  ])('can skip a phase that nothing depends on: %s', (phase) => {
+  ])('can skip the phase %j of a step, because nothing depends on it', (phase) => {
     expect(ask(blockNewest(acceptedCluster(), { ...evidence, phase }), 'skip')).toMatchObject({
       answer: { result: 'resumed' },
       state: { skipped: [{ step: evidence.step, phase }] },
     });
   });
 
-  test.each(['etcd member', 'infrastructure', 'kubeadm join'])('refuses to skip a phase that protects data or membership: %s', (phase) => {
-    expect(ask(blockNewest(acceptedCluster(), { ...evidence, phase }), 'skip')).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
-  });
+  test.each(['etcd member', 'infrastructure', 'kubeadm join'])(
+    'refuses to skip the phase %j of a step, because it protects data or etcd membership',
+    (phase) => {
+      expect(ask(blockNewest(acceptedCluster(), { ...evidence, phase }), 'skip')).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
+    },
+  );
 });
 
 test('refuses to abort a create, and to retry an operation that is not Blocked', () => {
@@ -67,14 +70,14 @@ test('refuses to abort a create, and to retry an operation that is not Blocked',
   expect(ask(acceptedCluster(), 'retry').reasons).toEqual([expect.stringContaining('is not Blocked')]);
 });
 
-test('a skipped phase is no longer skipped after the specification changes, except on a Machine that is already being removed', () => {
+test('a change of the specification revokes an earlier --skip, except for a Machine that is already being removed', () => {
   const steps = [step('TakeBackup', { state: 'Blocked' }), step('RemoveMachine', { machine: 'w-1', state: 'Blocked' })];
   const skipped = steps.map(({ id }) => ({ step: id, phase: id.endsWith('remove') ? 'drain' : 'backup' }));
   const state = clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Deleting')], { steps, skipped });
   expect(withDesired(state, desired(1, 2)).skipped).toEqual([{ step: steps[1]?.id, phase: 'drain' }]);
 });
 
-describe('--skip for a running removal', () => {
+describe('resuming with --skip while a Machine is being removed', () => {
   const removal = step('RemoveMachine', { machine: 'w-1' });
   const removing = clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Deleting')], {
     steps: [removal, step('JoinWorker', { machine: 'w-2' })],
@@ -104,17 +107,21 @@ describe('--skip for a running removal', () => {
   });
 
   test.each([
-    [[], /is not waiting in a phase that can be skipped; these can: drain, volumes detached/],
-    [[{ step: removal.id, phase: 'etcd member' }], /etcd member cannot be skipped/],
-    [[{ step: 'cluster/demo/machine/w-2/join', phase: 'drain' }], /w-2\/join is not a running removal/],
-    [[{ step: 'cluster/demo/machine/w-9/remove', phase: 'drain' }], /w-9\/remove is not a running removal/],
-  ])('refuses to skip: %j', (running, reason) => {
+    ['if no step is in a skippable phase', [], /is not waiting in a phase that can be skipped; these can: drain, volumes detached/],
+    ['the removal of an etcd member', [{ step: removal.id, phase: 'etcd member' }], /etcd member cannot be skipped/],
+    ['a drain in a step that is a join', [{ step: 'cluster/demo/machine/w-2/join', phase: 'drain' }], /w-2\/join is not a running removal/],
+    [
+      'the drain of a Machine that is not being removed',
+      [{ step: 'cluster/demo/machine/w-9/remove', phase: 'drain' }],
+      /w-9\/remove is not a running removal/,
+    ],
+  ])('refuses to skip %s', (_what, running, reason) => {
     const decision = ask(removing, 'skip', running);
     expect(decision.action).toBe('refuse');
     expect(decision.reasons.join()).toMatch(reason);
   });
 
-  test('--skip applies to the Blocked phase only if that can be skipped and belongs to the named Machine', () => {
+  test('skips the phase at which an operation is Blocked only if that phase is skippable and belongs to the Machine that the user names', () => {
     const at = (phase: string) => blockNewest(removing, { at: '', step: removal.id, phase, error: '', message: '', attempts: 1 });
     expect([removing, at('kubeadm join'), at('drain')].map((state) => isMeant(state))).toEqual([false, false, true]);
     expect(['w-1', 'w-2'].map((name) => isMeant(at('drain'), name))).toEqual([true, false]);

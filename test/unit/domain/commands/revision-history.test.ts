@@ -19,7 +19,7 @@ const revision = (number: number, wanted: Revision['desired']): Revision => ({
 const revisions = [revision(1, desired), revision(2, scaled), revision(3, upgraded), revision(4, fewer)];
 
 describe("the history of a cluster's revisions", () => {
-  test('lists what each revision changed, and for one owner only the revisions that changed it', () => {
+  test('lists what each revision changed, and for one control plane or pool only the revisions that changed it', () => {
     const all = revisionHistory(revisions);
     expect(all.leftOut).toBe(0);
     expect(all.revisions.map(({ revision: number, changes }) => [number, changes])).toEqual([

@@ -15,7 +15,7 @@ function atRest(change: (wanted: ClusterState['desired']) => ClusterState['desir
 }
 
 describe('the scale command', () => {
-  test('refuses more replicas than a manifest could ask for, and always allows fewer', () => {
+  test('refuses replicas beyond the capacity of the Pod CIDR or the limit of 1,000 Machines, and always allows scaling down', () => {
     const narrow = atRest((wanted) => ({ ...wanted, network: { ...wanted.network, podCIDR: '10.0.0.0/22' } }));
     expect(resultOf(scaling(narrow, poolOwner, 2))).toBe('started');
     expect(scaling(narrow, poolOwner, 3)).toMatchObject({
@@ -31,7 +31,7 @@ describe('the scale command', () => {
     });
   });
 
-  test('refuses more Machines than the machine network has addresses for, counting a successor for each', () => {
+  test('refuses more Machines than the machine network has addresses for, including those that maxSurge adds', () => {
     const allocation = { host: 'local', subnet: '172.30.4.0/24', ...fixedAddresses('172.30.4.0/24'), apiServerHostPort: 22_000 };
     const old = { ...atRest(), allocation };
     expect(resultOf(scaling(old, poolOwner, 242))).toBe('started');
@@ -55,7 +55,7 @@ describe('the scale command', () => {
     expect(resultOf(scaling(tight, controlPlaneOwner, 5))).toBe('started');
   });
 
-  test.each(['Blocked', 'Cancelled', 'Failed'] as const)('scaling to the same replicas resumes an operation that was %s', (phase) => {
+  test.each(['Blocked', 'Cancelled', 'Failed'] as const)('repeating a scale command resumes its operation if that is %s', (phase) => {
     const stopped = inPhase(scaled(atRest(), poolOwner, 3), phase);
     expect(scaling(stopped, poolOwner, 3)).toMatchObject({
       answer: { result: 'resumed' },
@@ -67,7 +67,7 @@ describe('the scale command', () => {
     expect(resultOf(scaling(inPhase(resumed, phase), poolOwner, 3))).toBe('resumed');
   });
 
-  test('scaling to the same replicas resumes a removal that an older operation had begun', () => {
+  test('scaling a pool to its current replicas resumes the unfinished removal of one of its Machines', () => {
     const stopped = inPhase(scaled(atRest(), controlPlaneOwner, 3), 'Cancelled');
     const halfRemoved = { ...stopped, machines: [...stopped.machines, machine('w-2', 'Deleting')] };
     expect(scaling(halfRemoved, poolOwner, 1)).toMatchObject({
@@ -76,7 +76,7 @@ describe('the scale command', () => {
     });
   });
 
-  test('scaling to the same replicas resumes no stopped operation of another control plane or MachineDeployment', () => {
+  test('scaling to the current replicas does not resume a cancelled operation on another control plane or MachineDeployment', () => {
     expect(resultOf(scaling(inPhase(scaled(atRest(), poolOwner, 3), 'Cancelled'), controlPlaneOwner, 1))).toBe('unchanged');
     expect(resultOf(scaling(inPhase(acceptedCluster(), 'Cancelled'), poolOwner, 1))).toBe('unchanged');
     expect(resultOf(scaling(scaled(atRest(), poolOwner, 3), poolOwner, 3))).toBe('unchanged');
@@ -98,7 +98,7 @@ test('refuses an apply if its replicas, plus the current ones of pools for which
   });
 });
 
-test('aborting a replacement restores the specification from before an earlier change that is still Blocked', () => {
+test('if a Machine is replaced while a scale is Blocked, the specification kept for an abort is still the one from before the scale', () => {
   const changed = inPhase(scaled(atRest(), poolOwner, 3), 'Blocked');
   expect(accepted(replacing(changed, 'w-1')).previous).toEqual(atRest().desired);
   expect(accepted(replacing(inPhase(changed, 'Succeeded'), 'w-1')).previous).toEqual(changed.desired);

@@ -29,13 +29,13 @@ const decide = (state: ClusterState, change: ScheduleRequest, at = 1) => schedul
 const set = (cron: string): ScheduleRequest => ({ kind: 'set', schedule: schedule(cron) });
 const pause = (paused: boolean): ScheduleRequest => ({ kind: 'pause', paused });
 
-describe('a backup schedule that a command has set', () => {
+describe('a backup schedule that is set by a CLI command, not by the manifest', () => {
   test.each<[string, ClusterState, ScheduleRequest, object]>([
     ['is stored', plain, set('5 * * * *'), { state: { backupSchedule: kept } }],
     ['replaces the previous one', commanded, set('6 * * * *'), { state: { backupSchedule: { schedule: schedule('6 * * * *') } } }],
     ['is unchanged if it is set again', commanded, set('5 * * * *'), { answer: { result: 'unchanged' } }],
     ['can be removed', commanded, { kind: 'remove' }, { answer: { result: 'changed' } }],
-    ['cannot be removed if there is none', plain, { kind: 'remove' }, { answer: { result: 'unchanged' } }],
+    ['a command to remove it changes nothing if none is set', plain, { kind: 'remove' }, { answer: { result: 'unchanged' } }],
     ['can be paused', commanded, pause(true), { state: { backupSchedule: { schedule: schedule('5 * * * *', { paused: true }) } } }],
     ['is unchanged by a resume if it is not paused', commanded, pause(false), { answer: { result: 'unchanged' } }],
     [
@@ -45,7 +45,7 @@ describe('a backup schedule that a command has set', () => {
       { action: 'refuse', reasons: [expect.stringContaining('from its manifest (BackupSchedule often)')] },
     ],
     ["cannot remove the manifest's schedule", inManifest(plain, '7 * * * *'), { kind: 'remove' }, { action: 'refuse' }],
-    ["does not store a pause of the manifest's schedule", inManifest(plain, '7 * * * *'), pause(true), { answer: { result: 'unchanged' } }],
+    ["is not created by pausing the manifest's schedule", inManifest(plain, '7 * * * *'), pause(true), { answer: { result: 'unchanged' } }],
     [
       'is refused while the cluster is being deleted',
       { ...plain, phase: 'Deleting' },

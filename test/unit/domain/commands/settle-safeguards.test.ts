@@ -33,25 +33,28 @@ const ownEncryption: Choice = {
   },
 };
 
-describe('safeguards', () => {
-  test('a new cluster gets all that its manifest does not switch off', () => {
+describe('ClusterSafeguards (audit log, encryption of Secrets and others)', () => {
+  test('a new cluster gets every safeguard that its manifest does not switch off', () => {
     const { controlPlane } = accepted(applying(undefined, choosing({ safeguards: { auditLog: false } }))).desired;
     expect(Object.keys(controlPlane.safeguards ?? {})).toEqual(SAFEGUARD_NAMES.filter((name) => name !== 'auditLog'));
     expect(controlPlane.secretsKey).toBe(1);
   });
 
-  test('with all switched off, a new cluster equals one of a release without them', () => {
+  test('with all safeguards switched off, a new cluster has the same specification as before Slipway had safeguards', () => {
     const safeguards = Object.fromEntries(SAFEGUARD_NAMES.map((name) => [name, false]));
     expect(accepted(applying(undefined, choosing({ safeguards }))).desired).toStrictEqual(desired());
   });
 
-  test.for([older, newer])('an existing cluster keeps what it has, also when it grows', (state) => {
-    expect(applying(state, desired())).toMatchObject({ action: 'accept', state: { desired: state.desired, revision: 1 } });
-    const grown = accepted(applying(state, desired(3, 5))).desired;
-    expect(state.machines.map((machine) => templateHash(grown, machine))).toEqual(state.machines.map(({ template }) => template));
-  });
+  test.for([older, newer])(
+    'an apply that does not mention safeguards leaves those of an existing cluster as they are, even if it adds Machines (case %#)',
+    (state) => {
+      expect(applying(state, desired())).toMatchObject({ action: 'accept', state: { desired: state.desired, revision: 1 } });
+      const grown = accepted(applying(state, desired(3, 5))).desired;
+      expect(state.machines.map((machine) => templateHash(grown, machine))).toEqual(state.machines.map(({ template }) => template));
+    },
+  );
 
-  test('a change names the owners whose Machines it replaces', () => {
+  test('switching a safeguard on is listed as a change of each control plane and pool whose Machines it replaces', () => {
     expect(changesOf(older, { safeguards: { auditLog: true, nodeLimits: true } })).toEqual([
       'ClusterSafeguards(KubeadmControlPlane/demo-control-plane).spec.auditLog: false → true',
       'ClusterSafeguards(KubeadmControlPlane/demo-control-plane).spec.nodeLimits: false → true',
@@ -62,16 +65,31 @@ describe('safeguards', () => {
 
 describe('the encryption of Secrets', () => {
   test.for<[string, ClusterState | undefined, Choice, RegExp]>([
-    ['switching it off', newer, { safeguards: { secretsEncryption: false } }, /cannot be switched off/],
-    ['switching it on in one apply', older, { safeguards: { secretsEncryption: true } }, /takes two applies/],
-    ['a key without it', undefined, { safeguards: { secretsEncryption: false }, secretsKey: 2 }, /needs secretsEncryption/],
-    ['another configuration over it', newer, ownEncryption, /would replace the keys/],
-    ['a new key together with new control planes', newer, { safeguards: { auditLog: false }, secretsKey: 2 }, /cannot change while/],
+    ['to be switched off once it is on', newer, { safeguards: { secretsEncryption: false } }, /cannot be switched off/],
+    [
+      'to be switched on for an existing cluster in a single apply',
+      older,
+      { safeguards: { secretsEncryption: true } },
+      /takes two applies/,
+    ],
+    [
+      'a secretsKey while encryption is switched off',
+      undefined,
+      { safeguards: { secretsEncryption: false }, secretsKey: 2 },
+      /needs secretsEncryption/,
+    ],
+    ["a user's own encryption-provider-config once Slipway manages the keys", newer, ownEncryption, /would replace the keys/],
+    [
+      'a new key in an apply that also replaces the control planes',
+      newer,
+      { safeguards: { auditLog: false }, secretsKey: 2 },
+      /cannot change while/,
+    ],
   ])('refuses %s', ([, state, choice, reason]) => {
     expect(applying(state, choosing(choice))).toMatchObject({ action: 'refuse', reasons: [expect.stringMatching(reason)] });
   });
 
-  test('is left to a manifest that is created with its own configuration', () => {
+  test('gets no key from Slipway if a new cluster brings its own encryption-provider-config', () => {
     expect(accepted(applying(undefined, choosing(ownEncryption))).desired.controlPlane).not.toHaveProperty('secretsKey');
   });
 
@@ -82,7 +100,7 @@ describe('the encryption of Secrets', () => {
     expect(applying(atRest(replacing.desired), choosing({ secretsKey: 1 })).action).toBe('accept');
   });
 
-  test('a new key is one step and replaces no Machine; taking it back half-way is a step too', () => {
+  test('rotates its key in one step without replacing a Machine, and rotates back if the change is reverted half-way', () => {
     const rotating = accepted(applying(newer, choosing({ secretsKey: 2 })));
     expect(running(settle(rotating, now))).toMatchObject([{ kind: 'RotateSecretsKey', brings: '2' }]);
     expect(finish(rotating).machines).toEqual(newer.machines);

@@ -39,7 +39,7 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     expect(resultOf(resume(inPhase(state, 'Blocked'), { how: 'abort', actor: 'ada@laptop' }, now))).toBe(outcome);
   });
 
-  test('after the point of no return, the refusal lists what is still possible and names the snapshot', () => {
+  test('once all control planes are replaced, the refusal lists the remaining options and names the snapshot from before the upgrade', () => {
     const state = replaced(3);
     const decision = decide(withOperations(state, { snapshot: 'demo-20261120-120000' }), { target: before });
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
@@ -63,7 +63,7 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     });
   });
 
-  test('refuses to undo the control plane alone, because its workers would be newer', () => {
+  test('are refused for the control plane alone, because the workers would then be newer than it', () => {
     const decision = decide(replaced(1), { owner: controlPlaneOwner, target: before });
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     expect(decision.reasons.join('\n')).toMatch(
@@ -109,7 +109,7 @@ describe('what an undo changes', () => {
     expect(resultOf(decide(whole, { target: before }))).toBe('unchanged');
   });
 
-  test('refuses an undo for an owner that does not exist, now or in the target revision', () => {
+  test('refuses to undo a MachineDeployment that does not exist, now or in the target revision', () => {
     expect(decide(changed, { owner: { role: 'worker', name: 'nobody' }, target: before })).toMatchObject({
       action: 'refuse',
       refusal: 'NotFound',
@@ -122,7 +122,7 @@ describe('what an undo changes', () => {
     });
   });
 
-  test('an undo ends the pause of a rollout, because resuming first could pass the point of no return', () => {
+  test('an undo unpauses the rollout that it reverts, because resuming first could carry an upgrade too far to be undone', () => {
     const pause = { paused: true, actor: 'bob' } as const;
     const poolPaused = accepted(pauseRollout(changed, { ...pause, owner: poolOwner, reason: 'it is bad' }, now));
     const paused = accepted(pauseRollout(poolPaused, { ...pause, owner: controlPlaneOwner }, now));

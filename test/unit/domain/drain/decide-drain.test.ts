@@ -40,7 +40,7 @@ describe('what a drain does with a Pod', () => {
     for (const standing of ['answers', 'silent', 'lost'] as const) expect(decidePod(subject, standing).action).toBe(actions[standing]);
   });
 
-  test('an eviction lists what is lost with the Pod', () => {
+  test('the decision to evict a Pod warns if its emptyDir data is lost or no controller recreates it', () => {
     expect(decidePod({ ...bare, emptyDir: true }, 'answers').reasons).toEqual([
       'no controller recreates the Pod',
       "the Pod's emptyDir data is lost",
@@ -68,26 +68,26 @@ const refused: EvictionAnswer = {
   message: "Cannot evict pod as it would violate the pod's disruption budget.",
 };
 
-describe("judging whether a Node's kubelet can still end Pods", () => {
+describe("whether a drain can rely on a Node's kubelet to terminate Pods", () => {
   const [since, minutes] = [Date.UTC(2026, 10, 20), 60_000];
   test.each([
-    ['its kubelet reports', 'True', 'running', 60, 'answers'],
-    ['its kubelet reports that it is not Ready', 'False', 'running', 60, 'answers'],
-    ['its kubelet has been silent briefly, so budgets still count', 'Unknown', 'running', 1, 'silent'],
-    ['its kubelet has been silent for long', 'Unknown', 'running', 5, 'lost'],
-    ['its Machine is switched off', 'Unknown', 'stopped', 0, 'lost'],
-    ['its Machine is gone', 'Unknown', 'absent', 0, 'lost'],
-  ] as const)('when %s', (_name, ready, machine, after, standing) => {
+    ['counts as responsive if it is Ready', 'True', 'running', 60, 'answers'],
+    ['counts as responsive if its kubelet reports that it is not Ready', 'False', 'running', 60, 'answers'],
+    ['is not yet lost after one minute without a report, so PodDisruptionBudgets still apply', 'Unknown', 'running', 1, 'silent'],
+    ['counts as lost after five minutes without a report', 'Unknown', 'running', 5, 'lost'],
+    ['counts as lost at once if its Machine is switched off', 'Unknown', 'stopped', 0, 'lost'],
+    ['counts as lost at once if its Machine is gone', 'Unknown', 'absent', 0, 'lost'],
+  ] as const)('the Node %s', (_name, ready, machine, after, standing) => {
     expect(judgeNode({ node: { ready, readySince: since }, machine, now: since + after * minutes })).toBe(standing);
   });
 
-  test('a Machine that never had a Node does not count as silent', () => {
+  test('a running Machine that never had a Node counts as responsive', () => {
     expect(judgeNode({ machine: 'running', now: since })).toBe('answers');
   });
 });
 
-describe('the progress of a drain', () => {
-  test('a Node is drained once only DaemonSet Pods and finished Pods are left', () => {
+describe('a drain', () => {
+  test('is done once only DaemonSet Pods and finished Pods are left', () => {
     expect(round([pod({ controller: { kind: 'DaemonSet', name: 'kube-proxy' } }), pod({ phase: 'Succeeded' })])).toMatchObject({
       action: 'done',
     });
@@ -103,22 +103,22 @@ describe('the progress of a drain', () => {
       { action: 'again', waitingFor: 'Pod shop/web-1 to end' },
     ],
     [
-      'names the budget that refuses an eviction',
+      'names the PodDisruptionBudget that refuses an eviction',
       [[web], { answers: { 'uid-web-1': refused } }],
       { action: 'again', waitingFor: 'Pod shop/web-1: PodDisruptionBudget web allows no disruption now' },
     ],
     [
-      'reports other errors of an eviction',
+      'reports an eviction that fails with a 409 conflict, and tries again',
       [[web], { answers: { 'uid-web-1': { kind: 'failed', message: '409: the object has been modified' } } }],
       { action: 'again', waitingFor: 'Pod shop/web-1: 409: the object has been modified' },
     ],
     [
-      'fails for a Pod with several budgets, because waiting cannot help',
+      'fails for a Pod with several PodDisruptionBudgets, because waiting cannot help',
       [[web], { answers: { 'uid-web-1': { kind: 'several', message: 'This pod has more than one PodDisruptionBudget' } } }],
       { action: 'giveUp', reasons: ['Pod shop/web-1: This pod has more than one PodDisruptionBudget'] },
     ],
     [
-      'still waits a moment before nodeDrainTimeout',
+      'is still waiting 1 ms before nodeDrainTimeout',
       [[web], { answers: { 'uid-web-1': refused }, timeoutMs: 60_000, elapsedMs: 59_999 }],
       { action: 'again' },
     ],
@@ -129,7 +129,7 @@ describe('the progress of a drain', () => {
     ],
     ['treats a timeout of 0 as no timeout', [[web], { timeoutMs: 0, elapsedMs: 86_400_000 }], { action: 'again' }],
     [
-      'names only the first three of many Pods',
+      'names only the first three of the Pods that it waits for',
       [[1, 2, 3, 4, 5].map(numbered)],
       { waitingFor: 'Pod shop/web-1 to end; Pod shop/web-2 to end; Pod shop/web-3 to end; and 2 more' },
     ],

@@ -38,7 +38,7 @@ describe('the wait for Pods and volumes of a Node that is out of service', () =>
       { action: 'done' },
     ],
     [
-      'still waits a moment before the timeout',
+      'continues until just before the timeout',
       { pods: [ending, daemon], elapsedMs: releaseTimeoutMs - 1 },
       { action: 'wait', waitingFor: ['Pod shop/db-0 to be deleted'] },
     ],

@@ -84,8 +84,8 @@ const newcomer = (state: ClusterState, name: string): ClusterState => {
   return { ...state, machines: [...state.machines, machine(name, 'Running', { version, template })] };
 };
 
-describe('the order of a plan', () => {
-  test('an upgrade changes the configuration, then control planes one by one, then add-ons and workers', async () => {
+describe('a plan of steps', () => {
+  test("for an upgrade changes kubeadm's configuration, then control planes one by one, then add-ons and workers", async () => {
     const state = upgrading();
     const { steps, waiting } = projectNewest(state, healthyFacts(state));
     expect(waiting).toEqual([]);
@@ -95,19 +95,23 @@ describe('the order of a plan', () => {
     );
   });
 
-  test('the hash of a plan does not depend on the names of Machines', () => {
+  test('has a hash that does not depend on the names of Machines', () => {
     const state = upgrading();
     const other = { ...state, machines: state.machines.map((each) => ({ ...each, name: each.name.replace('-', '-x-') })) };
     expect(hash(other)).toBe(hash(state));
     expect(hash({ ...state, machines: state.machines.slice(1) })).not.toBe(hash(state));
   });
 
-  describe('a previewed plan looks past temporary waits, lists them, and keeps its hash', () => {
+  describe('previewed for an upgrade', () => {
     test.for<readonly [name: string, seen: (facts: PlanFacts) => PlanFacts, waits: readonly string[]]>([
-      ['when nothing is waited for', (facts) => facts, []],
-      ['when static Pods are starting on one Machine', pods('cp-2'), ['demo-control-plane: APIServerPodHealthy: cp-2: it starts']],
+      ['is complete and lists no waits if the cluster is healthy', (facts) => facts, []],
       [
-        'when static Pods are starting on all Machines',
+        'is complete, keeps its hash and lists a wait if static Pods are starting on one control plane',
+        pods('cp-2'),
+        ['demo-control-plane: APIServerPodHealthy: cp-2: it starts'],
+      ],
+      [
+        'is complete, keeps its hash and lists a wait if static Pods are starting on all control planes',
         pods('cp-1', 'cp-2', 'cp-3'),
         ['demo-control-plane: APIServerPodHealthy: cp-1: it starts; cp-2: it starts; cp-3: it starts'],
       ],
@@ -130,7 +134,7 @@ describe('the order of a plan', () => {
       ['an etcd whose state is unknown', silent('etcd'), 'no answer'],
       ['static Pods whose state is unknown', silent('components'), 'no answer'],
       ['a Machine that is off', off('cp-2'), 'cp-2: it starts'],
-    ])('a previewed plan stops at %s', ([, seen, waiting]) => {
+    ])('changes no Machine, and says why, if the cluster has %s', ([, seen, waiting]) => {
       const state = upgrading();
       const projected = projectNewest(state, seen(healthyFacts(state)));
       expect(projected.steps.filter(({ kind }) => kind !== 'TakeBackup' && kind !== 'UploadConfig')).toEqual([]);
@@ -138,7 +142,7 @@ describe('the order of a plan', () => {
       expect(projected.waiting.flatMap(({ reasons }) => reasons).join('; ')).toContain(waiting);
     });
 
-    test('a previewed plan continues past a pool whose first new Machine is not available yet', () => {
+    test("is complete and lists a wait if a pool's first new Machine is not available yet", () => {
       const state = upgrading();
       const machines = state.machines.map((each) => (each.role === 'control-plane' ? { ...each, version: 'v1.34.4' } : each));
       const template = wantedTemplates({ ...state, machines }).workers.get('demo-md-0')?.hash ?? '';
@@ -152,7 +156,7 @@ describe('the order of a plan', () => {
       expect(orderOf(rolling.desired, projected.steps).hash).toBe(hash(rolling));
     });
 
-    test('the order of a plan is the same, whichever control-plane components have just started', () => {
+    test('has the same order, whichever control-plane Pods or Nodes are not ready yet', () => {
       const state = upgrading();
       const agreed = hash(state);
       const some = fc.subarray(['cp-1', 'cp-2', 'cp-3']);
@@ -165,7 +169,7 @@ describe('the order of a plan', () => {
     });
   });
 
-  test('compareOrders says where two plans begin to differ', () => {
+  test('is compared with the confirmed plan, and the first step that differs is named', () => {
     const join = { kind: 'JoinWorker', change: 'none → b' } as const;
     const removal = { kind: 'RemoveMachine', change: 'a → none' } as const;
     const other = { kind: 'RemoveMachine', change: 'c → none' } as const;
@@ -178,15 +182,15 @@ describe('the order of a plan', () => {
     ]);
   });
 
-  test('a plan that the user has confirmed is followed step by step, and any other step is stopped', () => {
+  test('that the user has confirmed allows its next step and the removal of a Machine that a user deletes, and stops other steps', () => {
     const agreed = agreedTo();
     expect(followNewest(agreed, uploading).action).toBe('follow');
     expect(followNewest(agreed, removalOf('cp-1')).action).toBe('stop');
     expect(followNewest(withMachine(agreed, 'cp-1', { deletion: { actor: 'ada', at: now } }), removalOf('cp-1')).action).toBe('follow');
   });
 
-  describe('a plan that the user has confirmed, while another operation begins', () => {
-    test('the remaining steps stay with the operation for which they were confirmed', () => {
+  describe('that the user has confirmed for an upgrade', () => {
+    test('still stops a step that is out of order after the replacement of a Machine has begun', () => {
       const begun = followed(agreedTo(), uploading);
       const replacing = replaced(begun, 'w-1');
       expect(currentOperation(replacing)?.verb).toBe('replace');
@@ -197,7 +201,7 @@ describe('the order of a plan', () => {
       });
     });
 
-    test('a replaced Machine counts as a confirmed removal if the plan would have removed it anyway', () => {
+    test('counts a Machine that a user replaces as one of its removals, unless the new Machine will be outdated too', () => {
       const lane = 'machinedeployment/demo-md-0';
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
       // A worker replaced before the control plane is upgraded gets the old version again, so the plan still has to replace both workers.
@@ -211,16 +215,16 @@ describe('the order of a plan', () => {
       expect(left(followed(member, removalOf('cp-1')), 'kubeadmcontrolplane/demo-control-plane')).toBe(2);
     });
 
-    describe('a plan that the user has confirmed, and commands that leave the templates unchanged', () => {
+    describe('after a later command', () => {
       test.each([
         ['a pool is scaled', () => scaled(underWay(), poolOwner, 5)],
         ['the control plane is scaled', () => scaled(underWay(), controlPlaneOwner, 5)],
         ['a pool is restarted', () => restarted(underWay(), poolOwner)],
         [
-          'a scale that was stopped is asked for again',
+          'a Blocked scale is repeated',
           () => scaled(blockNewest(scaled(underWay(), poolOwner, 5), { at: 'w-1', error: 'E', message: 'm', attempts: 1 }), poolOwner, 5),
         ],
-      ])('when %s, the next step must still be the confirmed one', (_what, state) => {
+      ])('still enforces its order if %s', (_what, state) => {
         expect(followNewest(state(), [{ kind: 'UpgradeAddons', reasons: [] }])).toMatchObject({
           action: 'stop',
           reasons: [expect.stringMatching(/the approved plan has RemoveMachine .*the current plan has UpgradeAddons/)],
@@ -228,12 +232,12 @@ describe('the order of a plan', () => {
         expect(left(followed(state(), removalOf('cp-1')), 'kubeadmcontrolplane/demo-control-plane')).toBe(2);
       });
 
-      test('a restart counts as confirming the removal of all Machines that it restarts', () => {
+      test('allows the removal of an already upgraded control plane if that command is a rollout restart', () => {
         const state = restarted(underWay(), controlPlaneOwner);
         expect(left(followed(state, removalOf('cp-4')), 'kubeadmcontrolplane/demo-control-plane')).toBe(3);
       });
 
-      test("a scale during a paused rollout follows its own plan, not the rollout's", () => {
+      test("does not enforce its order on the control plane if that command pauses the control plane's rollout", () => {
         const paused = rolloutPaused(underWay(), controlPlaneOwner);
         const upload = { ...paused, operations: agreedTo().operations };
         expect(followNewest(upload, removalOf('cp-1')).action).toBe('follow');
@@ -241,12 +245,12 @@ describe('the order of a plan', () => {
       });
     });
 
-    test('a step that the previous operation had begun may run again', () => {
+    test("allows a step that has already begun to run again after a Machine's replacement was requested", () => {
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
       expect(followNewest(replacing, uploading).action).toBe('follow');
     });
 
-    test('a finished plan binds no later operation, and an apply that resumes a Blocked one must follow its plan like --retry', () => {
+    test('does not bind later operations once it has succeeded, but binds an apply that resumes the Blocked upgrade', () => {
       const state = agreedTo();
       const done = withOperations(state, { phase: 'Succeeded' });
       expect(currentOperation(replaced(done, 'w-1'))?.plan).toBeUndefined();

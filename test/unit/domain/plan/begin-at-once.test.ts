@@ -49,10 +49,10 @@ test('a small pool begins all planned steps at once', () => {
   expect(finish(state).machines.every(({ phase }) => phase === 'Running')).toBe(true);
 });
 
-describe("whether the cluster's workflow may postpone reconciling after a worker's step has ended", () => {
+describe("after a step on a worker Machine has ended, the cluster's workflow", () => {
   const hundred = Array.from({ length: 100 }, (_, index) => machine(`w-${index + 1}`, 'Pending'));
 
-  test('it does so only if no step on a worker could begin, and all workers join in the end', () => {
+  test("postpones reconciling only if no other worker's step could begin, and all 100 workers still join", () => {
     let state = clusterWith([machine('cp-1', 'Running'), ...hundred]);
     const turns = { made: 0, spared: 0 };
     for (let isTurn = true; ;) {
@@ -70,7 +70,7 @@ describe("whether the cluster's workflow may postpone reconciling after a worker
     expect(turns.spared).toBeGreaterThan(turns.made);
   });
 
-  test('it reconciles at once if a step is Blocked or few workers are waiting', () => {
+  test('reconciles at once if the step is Blocked or no worker is waiting to begin', () => {
     const many = clusterWith([machine('cp-1', 'Running'), ...hundred]);
     const begun = beginAtOnce(many, planSteps(many).start).reduce((before, step) => recordStarted(before, step, now), many);
     const [step] = begun.steps;

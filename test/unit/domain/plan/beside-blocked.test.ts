@@ -73,7 +73,7 @@ const named = (state: ClusterState): readonly string[] =>
     ({ owner }) => owner,
   );
 
-describe('repairs beside a Blocked operation', () => {
+describe('replacing Machines while another operation is Blocked', () => {
   const canary = blocked();
   const drain = blocked({ rolls: [], add: [], verb: 'scale', steps: [{ kind: 'RemoveMachine', machine: 'a-3' }] });
   const draining = withMachine(drain, 'a-3', { phase: 'Deleting' });
@@ -105,37 +105,40 @@ describe('repairs beside a Blocked operation', () => {
       start: ['JoinWorker b-7'],
     },
     {
-      name: 'a pool whose canary failed neither loses an old Machine nor gets a new one',
+      name: 'a pool whose first new Machine failed to join neither loses an old Machine nor gets a new one',
       state: withPhase(without(ask(canary, 'a-1'), 'a-2'), 'a-8', 'Provisioned'),
     },
-    { name: 'a pool in a rollout without a Ready new Machine waits', state: without(both, 'b-1') },
+    {
+      name: 'a pool in a rollout gets no replacement for a lost Machine until one of its new Machines is Ready',
+      state: without(both, 'b-1'),
+    },
     {
       name: 'a pool in a rollout with a Ready new Machine is brought back to its replicas',
       state: withPhase(without(both, 'b-1', 'b-2', 'b-3'), 'b-7', 'Running'),
       names: ['b', 'b'],
     },
     {
-      name: "a pool's surge belongs to the rollout, so it waits",
+      name: 'a surge Machine of the Blocked rollout does not join',
       state: withPhase(withPhase(without(both, 'b-1'), 'b-7', 'Running'), 'b-8', 'Provisioned'),
     },
     {
-      name: 'another Machine of a pool whose drain failed is removed, without a replacement yet',
+      name: 'in a pool where one drain failed, another Machine is removed on request, and its replacement is not created yet',
       state: withPhase(ask(draining, 'a-1'), 'a-7', 'Provisioned'),
       start: ['RemoveMachine a-1', 'JoinWorker a-7'],
     },
     {
-      name: 'a Machine is replaced after it is gone',
+      name: 'in a pool where one drain failed, the replacement of another Machine is created once that Machine is gone',
       state: withPhase(without(draining, 'a-1'), 'a-7', 'Provisioned'),
       start: ['JoinWorker a-7'],
       names: ['a'],
     },
     {
-      name: "a lost control plane is removed with the control plane's usual checks",
+      name: 'a control plane whose replacement was requested stays until a new one has been created',
       state: ask(canary, 'cp-1'),
       names: ['demo-control-plane'],
     },
     {
-      name: 'a control plane is removed when its replacement votes',
+      name: 'a control plane is removed once its replacement is a voting etcd member',
       state: ask({ ...canary, machines: [...canary.machines, ...madeFrom(canary.desired, [machine('cp-4', 'Running')])] }, 'cp-1'),
       start: ['RemoveMachine cp-1'],
     },
@@ -171,7 +174,7 @@ describe('repairs beside a Blocked operation', () => {
     expect(named(without(grown, 'b-1'))).toEqual(['b']);
   });
 
-  test('replaces a Machine of another pool beside the Blocked operation, while replacing one of the same pool supersedes it', () => {
+  test('replacing a Machine of an unaffected pool leaves the operation Blocked, and replacing one of the affected pool supersedes it', () => {
     expect(replacing(canary, 'b-1')).toMatchObject({ answer: { result: 'started' }, reasons: [expect.stringContaining('stays Blocked')] });
     expect(replacing(canary, 'cp-1')).toMatchObject({ answer: { result: 'started' }, reasons: [expect.stringContaining('stays Blocked')] });
     expect(replacing({ ...canary, paused: deletion }, 'b-1')).toMatchObject({
@@ -188,7 +191,7 @@ describe('repairs beside a Blocked operation', () => {
   });
 });
 
-describe('any combination of Blocked steps and lost Machines', () => {
+describe('for any combination of Blocked steps and lost Machines, the planner', () => {
   const phases: readonly MachinePhase[] = ['Pending', 'Provisioned', 'Bootstrapping', 'Joined', 'Running', 'Deleting'];
   const kinds: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'RemoveMachine'];
   const lot = fc.record({
@@ -202,7 +205,7 @@ describe('any combination of Blocked steps and lost Machines', () => {
     asked: fc.subarray(['a-1', 'a-2', 'b-1', 'b-2', 'cp-1', 'cp-2']),
   });
 
-  test('never restarts a Blocked step, creates a surplus Machine, or adds a control plane beside a Blocked one', () => {
+  test("never restarts a Blocked step, creates a surplus Machine, or adds a control plane while another one's step is Blocked", () => {
     fc.assert(
       fc.property(lot, ({ rolls, stuck, workers, gone, asked }) => {
         const base = blocked({

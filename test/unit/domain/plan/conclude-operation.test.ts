@@ -31,13 +31,13 @@ describe('when an operation changes its phase', () => {
     ['a create whose plan is finished', 'Succeeded', { phase: 'Running', plan: finished }, 'Provisioned', true],
     ['an adoption whose plan is finished', 'Succeeded', { verb: 'adopt', phase: 'Running', plan: finished }, 'Provisioned', true],
     ['a delete whose plan is finished', 'Succeeded', { verb: 'delete', phase: 'Running', plan: finished }, 'Deleting', true],
-    ['an undo whose plan is finished', 'Undone', { phase: 'Undoing', plan: finished }, 'Deleting', true],
-    ['a Blocked create with on-failure undo', 'Undoing', { phase: 'Blocked', onFailure: 'undo' }, 'Deleting', false],
-    ['a Blocked create with on-failure retain', 'Failed', { phase: 'Blocked', onFailure: 'retain' }, 'Failed', true],
+    ['a create that is Undoing and has no step left', 'Undone', { phase: 'Undoing', plan: finished }, 'Deleting', true],
+    ['a Blocked create with --on-failure=undo', 'Undoing', { phase: 'Blocked', onFailure: 'undo' }, 'Deleting', false],
+    ['a Blocked create with --on-failure=retain', 'Failed', { phase: 'Blocked', onFailure: 'retain' }, 'Failed', true],
     ['a cancelled create whose steps have all ended', 'Cancelled', { phase: 'Cancelling' }, 'Provisioning', true],
-    ['a cancelled create with on-failure undo', 'Undoing', { phase: 'Cancelling', onFailure: 'undo' }, 'Deleting', false],
+    ['a cancelled create with --on-failure=undo', 'Undoing', { phase: 'Cancelling', onFailure: 'undo' }, 'Deleting', false],
     [
-      'a cancelled adoption with on-failure undo',
+      'a cancelled adoption, even with --on-failure=undo,',
       'Cancelled',
       { verb: 'adopt', phase: 'Cancelling', onFailure: 'undo' },
       'Provisioning',
@@ -56,14 +56,20 @@ describe('an operation keeps its phase', () => {
   const rows: readonly { readonly name: string; readonly before: Before }[] = [
     { name: 'while its plan is not finished', before: { phase: 'Running' } },
     { name: 'if it is Blocked, until a person decides', before: { phase: 'Blocked' } },
-    { name: 'if it will be undone, while a step still runs', before: { phase: 'Blocked', onFailure: 'undo', steps: [running] } },
-    { name: 'if it will be retained, while a step still runs', before: { phase: 'Blocked', onFailure: 'retain', steps: [running] } },
+    {
+      name: 'if it is Blocked with --on-failure=undo, while a step still runs',
+      before: { phase: 'Blocked', onFailure: 'undo', steps: [running] },
+    },
+    {
+      name: 'if it is Blocked with --on-failure=retain, while a step still runs',
+      before: { phase: 'Blocked', onFailure: 'retain', steps: [running] },
+    },
     { name: 'if it is being cancelled, while a step still runs', before: { phase: 'Cancelling', steps: [running] } },
     {
       name: 'if its undo is Blocked, because an automatic retry would never end',
       before: { phase: 'Blocked', onFailure: 'undo', steps: [stuckUndo] },
     },
-    { name: 'if it is a Blocked adoption, whatever its on-failure', before: { verb: 'adopt', phase: 'Blocked', onFailure: 'undo' } },
+    { name: 'if it is a Blocked adoption, even with --on-failure=undo', before: { verb: 'adopt', phase: 'Blocked', onFailure: 'undo' } },
     { name: 'if it is a Blocked delete', before: { verb: 'delete', phase: 'Blocked' } },
     { name: 'if it has ended', before: { phase: 'Succeeded', plan: finished } },
   ];
@@ -73,7 +79,7 @@ describe('an operation keeps its phase', () => {
   });
 });
 
-test('a scale that began while surge Machines were planned keeps running until its own Machines exist', () => {
+test('an operation whose plan is finished does not succeed in a reconciliation that still adds surge Machines', () => {
   const scaled = clusterWith([machine('w-1', 'Running'), machine('w-2', 'Pending')]);
   const id = currentOperation(scaled)?.id ?? '';
   const operations = new Map([[id, finished]]);

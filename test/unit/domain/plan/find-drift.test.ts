@@ -20,20 +20,32 @@ const isGone = 'is gone: its container or host no longer exists';
 const unknown = { known: false, reason: 'no answer', at: now } as const;
 
 test.each([
-  ['nothing is missing', seen(), []],
-  ['nothing could be observed', { infrastructure: unknown, nodes: unknown }, []],
-  ['a worker was removed', seen({ running: ['cp-1'] }), [{ of: 'w-1', how: isGone, next: [replace('w-1')] }]],
-  ['a worker is off', seen({ running: ['cp-1'], stopped: ['w-1'] }), [{ of: 'w-1', how: 'is switched off', next: [replace('w-1')] }]],
-  ['a Node was deleted', seen({ nodes: ['cp-1'] }), [{ of: 'w-1', how: 'runs, and has no Node any more', next: [replace('w-1')] }]],
+  ['is empty if no Machine or Node is missing', seen(), []],
+  ['is empty if neither Machines nor Nodes could be observed', { infrastructure: unknown, nodes: unknown }, []],
   [
-    'all Machines are gone, so that only a backup helps',
+    'lists a worker whose container or host is gone, and suggests replacing it',
+    seen({ running: ['cp-1'] }),
+    [{ of: 'w-1', how: isGone, next: [replace('w-1')] }],
+  ],
+  [
+    'lists a worker that is switched off, and suggests replacing it',
+    seen({ running: ['cp-1'], stopped: ['w-1'] }),
+    [{ of: 'w-1', how: 'is switched off', next: [replace('w-1')] }],
+  ],
+  [
+    'lists a worker whose Node was deleted, and suggests replacing it',
+    seen({ nodes: ['cp-1'] }),
+    [{ of: 'w-1', how: 'runs, and has no Node any more', next: [replace('w-1')] }],
+  ],
+  [
+    'suggests a recovery from a backup if all Machines are gone',
     seen({ running: [] }),
     [
       { of: 'cp-1', how: isGone, next: [expect.stringContaining(`slipway recover cluster/${state.identity.name} `)] },
       { of: 'w-1', how: isGone, next: [] },
     ],
   ],
-])('the drift report lists what is missing from a cluster when %s', (_what, facts, drift) => {
+])('the drift report %s', (_what, facts, drift) => {
   expect(findDrift(state, facts)).toEqual(
     drift.map(({ of, how, next }) => ({
       subject: expect.stringMatching(/^(KubeadmControlPlane|MachineDeployment)\//),
@@ -43,7 +55,7 @@ test.each([
   );
 });
 
-test('a missing label and a removed taint of a Node are drift that Slipway repairs with kubectl', () => {
+test('a missing label and a removed taint of a Node are reported as drift, with the kubectl commands that restore them', () => {
   const labels = { 'node.cluster.x-k8s.io/disk': 'ssd', 'node-role.kubernetes.io/worker': '' };
   const taints = [{ key: 'dedicated', value: 'db', effect: 'NoSchedule', propagation: 'Always' }] as const;
   const desired = withPools({ machineMetadata: { labels, annotations: {} }, taints })(state.desired);

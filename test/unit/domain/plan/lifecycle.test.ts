@@ -17,7 +17,7 @@ const made = (state: ClusterState, facts?: PlanFacts) =>
   createMachines(state, newestOperation(state), facts).flatMap(({ start }) => start.map(({ machine: name }) => name));
 
 describe('new Machines for a growing control plane', () => {
-  test('creates all new control-plane Machines at once after etcd was checked, and workers before that', () => {
+  test("creates all new control-plane Machines at once after etcd's health was checked; workers do not wait for that check", () => {
     expect(createMachines(growing('scale'), newestOperation(growing('scale')), undefined)).toMatchObject([
       { start: [{ machine: 'w-1' }], needsFacts: true },
     ]);

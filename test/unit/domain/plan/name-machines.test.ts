@@ -90,7 +90,7 @@ describe('naming new Machines', () => {
       expect(domainsOf(5)).toEqual(['a', 'b', 'a', 'b', 'a']);
     });
 
-    test('places the next control plane where the fewest will stay, and on a tie where the fewest are now', () => {
+    test('places a new control plane in the domain with the fewest Machines that are not being removed, on a tie with the fewest in total', () => {
       const present = [machine('cp-1', 'Running', { failureDomain: 'a' }), machine('cp-2', 'Running', { failureDomain: 'b' })];
       expect(domainsOf(3, present)).toEqual(['a']);
       const leaving = machine('cp-1', 'Running', { failureDomain: 'a', deletion: { actor: 'ada', at: 1 } });

@@ -9,29 +9,34 @@ const addons = { kind: 'InstallAddons', reasons: [] } as const;
 const set = { name: 'extras', strategy: 'ApplyOnce', resources: [] } as const;
 
 test.each([
-  ['the infrastructure', cluster, { kind: 'EnsureInfrastructure', reasons: [] } as const, true],
-  ['an ordinary Machine', cluster, provision, true],
+  ['creates the infrastructure runs as a single activity', cluster, { kind: 'EnsureInfrastructure', reasons: [] } as const, true],
+  ['provisions an ordinary Machine runs as a single activity', cluster, provision, true],
   [
-    'a step that was Blocked, which needs its own workflow to wait',
+    'provisions a Machine runs as a workflow of its own once it has been Blocked',
     { ...cluster, steps: [stepOf('ProvisionMachine', { machine: 'w-1', state: 'Blocked' })] },
     provision,
     false,
   ],
   [
-    'a Machine with preloaded images',
+    'provisions a Machine with preloaded images runs as a workflow of its own',
     { ...cluster, machines: [controlPlane, { ...worker, infrastructure: { extraMounts: [], preLoadImages: ['web:1'] } }] },
     provision,
     false,
   ],
   [
-    'a Machine of another version than the control plane, which needs add-on images copied',
+    'provisions a Machine of another version than the control plane runs as a workflow of its own, because it copies add-on images',
     { ...cluster, machines: [{ ...controlPlane, version: 'v1.33.13' }, worker] },
     provision,
     false,
   ],
-  ['the network add-on', cluster, addons, true],
-  ['add-ons with a ClusterResourceSet', { ...cluster, desired: { ...cluster.desired, resourceSets: [set] } }, addons, false],
-  ['a join', cluster, { kind: 'JoinWorker', machine: 'w-1', reasons: [] } as const, false],
-])('decides whether a step is short enough for a single activity: %s', (_what, state, step, isOne) => {
+  ['installs only the network add-on runs as a single activity', cluster, addons, true],
+  [
+    'installs add-ons with a ClusterResourceSet runs as a workflow of its own',
+    { ...cluster, desired: { ...cluster.desired, resourceSets: [set] } },
+    addons,
+    false,
+  ],
+  ['joins a worker runs as a workflow of its own', cluster, { kind: 'JoinWorker', machine: 'w-1', reasons: [] } as const, false],
+])('the step that %s', (_what, state, step, isOne) => {
   expect(isOneActivity(state, step)).toBe(isOne);
 });

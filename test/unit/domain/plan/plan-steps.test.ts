@@ -166,7 +166,7 @@ const rows: readonly Row[] = [
     action: 'finished',
   },
   {
-    name: 'an adopt plans the same steps as a create',
+    name: 'adopting an existing cluster plans the same steps as a create',
     state: inPhase(creating({ 'cp-1': 'Running', 'w-1': 'Running' }), 'Running', 'adopt'),
     start: ['InstallAddons: the API server answers'],
   },
@@ -256,7 +256,7 @@ describe('planning the next steps of a cluster', () => {
     expect(started(inPhase(state, 'Running', 'scale'))).toEqual(['ProvisionMachine w-2', 'InstallAddons undefined']);
   });
 
-  test('a restart ends when its Machine is healthy, even while a replacement in the same pool is Blocked', () => {
+  test('the remediation that reboots a Machine ends when the Machine is healthy, even while a replacement in the same pool is Blocked', () => {
     const evidence = { at: 'step: join', error: 'KubeadmFailedError', message: 'no', attempts: 3 };
     const blocked = blockNewest(replaced(wholeCluster(3, 5), 'w-1'), evidence);
     const silent = [{ machine: 'w-2', signal: 'Ready=Unknown' as const, message: 'Node w-2 is silent', since: now }];

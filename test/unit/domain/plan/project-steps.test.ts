@@ -19,11 +19,11 @@ const lines = (state: ClusterState): readonly string[] =>
   });
 
 test.for([
-  ['a smaller pool', scaled(running(1, 2), poolOwner, 1), true],
-  ['a larger pool', scaled(running(1, 1), poolOwner, 2), false],
-  ['a smaller control plane', scaled(running(3, 0), controlPlaneOwner, 1), true],
-  ['a pool that is replaced', restarted(running(1, 2), poolOwner), false],
-] as const)('whether the plan for %s may reduce the number of Machines: %j', ([, state, expected]) => {
+  ['scaling a pool down counts as reducing the number of Machines', scaled(running(1, 2), poolOwner, 1), true],
+  ['scaling a pool up does not count as reducing the number of Machines', scaled(running(1, 1), poolOwner, 2), false],
+  ['scaling the control plane down counts as reducing the number of Machines', scaled(running(3, 0), controlPlaneOwner, 1), true],
+  ['a rollout restart of a pool does not count as reducing the number of Machines', restarted(running(1, 2), poolOwner), false],
+] as const)('the plan for %s', ([, state, expected]) => {
   expect(mayLoseMachines(projectNewest(state, healthyFacts(state.machines)))).toBe(expected);
 });
 

@@ -12,7 +12,7 @@ const made = (role: 'control-plane' | 'worker', to: string): ProjectedStep => ({
   round: 1,
 });
 
-test('the versions that a plan passes through list each intermediate version of the control planes once, and none of the workers', () => {
+test("the intermediate Kubernetes versions of an upgrade plan are those of its control planes, each once, without the target or the workers' versions", () => {
   const steps = [
     made('control-plane', 'v1.33.13/0f3a52c1d7'),
     made('control-plane', 'v1.34.4/a'),

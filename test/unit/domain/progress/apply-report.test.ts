@@ -29,10 +29,15 @@ function startOver(state: ClusterState): ClusterState {
 }
 
 test.each([
-  ['with a temporary error and is restarted in a workflow of its own', 'DockerUnreachableError', { runsIn: 'cluster' }, 'Running'],
-  ['with a permanent error', 'AllocationError', { runsIn: 'cluster' }, 'Blocked'],
-  ['although its own workflow has retried', 'DockerUnreachableError', {}, 'Blocked'],
-] as const)('a step that fails %s (%s) is Blocked, and blocks its operation only if no retry is left', (_how, error, where, phase) => {
+  [
+    'with a temporary error as a single activity leaves its operation Running, because it is retried in a workflow of its own',
+    'DockerUnreachableError',
+    { runsIn: 'cluster' },
+    'Running',
+  ],
+  ['with a permanent error blocks its operation', 'AllocationError', { runsIn: 'cluster' }, 'Blocked'],
+  ['with a temporary error after all retries of its own workflow blocks its operation', 'DockerUnreachableError', {}, 'Blocked'],
+] as const)('a step that fails %s', (_how, error, where, phase) => {
   const running = step('EnsureInfrastructure', where);
   const state = clusterWith([], { infrastructureReady: false, steps: [running] });
   const after = report(state, running, { kind: 'blocked', evidence: { ...evidence, error } });
@@ -54,7 +59,7 @@ describe("reports of steps that change the cluster's state", () => {
     ['JoinWorker', 'Running', 'joined', 'Running', 'Running'],
   ];
   test.each(rows)(
-    'when the step %s on a Machine that is %s reports %s, the Machine is %s and the step is %s',
+    "when the step %s on a Machine in the phase %s reports %j, the Machine's phase is %s and the step is %s",
     (kind, before, outcome, after, stepState) => {
       const { state, running } = during(kind, before);
       const changed = report(state, running, outcome === 'blocked' ? { kind: outcome, evidence } : { kind: outcome });
@@ -65,7 +70,7 @@ describe("reports of steps that change the cluster's state", () => {
   );
 
   test.each([{ kind: 'blocked', evidence }, { kind: 'cancelled' }] as const)(
-    'a worker that has joined counts as Joined, even if its step ended with %o',
+    'a worker that has joined counts as Joined, even if its step then ends as $kind',
     (outcome) => {
       const { state, running } = during('JoinWorker', 'Bootstrapping');
       const about = { stepId: running.id, generation: running.generation, phases };
@@ -111,7 +116,7 @@ function phaseAfterBlocked(kind: StepKind, verb: OperationVerb, phase: Operation
   return currentOperation(report(withOperations(state, { verb, phase }), running, { kind: 'blocked', evidence }))?.phase;
 }
 
-describe('a step that fails for good', () => {
+describe('a step that fails and is not retried', () => {
   test.each([
     ['ProvisionMachine', 'create', 'Running', 'Blocked'],
     ['ProvisionMachine', 'adopt', 'Running', 'Blocked'],
@@ -121,7 +126,7 @@ describe('a step that fails for good', () => {
     ['DeleteCluster', 'create', 'Undoing', 'Blocked'],
     // A step that fails while its operation is being cancelled does not make the operation Blocked.
     ['ProvisionMachine', 'create', 'Cancelling', 'Cancelling'],
-  ] as const)('after the step %s fails during a %s that is %s, the operation is %s', (kind, verb, phase, after) => {
+  ] as const)('after the step %s fails in an operation (%s) that is %s, the operation is %s', (kind, verb, phase, after) => {
     expect(phaseAfterBlocked(kind, verb, phase)).toBe(after);
   });
 

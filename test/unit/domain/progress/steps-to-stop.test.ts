@@ -27,7 +27,7 @@ describe('which running steps are stopped', () => {
       { verb: 'recover', phase: 'Running' },
       [join],
     ],
-    ['other commands stop no step', { verb: 'scale', phase: 'Running' }, []],
+    ['a scale stops no step', { verb: 'scale', phase: 'Running' }, []],
     ['no step is stopped while the operation is Blocked', { verb: 'recover', phase: 'Blocked' }, []],
   ] as const)('%s', (_what, operation, expected) => {
     expect(stepsToStop(during(operation))).toEqual(expected);
@@ -43,7 +43,7 @@ describe('which running steps are stopped', () => {
   });
 });
 
-test('a step from before a recovery that fails now does not block the recovery', () => {
+test('a step that began before a recovery from a backup and fails during it does not block the recovery', () => {
   const evidence = { at: join.id, error: 'ApiError', message: 'no answer', attempts: 20 };
   const report = { stepId: join.id, generation: join.generation, outcome: { kind: 'blocked', evidence }, phases: [] } as const;
   expect(currentOperation(applyReport(during({ verb: 'recover', phase: 'Running' }), report, now))).toMatchObject({ phase: 'Running' });

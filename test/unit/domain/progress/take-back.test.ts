@@ -48,7 +48,7 @@ const retry = (state: ClusterState): ClusterState => accepted(resume(state, { ho
 const phaseOf = (state: ClusterState, name: string) => state.machines.find((each) => each.name === name)?.phase;
 
 describe('an abort that cancels the removal of a Machine', () => {
-  test.each([['w-1'], ['cp-2']])('an abort cancels a removal that has only cordoned and drained its Node: %s', (name) => {
+  test.each([['w-1'], ['cp-2']])('returns the Machine %s to service if its Node was only cordoned and drained', (name) => {
     const stopped = ended(removing(name), blocked, 'cordon', 'drain');
     expect(aborting(stopped)).toMatchObject({
       answer: { result: 'started' },
@@ -63,7 +63,7 @@ describe('an abort that cancels the removal of a Machine', () => {
     expect(steps).toMatchObject([{ kind: 'UncordonNode', machine: name }]);
   });
 
-  test('after a cancelled removal, the Machine is treated like any other', () => {
+  test('succeeds once the Node is uncordoned, and leaves no mark on the Machine', () => {
     const aborted = abort(ended(removing(), blocked, 'cordon', 'drain'));
     const done = endSteps(startStep(aborted, 'UncordonNode', 'w-1'), { kind: 'done' }, [], now + 2);
     const plan = planSteps(done, healthyFacts(done.machines));
@@ -73,7 +73,7 @@ describe('an abort that cancels the removal of a Machine', () => {
     expect(rest.machines.find(({ name }) => name === 'w-1')).not.toHaveProperty('takenBack');
   });
 
-  test('a Machine whose removal was cancelled is not the next to be removed', () => {
+  test('keeps that Machine from being removed again while its Node is being uncordoned', () => {
     const aborted = { ...abort(ended(removing(), blocked, 'cordon', 'drain')), desired: desired(3, 1) };
     const uncordoning = startStep(aborted, 'UncordonNode', 'w-1');
     expect(starts(uncordoning)).toEqual(['RemoveMachine w-2']);
@@ -97,14 +97,14 @@ describe('the postponed removal of a Machine', () => {
     }
   });
 
-  test('a postponed removal that had already changed more than the drain is not cancelled', () => {
+  test('the Machine stays Deleting if an earlier attempt had already removed its load balancer backend', () => {
     const far = ended(removing('cp-2'), blocked, 'cordon', 'drain', 'load balancer backend');
     const again = startStep(retry(far), 'RemoveMachine', 'cp-2');
     expect(phaseOf(ended(again, putOff, 'cordon', 'drain', 'preflight'), 'cp-2')).toBe('Deleting');
   });
 });
 
-describe('an abort completes the removal of a Machine', () => {
+describe('aborting an operation does not cancel the removal of a Machine', () => {
   test.each<readonly [string, string, StepOutcome, readonly string[]]>([
     ['whose container may already be deleted', 'w-1', blocked, ['cordon', 'drain', 'volumes detached', 'infrastructure']],
     [
@@ -126,13 +126,13 @@ describe('an abort completes the removal of a Machine', () => {
     expect(phaseOf(abort(blockNewest(stopped, evidence)), machineName)).toBe('Deleting');
   });
 
-  test('an abort completes a removal that had gone too far, even if its retry stopped at the drain', () => {
+  test('whose infrastructure an earlier attempt began to delete, even if the retry stopped at the drain', () => {
     const far = ended(removing(), blocked, 'cordon', 'drain', 'infrastructure');
     const again = ended(startStep(retry(far), 'RemoveMachine', 'w-1'), blocked, 'cordon', 'drain');
     expect(sortRemovals(again, newestOperation(again)).tooFar).toMatchObject([{ name: 'w-1' }]);
   });
 
-  test('an abort does not interrupt a running removal', () => {
+  test('whose removal step is still running', () => {
     const running = startStep(ended(removing(), blocked, 'cordon', 'drain'), 'RemoveMachine', 'w-2');
     expect(sortRemovals(running, newestOperation(running))).toMatchObject({
       back: [{ name: 'w-1' }],

@@ -10,21 +10,41 @@ const joining = machine('cp-3');
 describe('whether a control plane may join etcd', () => {
   type Row = readonly [string, readonly EtcdMember[], 'join' | 'wait', readonly string[]];
   const rows: readonly Row[] = [
-    ['one healthy voter', [member('cp-1')], 'join', ['every voter is healthy']],
-    ['two healthy voters', [member('cp-1'), member('cp-2')], 'join', ['every voter is healthy']],
-    ['a voter that does not answer', [member('cp-1'), member('cp-2', { healthy: false })], 'wait', ['member cp-2 is not healthy']],
-    ['a learner', [member('cp-1'), member('cp-2', { learner: true })], 'wait', ['member cp-2 is still a learner']],
-    ['a learner that never started', [member('cp-1'), unstarted('cp-2')], 'wait', ['unstarted member id-cp-2 is still a learner']],
-    ['its own learner from an earlier attempt', [member('cp-1'), unstarted('cp-3')], 'join', ['every voter is healthy']],
-    ['its own started member', [member('cp-1'), member('cp-3', { learner: true })], 'join', ['every voter is healthy']],
-    ['an empty member list', [], 'wait', ['etcd lists no member yet']],
-    ['only its own member', [unstarted('cp-3')], 'wait', ['etcd lists no member yet']],
+    ['joins if etcd has one healthy voter', [member('cp-1')], 'join', ['every voter is healthy']],
+    ['joins if etcd has two healthy voters', [member('cp-1'), member('cp-2')], 'join', ['every voter is healthy']],
+    ['waits if a voter does not answer', [member('cp-1'), member('cp-2', { healthy: false })], 'wait', ['member cp-2 is not healthy']],
+    [
+      'waits while another Machine is a learner',
+      [member('cp-1'), member('cp-2', { learner: true })],
+      'wait',
+      ['member cp-2 is still a learner'],
+    ],
+    [
+      "waits while another Machine's learner has never started",
+      [member('cp-1'), unstarted('cp-2')],
+      'wait',
+      ['unstarted member id-cp-2 is still a learner'],
+    ],
+    [
+      'joins if the only learner is its own from an earlier attempt, which never started',
+      [member('cp-1'), unstarted('cp-3')],
+      'join',
+      ['every voter is healthy'],
+    ],
+    [
+      'joins if the only learner is its own, which has started',
+      [member('cp-1'), member('cp-3', { learner: true })],
+      'join',
+      ['every voter is healthy'],
+    ],
+    ['waits if etcd lists no member', [], 'wait', ['etcd lists no member yet']],
+    ["waits if etcd lists only that Machine's own member", [unstarted('cp-3')], 'wait', ['etcd lists no member yet']],
   ];
-  test.each(rows)('decides whether a control-plane Machine may join beside %s', (_name, members, action, reasons) => {
+  test.each(rows)('a new control-plane Machine %s', (_name, members, action, reasons) => {
     expect(decideJoin(members, joining)).toEqual({ action, reasons });
   });
 
-  test('no control plane joins beside a learner or a voter that does not answer', () => {
+  test('no control plane joins while etcd has another learner, or a voter that does not answer', () => {
     const others = fc.array(fc.record({ learner: fc.boolean(), healthy: fc.boolean() }), { maxLength: 7 });
     const check = fc.property(others, (facts) => {
       const members = facts.map((fact, index) => member(`cp-${index + 10}`, fact));

@@ -13,7 +13,7 @@ test("comparing etcd's member lists finds no difference if every list matches th
   expect(findMemberListDifferences(lists, asked)).toEqual([]);
 });
 
-test('reports a removed member that appears in the list of only one etcd member', () => {
+test("comparing etcd's member lists reports a removed member that one of the lists still contains", () => {
   const lists = [
     { machine: 'cp-1', members: both },
     { machine: 'cp-2', members: [...both, member('cp-0')] },
@@ -22,9 +22,9 @@ test('reports a removed member that appears in the list of only one etcd member'
 });
 
 test.each([
-  ['the member is missing', [member('cp-1')]],
-  ['the member is a learner', [member('cp-1'), member('cp-2', { learner: true })]],
-])('reports an etcd member list in which the new member does not vote: %s', (_name, members) => {
+  ['the new member is missing', [member('cp-1')]],
+  ['the new member is still a learner', [member('cp-1'), member('cp-2', { learner: true })]],
+])("comparing etcd's member lists after a join reports a list in which %s", (_name, members) => {
   const lists = [
     { machine: 'cp-1', members },
     { machine: 'cp-2', members: both },

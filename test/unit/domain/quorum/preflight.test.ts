@@ -71,113 +71,133 @@ describe('preflight checks of the control plane', () => {
   });
 });
 
-describe('whether a change of the control plane may begin', () => {
+describe('the preflight checks for adding or removing a control-plane Machine', () => {
   type Row = readonly [name: string, request: PreflightRequest, observed: ControlPlaneView, waitsFor: readonly string[]];
   const rows: readonly Row[] = [
-    ['creating the first control plane', up, view([]), []],
-    ['adding to a healthy control plane', up, view(running(3)), []],
-    ['adding without certificates', up, view(running(1), { certificates: 'False' }), ['CertificatesAvailable']],
-    ['adding if the certificates could not be checked', up, view(running(1), { certificates: 'Unknown' }), ['CertificatesAvailable']],
-    ['adding during a deletion', up, view([cp1, cp2, controlPlane('cp-3', 'Deleting')]), ['NoMachineDeleting']],
-    ['adding during another join', up, view(running(3), { inFlight: [{ machine: 'cp-5', change: 'add' }] }), ['NoChangeInFlight']],
+    ['allow creating the first control plane', up, view([]), []],
+    ['allow adding a Machine to a healthy control plane', up, view(running(3)), []],
     [
-      'a join that repeats its checks while it is itself in flight',
+      "hold back adding a Machine while the cluster's certificates are missing",
+      up,
+      view(running(1), { certificates: 'False' }),
+      ['CertificatesAvailable'],
+    ],
+    [
+      'hold back adding a Machine if the certificates could not be checked',
+      up,
+      view(running(1), { certificates: 'Unknown' }),
+      ['CertificatesAvailable'],
+    ],
+    ['hold back adding a Machine during a deletion', up, view([cp1, cp2, controlPlane('cp-3', 'Deleting')]), ['NoMachineDeleting']],
+    [
+      'hold back adding a Machine during another join',
+      up,
+      view(running(3), { inFlight: [{ machine: 'cp-5', change: 'add' }] }),
+      ['NoChangeInFlight'],
+    ],
+    [
+      'allow a join that repeats its checks while it is itself in flight',
       up,
       view(running(3), { inFlight: [{ machine: 'cp-4', change: 'add' }] }),
       [],
     ],
-    ['adding with an API server down', up, view([cp1, broken, cp3]), ['APIServerPodHealthy']],
+    ['hold back adding a Machine with an API server down', up, view([cp1, broken, cp3]), ['APIServerPodHealthy']],
     [
-      'adding beside a Machine that was not observed',
+      'hold back adding a Machine while another one was not observed',
       up,
       view([cp1, controlPlane('cp-2', 'Running', { conditions: [] })]),
       ['NodeExists', 'APIServerPodHealthy', 'ControllerManagerPodHealthy', 'SchedulerPodHealthy', 'EtcdPodHealthy'],
     ],
-    ['a replacement beside a controller manager that is down', missed, view([cp1, sick]), []],
-    ['a replacement if no other control plane is fully healthy', missed, view([broken, sick]), ['ControlPlaneOperational']],
+    ['allow replacing a missing Machine while a controller manager is down', missed, view([cp1, sick]), []],
+    ['hold back replacing a missing Machine if no other one is fully healthy', missed, view([broken, sick]), ['ControlPlaneOperational']],
     [
-      'a replacement beside a dead member',
+      'hold back replacing a missing Machine while an etcd member is dead',
       missed,
       view([cp1, sick, cp3], { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }),
       ['EtcdMemberHealthy', 'EtcdTargetHealthy', 'EtcdAcceptsMember'],
     ],
-    ['adding while the newest Machine still starts its API server', up, view([cp1, controlPlane('cp-2', 'Joined')]), []],
-    ['adding while another Machine waits to join', up, view([cp1, controlPlane('cp-2', 'Provisioned')]), []],
-    ['adding if etcd was not observed', up, view(running(3), { etcd: unknown }), ['EtcdMembersKnown']],
-    ['adding if etcd lists no members', up, view(running(1), { members: [] }), ['EtcdMembersKnown']],
-    ['adding with a dead member', up, withDead('cp-3'), ['EtcdMemberHealthy', 'EtcdTargetHealthy', 'EtcdAcceptsMember']],
-    ['adding with two of three members dead', up, withDead('cp-2', 'cp-3'), ['EtcdHasQuorum']],
+    ['allow adding a Machine while the newest Machine still starts its API server', up, view([cp1, controlPlane('cp-2', 'Joined')]), []],
+    ['allow adding a Machine while another Machine waits to join', up, view([cp1, controlPlane('cp-2', 'Provisioned')]), []],
+    ['hold back adding a Machine if etcd was not observed', up, view(running(3), { etcd: unknown }), ['EtcdMembersKnown']],
+    ['hold back adding a Machine if etcd lists no members', up, view(running(1), { members: [] }), ['EtcdMembersKnown']],
     [
-      'adding while etcd has an alarm',
+      'hold back adding a Machine while an etcd member is dead',
+      up,
+      withDead('cp-3'),
+      ['EtcdMemberHealthy', 'EtcdTargetHealthy', 'EtcdAcceptsMember'],
+    ],
+    ['hold back adding a Machine with two of three members dead', up, withDead('cp-2', 'cp-3'), ['EtcdHasQuorum']],
+    [
+      'hold back adding a Machine while etcd has an alarm',
       up,
       view(running(1), { members: [member('cp-1', { alarms: ['NOSPACE'] })] }),
       ['EtcdMemberHealthy', 'EtcdTargetHealthy', 'EtcdAcceptsMember'],
     ],
     [
-      'adding beside a stray learner',
+      'hold back adding a Machine while etcd has a learner without a Machine',
       up,
       view([cp1], { members: [member('cp-1'), unstarted('cp-9')] }),
       ['EtcdMembersMatchMachines', 'EtcdTargetHealthy', 'EtcdAcceptsMember'],
     ],
-    ['adding a newer etcd', up, upgrading('3.5.26'), []],
-    ['adding a newer etcd beside a member that is too old for it', up, upgrading('3.5.25'), ['EtcdUpgradeSafe']],
-    ['adding a newer etcd beside a member of unknown version', up, upgrading(), ['EtcdUpgradeSafe']],
-    ['adding the same etcd version', up, upgrading('3.5.24', '3.5.24-0'), []],
+    ['allow adding a Machine with etcd 3.6 to a member of 3.5.26', up, upgrading('3.5.26'), []],
+    ['hold back adding a Machine with etcd 3.6 to a member of 3.5.25', up, upgrading('3.5.25'), ['EtcdUpgradeSafe']],
+    ['hold back adding a Machine with etcd 3.6 to a member of unknown version', up, upgrading(), ['EtcdUpgradeSafe']],
+    ['allow adding a Machine with the same etcd version', up, upgrading('3.5.24', '3.5.24-0'), []],
     [
-      'resuming a join whose own member has not started',
+      'allow resuming a join whose own member has not started',
       up,
       { ...view([cp1, cp4], { members: [member('cp-1', { version: '3.5.35' }), unstarted('cp-4')] }), joining: { version: 'v1.34.4' } },
       [],
     ],
     [
-      'adding beside a Machine without a member',
+      'hold back adding a Machine while another one has no etcd member',
       up,
       view([cp1, cp2], { members: [member('cp-1')] }),
       ['EtcdMemberHealthy', 'EtcdMembersMatchMachines'],
     ],
     [
-      'resuming a join with its own learner',
+      'allow resuming a join whose etcd learner already exists',
       { kind: 'scaleUp', machine: controlPlane('cp-4', 'Bootstrapping') },
       view([cp1, controlPlane('cp-4', 'Bootstrapping')], { members: [member('cp-1'), unstarted('cp-4')] }),
       [],
     ],
 
-    ['shrinking a healthy control plane', down, view(running(3)), []],
-    ['shrinking by a Machine that is broken', { kind: 'scaleDown', machine: broken }, view([cp1, broken, cp3]), []],
-    ['shrinking while another Machine is broken', down, view([cp1, broken, cp3]), ['APIServerPodHealthy']],
+    ['allow scaling down a healthy control plane', down, view(running(3)), []],
+    ['allow removing a broken Machine in a scale-down', { kind: 'scaleDown', machine: broken }, view([cp1, broken, cp3]), []],
+    ['hold back scaling down while another Machine is broken', down, view([cp1, broken, cp3]), ['APIServerPodHealthy']],
     [
-      'shrinking while the newest Machine still starts',
+      'hold back scaling down while the newest Machine still starts',
       down,
       view([cp1, cp2, controlPlane('cp-3', 'Joined', { conditions: components({ NodeExists: 'Unknown' }) })]),
       ['NodeExists'],
     ],
-    ['shrinking to no Machine', down, view([cp1]), ['MoreThanOneReplica', 'EtcdTargetHealthy']],
+    ['hold back scaling down to no Machine', down, view([cp1]), ['MoreThanOneReplica', 'EtcdTargetHealthy']],
     [
-      'shrinking while a learner catches up',
+      'hold back scaling down while a learner catches up',
       down,
       view([cp1, cp2, cp3], { members: [member('cp-1'), member('cp-2'), learner('cp-3')] }),
       ['EtcdMemberHealthy', 'EtcdTargetHealthy'],
     ],
-    ['shrinking while another member fails', down, withDead('cp-3'), ['EtcdMemberHealthy', 'EtcdTargetHealthy']],
+    ['hold back scaling down while another member fails', down, withDead('cp-3'), ['EtcdMemberHealthy', 'EtcdTargetHealthy']],
 
-    ['removing a dead Machine', remediate, withDead('cp-2'), []],
-    ['removing a Machine although another is dead', remediate, withDead('cp-3'), ['EtcdTargetHealthy']],
-    ['removing the only Machine', remediate, view([cp2]), ['MoreThanOneReplica', 'ControlPlaneOperational', 'EtcdTargetHealthy']],
+    ['allow removing a dead Machine', remediate, withDead('cp-2'), []],
+    ['hold back removing a Machine although another is dead', remediate, withDead('cp-3'), ['EtcdTargetHealthy']],
+    ['hold back removing the only Machine', remediate, view([cp2]), ['MoreThanOneReplica', 'ControlPlaneOperational', 'EtcdTargetHealthy']],
     [
-      'removing the only Machine that serves',
+      'hold back removing the only Machine whose components are all healthy',
       remediate,
       view([controlPlane('cp-1', 'Running', { conditions: components({ SchedulerPodHealthy: 'False' }) }), cp2]),
       ['ControlPlaneOperational'],
     ],
-    ['removing a Machine whose member is gone already', remediate, view([cp1, cp2], { members: [member('cp-1')] }), []],
+    ['allow removing a Machine whose member is gone already', remediate, view([cp1, cp2], { members: [member('cp-1')] }), []],
     [
-      'removing the first of two dead Machines out of five',
+      'allow removing the first of two dead Machines out of five',
       remediate,
       view(running(5), { members: [member('cp-1'), dead('cp-2'), dead('cp-3'), member('cp-4'), member('cp-5')] }),
       [],
     ],
   ];
-  test.each(rows)('the preflight checks decide on %s', (_name, request, observed, waitsFor) => {
+  test.each(rows)('%s', (_name, request, observed, waitsFor) => {
     const result = preflight(observed, request);
     expect(result.checks.filter(({ status }) => status !== 'True').map(({ type }) => type)).toEqual(waitsFor);
     expect(result.action).toBe(waitsFor.length === 0 ? 'go' : 'wait');
@@ -199,7 +219,7 @@ describe('messages of failed preflight checks', () => {
     ]);
   });
 
-  test('a check that could not be observed is Unknown, but False wins over Unknown', () => {
+  test('a check is Unknown if one Machine could not be observed, but False if it fails on another Machine', () => {
     const unobserved = controlPlane('cp-2', 'Running', { conditions: components({ NodeExists: 'Unknown' }) });
     expect(nodeExists([cp1, unobserved])).toMatchObject({
       status: 'Unknown',

@@ -36,11 +36,14 @@ describe("the safety of etcd membership changes agrees with Cluster API's table 
     ['add', 7, 2, true],
     ['add', 7, 3, false],
   ];
-  test.each(rows)('whether it is safe to %s a member with %i voters, of which %i others fail: %s', (kind, count, failing, safe) => {
-    const members = voters(count, failing);
-    const change = kind === 'add' ? ({ kind } as const) : ({ kind, memberId: 'id-cp-1' } as const);
-    expect(targetMembershipSafe(members, change).safe).toBe(safe);
-  });
+  test.each(rows)(
+    'to %s a member of an etcd with %i voters, while %i of the other members are down, is safe: %s',
+    (kind, count, failing, safe) => {
+      const members = voters(count, failing);
+      const change = kind === 'add' ? ({ kind } as const) : ({ kind, memberId: 'id-cp-1' } as const);
+      expect(targetMembershipSafe(members, change).safe).toBe(safe);
+    },
+  );
 
   test('a member that does not answer can be removed', () => {
     const members = [dead('cp-1'), member('cp-2'), member('cp-3')];
@@ -142,7 +145,7 @@ describe('for any combination of etcd members', () => {
     expect(fc.check(check, runs)).toMatchObject({ failed: false });
   });
 
-  test('the stated tolerance is exactly the number of further members that may fail', () => {
+  test('the failure tolerance reported for a removal is exactly the number of further members that may fail without losing the majority', () => {
     const check = fc.property(lists, fc.nat(), (members, pick) => {
       const { safe, after } = targetMembershipSafe(members, { kind: 'remove', memberId: members[pick % members.length]?.id ?? '' });
       if (!safe) return true;

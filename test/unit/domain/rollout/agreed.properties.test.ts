@@ -92,7 +92,7 @@ const restartedOnTheWay: readonly Event[] = [
   ...steps(3),
 ];
 
-test('an upgrade with a confirmed plan runs to its end, whatever other commands come, and is never stopped for leaving the plan', () => {
+test('an upgrade whose plan the user has confirmed finishes without deviating from it, despite random scales, restarts, pauses and replacements', () => {
   const check = fc.property(stories, fc.constantFrom(undefined, undefined, '3.5.21'), (story, etcd) => {
     let world = upgrading(etcd);
     for (const event of [...story, ...end]) {

@@ -23,7 +23,7 @@ describe('maxSurge and maxUnavailable', () => {
     [0, '50%', '50%', 0, 1],
   ];
   test.each(rows)(
-    'for %s replicas, maxSurge %s and maxUnavailable %s are %s and %s Machines',
+    'for %s replicas, maxSurge %s and maxUnavailable %s resolve to %s surge and %s unavailable Machines',
     (replicas, maxSurge, maxUnavailable, surge, unavailable) => {
       expect(resolveAmounts(replicas, defined({ maxSurge, maxUnavailable }))).toEqual({ maxSurge: surge, maxUnavailable: unavailable });
     },
@@ -44,9 +44,9 @@ describe('whether and why a Machine is outdated', () => {
     ['a Machine that is up to date is not outdated', made, {}, []],
     ['a Machine with another version is outdated', { ...made, version: older }, {}, [`version ${older} → ${newer}`]],
     ['a Machine with another template is outdated', { ...made, template: 'bbbb' }, {}, ['template bbbb → aaaa']],
-    ['a Machine of a release that recorded no templates is not outdated if its version matches', { version: newer }, {}, []],
+    ['a Machine without a recorded template hash is not outdated if its version matches', { version: newer }, {}, []],
     [
-      'a Machine of a release that recorded no templates is outdated if its image differs',
+      'a Machine without a recorded template hash is outdated if its image differs',
       { version: newer },
       { infrastructure: { extraMounts: [], customImage: 'b' } },
       ['its infrastructure template has changed'],
@@ -94,7 +94,7 @@ describe('the template of new Machines', () => {
     expect(workerOf([cp2], withControlPlane({ version: newer })(cluster))).toBe(older);
   });
 
-  test("a template's hash changes only with fields that an existing Machine cannot take over", () => {
+  test("a template's hash changes with image, version and failure domain, but not with fields that are updated in place, such as labels", () => {
     const hashOf = (desired = cluster): string | undefined => wantedTemplates({ desired, machines: [] }).workers.get(pool)?.hash;
     const inPlace = {
       replicas: 9,

@@ -84,7 +84,7 @@ const changes = [
   ...detector.map((change) => ['RemediationPolicy spec.nodeProblemDetector', () => change] as const),
 ];
 
-test.each(changes)('the change "%s" is carried out completely, although another operation is running', (_name, read) => {
+test.each(changes)('a change of the field %s is carried out completely, although another operation is running', (_name, read) => {
   const change = read();
   const lost = Object.entries(others)
     .slice(isFull ? 0 : 1)

@@ -90,28 +90,33 @@ const leaving = (state: ClusterState, removal: Step['state'] = 'Running', name =
   steps: [step('RemoveMachine', { machine: name, state: removal })],
 });
 
-describe('number of control planes during a rollout', () => {
+describe('the wanted number of control planes during a rollout of three replicas', () => {
   const up = upgrading();
   const none = upgrading(surge0);
   const rest = worldOf(wanted(3, [], surge0)).state;
   test.each<readonly [string, ClusterState, number, number]>([
     ['stays as it is if none is outdated', worldOf(wanted(3, [])).state, 3, 0],
     ['grows by one if all are outdated', up, 3, 1],
-    ['stays at four while the new one joins', joined(up, 'cp-4', 'Provisioned'), 4, 0],
-    ['is one too many when the new one has joined', joined(up, 'cp-4', 'Joined'), 3, 0],
-    ['does not grow while the removal of an old one has stopped', leaving(joined(up, 'cp-4'), 'Blocked'), 3, 0],
-    ['includes the next new one while an old one is being removed', leaving(joined(up, 'cp-4')), 3, 1],
-    ['includes the next new one while it waits to join', joined(leaving(joined(up, 'cp-4')), 'cp-5', 'Provisioned'), 4, 0],
-    ['does not grow while the last old one is being removed', leaving(joined(replaced(up), 'cp-7'), 'Running', 'cp-4'), 3, 0],
-    ['grows again when the old one is gone', without(joined(up, 'cp-4'), 'cp-1'), 3, 1],
+    ['stays at four while the new Machine joins', joined(up, 'cp-4', 'Provisioned'), 4, 0],
+    ['drops back to three once the new Machine has joined', joined(up, 'cp-4', 'Joined'), 3, 0],
+    ['does not grow while the removal of an old Machine is Blocked', leaving(joined(up, 'cp-4'), 'Blocked'), 3, 0],
+    ['includes the next new Machine while an old one is being removed', leaving(joined(up, 'cp-4')), 3, 1],
+    ['includes the next new Machine while that waits to join', joined(leaving(joined(up, 'cp-4')), 'cp-5', 'Provisioned'), 4, 0],
+    ['does not grow during a removal if no outdated Machine remains', leaving(joined(replaced(up), 'cp-7'), 'Running', 'cp-4'), 3, 0],
+    ['grows again once the first old Machine is gone', without(joined(up, 'cp-4'), 'cp-1'), 3, 1],
     ['does not grow until a requested removal is done', withMachine(up, 'cp-1', { deletion }), 3, 0],
     ['does not grow while the rollout is paused', paused(up), 3, 0],
-    ['shrinks by one first without surge', none, 2, 0],
-    ['stays reduced without surge while the old one is being removed', withMachine(none, 'cp-1', { phase: 'Deleting' }), 2, 0],
-    ['is restored without surge while the successor joins', joined(without(none, 'cp-1'), 'cp-4', 'Provisioned'), 3, 0],
-    ['shrinks again without surge when the successor has joined', joined(without(none, 'cp-1'), 'cp-4'), 2, 0],
-    ['shrinks first without surge for a requested removal, even if none is outdated', withMachine(rest, 'cp-1', { deletion }), 2, 0],
-    ['stays as it is without surge while the rollout is paused', paused(none), 3, 0],
+    ['with maxSurge 0, first drops to two', none, 2, 0],
+    ['with maxSurge 0, stays at two while the old Machine is being removed', withMachine(none, 'cp-1', { phase: 'Deleting' }), 2, 0],
+    ['with maxSurge 0, returns to three while the new Machine joins', joined(without(none, 'cp-1'), 'cp-4', 'Provisioned'), 3, 0],
+    ['with maxSurge 0, drops to two again once the new Machine has joined', joined(without(none, 'cp-1'), 'cp-4'), 2, 0],
+    [
+      'with maxSurge 0, first drops to two if a user deletes a Machine, even if none is outdated',
+      withMachine(rest, 'cp-1', { deletion }),
+      2,
+      0,
+    ],
+    ['with maxSurge 0, stays at three while the rollout is paused', paused(none), 3, 0],
   ])('%s', (_moment, state, target, surge) => {
     expect(counts(state)).toEqual({ target, surge });
   });
@@ -137,13 +142,13 @@ const shrink = (state: ClusterState): readonly string[] => {
   return gone;
 };
 
-describe('scaling a control plane whose rollout is paused', () => {
+describe('scaling a control plane down to one while its upgrade is paused', () => {
   const twoNew = uploaded(joined(joined(without(upgrading(), 'cp-1', 'cp-2'), 'cp-4'), 'cp-5'));
   const oneNew = joined(without(upgrading(), 'cp-1'), 'cp-4');
 
   test.each<readonly [string, ClusterState, readonly string[]]>([
     ['keeps the last Machine of the older minor version', paused(twoNew), ['cp-4', 'cp-5']],
-    ['removes other Machines of the older version by age', paused(oneNew), ['cp-2', 'cp-4']],
+    ['removes the older of two Machines of the old version, and keeps the other', paused(oneNew), ['cp-2', 'cp-4']],
     ['keeps the last old Machine while the rollout waits for approval', asking(twoNew, 'control-plane'), ['cp-4', 'cp-5']],
     [
       'keeps the last old Machine even if it is marked to be removed first',
@@ -155,7 +160,7 @@ describe('scaling a control plane whose rollout is paused', () => {
     expect(shrink(scaled(state))).toEqual(names);
   });
 
-  test('a scale waits for an etcd member that does not answer, until a person gives its Machine up', () => {
+  test('waits for an etcd member that does not answer, until a user deletes its Machine', () => {
     const next = (state: ClusterState) => starts(state, withMember(factsOf(worldAt(twoNew)), 'cp-3', { healthy: false }));
     expect(next(scaled(paused(twoNew)))).toEqual([]);
     expect(next(withMachine(scaled(paused(twoNew)), 'cp-3', { deletion }))).toEqual(['RemoveMachine cp-3']);
@@ -168,16 +173,16 @@ const startedIn = (state: ClusterState): readonly string[] => {
   return [...start.map(({ kind, machine = '' }) => `${kind} ${machine}`.trim()), ...surge.map(({ owner }) => `new ${owner}`)];
 };
 
-describe('while an old control plane is being removed', () => {
+describe('while a rollout removes an old control-plane Machine', () => {
   const state = uploaded(leaving(joined(upgrading(), 'cp-4')));
   const backedUp = withBackup(state);
   const facts = factsOf(worldAt(backedUp));
   const unhealthy = (name: string) => withMember(facts, name, { healthy: false });
 
   test.each<readonly [string, PlanFacts, boolean]>([
-    ['the next new one is created', facts, true],
-    ["the next new one is created even if the old one's member has stopped", unhealthy('cp-1'), true],
-    ['no new one is created if it could not join afterwards', unhealthy('cp-2'), false],
+    ['the next new Machine is already created', facts, true],
+    ["the next new Machine is created even if the old one's etcd member has stopped", unhealthy('cp-1'), true],
+    ['no new Machine is created if another etcd member is unhealthy, because it could not join', unhealthy('cp-2'), false],
   ])('%s', (_moment, seen, isMade) => {
     const { start, surge = [] } = planSteps(backedUp, seen);
     expect(surge.map(({ role, count, ahead }) => [role, count, ahead])).toEqual(isMade ? [['control-plane', 1, true]] : []);
@@ -193,7 +198,7 @@ describe('while an old control plane is being removed', () => {
   });
 });
 
-test('the member of a Machine that is gone is removed first, because etcd accepts no new member beside it', () => {
+test('an upgrade first removes a control plane whose container is gone, because etcd accepts no new member while one is dead', () => {
   const backedUp = withBackup(uploaded(upgrading()));
   const facts = factsOf(worldAt(backedUp));
   const infrastructure = mapObserved(facts.infrastructure, (all) => all.filter(({ name }) => name !== 'cp-3'));
@@ -204,14 +209,10 @@ describe('before a control plane with a newer etcd joins', () => {
   test.each<readonly [string, ClusterState, readonly string[]]>([
     ['the etcd versions of all existing members are checked', unseen().state, ['cp-1', 'cp-2', 'cp-3']],
     ['members whose etcd versions are known are not checked again', upgrading(), []],
-    [
-      'nothing is checked if the minor versions of Kubernetes and etcd stay',
-      unseen({}, withControlPlane({ version: 'v1.33.14' })).state,
-      [],
-    ],
-    ['nothing is checked if only the template changes', unseen({}, withControlPlane(image('b'))).state, []],
+    ['no etcd version is checked for a patch upgrade of Kubernetes', unseen({}, withControlPlane({ version: 'v1.33.14' })).state, []],
+    ["no etcd version is checked if only the Machines' image changes", unseen({}, withControlPlane(image('b'))).state, []],
     ['the members are checked if only the etcd tag changes', unseen({}, tagged('3.6.5-0')).state, ['cp-1', 'cp-2', 'cp-3']],
-    ['nothing is checked if the tag stays at 3.5', unseen({}, tagged('3.5.40-0')).state, []],
+    ['no etcd version is checked if the etcd imageTag stays within 3.5', unseen({}, tagged('3.5.40-0')).state, []],
   ])('%s', (_moment, state, names) => {
     expect(namesOf(etcdToBeSeen(state))).toEqual(names);
   });
@@ -236,7 +237,7 @@ describe('before a control plane with a newer etcd joins', () => {
     });
   });
 
-  test('stops if a Machine made to bring a newer etcd 3.5 does not have one', () => {
+  test('the rollout stops if a Machine that was created to bring a newer etcd 3.5 patch still runs one that is too old', () => {
     const world = unseen({}, upgraded, '3.5.21');
     const state = recordEtcdVersions(world.state, factsOf(world).etcd);
     expect(wantedTemplates(state).controlPlane).toMatchObject({ version: older, olderEtcd: true });
@@ -252,7 +253,7 @@ describe('before a control plane with a newer etcd joins', () => {
     expect(controlPlaneRollout(failed).outdated.size).toBe(0);
   });
 
-  test('refuses an upgrade at once if no allowed sequence of etcd versions leads to it', () => {
+  test('an upgrade is refused at once if its custom image leaves no way to update a too old etcd first', () => {
     const own = unseen({}, (before) => withControlPlane(image('mine'))(upgraded(before)), '3.5.21');
     expect(refusedReasons(own.state, factsOf(own))).toEqual([expect.stringContaining('customImage mine is an image of a later version')]);
     expect(planSteps(recordEtcdVersions(own.state, factsOf(own).etcd), factsOf(own))).toMatchObject({ action: 'stuck', start: [] });
@@ -271,7 +272,7 @@ describe('configuration stored in the cluster', () => {
     expect(upload(also(up, { kind: 'undo' }))).toBeUndefined();
   });
 
-  test('another upload follows if the running one brings other content, and nothing joins meanwhile', () => {
+  test("uploads kubeadm's configuration again if the running upload has other content", () => {
     expect(upload({ ...uploaded(up), steps: [step('UploadConfig', { brings: 'other' })] })).toBe('UploadConfig');
   });
 
@@ -293,7 +294,7 @@ describe('configuration stored in the cluster', () => {
     expect(planUpgradeAddons(recordPublished(done, planned ?? { kind: 'UpgradeAddons' }))).toBeUndefined();
   });
 
-  test('a new Machine gets the images of the old add-ons until they are upgraded, also while their upgrade waits for its join', () => {
+  test('a new Machine gets the images of the old add-ons from other control planes until the add-ons are upgraded', () => {
     const joining = joined(uploaded(replaced(up)), 'cp-7', 'Pending');
     expect(planUpgradeAddons(joining)).toBeUndefined();
     expect(addonImageSources(joining, 'cp-7').toSorted()).toEqual(['cp-4', 'cp-5', 'cp-6']);
@@ -330,7 +331,7 @@ describe('configuration stored in the cluster', () => {
     expect(planInPlace({ ...done, desired }, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector', brings: 'none' }]);
   });
 
-  test('only an UploadConfig, UpgradeAddons or UpdateNodes step with content changes the record of the uploaded configuration', () => {
+  test("the record of the uploaded configuration is not changed by an upload without content or by a Machine's removal", () => {
     expect(recordPublished(up, { kind: 'UploadConfig' })).toBe(up);
     expect(recordPublished(up, { kind: 'RemoveMachine', brings: 'x' })).toBe(up);
     expect(publishedBefore(worldOf(wanted(1, [])).state)).toEqual(wantedPublished(wanted(1, []), wanted(1, []).controlPlane));
@@ -348,10 +349,10 @@ describe('order of a rollout, pauses and gates', () => {
       leaving(withMachine(joined(replaced(up), 'cp-1'), 'cp-1', { version: older })),
       ['control plane demo-control-plane is replaced first'],
     ],
-    ['pools follow the control plane', uploaded(replaced(up)), []],
+    ['pools are rolled out once the control plane is replaced', uploaded(replaced(up)), []],
     ['a paused control plane holds up pools that need its version', paused(up), ['control plane demo-control-plane is replaced first']],
     [
-      'a paused control plane holds up no other pools',
+      'a paused control plane does not hold up pools that keep their version',
       paused(upgrading({}, (before) => withPools(image('b'))(withControlPlane({ version: newer })(before)))),
       [],
     ],
@@ -381,7 +382,7 @@ describe('order of a rollout, pauses and gates', () => {
     expect(outdatedControlPlanes(held).size).toBe(3);
   });
 
-  test('an approval gate lets only the approved change pass', () => {
+  test('an approval at a gate covers the approved change, and a later template change needs a new one', () => {
     const gated = asking(up, 'control-plane');
     expect(gateReasons(up, 'control-plane')).toEqual([]);
     expect(gateReasons(gated, 'control-plane')).toEqual([expect.stringContaining('slipway approve cluster/demo --gate control-plane')]);
@@ -402,18 +403,18 @@ describe('order of a rollout, pauses and gates', () => {
   });
 });
 
-describe('joins that are not repeated', () => {
+describe('joins of workers during a rollout or scale-down', () => {
   const rolled = upgrading({}, withPools(image('b')));
   const withCanary = (phase: Machine['phase']): ClusterState => withMachine(rolled, 'w-2', { phase });
 
-  test('does not repeat the join of an outdated worker, and lets unjoined workers wait until Nodes were checked', () => {
+  test('the join of an outdated worker is not repeated, and one that has not joined yet waits until the Nodes were observed', () => {
     expect(withheld(withCanary('Joined'), false)).toEqual(['w-2']);
     expect(withheld(withCanary('Provisioned'), false)).toEqual([]);
     expect(withheld(withCanary('Provisioned'), true)).toEqual(['w-2']);
     expect(withheld(rolled, true)).toEqual([]);
   });
 
-  test('repeats joins of outdated workers if the strategy is OnDelete', () => {
+  test('the join of an outdated worker is repeated if the strategy is OnDelete', () => {
     const byHand = { ...rolled, desired: withPools({ rollout: { strategy: 'OnDelete' } })(rolled.desired) };
     expect(withheld(withMachine(byHand, 'w-2', { phase: 'Joined' }), false)).toEqual([]);
   });

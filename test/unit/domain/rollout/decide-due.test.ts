@@ -47,7 +47,7 @@ describe('rollouts that begin at a set time', () => {
     }
   });
 
-  test("if a pool has the control plane's name, only the owner whose time has come is rolled out", () => {
+  test("the control plane's rollout.after does not apply to the workers of a pool with the same name", () => {
     const state = resting({ after: now + day });
     const { name } = state.desired.controlPlane;
     const machines = [machine('cp-1', 'Running', { createdAt: now + 2 * day }), machine('w-1', 'Running', { owner: name })];

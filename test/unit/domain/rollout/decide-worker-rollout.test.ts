@@ -58,7 +58,13 @@ const rolling: readonly Row[] = [
 
 const order: readonly Row[] = [
   ['an old Machine that is not Ready is removed before Ready ones, although it is younger', 'ooo! n', goal(3, 1, 0), 0, ['o3']],
-  ['an old Machine that is not Ready is removed although no available one may be', 'oo! n', goal(2, 1, 0), 0, ['o2']],
+  [
+    'an old Machine that is not Ready is removed even when maxUnavailable forbids removing an available one',
+    'oo! n',
+    goal(2, 1, 0),
+    0,
+    ['o2'],
+  ],
   ['with maxUnavailable 1, a Machine that is not Ready is removed before the first new one exists', 'ooo!', goal(3, 1, 1), 1, ['o3']],
   ['with maxUnavailable 0, a Machine that is not Ready stays until its successor exists', 'ooo!', goal(3, 1, 0), 1, []],
   ['of two old Machines that are not Ready, only one is removed for one new Machine', 'oo!o! n', goal(3, 1, 0), 0, ['o2']],
@@ -94,7 +100,7 @@ const together: readonly Row[] = [
 
 const tables: Readonly<Record<string, readonly Row[]>> = { canary, rolling, order, together };
 
-describe.each(Object.entries(tables))('the rollout of a MachineDeployment: %s', (_name, rows) => {
+describe.each(Object.entries(tables))('the rollout of a MachineDeployment', (_name, rows) => {
   test.each(rows)('%s', (_moment, machines, wanted, create, remove) => {
     const decision = decideWorkerRollout(pool(machines), wanted);
     expect({ create: decision.create, remove: decision.remove.map(({ machine }) => machine) }).toEqual({ create, remove });
@@ -104,7 +110,7 @@ describe.each(Object.entries(tables))('the rollout of a MachineDeployment: %s', 
   });
 });
 
-test('the reason for waiting names the first new Machine or others that are not available', () => {
+test('a waiting rollout of workers names the new Machine that is not available, or says that removals must finish first', () => {
   expect(decideWorkerRollout(pool('oo n-'), goal(2, 1, 0)).reasons).toEqual([
     'n3, the first Machine with the new template, is not available yet',
   ]);
@@ -112,7 +118,7 @@ test('the reason for waiting names the first new Machine or others that are not 
   expect(decideWorkerRollout(pool('oo n'), goal(5, 0, 2)).reasons).toEqual(['Machines that are being removed must be gone first']);
 });
 
-test('the reasons of a removal say that the Machine is outdated, and why it was chosen', () => {
+test('a rollout of workers gives two reasons for removing a Machine: that it is outdated, and why it goes first', () => {
   expect(decideWorkerRollout(pool('ooo! n'), goal(3, 1, 0)).remove).toEqual([
     { machine: 'o3', reasons: ['it is outdated', 'its Node is not Ready'] },
   ]);

@@ -80,7 +80,7 @@ describe('state that an earlier release stored with names of control planes and 
   const state = rolling();
   const stored: Omit<RolloutPause, 'role'> = { owner: name, actor: 'ada@laptop', at: now };
 
-  test('a stored pause still applies to all owners with that name', () => {
+  test('a stored pause applies to both the control plane and the pool with that name', () => {
     const rollouts = asStored<NonNullable<ClusterState['rollouts']>>({}, { paused: [stored, { ...stored, owner: 'gone' }] });
     const upgraded = upgradeState({ ...state, rollouts });
     expect(upgraded.rollouts?.paused).toEqual([
@@ -91,7 +91,7 @@ describe('state that an earlier release stored with names of control planes and 
     expect(upgradeState(upgraded)).toBe(upgraded);
   });
 
-  test('a confirmed plan is still followed', () => {
+  test('a stored plan that the user has confirmed is converted to the current format', () => {
     const { desired } = happen(worldOf(wanted(1, [{ replicas: 1 }])), { kind: 'want', what: '', desired: withPools(image('b')) }).state;
     const order = orderOf(desired, [
       { kind: 'UploadConfig', reasons: [], round: 1 },
@@ -102,7 +102,7 @@ describe('state that an earlier release stored with names of control planes and 
     expect(currentOperation(upgradeState(old))?.plan).toEqual(order);
   });
 
-  test('state without such entries is not changed', () => {
+  test('state that is already in the current format is not changed', () => {
     expect(upgradeState(state)).toBe(state);
   });
 });

@@ -15,9 +15,9 @@ const templates = (state: ClusterState): readonly (string | undefined)[] =>
   [wantedTemplates(state).controlPlane, ...wantedTemplates(state).workers.values()].map(({ hash }) => hash);
 
 describe.each([
-  ['the pool', pool, withPools(image('b'), pool)],
+  ['a pool', pool, withPools(image('b'), pool)],
   ['the control plane', controlPlane, withControlPlane(image('b'))],
-  ['the control plane, whose version the pool waits for', controlPlane, upgraded],
+  ['the control plane (with a pool waiting for its new version)', controlPlane, upgraded],
 ])('while the rollout of %s is paused', (_name, owner, change) => {
   const paused = rest(worldOf(wanted(3, [{ replicas: 3 }])), { kind: 'pause', owner }, want('', change));
 

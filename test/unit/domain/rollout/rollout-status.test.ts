@@ -41,7 +41,7 @@ describe('the status of a rollout', () => {
     ['a Node is not Ready', older, ['w-2'], ['w-2: its Node is not available']],
     ['a Machine is being removed', withMachine(older, 'w-2', { phase: 'Deleting' }), [], ['w-2 is Deleting']],
     [
-      'a Machine is one too many',
+      'a surplus Machine is still joining',
       { ...older, machines: [...older.machines, ...madeFrom(older.desired, [machine('w-3', 'Bootstrapping')])] },
       [],
       ['w-3 is Bootstrapping'],
@@ -58,7 +58,7 @@ describe('the status of a rollout', () => {
     expect(owners[0]).toMatchObject({ complete: false, waitsFor: ['could not check which Nodes are Ready: no answer'] });
   });
 
-  test('the status names the first new Machine until it is available, and the owner that is rolled out first', () => {
+  test("a pool's status names the control plane that it waits for, and its first new Machine until that is available", () => {
     const rolling = rollTo(older, newer);
     expect(ownerOf(rolling, 'demo-md-0')).toMatchObject({
       updated: 0,
@@ -72,7 +72,7 @@ describe('the status of a rollout', () => {
     expect(ownerOf(canary, 'demo-md-0')).not.toHaveProperty('canary');
   });
 
-  test('the status names configuration that is not uploaded yet, and what prevents that', () => {
+  test('lists what the rollout waits for: configuration that is not uploaded yet, a Blocked operation, or a pause of the cluster', () => {
     const published = { ...older, published: { config: 'before', addons: 'before', nodes: 'before' } };
     expect(rolloutStatus(published, nodesOf(published))).toMatchObject({
       complete: false,
@@ -101,28 +101,33 @@ describe('the conditions of a rollout', () => {
   const rolling = rollTo(older, newer);
 
   test.each([
-    ['nothing is outdated', older, 'controlPlane', []],
-    ['it is running', rolling, 'controlPlane', ['RollingOut True RollingOut']],
+    ['are absent if no Machine is outdated', older, 'controlPlane', []],
+    ['are RollingOut=True while Machines are being replaced', rolling, 'controlPlane', ['RollingOut True RollingOut']],
     [
-      'a person has paused it',
+      'are RollingOut=True and RolloutPaused=True if a user has paused it',
       rolloutPaused(rolling, controlPlaneOwner),
       'controlPlane',
       ['RollingOut True RolloutPaused', 'RolloutPaused True Paused'],
     ],
-    ['it is paused before anything is outdated', rolloutPaused(older, poolOwner), 'pool', ['RolloutPaused True Paused']],
     [
-      'it waits for approval',
+      'are only RolloutPaused=True if it is paused while no Machine is outdated',
+      rolloutPaused(older, poolOwner),
+      'pool',
+      ['RolloutPaused True Paused'],
+    ],
+    [
+      'are RollingOut=True with the reason WaitingForApproval at an approval gate',
       held(rollTo(asking(older, 'control-plane'), asking(rolling, 'control-plane').desired)),
       'controlPlane',
       ['RollingOut True WaitingForApproval'],
     ],
     [
-      'something else holds it up',
+      'are RollingOut=True with the reason HeldUp while a preflight check fails',
       { ...rolling, holdUps: [{ subject: 'demo-control-plane', reasons: ['EtcdMemberHealthy: cp-1'], since: now }] },
       'controlPlane',
       ['RollingOut True HeldUp'],
     ],
-  ] as const)('returns the conditions of a rollout when %s', (_what, state, owner, expected) => {
+  ] as const)('%s', (_what, state, owner, expected) => {
     expect(conditionsOf(state, owner)).toEqual(expected);
   });
 

@@ -52,7 +52,7 @@ function isWhole({ state }: World): boolean {
   );
 }
 
-const itEnds = 'once nothing fails and nobody holds it any more, every rollout ends, with all Machines of what is wanted now';
+const itEnds = 'once failures and pauses stop, every rollout ends with all Machines matching the current specification';
 
 /** Returns the names of the invariants that are broken after any pass of the workflow's loop, or after the last event. */
 function findBroken(cluster: ClusterOptions, events: readonly Happening[], luck: number): ReadonlySet<string> {
@@ -88,18 +88,18 @@ describe('regressions that random rollouts have found', () => {
   const empty = { replicas: 0, maxSurge: 0, maxUnavailable: 0, minReadySeconds: 0 };
   const newImage = want('image a of the control plane', withControlPlane(image('a')));
 
-  test('a worker whose join failed is outdated while the others have only just become Ready (seed 777000777)', () => {
+  test('a rollout finishes if a worker whose join failed becomes outdated while the others are within minReadySeconds (seed 777000777)', () => {
     const cluster = { controlPlanes: 1, pools: [{ ...empty, minReadySeconds: 30 }, empty], surge: 0 } as const;
     const untilFailure = [scaleTo(3), ...ends(0, 0, 4), imageA('demo-md-0'), { kind: 'blocked', pick: 10 }] as const;
     expect(endsWhole(cluster, ...untilFailure, ...ends(0, 0), imageA('demo-md-1'), { kind: 'retry' }, ...ends(0))).toBe(true);
   });
 
-  test('a control plane that a user removes waits for an outdated one whose join has failed (seed 1259088311)', () => {
+  test("a rollout finishes if the template changes after a step of a control plane's replacement has failed (seed 1259088311)", () => {
     const cluster = { controlPlanes: 3, pools: [{ ...empty, replicas: 1 }], surge: 1 } as const;
     expect(endsWhole(cluster, { kind: 'replace', pick: 0 }, ...ends(0, 0, 0), { kind: 'blocked', pick: 0 }, newImage)).toBe(true);
   });
 
-  test('one requested replacement resumes a cancelled upgrade, and a second one that of its control plane (seed 534454540)', () => {
+  test('a cancelled upgrade finishes after a worker is replaced, and the control plane is paused and gets a new image (seed 534454540)', () => {
     const cluster = { controlPlanes: 1, pools: [{ ...empty, replicas: 1 }], surge: 0 } as const;
     const resumed = [upgrade, { kind: 'cancel', pick: 0 }, { kind: 'replace', pick: 1 }] as const;
     expect(endsWhole(cluster, ...resumed, { kind: 'pause', owner: controlPlane }, newImage, ...ends(0, 0, 0, 0, 0))).toBe(true);
@@ -140,7 +140,7 @@ describe('a template whose Nodes never become Ready', () => {
   });
   const bad: Happening = { kind: 'want', what: 'image bad', desired: withPools(image('bad')) };
 
-  test('costs each pool at most one Machine, and an undo restores the cluster', () => {
+  test('is rolled out to at most one Machine of each pool, and an undo restores the cluster', () => {
     const check = fc.property(clusters, picks, fc.nat({ max: 99 }), (cluster, steps, luck) => {
       const start: World = { ...worldOf(clusterOf(cluster)), badImages: ['bad'] };
       const stuck = [bad, ...steps].reduce((world, event) => settle(happen(world, event)), start);

@@ -108,29 +108,57 @@ const withFlag = ({ desired }: ClusterState): Shape => ({
 describe('whether a Machine on an SSH host is replaced or upgraded in place', () => {
   const [inPlace, noHost, spare] = ['UpgradeMachine', 'no host is free', 'not upgraded in place: a host is free'];
   test.each<readonly [string, Shape, Shape, number, readonly [string, string], readonly [string, string]]>([
-    ['no free host', {}, {}, 0, [inPlace, noHost], [inPlace, noHost]],
-    ['a free host', {}, {}, 1, ['RemoveMachine', spare], ['RemoveMachine', spare]],
-    ['a free host and no endpoint', { lone: true }, {}, 1, [inPlace, "the cluster's endpoint"], ['RemoveMachine', spare]],
-    ['a free host that a scale-up takes', {}, { pool: { replicas: 2 } }, 1, [inPlace, noHost], [inPlace, noHost]],
+    ['without a free host, control plane and worker are upgraded in place', {}, {}, 0, [inPlace, noHost], [inPlace, noHost]],
+    ['with a free host, control plane and worker are replaced', {}, {}, 1, ['RemoveMachine', spare], ['RemoveMachine', spare]],
     [
-      'another failure domain',
+      'with a free host, the worker is replaced, but a control plane whose address is the API endpoint is upgraded in place',
+      { lone: true },
+      {},
+      1,
+      [inPlace, "the cluster's endpoint"],
+      ['RemoveMachine', spare],
+    ],
+    [
+      'if a scale-up needs the only free host, control plane and worker are upgraded in place',
+      {},
+      { pool: { replicas: 2 } },
+      1,
+      [inPlace, noHost],
+      [inPlace, noHost],
+    ],
+    [
+      'a worker whose failure domain changes too is replaced, even without a free host',
       {},
       { pool: { failureDomain: 'north' } },
       0,
       [inPlace, noHost],
       ['RemoveMachine', 'more than the Kubernetes version'],
     ],
-    ['a restart of the pool', {}, { pool: { rollout: { after: now + day } } }, 0, [inPlace, noHost], ['RemoveMachine', 'rollout.after']],
     [
-      'certificates that expire soon',
+      'a worker whose pool is restarted too is replaced, even without a free host',
+      {},
+      { pool: { rollout: { after: now + day } } },
+      0,
+      [inPlace, noHost],
+      ['RemoveMachine', 'rollout.after'],
+    ],
+    [
+      'a control plane whose certificates expire soon is still upgraded in place',
       { lone: true, controlPlane: { rollout: { certificatesExpiryDays: 30 } } },
       {},
       0,
       [inPlace, 'endpoint'],
       [inPlace, noHost],
     ],
-    ['an adopted cluster', { adopted: true }, {}, 0, ['RemoveMachine', 'has not installed'], ['RemoveMachine', 'has not installed']],
-  ])('chooses between replacing and upgrading in place for %s', (_what, shape, change, free, ...ways) => {
+    [
+      'Machines of an adopted cluster are replaced, because Slipway has not installed them',
+      { adopted: true },
+      {},
+      0,
+      ['RemoveMachine', 'has not installed'],
+      ['RemoveMachine', 'has not installed'],
+    ],
+  ])('%s', (_what, shape, change, free, ...ways) => {
     const state = onHosts(shape);
     const steps = planOf(upgraded(state, change), free).filter(
       ({ from: before, machine }) => before !== undefined && !machine?.includes('new'),
@@ -140,7 +168,7 @@ describe('whether a Machine on an SSH host is replaced or upgraded in place', ()
     );
   });
 
-  test('Machines in Docker are replaced, whatever the facts say about hosts', () => {
+  test('Machines in Docker are replaced, even if no host is free', () => {
     const state = wholeCluster(1, 1, from);
     const machines = state.machines.map((each) => ({ ...each, name: `${each.owner}-bbbbb` }));
     expect(planOf(upgraded({ ...state, machines })).map(({ kind }) => kind)).not.toContain('UpgradeMachine');
@@ -179,7 +207,7 @@ describe('the order of an upgrade in place', () => {
     expect(versionsOnTheWay(state.desired, steps)).toEqual([from]);
   });
 
-  test('takes control planes one at a time, and names the last one as the point of no return', () => {
+  test('upgrades control planes one at a time, and marks the last one as the point after which no undo is possible', () => {
     const steps = planOf(upgraded(onHosts({ controlPlanes: 3, workers: 0 }))).filter(({ kind }) => kind === 'UpgradeMachine');
     expect(new Set(steps.map(({ round }) => round)).size).toBe(3);
     expect(steps.map(({ reasons }) => reasons.join().includes('point of no return'))).toEqual([false, false, true]);
@@ -190,7 +218,7 @@ describe('the order of an upgrade in place', () => {
     [{ maxSurge: 3 }, [1, 1, 1, 1, 1]],
     [{ maxUnavailable: 2 }, [1, 2, 2]],
     [{ strategy: 'OnDelete' }, []],
-  ])('takes workers with %j in rounds of %j', (rollout, sizes) => {
+  ])('upgrades five workers with the rollout settings %j in batches of the sizes %j', (rollout, sizes) => {
     const steps = planOf(upgraded(onHosts({ workers: 5, pool: { rollout } }))).filter(({ role }) => role === 'worker');
     expect([...Map.groupBy(steps, ({ round }) => round).values()].map(({ length }) => length)).toEqual(sizes);
   });
@@ -250,7 +278,7 @@ describe('the record of a Machine that is upgraded in place', () => {
     expect(marked(end(retried, blocked, beforeKubeadm))).toHaveLength(1);
   });
 
-  test('leads to an UncordonNode step if the upgrade step could not uncordon the Node itself', () => {
+  test('makes the planner start an UncordonNode step if the upgrade step could not uncordon the Node itself', () => {
     expect(planSteps(end(running, blocked, [...beforeKubeadm, { name: 'uncordon', startedAt: later, failed: true }])).start).toMatchObject([
       { kind: 'UncordonNode' },
     ]);
@@ -259,13 +287,19 @@ describe('the record of a Machine that is upgraded in place', () => {
 
 describe('aborting or superseding an upgrade in place', () => {
   test.each<readonly [string, Shape, number, readonly string[], string]>([
-    ['the only control plane, before kubeadm', { lone: true }, 1, beforeKubeadm, 'accept'],
-    ['the only control plane, in kubeadm', { lone: true }, 1, inKubeadm, 'refuse'],
-    ['a worker, after the control plane', { lone: true }, 2, beforeKubeadm, 'refuse'],
-    ['the second of three control planes, in kubeadm', { controlPlanes: 3 }, 2, inKubeadm, 'accept'],
-    ['the last of three control planes, before kubeadm', { controlPlanes: 3 }, 3, beforeKubeadm, 'accept'],
-    ['the last of three control planes, in kubeadm', { controlPlanes: 3 }, 3, inKubeadm, 'refuse'],
-  ])('decides whether an abort is possible for an upgrade that is Blocked at %s', (_what, shape, count, phases, action) => {
+    ['accepted if the upgrade is Blocked on the only control plane before kubeadm has run', { lone: true }, 1, beforeKubeadm, 'accept'],
+    ['refused if kubeadm upgrade has failed on the only control plane', { lone: true }, 1, inKubeadm, 'refuse'],
+    ['refused if the upgrade is Blocked on a worker after the control plane was upgraded', { lone: true }, 2, beforeKubeadm, 'refuse'],
+    ['accepted if kubeadm upgrade has failed on the second of three control planes', { controlPlanes: 3 }, 2, inKubeadm, 'accept'],
+    [
+      'accepted if the upgrade is Blocked on the last of three control planes before kubeadm has run',
+      { controlPlanes: 3 },
+      3,
+      beforeKubeadm,
+      'accept',
+    ],
+    ['refused if kubeadm upgrade has failed on the last of three control planes', { controlPlanes: 3 }, 3, inKubeadm, 'refuse'],
+  ])('an abort is %s', (_what, shape, count, phases, action) => {
     const before = onHosts(shape);
     const state = end(untilUpgrade(upgraded(before), count), blocked, phases);
     const decision = resume(state, { how: 'abort', actor }, later);
@@ -290,22 +324,22 @@ describe('aborting or superseding an upgrade in place', () => {
   });
 });
 
-describe('remediation', () => {
+describe('during an upgrade in place of a control plane, remediation', () => {
   const running = untilUpgrade(upgraded(onHosts({ controlPlanes: 3 })));
   const halfway = end(running, blocked, inKubeadm);
 
   test.each<readonly [string, ClusterState, number, boolean, string]>([
-    ['a Machine that is being upgraded', running, 0, false, 'is being upgraded'],
-    ['another control plane', running, 1, false, 'is being upgraded'],
-    ['a worker', running, 3, false, 'is not held'],
-    ['a Machine whose upgrade has stopped halfway', halfway, 0, false, 'has stopped halfway'],
-    ['that Machine if a person asks for it', halfway, 0, true, 'is not held'],
-  ])('during an upgrade in place, decides whether to hold the remediation of %s', (_what, state, index, asked, reason) => {
+    ['is held back for the Machine that is being upgraded', running, 0, false, 'is being upgraded'],
+    ['is held back for the other control planes', running, 1, false, 'is being upgraded'],
+    ['is not held back for a worker', running, 3, false, 'is not held'],
+    ['is held back for a Machine whose upgrade has stopped halfway', halfway, 0, false, 'has stopped halfway'],
+    ['is allowed for a Machine whose upgrade has stopped halfway if a user requests it', halfway, 0, true, 'is not held'],
+  ])('%s', (_what, state, index, asked, reason) => {
     const holds = state.machines.map((machine) => findHold(state, { machine, signal: 'NodeNotReady', rung: 'restart', asked }, later));
     expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
   });
 
-  test('by a user is refused while the Machine is being upgraded in place', () => {
+  test('that a user requests is refused for the Machine that is being upgraded', () => {
     expect(remediate(running, { machine: marked(running)[0]?.name ?? '', actor }, later)).toMatchObject({ action: 'refuse' });
   });
 });

@@ -42,7 +42,7 @@ describe('a pause of one control plane or MachineDeployment', () => {
 });
 
 describe('journal entries of rollout commands', () => {
-  test('the journal has one entry for each pause and resume, after which the state forgets them', () => {
+  test("each pause and resume is one journal entry, which the cluster's state drops once the journal has stored it", () => {
     const said = pause(pause(pause(whole, true), false, 'Monday'), true);
     const words = journalOf(said).filter(({ id }) => id.includes('/word-'));
     expect(words.map(({ id, action, reason }) => [id, action, reason])).toEqual([
@@ -63,7 +63,7 @@ describe('journal entries of rollout commands', () => {
   });
 });
 
-describe('approval of a gate', () => {
+describe('approving a rollout that waits at an approval gate', () => {
   const request = { gate: 'control-plane', reason: 'seen on staging', actor: 'bob@laptop' } as const;
   const gated = asking(whole, 'control-plane, after-canary');
   const rolling = rollTo(gated, withVersion(gated.desired, 'v1.34.4'));
@@ -88,7 +88,7 @@ describe('approval of a gate', () => {
     expect(resultOf(approve(waiting, request, now))).toBe('resumed');
   });
 
-  test('an approval lets only the approved change pass', () => {
+  test('an approval covers one change only: a later rollout, even of the same change, needs a new one', () => {
     const approved = accepted(approve(waiting, request, now + 90_000));
     expect(gateReasons(approved, 'control-plane')).toEqual([]);
     expect(approve(approved, request, now)).toMatchObject({

@@ -18,40 +18,41 @@ function goneVoters({ before, after }: Tick): World['members'] {
 }
 
 const ofEachTick: Readonly<Record<string, (done: Tick) => boolean>> = {
-  'a healthy majority stays one': ({ before, after }) => !hasMajority(before) || hasMajority(after),
-  'without a majority the list of members stays as it is': ({ before, after }) =>
+  'etcd never loses a healthy majority': ({ before, after }) => !hasMajority(before) || hasMajority(after),
+  "etcd's members do not change while it has no majority": ({ before, after }) =>
     before.members.length === 0 || hasMajority(before) || JSON.stringify(before.members) === JSON.stringify(after.members),
-  'there is one learner at most': ({ after }) => after.members.filter(({ learner }) => learner).length <= 1,
-  'the list of members changes by one at a time': ({ before, after }) => {
+  'etcd has at most one learner': ({ after }) => after.members.filter(({ learner }) => learner).length <= 1,
+  'at most one etcd member is added or removed at a time': ({ before, after }) => {
     const [old, left] = [idsOf(before.members), idsOf(after.members)];
     return [...old].filter((id) => !left.has(id)).length + [...left].filter((id) => !old.has(id)).length <= 1;
   },
-  'no voter goes while another learns': (done) => goneVoters(done).length === 0 || done.before.members.every(({ learner }) => !learner),
-  'no healthy leader goes without having handed over': (done) => goneVoters(done).every(({ id }) => id !== done.before.leader),
-  'no Machine goes while etcd lists its member': ({ before, after }) =>
+  'no etcd voter is removed while there is a learner': (done) =>
+    goneVoters(done).length === 0 || done.before.members.every(({ learner }) => !learner),
+  "etcd's leader is not removed before the leadership has moved": (done) => goneVoters(done).every(({ id }) => id !== done.before.leader),
+  'no Machine is deleted while etcd lists its member': ({ before, after }) =>
     before.machines.every(
       ({ name }) => after.machines.some((machine) => machine.name === name) || !before.members.some(({ machine }) => machine === name),
     ),
-  'no Machine comes back from its way out': ({ before, after }) =>
+  'no Machine leaves the phase Deleting': ({ before, after }) =>
     before.machines.every(
       ({ name, phase }) =>
         phase !== 'Deleting' || (after.machines.find((machine) => machine.name === name)?.phase ?? 'Deleting') === 'Deleting',
     ),
-  'nothing begins beside what runs': ({ before, plan }) =>
+  'no membership change begins while another step is running': ({ before, plan }) =>
     before.step === undefined || plan?.next.action === 'wait' || plan?.next.action === 'stop',
-  'a join that begins is one that etcd accepts': ({ before, plan }) => {
+  'a join begins only if all other etcd members are healthy voters': ({ before, plan }) => {
     if (plan?.next.action !== 'join') return true;
     const { machine: joining } = plan.next;
     return before.members.every((member) => member.machine === joining || (!member.learner && isUp(before, member)));
   },
-  'what is healthy goes only when there are more than enough': ({ before, plan }) => {
+  'a healthy Machine is removed only if more Machines have joined than replicas are wanted': ({ before, plan }) => {
     const next = before.step === undefined ? plan?.next : undefined;
     const subject = next?.action === 'removeMachine' ? before.machines.find(({ name }) => name === next.machine) : undefined;
     const isHealthy =
       subject?.phase === 'Running' && subject.power === 'on' && votersOf(before).some(({ machine }) => machine === subject.name);
     return !isHealthy || before.machines.filter(({ phase }) => phase === 'Joined' || phase === 'Running').length > before.replicas;
   },
-  'a wait says for what': ({ plan }) => plan === undefined || plan.next.reasons.length > 0,
+  'every decision gives a reason': ({ plan }) => plan === undefined || plan.next.reasons.length > 0,
 };
 
 /** Returns the names of the invariants that are broken at any point of a sequence of events. */

@@ -66,7 +66,7 @@ test("a missing control plane joins although another one's controller manager is
   expect(next(view([cp1, sick, controlPlane('cp-4', 'Provisioned', { prepared: true })]), 3)).toMatchObject(joins('cp-4'));
 });
 
-describe('a broken control plane whose member votes', () => {
+describe('a broken control plane that is to be replaced and is still an etcd voter', () => {
   const conditions = components({ APIServerPodHealthy: 'False' });
   const first = { ...cp1, conditions, deletion };
   const second = { ...cp2, conditions, deletion };
@@ -75,10 +75,10 @@ describe('a broken control plane whose member votes', () => {
     ['stays until its replacement has joined', [first, cp2, cp3, coming], joins('cp-4')],
     ['stays while its replacement is being provisioned', [first, cp2, cp3, controlPlane('cp-4', 'Provisioning')], waits],
     ['is removed once its replacement votes', [first, cp2, cp3, controlPlane('cp-4')], removes('cp-1')],
-    ['is removed first if no replacement exists beside it', [first, cp2, cp3], removes('cp-1')],
+    ['is removed at once if it is one of three voters and no replacement exists yet', [first, cp2, cp3], removes('cp-1')],
     ['stays if another was already removed, because two voters would become one', [second, cp3, coming], joins('cp-4')],
     [
-      'is replaced beside another broken one, even if only a health check has reported that',
+      'stays until its replacement has joined, even if a second control plane is broken too',
       [{ ...cp1, deletion: { ...deletion, keep: true } }, { ...cp2, conditions }, cp3, coming],
       joins('cp-4'),
     ],
@@ -89,7 +89,7 @@ describe('a broken control plane whose member votes', () => {
   });
 });
 
-describe('a removal that stopped half-way (CAPI#4365)', () => {
+describe('the removal of a control plane that stopped half-way (CAPI#4365)', () => {
   const machines = [cp1, cp2, controlPlane('cp-3', 'Deleting')];
 
   test('continues by removing the etcd member if that still exists, else by deleting the Machine', () => {
@@ -110,7 +110,7 @@ describe('a removal that stopped half-way (CAPI#4365)', () => {
   });
 });
 
-test('an interrupted join with a learner continues first, although there are too many Machines and others are to be removed', () => {
+test('a control plane whose join stopped at the learner stage finishes joining before surplus Machines are removed', () => {
   const going = [controlPlane('cp-1', 'Running', { deletion }), controlPlane('cp-2', 'Running', { deletion })];
   const machines = [...going, cp3, controlPlane('cp-4'), controlPlane('cp-5', 'Bootstrapping')];
   expect(next(led(machines, unstarted('cp-5')), 3)).toMatchObject(joins('cp-5'));
@@ -135,7 +135,7 @@ describe("an etcd member whose name differs from its Machine's (CAPI#4239)", () 
   });
 });
 
-describe('a change of size that is reverted seconds later (CAPI#11772)', () => {
+describe('scaling a control plane up, and back down seconds later (CAPI#11772)', () => {
   const newer = controlPlane('cp-2', 'Bootstrapping', { outdated: true });
 
   test('waits until the running join of the new control plane has ended', () => {
@@ -190,7 +190,7 @@ describe('a change of size that is reverted seconds later (CAPI#11772)', () => {
     expect(actions(led(both), 1)).toEqual(['discard']);
   });
 
-  test('1 → 3 → 1: removes a Machine that kubeadm has not changed at once, even during a join', () => {
+  test('1 → 3 → 1: at once removes a Machine on which kubeadm has not run, even while another one joins', () => {
     const observed = view([cp1, controlPlane('cp-2', 'Bootstrapping'), controlPlane('cp-3', 'Provisioned')], {
       members: [leading],
       inFlight: joining('cp-2'),
@@ -199,8 +199,8 @@ describe('a change of size that is reverted seconds later (CAPI#11772)', () => {
   });
 });
 
-describe('decisions made at the same time (CAPI#8250)', () => {
-  test.each([1, 3, 5])('begins no membership change while another one runs, whatever size is wanted: %i', (replicas) => {
+describe("concurrent changes of etcd's membership (CAPI#8250)", () => {
+  test.each([1, 3, 5])("no change begins while a member is being removed, with the control plane's replicas set to %i", (replicas) => {
     const observed = view([...running(3), controlPlane('cp-4', 'Provisioned')], { inFlight: [{ machine: 'cp-3', change: 'remove' }] });
     expect(next(observed, replicas)).toMatchObject({
       action: 'wait',
@@ -209,7 +209,7 @@ describe('decisions made at the same time (CAPI#8250)', () => {
   });
 });
 
-describe('a voter that is removed while its replacement is a learner (k0smotron#1481)', () => {
+describe('replacing a control plane whose etcd member votes (k0smotron#1481)', () => {
   const old = controlPlane('cp-1', 'Running', { deletion });
   const conditions = components({ APIServerPodHealthy: 'False' });
 
@@ -232,7 +232,7 @@ describe('a voter that is removed while its replacement is a learner (k0smotron#
     expect(next(observed, 3)).toMatchObject({ ...waits, reasons: ['APIServerPodHealthy: cp-4: APIServerPodHealthy is False'] });
   });
 
-  test('the old voter hands the leadership over once its replacement serves, and is removed once that leads', () => {
+  test("the old voter hands etcd's leadership to its healthy replacement, and is removed afterwards", () => {
     expect(next(led([old, cp2]), 1)).toMatchObject(removes('cp-1', 'moveLeader'));
     expect(next(led([old, cp2], member('cp-1'), member('cp-2', { leader: true })), 1)).toMatchObject(removes('cp-1', 'removeMember'));
   });
@@ -276,7 +276,7 @@ describe('faults of etcd and of machines', () => {
     ['no change begins if two of three members are lost', led(three, dead('cp-2'), dead('cp-3')), 1, waits],
     ['no change begins if all control planes are gone', view([{ ...cp1, gone: true }], { members: [] }), 1, { action: 'stop' }],
     [
-      'a learner never catches up, and 5 is no longer wanted: only the learner is removed',
+      'scaling back to 3 while a fourth member is still a learner removes that learner',
       led([...three, controlPlane('cp-4', 'Bootstrapping')], learner('cp-4', { healthy: true })),
       3,
       removes('cp-4', 'removeMember'),

@@ -10,14 +10,14 @@ describe.each([
   [1, 5, 3],
   [5, 1, 5],
   [3, 7, 1],
-])('scaling %i → %i → %i', (from, to, back) => {
+])('scaling a control plane from %i to %i replicas, and to %i before that has finished', (from, to, back) => {
   // The normal run interrupts the scale at every third tick of the simulation, the full run at every tick.
   const moments = Array.from({ length: 40 }, (_, index) => index).filter((moment) => isFull || moment % 3 === 0);
 
   test.each([
     ['the running step continues', false],
     ['the running step is stopped', true],
-  ])("keeps etcd's majority whenever the scale is reverted, and reaches the wanted size: %s", (_name, isGivenUp) => {
+  ])("keeps etcd's majority and reaches the final size, whenever the second scale comes, if %s", (_name, isGivenUp) => {
     for (const moment of moments) {
       const majorities: boolean[] = [];
       const watch = ({ after }: { readonly after: World }) => majorities.push(hasMajority(after));

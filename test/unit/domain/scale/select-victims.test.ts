@@ -31,54 +31,54 @@ function placed(...places: readonly (string | undefined)[]): readonly ControlPla
   );
 }
 
-describe('which control-plane Machine is removed', () => {
+describe('the control-plane Machine that a scale-down removes first', () => {
   test.each<readonly [string, ControlPlaneView, readonly string[]]>([
-    ['the oldest, if all else is equal', view(running(3)), ['cp-1', 'no other rule prefers a Machine']],
+    ['is the oldest, if all else is equal', view(running(3)), ['cp-1', 'no other rule prefers a Machine']],
     [
-      "the oldest, even if it is etcd's leader",
+      "is the oldest, even if it is etcd's leader",
       view(running(3), { members: [member('cp-1', { leader: true }), member('cp-2'), member('cp-3')] }),
       ['cp-1', 'no other rule prefers a Machine'],
     ],
-    ['an outdated one', view(trio({ 'cp-2': outdated })), ['cp-2', 'it is outdated']],
+    ['is an outdated one rather than the oldest', view(trio({ 'cp-2': outdated })), ['cp-2', 'it is outdated']],
     [
-      'a broken one before an outdated one',
+      'is an unhealthy one rather than an outdated one',
       view(trio({ 'cp-2': outdated, 'cp-3': broken })),
       ['cp-3', 'not all its components are healthy'],
     ],
     [
-      'an outdated and broken one before a broken one',
+      'is an outdated and unhealthy one rather than one that is only unhealthy',
       view(trio({ 'cp-2': broken, 'cp-3': { ...broken, ...outdated } })),
       ['cp-3', 'it is outdated and not all its components are healthy'],
     ],
     [
-      'a marked one before an outdated and broken one',
+      'is one with the delete-machine annotation rather than an outdated and unhealthy one',
       view(trio({ 'cp-1': { ...broken, ...outdated }, 'cp-3': marked })),
       ['cp-3', 'it is marked to be removed first'],
     ],
     [
-      'a marked and outdated one before a marked one',
+      'is the outdated one of two with the delete-machine annotation',
       view(trio({ 'cp-1': marked, 'cp-3': { ...marked, ...outdated } })),
       ['cp-3', 'it is outdated and marked to be removed first'],
     ],
     [
-      'one whose member is dead before a marked one',
+      'is one whose etcd member is dead rather than one with the delete-machine annotation',
       view(trio({ 'cp-1': marked }), { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }),
       ['cp-3', 'its etcd member is lost, and must be removed before any other change'],
     ],
     [
-      'one whose learner never started before one whose member is dead',
+      'is one whose etcd learner never started rather than one whose member is dead',
       view([...trio({}), controlPlane('cp-4', 'Bootstrapping')], {
         members: [member('cp-1'), member('cp-2'), dead('cp-3'), unstarted('cp-4')],
       }),
       ['cp-4', 'its join has not finished and it does not vote'],
     ],
     [
-      'before all others, the newest on which kubeadm has not run',
+      'is the newest of those on which kubeadm has not run, if there are any',
       view([...trio({}), controlPlane('cp-4', 'Bootstrapping'), controlPlane('cp-5', 'Pending'), controlPlane('cp-6', 'Pending')]),
       ['cp-6', 'kubeadm has not run on it', 'the newest'],
     ],
     [
-      'no member counts as lost if etcd could not be observed',
+      'is the one with the delete-machine annotation if etcd could not be observed',
       view(trio({ 'cp-2': marked }), { etcd: { known: false, reason: '', at: now } }),
       ['cp-2', 'it is marked to be removed first'],
     ],
@@ -88,36 +88,36 @@ describe('which control-plane Machine is removed', () => {
 
   test.each<readonly [string, readonly ControlPlaneMachine[], string, string]>([
     [
-      'the oldest in the domain with the most Machines',
+      'the oldest in the failure domain with the most Machines',
       placed('a', 'b', 'b', 'c', 'b'),
       'cp-2',
       'the oldest Machine in failure domain b, which has the most Machines',
     ],
     [
-      'from the first listed domain if several have equally many',
+      'in the first listed failure domain if several have equally many Machines',
       placed('c', 'b', 'a'),
       'cp-3',
       'the oldest Machine in failure domain a, which has the most Machines',
     ],
-    ['a Machine without a failure domain first', placed('a', 'a', undefined), 'cp-3', 'is in no failure domain; the oldest there'],
+    ['one without a failure domain, if there is any', placed('a', 'a', undefined), 'cp-3', 'is in no failure domain; the oldest there'],
     [
-      'a Machine in a domain that no longer exists first',
+      'one in a failure domain that no longer exists, if there is any',
       placed('a', 'a', 'z'),
       'cp-3',
       'is in failure domain z, which the cluster does not have; the oldest there',
     ],
-  ])('chooses the control plane to remove by failure domain: %s', (_name, machines, name, reason) => {
+  ])('is %s', (_name, machines, name, reason) => {
     expect(choose(view(machines), domains)).toEqual([name, 'no other rule prefers a Machine', reason]);
   });
 
-  test('none if there are no Machines', () => expect(choose(view([]))).toEqual([]));
+  test('is undefined if there are no Machines', () => expect(choose(view([]))).toEqual([]));
 
-  test('among control planes of the same age, removes the first one by name', () => {
+  test('is the first by name among those of the same age', () => {
     const twins = [controlPlane('cp-2', 'Running', { createdAt: now }), controlPlane('cp-1', 'Running', { createdAt: now })];
     expect(choose(view(twins))[0]).toBe('cp-1');
   });
 
-  test('removing several control planes keeps the rest spread over the failure domains', () => {
+  test('is chosen anew for each removal, so that the rest stay spread over the failure domains', () => {
     const observed = view(placed('a', 'b', 'c', 'a', 'b'));
     const victims = selectControlPlaneVictims(observed, { candidates: observed.machines, failureDomains: domains, count: 4 });
     expect(victims.map(({ machine: victim }) => victim.failureDomain)).toEqual(['a', 'b', 'a', 'b']);
@@ -170,7 +170,7 @@ describe('which workers a scale-down removes', () => {
   });
 
   test.each<DeletePolicy>(['Oldest', 'Newest', 'Random'])(
-    'removes unhealthy and marked workers first, before deletePolicy %s applies',
+    'removes unhealthy workers and those with the delete-machine annotation first, before deletePolicy %s applies',
     (deletePolicy) => {
       const machines = [
         worker('w-1'),
@@ -205,7 +205,7 @@ describe('which workers a scale-down removes', () => {
     [-1, 0],
     [2, 2],
     [9, 3],
-  ])('removing %i of three workers never removes more than there are', (count, length) => {
+  ])('a request to remove %i of three workers selects %i', (count, length) => {
     expect(selectWorkerVictims(three, { count, deletePolicy: 'Oldest' })).toHaveLength(length);
   });
 

@@ -27,16 +27,13 @@ function available({ conditions: [first] }: ReturnType<typeof clusterConditions>
 
 describe('summarizing conditions', () => {
   test.each([
-    ['all True', [yes, yes], 'True'],
-    ['partly False', [yes, no, unsure], 'False'],
-    ['partly Unknown, and none False', [yes, unsure], 'Unknown'],
-    ['an empty list', [], 'True'],
-  ] satisfies readonly (readonly [string, readonly Condition[], Condition['status']])[])(
-    'summarizes conditions that are %s',
-    (_, parts, status) => {
-      expect(summarize('Ready', parts).status).toBe(status);
-    },
-  );
+    ['True if all conditions are True', [yes, yes], 'True'],
+    ['False if one condition is False, even if another is Unknown', [yes, no, unsure], 'False'],
+    ['Unknown if one condition is Unknown and none is False', [yes, unsure], 'Unknown'],
+    ['True if there are no conditions', [], 'True'],
+  ] satisfies readonly (readonly [string, readonly Condition[], Condition['status']])[])('the summary is %s', (_, parts, status) => {
+    expect(summarize('Ready', parts).status).toBe(status);
+  });
 
   it('names the conditions that are not True, each message once, and takes the newest time', () => {
     const other = condition('D', 'False', { reason: 'Worse', message: 'it broke', since: 5 });
@@ -85,7 +82,7 @@ describe('the conditions of a Machine', () => {
     },
   );
 
-  it('reports a machine that is gone or stopped, and one without a Node or load balancer backend', () => {
+  it('the matching condition is False if the machine is gone or stopped, has no Node, or has no working load balancer backend', () => {
     const { name } = running;
     expect(statuses(running, { ...good, machines: seen([]) })['InfrastructureReady']).toBe('False Absent');
     expect(statuses(running, { ...good, machines: seen([{ name, state: 'stopped' }]) })['InfrastructureReady']).toBe('False Stopped');

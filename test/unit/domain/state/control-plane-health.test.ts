@@ -31,10 +31,10 @@ describe('judging the health of a control plane', () => {
     judgeControlPlane(clusterOf(machines), { infrastructure: running(), apiServer: seen(false), ...facts }, before);
 
   test.each([
-    ['none', running(), []],
-    ['one that is stopped', running(b), stopped(b)],
-    ['one that is gone', seen(running().value.slice(1)), [{ name: a, state: 'absent' }]],
-  ])('while the API answers, the quorum holds, and of three Machines it reports as lost: %s', (_, infrastructure, lost) => {
+    ['no running Machine is reported as lost', running(), []],
+    ['a stopped Machine is reported as lost', running(b), stopped(b)],
+    ['a Machine that is gone is reported as lost', seen(running().value.slice(1)), [{ name: a, state: 'absent' }]],
+  ])('while the API server answers, the quorum counts as intact, and %s', (_, infrastructure, lost) => {
     const report = judge({ infrastructure, apiServer: seen(true) });
     expect([report.lost, report.quorumLost]).toEqual([lost, undefined]);
   });
@@ -49,12 +49,12 @@ describe('judging the health of a control plane', () => {
     expect(report).toMatchObject({ lost: stopped(a, b), quorumLost: expect.stringContaining('2 of 3 Machines do not run') });
   });
 
-  test('the quorum is lost if all run, and no etcd answers', () => {
+  test('the quorum is lost if all Machines run, but no etcd member answers', () => {
     const report = judge({ etcd: { refused: [a, b, c] } });
     expect(report).toMatchObject({ lost: [], quorumLost: expect.stringContaining('3 of 3 members do not answer') });
   });
 
-  test('if Machines could not be asked, no new loss is reported, and an earlier one still counts', () => {
+  test('if Machines could not be observed, no new loss of the quorum is reported, and earlier losses are kept', () => {
     expect(judge({ apiServer: unknown, etcd: { refused: [a] } }).quorumLost).toBeUndefined();
     const before: HealthReport = { uid, lost: [{ name: a, state: 'absent' }], quorumLost: 'before' };
     expect(judge({ infrastructure: unknown, apiServer: unknown, etcd: { refused: [] } }, before)).toMatchObject(before);
@@ -126,7 +126,7 @@ describe('health reports stored by a cluster', () => {
 
 const ready = (status: 'True' | 'Unknown') => [{ type: 'Ready', status, reason: '', message: '' }];
 
-test('after an outage of the API server, each report names a silent Machine until its kubelet reports', () => {
+test('after an outage of the API server, every health report names a Machine whose kubelet is silent, until its Node is Ready', () => {
   const state = sampleState({ machines });
   const { uid: of } = state.identity;
   const nodes = (conditions: ReturnType<typeof ready>) =>
@@ -150,23 +150,23 @@ test('after an outage of the API server, each report names a silent Machine unti
   expect(named).toEqual(['', '', a, a, a, 'Ready=Unknown', 'Ready=Unknown', '']);
 });
 
-describe('drift that was observed before a repair ended', () => {
+describe('a health report of drift that arrives after a repair has ended', () => {
   const drift = [{ part: 'nodes', reason: 'Node/a: labels differ from the manifest: team=one' }] as const;
   const repaired = withOperations(sampleState({ machines }), { phase: 'Succeeded', endedAt: 1000 });
   const driftAfter = (report: Partial<HealthReport>, of: ClusterState = repaired) =>
     recordHealth(of, { ...well, drift, ...report }, 2000).health?.drift;
 
-  test('is not recorded again after the repair', () => {
+  test('is ignored if the drift was observed before the repair ended', () => {
     expect(repaired.operations).not.toEqual([]);
     expect(driftAfter({ lookedAt: 999 })).toBeUndefined();
   });
 
-  test('is recorded if it was observed after the repair, or if the time of the observation is unknown', () => {
+  test('is recorded if the drift was observed after the repair, or at an unknown time', () => {
     expect(driftAfter({ lookedAt: 1001 })).toEqual(drift);
     expect(driftAfter({})).toEqual(drift);
   });
 
-  test('does not replace drift that was recorded since', () => {
+  test('does not overwrite newer drift if it was observed before the repair ended', () => {
     const later = [{ part: 'endpoint', reason: 'the load balancer does not forward to a' }] as const;
     const told = recordHealth(repaired, { ...well, drift: later, lookedAt: 1500 }, 1600);
     expect(driftAfter({ lookedAt: 999 }, told)).toEqual(later);

@@ -14,15 +14,25 @@ const machine = (days: number): CertificateEnd => ({ kind: 'machine', name: 'cp-
 
 describe('warnings about expiring certificates', () => {
   test.for<readonly [string, CertificateEnd, object, boolean]>([
-    ['a certificate authority that expires in 364 days', authority(364), {}, true],
-    ['a certificate authority that expires in a year', authority(365), {}, false],
-    ["a Machine's certificates that expire in 59 days", machine(59), {}, true],
-    ["a Machine's certificates that expire in 60 days", machine(60), {}, false],
-    ['a Machine that is replaced 30 days before its certificates expire', machine(29), { certificatesExpiryDays: 30 }, false],
-    ['a Machine that should already have been replaced', machine(14), { certificatesExpiryDays: 30 }, true],
-    ['a new Machine whose certificates are valid for only 30 days', machine(30), { certificateDays: 30 }, false],
-    ['certificates that have expired', authority(-1), {}, true],
-  ])('decides whether to warn of %s', ([, end, facts, isNews]) => {
+    ['warns of a certificate authority that expires in 364 days', authority(364), {}, true],
+    ['does not warn of a certificate authority that expires in 365 days', authority(365), {}, false],
+    ["warns of a Machine's certificates that expire in 59 days", machine(59), {}, true],
+    ["does not warn of a Machine's certificates that expire in 60 days", machine(60), {}, false],
+    [
+      'does not warn 29 days before expiry if certificatesExpiryDays is 30, because the Machine is about to be replaced',
+      machine(29),
+      { certificatesExpiryDays: 30 },
+      false,
+    ],
+    [
+      "warns 14 days before expiry if certificatesExpiryDays is 30, because the Machine's replacement is overdue",
+      machine(14),
+      { certificatesExpiryDays: 30 },
+      true,
+    ],
+    ['does not warn of a new Machine whose certificates are issued for only 30 days', machine(30), { certificateDays: 30 }, false],
+    ['warns of a certificate authority that has expired', authority(-1), {}, true],
+  ])('%s', ([, end, facts, isNews]) => {
     expect(findExpiring([end], { now, ...facts })).toEqual(isNews ? [end] : []);
   });
 
@@ -39,7 +49,7 @@ describe('a cluster whose certificates expire soon', () => {
   const report = judgeControlPlane(state, facts, before);
   const told = recordHealth(state, report, now);
 
-  test('shows the warning in describe and as one notice, and stays Available', () => {
+  test('gets the condition CertificatesCurrent=False and one notice, and its Available condition does not change', () => {
     const message = 'the certificate authority "kubernetes" expires on 2027-04-01 UTC, and so do all certificates that it has signed';
     expect(clusterConditions(told).controlPlane.conditions).toContainEqual(
       expect.objectContaining({ type: 'CertificatesCurrent', status: 'False', message }),

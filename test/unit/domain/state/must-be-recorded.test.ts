@@ -13,31 +13,28 @@ const recorded = clusterWith([machine('w-1', 'Provisioning'), machine('w-2', 'Pr
 const end = (state: ClusterState, name: string) =>
   applyReport(state, { stepId: provision(name).id, generation: provision(name).generation, outcome: { kind: 'done' }, phases: [] }, now);
 
-describe('changes that the store must record at once', () => {
+describe("a cluster's state is persisted at once", () => {
   test.each<[string, ClusterState]>([
-    [
-      'a step that has begun, with its attempt number',
-      recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-3', reasons: [] }, now),
-    ],
-    ['a step that has begun again', recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-1', reasons: [] }, now)],
-    ["a new Machine's name", addMachines(recorded, [machine('w-3', 'Pending')])],
-    ['a new specification', { ...recorded, revision: recorded.revision + 1 }],
-    ['a pause', { ...recorded, paused: { actor: 'ada@laptop', at: now } }],
-    ['the final state when no step runs any more', end(end(recorded, 'w-1'), 'w-2')],
+    ['when a step begins', recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-3', reasons: [] }, now)],
+    ['when a step begins another attempt', recordStarted(recorded, { kind: 'ProvisionMachine', machine: 'w-1', reasons: [] }, now)],
+    ['when a new Machine gets its name', addMachines(recorded, [machine('w-3', 'Pending')])],
+    ['when the specification changes', { ...recorded, revision: recorded.revision + 1 }],
+    ['when the cluster is paused', { ...recorded, paused: { actor: 'ada@laptop', at: now } }],
+    ['when the last running step ends', end(end(recorded, 'w-1'), 'w-2')],
   ])('%s', (_what, state) => {
     expect(mustBeRecorded(state, recorded)).toBe(true);
   });
 
-  test('records the end of a step at once if a remaining step may wait for a person', () => {
+  test("when a step ends while a Machine's removal, which may wait for a user, is still running", () => {
     const draining = { ...recorded, steps: [...recorded.steps, step('RemoveMachine', { machine: 'w-0' })] };
     expect(mustBeRecorded(end(draining, 'w-1'), draining)).toBe(true);
   });
 
-  test('records any state of a cluster that the store does not know yet', () => {
+  test('when it has never been persisted before', () => {
     expect(mustBeRecorded(recorded, undefined)).toBe(true);
   });
 
-  test('the end of one of several running steps need not be recorded at once', () => {
+  test('but not when only one of several provisioning steps ends', () => {
     expect(mustBeRecorded(end(recorded, 'w-1'), recorded)).toBe(false);
   });
 });

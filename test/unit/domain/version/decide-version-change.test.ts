@@ -29,16 +29,19 @@ describe('deciding on a change of the Kubernetes version', () => {
     ['v1.36.7', 'v1.39.0', 'any', 'chain', ['v1.37.3', 'v1.38.0', 'v1.39.0']],
     ['v1.34.4', 'v2.0.0', 'any', 'refuse', []],
     ['v1.34.4', 'latest', 'any', 'refuse', []],
-  ])('the change %s → %s with the known releases %j is decided as: %s %j', ([current, wanted, known, action, hops]) => {
-    expect(decideVersionChange({ current, wanted, known })).toMatchObject({ action, hops });
-  });
+  ])(
+    'from %s to %s, if Slipway knows the releases %j, the decision is %j, with upgrades to %j',
+    ([current, wanted, known, action, hops]) => {
+      expect(decideVersionChange({ current, wanted, known })).toMatchObject({ action, hops });
+    },
+  );
 
   test.for<readonly [current: string, wanted: string, action: VersionChange['action']]>([
     ['v1.34.4', 'v1.34.3', 'downgrade'],
     ['v1.34.4', 'v1.33.13', 'downgrade'],
     ['v1.35.1', 'v1.33.13', 'refuse'],
     ['v1.33.13', 'v1.34.4', 'upgrade'],
-  ])('an undo from Kubernetes %s to %s is decided as: %s', ([current, wanted, action]) => {
+  ])('for an undo from Kubernetes %s to %s, the decision is %j', ([current, wanted, action]) => {
     expect(decideVersionChange({ current, wanted, known: 'any', undo: true }).action).toBe(action);
   });
 
@@ -62,7 +65,7 @@ describe('deciding on a change of the Kubernetes version', () => {
       REAL,
       'v1.33.13 is older than v1.34.4: a control plane can be downgraded only with slipway rollout undo, to an earlier revision',
     ],
-  ])('%s → %s with the known releases %j gives its reason', ([current, wanted, known, reason]) => {
+  ])('from %s to %s, if Slipway knows the releases %j, the user is told: %s', ([current, wanted, known, reason]) => {
     expect(decideVersionChange({ current, wanted, known }).reasons).toEqual([reason]);
   });
 });
@@ -116,14 +119,19 @@ describe('validating the Kubernetes versions of a cluster', () => {
 
   test.for<readonly [name: string, wanted: DesiredCluster, had: readonly Machine[], action: VersionChange['action']]>([
     ['a new cluster', cluster(old, old), [], 'keep'],
-    ['a new cluster of a release that set-up can build', cluster('v1.34.1', 'v1.33.2'), [], 'keep'],
+    ['a new cluster with other patch releases of known minor versions', cluster('v1.34.1', 'v1.33.2'), [], 'keep'],
     ['a cluster with a custom image', cluster('v1.40.0', 'v1.40.0', { customImage: 'mine/node:v1.40.0' }), [], 'keep'],
     ['a simulated cluster', cluster('v1.40.0', 'v1.40.0', { inMemory: {} }), [], 'keep'],
     ['an upgrade', cluster(next, next), allOld, 'upgrade'],
     ['a half-done upgrade that is applied again', cluster(next, next), machines([old, next]), 'upgrade'],
-    ['workers that stay behind', cluster(next, old), allOld, 'upgrade'],
+    ['an upgrade of the control plane that leaves the workers at their version', cluster(next, old), allOld, 'upgrade'],
     ['a simulated upgrade over several minor versions', cluster('v1.36.0', 'v1.36.0', { inMemory: {} }), allOld, 'chain'],
-    ['an unchanged cluster whose version is no longer built', cluster('v1.30.1', 'v1.30.1'), machines(['v1.30.1'], ['v1.30.1']), 'keep'],
+    [
+      'an unchanged cluster whose version Slipway no longer knows',
+      cluster('v1.30.1', 'v1.30.1'),
+      machines(['v1.30.1'], ['v1.30.1']),
+      'keep',
+    ],
   ])('accepts %s', ([, wanted, had, action]) => {
     expect(decide(wanted, had).action).toBe(action);
   });
@@ -153,7 +161,7 @@ describe('validating the Kubernetes versions of a cluster', () => {
     expect(decide(cluster(next, old), machines([next], [next]))).toMatchObject({ action: 'refuse', reasons: [reason] });
   });
 
-  test('refuses a half-done upgrade that an apply takes back', () => {
+  test('refuses an apply of the old version while an upgrade is half done, and suggests rollout undo', () => {
     const reasons = [says(/^KubeadmControlPlane.*v1\.33\.13 is older than v1\.34\.4.*rollout undo/)];
     expect(decide(cluster(old, old), machines([old, next]))).toMatchObject({ action: 'refuse', reasons });
   });

@@ -48,31 +48,129 @@ const withImage = (before: DesiredCluster, customImage: string) =>
 describe('the Kubernetes version of new Machines', () => {
   type Row = readonly [name: string, wanted: DesiredCluster, controlPlanes: string, workers: string, next: string, pools: string[]];
   test.for<Row>([
-    ['in a new cluster', cluster('v1.34.4', 'v1.33.13'), '', '', 'v1.34.4', ['v1.33.13']],
-    ['in a cluster without changes', to('v1.34.4'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.34.4']],
-    ['when an upgrade begins', to('v1.34.4'), '1.33.13 1.33.13 1.33.13', '1.33.13', 'v1.34.4', ['v1.33.13']],
-    ['while one old control plane is left', to('v1.34.4'), '1.33.13 1.34.4 1.34.4', '1.33.13', 'v1.34.4', ['v1.33.13']],
-    ['when all control planes are new', to('v1.34.4'), '1.34.4 1.34.4 1.34.4', '1.33.13', 'v1.34.4', ['v1.34.4']],
+    ['is the one in the manifest in a new cluster', cluster('v1.34.4', 'v1.33.13'), '', '', 'v1.34.4', ['v1.33.13']],
+    ['is the current one if the manifest has not changed', to('v1.34.4'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.34.4']],
     [
-      'when the manifest keeps workers at an older version',
+      'is the new one for control planes and the old one for workers when an upgrade begins',
+      to('v1.34.4'),
+      '1.33.13 1.33.13 1.33.13',
+      '1.33.13',
+      'v1.34.4',
+      ['v1.33.13'],
+    ],
+    [
+      'stays the old one for workers while one old control plane is left',
+      to('v1.34.4'),
+      '1.33.13 1.34.4 1.34.4',
+      '1.33.13',
+      'v1.34.4',
+      ['v1.33.13'],
+    ],
+    [
+      'is the new one for workers too once all control planes are upgraded',
+      to('v1.34.4'),
+      '1.34.4 1.34.4 1.34.4',
+      '1.33.13',
+      'v1.34.4',
+      ['v1.34.4'],
+    ],
+    [
+      'stays the older one in a pool that the manifest keeps at that version',
       cluster('v1.34.4', 'v1.33.9', 'v1.34.4'),
       '1.33.13 1.34.4',
       '1.33.9',
       'v1.34.4',
       ['v1.33.9', 'v1.33.13'],
     ],
-    ['during a patch upgrade', to('v1.34.5'), '1.34.4 1.34.5', '1.34.4', 'v1.34.5', ['v1.34.4']],
-    ['in the first of three minor upgrades', to('v1.36.1'), '1.33.13 1.33.13', '1.33.13', 'v1.34.4', ['v1.33.13']],
-    ['in the second of three minor upgrades', to('v1.36.1'), '1.34.4 1.34.4', '1.33.13', 'v1.35.12', ['v1.34.4']],
-    ['half-way through the second of three', to('v1.36.1'), '1.34.4 1.35.12', '1.33.13', 'v1.35.12', ['v1.34.4']],
-    ['in the last of three minor upgrades', to('v1.36.1'), '1.35.12 1.36.1', '1.33.13', 'v1.36.1', ['v1.35.12']],
-    ['when workers would fall four minor versions behind', to('v1.37.0'), '1.36.0 1.36.0', '1.36.0 1.33.13', 'v1.36.0', ['v1.36.0']],
-    ['when workers that were behind have caught up', to('v1.37.0'), '1.36.0 1.36.0', '1.36.0 1.34.0', 'v1.37.0', ['v1.36.0']],
-    ['when an old worker joined after the next minor upgrade had begun', to('v1.37.0'), '1.36.0 1.37.0', '1.33.13', 'v1.37.0', ['v1.36.0']],
-    ['when an upgrade is undone half way', to('v1.33.13'), '1.33.13 1.34.4', '1.33.13', 'v1.33.13', ['v1.33.13']],
-    ['when a patch is undone', to('v1.34.4'), '1.34.5 1.34.5', '1.34.5', 'v1.34.4', ['v1.34.4']],
-    ['when workers have to go back first', to('v1.33.13'), '1.34.4 1.34.4', '1.34.4', 'v1.34.4', ['v1.33.13']],
-  ])('is chosen correctly %s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
+    [
+      'stays the old one for workers while a patch upgrade of the control plane runs',
+      to('v1.34.5'),
+      '1.34.4 1.34.5',
+      '1.34.4',
+      'v1.34.5',
+      ['v1.34.4'],
+    ],
+    [
+      'is v1.34 for control planes and v1.33 for workers when an upgrade from v1.33 to v1.36 begins',
+      to('v1.36.1'),
+      '1.33.13 1.33.13',
+      '1.33.13',
+      'v1.34.4',
+      ['v1.33.13'],
+    ],
+    [
+      'is v1.35 for control planes and v1.34 for workers once all control planes have reached v1.34 on the way to v1.36',
+      to('v1.36.1'),
+      '1.34.4 1.34.4',
+      '1.33.13',
+      'v1.35.12',
+      ['v1.34.4'],
+    ],
+    [
+      'is v1.35 for control planes and v1.34 for workers while control planes are at v1.34 and v1.35 on the way to v1.36',
+      to('v1.36.1'),
+      '1.34.4 1.35.12',
+      '1.33.13',
+      'v1.35.12',
+      ['v1.34.4'],
+    ],
+    [
+      'is v1.36 for control planes and v1.35 for workers in the last stage of an upgrade from v1.33 to v1.36',
+      to('v1.36.1'),
+      '1.35.12 1.36.1',
+      '1.33.13',
+      'v1.36.1',
+      ['v1.35.12'],
+    ],
+    [
+      'does not advance for control planes if a worker would fall four minor versions behind',
+      to('v1.37.0'),
+      '1.36.0 1.36.0',
+      '1.36.0 1.33.13',
+      'v1.36.0',
+      ['v1.36.0'],
+    ],
+    [
+      'advances for control planes once no worker would be more than three minor versions behind',
+      to('v1.37.0'),
+      '1.36.0 1.36.0',
+      '1.36.0 1.34.0',
+      'v1.37.0',
+      ['v1.36.0'],
+    ],
+    [
+      'stays the new one for control planes if one already has it, even if a worker is four minor versions behind',
+      to('v1.37.0'),
+      '1.36.0 1.37.0',
+      '1.33.13',
+      'v1.37.0',
+      ['v1.36.0'],
+    ],
+    [
+      'is the old one for all Machines if an upgrade is undone half-way',
+      to('v1.33.13'),
+      '1.33.13 1.34.4',
+      '1.33.13',
+      'v1.33.13',
+      ['v1.33.13'],
+    ],
+    [
+      'is the old one for all Machines if a finished patch upgrade is undone',
+      to('v1.34.4'),
+      '1.34.5 1.34.5',
+      '1.34.5',
+      'v1.34.4',
+      ['v1.34.4'],
+    ],
+    [
+      'goes back for workers first if a finished minor upgrade is undone',
+      to('v1.33.13'),
+      '1.34.4 1.34.4',
+      '1.34.4',
+      'v1.34.4',
+      ['v1.33.13'],
+    ],
+  ])('%s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
     const versions = wantedTemplates(facts(wanted, controlPlanes, workers));
     expect(versions.controlPlane.version).toBe(controlPlane);
     expect([...versions.workers.values()].map(({ version }) => version)).toEqual(pools);
@@ -99,35 +197,71 @@ describe('the Kubernetes version of new Machines', () => {
     expect(back.reasons).toEqual(['w-1 is at v1.34.4: workers must be downgraded before the control plane goes back to v1.33.13']);
   });
 
-  describe('the next version of a control plane whose etcd is too old', () => {
+  describe('for a control plane whose etcd may be too old for the upgrade', () => {
     const [v133, v134] = [cluster('v1.33.13'), cluster('v1.34.4')];
     type EtcdRow = readonly [name: string, wanted: DesiredCluster, controlPlanes: string, etcd: string, answer: string];
     test.for<EtcdRow>([
-      ['has a newer etcd 3.5 first', v134, '1.33.13 1.33.13', '3.5.24 3.5.35', 'v1.33.13 olderEtcd'],
-      ['has a newer etcd 3.5 first, at the newest known patch release', v134, '1.33.9 1.33.13', '3.5.24 3.5.24', 'v1.33.13 olderEtcd'],
-      ['is the wanted one if the members were not checked', v134, '1.33.13', '-', 'v1.34.4'],
-      ['is the wanted one if all members are new enough', v134, '1.33.13 1.33.13', '3.5.26 3.5.35', 'v1.34.4'],
-      ['is the wanted one once a newer etcd has joined', v134, '1.33.13 1.34.4', '3.5.24 -', 'v1.34.4'],
-      ['is the wanted one if the next minor version still has etcd 3.5', v134, '1.32.0', '3.5.16', 'v1.33.13'],
-      ['has a newer etcd 3.6 before 3.7', cluster('v1.37.3'), '1.36.8 1.36.8', '3.6.10 3.6.17', 'v1.36.8 olderEtcd'],
-      ['is the wanted one if every 3.6 member is new enough for 3.7', cluster('v1.37.3'), '1.36.8 1.36.8', '3.6.11 3.6.17', 'v1.37.3'],
-      ['is unchanged if the manifest keeps the version', withEtcd(v134, { imageTag: '3.5.24-0' }), '1.33.13', '3.5.24', 'v1.34.4'],
       [
-        'has a newer etcd 3.5 first if only the tag changes',
+        'stays at v1.33 to bring a newer etcd 3.5 first, if a member runs 3.5.24',
+        v134,
+        '1.33.13 1.33.13',
+        '3.5.24 3.5.35',
+        'v1.33.13 olderEtcd',
+      ],
+      [
+        'is the newest known patch release of v1.33 while a newer etcd 3.5 is brought first',
+        v134,
+        '1.33.9 1.33.13',
+        '3.5.24 3.5.24',
+        'v1.33.13 olderEtcd',
+      ],
+      ["is the manifest's version if the members' etcd versions were not checked", v134, '1.33.13', '-', 'v1.34.4'],
+      ["is the manifest's version if all etcd members are new enough", v134, '1.33.13 1.33.13', '3.5.26 3.5.35', 'v1.34.4'],
+      ["is the manifest's version once a control plane of that version has joined", v134, '1.33.13 1.34.4', '3.5.24 -', 'v1.34.4'],
+      ['is the next minor version if that still ships etcd 3.5', v134, '1.32.0', '3.5.16', 'v1.33.13'],
+      [
+        'stays at v1.36 to bring a newer etcd 3.6 before etcd 3.7',
+        cluster('v1.37.3'),
+        '1.36.8 1.36.8',
+        '3.6.10 3.6.17',
+        'v1.36.8 olderEtcd',
+      ],
+      [
+        "is the manifest's version if every etcd 3.6 member is new enough for 3.7",
+        cluster('v1.37.3'),
+        '1.36.8 1.36.8',
+        '3.6.11 3.6.17',
+        'v1.37.3',
+      ],
+      [
+        "is the manifest's version if etcd's imageTag pins the running etcd version",
+        withEtcd(v134, { imageTag: '3.5.24-0' }),
+        '1.33.13',
+        '3.5.24',
+        'v1.34.4',
+      ],
+      [
+        "brings a newer etcd 3.5 first if only etcd's imageTag changes to 3.6",
         withEtcd(v133, { imageTag: '3.6.5-0' }),
         '1.33.13',
         '3.5.24',
         'v1.33.13 olderEtcd',
       ],
-      ["is refused if that version's image has no newer etcd", v134, '1.34.4', '3.5.24', 'v1.34.4 held refused'],
+      ['is refused if the current Kubernetes version ships no newer etcd 3.5', v134, '1.34.4', '3.5.24', 'v1.34.4 held refused'],
       [
-        'is refused with images of another repository',
+        'is refused if etcd is too old and comes from a custom imageRepository',
         withEtcd(v134, { imageRepository: 'registry.example.com' }),
         '1.33.13',
         '3.5.24',
         'v1.33.13 held refused',
       ],
-      ['is refused with a custom image', withImage(v134, 'mine:1'), '1.33.13', '3.5.24', 'v1.33.13 held refused'],
+      [
+        'is refused if etcd is too old and the Machines have a custom image',
+        withImage(v134, 'mine:1'),
+        '1.33.13',
+        '3.5.24',
+        'v1.33.13 held refused',
+      ],
     ])('%s', ([, wanted, controlPlanes, etcd, answer]) => {
       const versions = etcd.split(' ');
       const machines = list('cp', controlPlanes).map((each, index) => ({
@@ -230,7 +364,7 @@ const expectSound = ({ controlPlanes, workers }: World): void => {
 };
 const asVersioned = (version: string) => ({ version });
 
-test('any order of replacements ends, with API servers one minor version apart at most and kubelets zero to three behind', () => {
+test('an upgrade finishes whichever Machine is replaced next, with API servers at most one minor version apart and kubelets at most three behind', () => {
   fc.assert(
     fc.property(upgrades, ({ wanted, world: start, choices }) => {
       let world: World = start;

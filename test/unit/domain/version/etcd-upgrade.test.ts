@@ -29,7 +29,7 @@ describe('the preflight check EtcdUpgradeSafe', () => {
     ['v1.37.3', undefined, ['3.6.17', undefined], 'Unknown'],
     ['v1.12.0', undefined, ['3.5.35'], 'Unknown'],
   ])(
-    'for an upgrade to %s (etcd imageTag: %s) of etcd members with the versions %j, its status is %s',
+    'for an upgrade to Kubernetes %s (etcd imageTag: %s), with etcd members at the versions %j, has the status %s',
     ([version, imageTag, versions, status]) => {
       expect(etcdUpgradeSafe(members(...versions), { version, imageTag })).toMatchObject({ type: 'EtcdUpgradeSafe', status });
     },
@@ -56,7 +56,7 @@ describe('the preflight check EtcdUpgradeSafe', () => {
     ['v1.99.0', undefined, '3.7.4'],
     ['v1.34.4', '3.5.24-0', '3.5.24'],
     ['v1.12.0', undefined, undefined],
-  ])('Kubernetes %s with etcd tag %s runs etcd %s', ([version, imageTag, etcd]) => {
+  ])('assumes for Kubernetes %s (etcd imageTag: %s) that the etcd version is %s', ([version, imageTag, etcd]) => {
     expect(etcdOf({ version, imageTag })).toBe(etcd);
   });
 

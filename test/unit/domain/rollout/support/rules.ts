@@ -49,7 +49,7 @@ function changing(world: World): readonly string[] {
 }
 
 export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
-  'what is available is replaced only while as many others are as maxUnavailable asks for': (done) =>
+  'an available outdated worker is removed only within maxUnavailable': (done) =>
     done.before.state.desired.machineDeployments.every((deployment) => {
       const { name, replicas, rollout = {} } = deployment;
       const { maxUnavailable } = resolveAmounts(replicas, rollout);
@@ -60,19 +60,19 @@ export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
       const left = stayingOf(done.before, name).filter((machine) => isAvailable(done.before, machine)).length - going.length;
       return going.length === 0 || left >= Math.min(replicas, stayingOf(done.before, name).length - going.length) - maxUnavailable;
     }),
-  'no Machine is made beyond the replicas and maxSurge, those on their way out among them': ({ before, after }) =>
+  'no worker is created beyond replicas plus maxSurge, counting workers that are being removed': ({ before, after }) =>
     after.state.desired.machineDeployments.every(({ name, replicas, rollout = {} }) => {
       const count = ({ state }: World): number => state.machines.filter(({ owner }) => owner === name).length;
       return count(after) <= Math.max(count(before), replicas + resolveAmounts(replicas, rollout).maxSurge);
     }),
-  'one control plane more than wanted at most, and none more where there is no surge': ({ before, after }) => {
+  'at most one control plane exists beyond the replicas, and none with maxSurge 0': ({ before, after }) => {
     const { replicas, rollout, name } = after.state.desired.controlPlane;
     const surge = rollout?.maxSurge === 0 ? 0 : 1;
     const count = (world: World): number => (surge === 0 ? controlPlanes(world).length : stayingOf(world, name).length);
     return count(after) <= Math.max(count(before), replicas + surge);
   },
-  'one membership change at a time': ({ after }) => changing(after).length <= 1,
-  'a control plane goes only while the others keep a majority': (done) => {
+  'at most one change of etcd membership is running': ({ after }) => changing(after).length <= 1,
+  'the last voting control plane is never removed': (done) => {
     const isVoter = isServing(done.before);
     const voters = controlPlanes(done.before).filter(isVoter).length;
     return (
@@ -81,7 +81,7 @@ export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
         .filter(isVoter).length === 0 || voters >= 2
     );
   },
-  'the configuration is the wanted one before anything of the control plane joins or is prepared': (done) => {
+  'no control plane is prepared or joins before the wanted kubeadm configuration is uploaded': (done) => {
     const { state } = done.before;
     const joins = [
       ...started(done, 'JoinControlPlane').filter((machine) => !isServing(done.before)(machine)),
@@ -91,7 +91,7 @@ export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
       joins.length === 0 || publishedBefore(state).config === wantedPublished(state.desired, wantedTemplates(state).controlPlane).config
     );
   },
-  'add-ons are upgraded when no control plane of another version is left': ({ before, plan }) =>
+  'add-ons are upgraded only when no control plane of another version is left': ({ before, plan }) =>
     plan.start.every(({ kind }) => kind !== 'UpgradeAddons') ||
     controlPlanes(before).every((machine) => machine.version === before.state.desired.controlPlane.version && isServing(before)(machine)),
   'no kubelet is newer than any control plane that may serve it': ({ after }) => {
@@ -100,7 +100,7 @@ export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
       ({ role, version }) => role === 'control-plane' || serving.every((machine) => !isOlder(machine.version, version)),
     );
   },
-  'nothing of an owner that is paused goes because it is outdated': (done) => {
+  'a paused control plane or pool loses only Machines that are surplus or that are marked for deletion': (done) => {
     const paused = done.before.state.rollouts?.paused ?? [];
     return paused.every(({ owner, role }) => {
       const replicas = findDesired(done.before.state.desired, { role, name: owner })?.replicas ?? 0;
@@ -110,28 +110,28 @@ export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
       return going === 0 || stayingOf(done.before, owner).length - going >= replicas;
     });
   },
-  'no scale takes the last control plane of the older minor version while its rollout is paused: that is the way back': (done) => {
+  'a scale during a paused upgrade keeps the last control plane of the older minor version, which an undo needs': (done) => {
     const { desired, rollouts } = done.before.state;
     if (rollouts?.paused?.some(({ role }) => role === 'control-plane') !== true) return true;
     const isWayBack = (machine: Machine): boolean => hasJoined(machine) && minorOf(machine.version) < minorOf(desired.controlPlane.version);
     const [last, ...others] = stayingOf(done.before, desired.controlPlane.name).filter(isWayBack);
     return last === undefined || others.length > 0 || !started(done, 'RemoveMachine').includes(last);
   },
-  'nothing goes while a step makes it': (done) =>
+  'no removal of a Machine begins while another step runs on that Machine': (done) =>
     started(done, 'RemoveMachine').every(
       ({ name }) =>
         !done.after.state.steps.some((step) => step.machine === name && step.kind !== 'RemoveMachine' && step.state === 'Running'),
     ),
-  'each step is done for an operation that has its Machine in its scope': ({ after }) =>
+  'each step on a Machine belongs to an operation that covers its control plane or pool': ({ after }) =>
     after.state.steps.every(({ operation: id, machine }) => {
       const owner = after.state.machines.find(({ name }) => name === machine);
       const operation = after.state.operations.find((candidate) => candidate.id === id);
       return owner === undefined || operation === undefined || touchesOwner(operation.scope, { role: owner.role, name: owner.owner });
     }),
-  'an operation takes the place of those alone that lie within its own scope': ({ after: { state } }) =>
+  'an operation supersedes only operations whose scope lies within its own': ({ after: { state } }) =>
     state.operations.every(({ scope, supersededBy }) => {
       const successor = state.operations.find(({ id }) => id === supersededBy);
       return successor === undefined || includesScope(successor.scope, scope);
     }),
-  'whatever waits says for what': ({ plan }) => plan.action === 'start' || plan.reasons.length > 0,
+  'a plan that starts no step gives a reason': ({ plan }) => plan.action === 'start' || plan.reasons.length > 0,
 };
