@@ -69,7 +69,7 @@ export default defineConfig({
           pool: 'forks',
           ...native,
           // Limits how many test files create real clusters at once: with three, etcd missed kubeadm's timeout of two seconds.
-          // `npm test` allows one, because other tests run beside it.
+          // `npm test` allows one, because other checks run beside it.
           maxWorkers: isFull ? installationsAtOnce() : 1,
           // The harness ends a command that hangs, and waits for as long as there is progress.
           testTimeout: 60 * MINUTE,

@@ -15,7 +15,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const output = join(root, 'test-output');
 const minute = 60_000;
 /** Time limit for all checks, twice as long as they usually take. A check that hangs is found earlier, by its silence. */
-const deadline = Date.now() + (process.env['SLIPWAY_TEST_FULL'] === '1' ? 180 : 80) * minute;
+const deadline = Date.now() + (process.env['SLIPWAY_TEST_FULL'] === '1' ? 300 : 80) * minute;
 const silentMs = 15 * minute;
 
 /** @param {string} project @param {{name?: string, without?: readonly string[]}} [part] @returns {import('./run-check.mjs').Check} */
@@ -39,43 +39,40 @@ const vitest = (project, { name = `${project} tests`, without = [] } = {}) => {
 /** Test files in test/e2e/ that create no cluster of machines. */
 const light = 'in-memory|package|take-over';
 
-/**
- * Runs these checks with `nice`, so that real clusters running beside them meet time limits such as kubeadm's two seconds for etcd.
- * @param {readonly import('./run-check.mjs').Check[]} row
- */
-const behind = (row) => row.map((check) => ({ ...check, command: ['nice', '-n', '5', ...check.command] }));
+/** @typedef {readonly import('./run-check.mjs').Check[]} Row checks that run in order */
+
+/** @type {Row} */
+const withoutServers = [
+  vitest('unit'),
+  {
+    name: 'import directions',
+    command: [
+      'depcruise',
+      '--config',
+      '.dependency-cruiser.mjs',
+      ...'api domain workflows activities simulator provisioners workers cli'.split(' '),
+    ],
+  },
+  { name: 'format', command: ['oxfmt', '--check'] },
+  { name: 'dead code', command: ['knip'] },
+  { name: 'types', command: ['tsc', '--noEmit'] },
+  { name: 'lint', command: ['oxlint', '--type-aware', '--deny-warnings'] },
+];
 
 /**
- * Lists of checks. The lists run in parallel, because tests of real clusters wait a third of their time; the checks in a list run in order.
- * @type {readonly (readonly import('./run-check.mjs').Check[])[]}
+ * Stages run in order, and the rows of a stage in parallel. A real cluster uses CPU time as long as it exists, so whatever slows
+ * its test makes the whole run more expensive. Only checks without time limits run beside it, at a low priority.
+ * @type {readonly (readonly Row[])[]}
  */
-const rows = [
-  behind([vitest('unit'), vitest('workflow')]),
-  [{ ...vitest('e2e', { name: 'e2e clusters', without: [`test/e2e/@(${light}).test.ts`, 'test/contract/**'] }), repeats: true }],
-  behind([
-    {
-      name: 'import directions',
-      command: [
-        'depcruise',
-        '--config',
-        '.dependency-cruiser.mjs',
-        'api',
-        'domain',
-        'workflows',
-        'activities',
-        'simulator',
-        'provisioners',
-        'workers',
-        'cli',
-      ],
-    },
-    { name: 'format', command: ['oxfmt', '--check'] },
-    { name: 'dead code', command: ['knip'] },
-    { name: 'types', command: ['tsc', '--noEmit'] },
-    { name: 'lint', command: ['oxlint', '--type-aware', '--deny-warnings'] },
-    vitest('integration'),
-    { ...vitest('e2e', { name: 'e2e commands', without: [`test/e2e/!(${light}).test.ts`, 'test/full/**'] }), repeats: true },
-  ]),
+const stages = [
+  [
+    withoutServers.map((check) => ({ ...check, command: ['nice', '-n', '15', ...check.command] })),
+    [{ ...vitest('e2e', { name: 'e2e clusters', without: [`test/e2e/@(${light}).test.ts`, 'test/contract/**'] }), repeats: true }],
+  ],
+  [
+    [vitest('workflow'), vitest('integration')],
+    [{ ...vitest('e2e', { name: 'e2e commands', without: [`test/e2e/!(${light}).test.ts`, 'test/full/**'] }), repeats: true }],
+  ],
 ];
 
 for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
@@ -102,15 +99,17 @@ async function run(check, isAside) {
 
 mkdirSync(output, { recursive: true });
 const named = process.argv.slice(2);
-const chosen = rows.map((row) => row.filter(({ name }) => named.length === 0 || named.some((word) => name.startsWith(word))));
-const shown = chosen.findIndex((row) => row.length > 0);
-const results = await Promise.all(
-  chosen.map(async (row, index) => {
+const results = [];
+for (const rows of stages) {
+  const chosen = rows.map((row) => row.filter(({ name }) => named.length === 0 || named.some((word) => name.startsWith(word))));
+  const shown = chosen.findIndex((row) => row.length > 0);
+  const ofRows = chosen.map(async (row, index) => {
     const ended = [];
     for (const check of row) ended.push(await run(check, index !== shown));
     return ended;
-  }),
-);
-const { text, ok } = renderTotals(results.flat(), { isPart: named.length > 0 });
+  });
+  results.push(...(await Promise.all(ofRows)).flat());
+}
+const { text, ok } = renderTotals(results, { isPart: named.length > 0 });
 process.stdout.write(text);
 process.exitCode = ok ? 0 : 1;
