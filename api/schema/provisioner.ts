@@ -75,7 +75,7 @@ export const provisioner = object({
     .meta({ description: 'Machines that each cluster of the pool keeps, idle ones included.', default: DEFAULT_PROVISIONER.minMachines }),
   maxMachines: machines(1)
     .optional()
-    .meta({ description: 'Most machines of all clusters together.', default: DEFAULT_PROVISIONER.maxMachines }),
+    .meta({ description: 'Maximum number of machines in the pool, for all clusters together.', default: DEFAULT_PROVISIONER.maxMachines }),
   idleTimeout: text(checkDuration)
     .optional()
     .meta({ description: 'How long a machine is kept without a Machine.', default: DEFAULT_PROVISIONER.idleTimeout }),

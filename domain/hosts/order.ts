@@ -74,7 +74,7 @@ export type PoolListing = {
   readonly failure?: string;
 };
 
-/** A pool with its orders. It has nothing of the provisioner's command or environment, so it may appear in Temporal's histories. */
+/** A host pool and the machines ordered for it. It lacks the provisioner's command and environment, so Temporal's histories may show it. */
 export type PoolState = Pick<Provisioner, 'parameters' | 'minMachines' | 'maxMachines' | 'idleTimeoutMs'> & {
   readonly name: string;
   /** When the pool was last changed, in epoch milliseconds. */

@@ -51,7 +51,7 @@ type Stray = { readonly memberId: string; readonly machines: readonly Leaving['m
 export function decideStrayRemoval(members: readonly EtcdMember[], { memberId, machines, expected }: Stray): MemberRemoval {
   const own = members.find(({ id }) => id === memberId);
   const owner = own === undefined || own.learner ? undefined : machines.find((machine) => isMemberOf(own, machine));
-  if (owner !== undefined) return { action: 'refuse', reasons: [`it is the member of Machine ${owner.name}`] };
+  if (owner !== undefined) return { action: 'refuse', reasons: [`this etcd member belongs to Machine ${owner.name}`] };
   return decide(members, own, expected);
 }
 

@@ -60,7 +60,8 @@ export function etcdStuckReasons(state: ClusterState): readonly string[] {
     ({ template, createdAt, etcd }) => template === hash && createdAt >= since && etcd !== undefined && isTooOld(etcd),
   );
   return failed.map(
-    ({ name, etcd }) => `${name} was created to bring a newer etcd first, but has ${etcd}: set the etcd version with etcd.local.imageTag`,
+    ({ name, etcd }) =>
+      `${name} was created to update etcd before the Kubernetes upgrade, but still has etcd ${etcd}: set a newer one with etcd.local.imageTag`,
   );
 }
 

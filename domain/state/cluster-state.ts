@@ -55,7 +55,7 @@ export type ClusterState = {
   readonly remediations?: readonly Remediation[];
   /** Pools that recently had too many unhealthy Machines at once, and when that ended (epoch milliseconds). */
   readonly storms?: readonly { readonly owner: Owner; readonly endedAt: number }[];
-  /** Machines that were taken out of service unchanged. `machines` does not contain them. */
+  /** Machines that were set aside as they were, for a person to examine (breakfix). `machines` does not contain them. */
   readonly breakfix?: readonly BreakfixTicket[];
   /** Set if the newest good backup is too old, as of the last scheduled attempt. */
   readonly backupStale?: BackupStale;

@@ -46,6 +46,6 @@ export type RolloutControl = {
    * was decided for. Undefined: free hosts have not been counted for the current templates.
    */
   readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[] };
-  /** Number of pauses, resumes, approvals and annotations by users so far, and those of them that are not in the journal yet. */
+  /** Users' commands to pause, resume, approve or annotate: `count` is their number so far, `unsaved` lists those not yet in the journal. */
   readonly said?: { readonly count: number; readonly unsaved: readonly RolloutSaying[] };
 };

@@ -40,7 +40,7 @@ export function waysOutOf(state: ClusterState, operation: Operation): readonly s
 }
 
 /**
- * Returns the command that replaces a Machine which is stopped or gone. Listed before a retry, which would fail again.
+ * Returns the command that replaces a Machine which is stopped or gone. Users see it above `resume --retry`, which would fail again.
  */
 function nextForMachineDown(state: ClusterState, { evidence }: Operation): readonly string[] {
   const machine = evidence?.error === machineDownError ? state.steps.find(({ id }) => id === evidence.step)?.machine : undefined;

@@ -72,7 +72,7 @@ async function reaches(id: string, ask: (step: ExternalWorkflowHandle) => Promis
     return true;
   } catch (error) {
     if (isCancellation(error)) throw error;
-    log.info('the step was not reached', { id, error: String(error) });
+    log.info("signalling or cancelling a step's workflow failed; it may have ended", { id, error: String(error) });
     return false;
   }
 }

@@ -13,7 +13,7 @@ export type Unneeded = {
   readonly node: NodeFacts;
   readonly view: GroupView;
   readonly leaver: Leaver;
-  /** Number of Pods to evict before the Node is removed, by class. */
+  /** Number of Pods to evict before the Node is removed, for each class of Pods with equal scheduling needs. */
   readonly moving: ReadonlyMap<number, number>;
   /** True if a PodDisruptionBudget allows evicting its Pods only one by one. Such Nodes are removed last. */
   readonly isSlow: boolean;

@@ -4,8 +4,8 @@ import type { PodClass } from '../pod-class.ts';
 /** An affinity, anti-affinity or spread rule of a Pod, which limits the topology domains (such as zones) that it may run in. */
 export type DomainRule =
   /**
-   * Anti-affinity. `self`: the Pods of this class also exclude each other. `claim`: name of the ReadWriteOncePod volume, if one causes the
-   * rule.
+   * Anti-affinity: a Pod stays out of topology domains with the counted Pods. `self`: Pods with this rule are counted themselves.
+   * `claim`: name of the ReadWriteOncePod volume, if one causes the rule.
    */
   | { readonly kind: 'apart'; readonly counter: DomainCounter; readonly self: boolean; readonly claim?: string }
   /**

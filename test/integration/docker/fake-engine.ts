@@ -16,7 +16,7 @@ type Spec = {
   };
 };
 
-/** Returns how the engine refuses a container, at its creation or its start; undefined accepts it. */
+/** Tells the fake Docker engine to fail a container's creation or start with a message. Undefined: the container works. */
 export type Refuse = (spec: Spec) => { readonly at: 'create' | 'start'; readonly message: string } | undefined;
 
 /** Starts the part of a Docker engine's API that temporary containers need, on a socket. */

@@ -190,7 +190,7 @@ describe('a plan of steps', () => {
   });
 
   describe('that the user has confirmed for an upgrade', () => {
-    test('still stops a step that is out of order after the replacement of a Machine has begun', () => {
+    test('still applies after a user has a Machine replaced: the upgrade stops if its next step is not the confirmed one', () => {
       const begun = followed(agreedTo(), uploading);
       const replacing = replaced(begun, 'w-1');
       expect(currentOperation(replacing)?.verb).toBe('replace');

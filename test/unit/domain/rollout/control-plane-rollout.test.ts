@@ -246,7 +246,7 @@ describe('before a control plane with a newer etcd joins', () => {
       action: 'stuck',
       reasons: [
         expect.stringContaining(
-          'cp-4 was created to bring a newer etcd first, but has 3.5.24: set the etcd version with etcd.local.imageTag',
+          'cp-4 was created to update etcd before the Kubernetes upgrade, but still has etcd 3.5.24: set a newer one with etcd.local.imageTag',
         ),
       ],
     });

@@ -13,7 +13,7 @@ import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 
 type Parsed = { readonly words: string; readonly args: readonly string[]; readonly flags: Readonly<Record<string, unknown>> };
 
-/** Parsed command lines, because building the CLI's program takes far longer than deciding on a command. */
+/** Cache of parsed command lines, because setting up the CLI's parser is the slowest part of these tests. */
 const parsedBefore = new Map<string, Parsed>();
 
 /**
