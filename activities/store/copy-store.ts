@@ -19,8 +19,9 @@ const AT_ONCE = 8;
  */
 export async function copyStore(from: Place, openDestination: () => Promise<Place>, now: number): Promise<StoreCopy> {
   const identity = await from.values.get(IDENTITY_KEY);
-  if (identity === undefined)
+  if (identity === undefined) {
     throw new StoreCopyError(`there is no store in ${from.shown}, so no clusters or secrets were copied. Check the address`);
+  }
   const id = readIdentity(identity, from.shown);
   const to = await openDestination();
   const leftovers = await to.values.list('');

@@ -94,8 +94,9 @@ export async function openPostgresValues(
     // Checks for the tables before creating them, so that a database role without that permission can use existing ones.
     const [tables] = await run<{ missing: boolean }>('open', `select to_regclass('slipway_lines') is null as missing`);
     if (tables?.missing === true) {
-      if (!create)
+      if (!create) {
         throw new StoreUnavailableError(`there is no store in ${shown}: the database has none of Slipway's tables. Check the address`);
+      }
       await run('create the tables of', CREATE_TABLES);
     }
   } catch (error) {
