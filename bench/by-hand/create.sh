@@ -65,6 +65,7 @@ $etcd
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 failSwapOn: false
+failCgroupV1: false
 oomScoreAdj: 0
 imageGCHighThresholdPercent: 100
 evictionHard: { nodefs.available: 0%, nodefs.inodesFree: 0%, imagefs.available: 0%, imagefs.inodesFree: 0% }
