@@ -4,8 +4,9 @@ import { expectGone, expectSound, type SoundCluster } from '../e2e/harness/expec
 import { takeFingerprint, type Fingerprint } from '../e2e/harness/fingerprint.ts';
 import { gateCommands, gateField, openGate } from '../e2e/harness/gate.ts';
 import { listOpenWorkflows } from '../e2e/harness/histories.ts';
-import { countUnitStarts, listKubeadmRuns, listSshSessions, signalInside } from '../e2e/harness/inside-machine.ts';
+import { countUnitStarts, listKubeadmRuns } from '../e2e/harness/inside-machine.ts';
 import { getNodes, isReady } from '../e2e/harness/kubectl.ts';
+import { killProcess, requireProcess } from '../e2e/harness/local-processes.ts';
 import { loseDatabase } from '../e2e/harness/lose-database.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
@@ -44,8 +45,9 @@ test("clusters keep running without Temporal's database, their names stay reserv
     return machine !== undefined && (await listKubeadmRuns(machine))[0]?.verdict === 'running' ? machine : undefined;
   });
   const firstGeneration = await latestGeneration(halfMade.machine);
-  // Killing the SSH sessions forces a retry, so that the Machine has seen a higher generation than a new workflow starts with.
-  await signalInside(halfMade.machine, 'KILL', await listSshSessions(halfMade.machine));
+  // Killing the worker forces a retry, so that the Machine has seen a higher generation than a new workflow starts with.
+  await killProcess(requireProcess(installation.home, 'worker'));
+  await installation.up();
   await untilTrue('the next attempt to attach', async () => (await latestGeneration(halfMade.machine)) > firstGeneration);
   const sound = await expectSound(installation, cluster);
   made = { sound, before: await takeFingerprint(cluster, sound.machines, sound.kubectl) };
