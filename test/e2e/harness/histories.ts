@@ -1,6 +1,7 @@
 import type { Client } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 import { z } from 'zod';
+import { readersWorkflowId } from '../../../workflows/contracts/reads.ts';
 
 /** Temporal list filter for all of Slipway's workflows, including the request workflows that Temporal's list hides by default. */
 export const withRequests = 'TemporalNamespaceDivision IS NULL OR TemporalNamespaceDivision = "requests"';
@@ -94,7 +95,8 @@ export async function readCurrentDetails(client: Client): Promise<readonly unkno
 export async function listOpenWorkflows(client: Client): Promise<readonly string[]> {
   const open: string[] = [];
   for await (const { workflowId } of client.workflow.list({ query: `(${withRequests}) AND ExecutionStatus = "Running"` })) {
-    open.push(workflowId);
+    // The workflow that answers read-only users runs as long as the installation exists.
+    if (workflowId !== readersWorkflowId) open.push(workflowId);
   }
   return open.toSorted();
 }
