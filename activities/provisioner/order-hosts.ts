@@ -28,7 +28,7 @@ export async function requireHosts(inventory: Inventory, cluster: ClusterIdentit
   await Promise.all(discard.map((name) => discardHost(inventory, name, 'it makes room for another machine')));
   for (const pool of new Set([...wanted.values()].map((found) => found.pool))) {
     const specs = order.filter((each) => each.pool === pool).map(({ spec }) => ({ spec }));
-    // Records that the cluster uses the pool only after its orders, because otherwise spare machines would be ordered for minMachines.
+    // addOrders comes first, because decidePool orders spare machines for minMachines if it sees a use without orders.
     await inventory.pools.addOrders(pool, cluster, specs);
     await inventory.pools.addUse(pool.name, cluster);
   }

@@ -21,7 +21,7 @@ export class SshInputIncompleteError extends SshError {
 export class CommandFailedError extends SshError {
   override readonly name = 'CommandFailedError';
 
-  /** `what` names the failed command in the message, "kubeadm init". */
+  /** `what` is the name of the failed command in the error message, for example "kubeadm init". */
   constructor({ target, what, result, next }: { target: SshTarget; what: string; result: CommandResult; next: string }) {
     const output = lastLines(scrub(result.stderr), 8) || lastLines(scrub(result.stdout), 8);
     // Lists and progress lines show only the first line of a message, so that line includes the program's last line of output.

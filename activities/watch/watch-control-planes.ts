@@ -125,7 +125,7 @@ export function createControlPlaneWatch(deps: {
   };
 }
 
-/** Rebuilds the last health report that a cluster's workflow received from that workflow's state. */
+/** Returns the HealthReport that the watch last sent to a cluster's workflow, rebuilt from `state.health`. */
 function lastReport({ identity: { uid }, health }: ClusterState): HealthReport {
   const { lost = [], quorumLost, expiring, returning, drift, nodes, unseen, common } = health ?? {};
   const unwrapped = { quorumLost: quorumLost?.message, expiring: expiring?.certificates, returning: returning?.machines };

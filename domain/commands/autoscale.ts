@@ -83,7 +83,7 @@ export function autoscaleGroup(state: ClusterState, { group, from, to, machines 
   if (other !== undefined) return refuse('Conflict', `operation ${other.id} is changing ${describeOwner(owner)}`);
   const decision = scale(letGoFirst(state, machines), { owner, replicas: to, actor: autoscaler, reason }, now);
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return refuse('Conflict', ...decision.reasons);
-  // Remembers the replicas that a person asked for last. Applying a manifest that still has this number keeps the autoscaler's replicas.
+  // `instead` is the number of replicas that a user last set. `apply` keeps the autoscaler's number while the manifest has this one.
   const field = replicasField(owner);
   const instead = state.overrides?.find((override) => override.field === field)?.instead ?? from;
   const overrides = (decision.state.overrides ?? []).map((override) => (override.field === field ? { ...override, instead } : override));

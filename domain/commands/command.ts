@@ -61,7 +61,7 @@ export function refuse(refusal: RefusalType, ...reasons: readonly string[]): Ref
 
 /**
  * @param about.reasons undefined: the message is the only reason
- * @param about.operation ID of the operation that the answer concerns; undefined: the current one
+ * @param about.operation ID of the operation to name in the command's answer. Defaults to the cluster's current operation.
  */
 export function accept(
   state: ClusterState,

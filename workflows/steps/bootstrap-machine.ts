@@ -78,8 +78,8 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
 }
 
 /**
- * Starts the API server of a Machine whose etcd member votes. A failure does not undo the join, because that would change etcd's membership
- * while another Machine may be changing it.
+ * Starts the API server of a joining Machine after its etcd member has become a voter. A failure does not undo the join, because that
+ * would change etcd's membership while another Machine may be changing it.
  */
 export async function startApiServer(input: StepInput, run: StepRun): Promise<void> {
   await repeatKubeadm(input, ({ generation, suffix }) => runStage(input, run, { stage: 'serve', generation, suffix }));
