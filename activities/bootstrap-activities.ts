@@ -8,7 +8,7 @@ import { createBootstrapDataWriter, credentialMinutes, type BootstrapData, type 
 import { KubeadmFailedError, SettingRefusedError } from './kubeadm/errors.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { lastLines } from './ssh/last-lines.ts';
-import { cancellationSignal, currentAttempt, reportProgress, attemptGeneration } from './progress.ts';
+import { cancellationSignal, currentAttempt, reportProgress, attemptGeneration, type CommandTask } from './progress.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 import { askKubelet, whileWatchingKubelet } from './watch/watch-kubelet.ts';
 
@@ -18,9 +18,8 @@ import { askKubelet, whileWatchingKubelet } from './watch/watch-kubelet.ts';
  */
 const waitsForKubelet = /kubelet/i;
 
-type KubeadmRun = MachineTask & {
+type KubeadmRun = (MachineTask & CommandTask) & {
   readonly stage: KubeadmStage;
-  readonly generation: number;
   readonly options: KubeadmOptions;
   /** Role and cluster specification for kubeadm's input files. A retry does not rewrite the files once kubeadm has started. */
   readonly data?: Pick<BootstrapData, 'role' | 'desired'>;
@@ -53,10 +52,11 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
      */
     async runKubeadm(task: KubeadmRun): Promise<void> {
       const { machine, stage, options, data, backup } = task;
-      const generation = attemptGeneration(task.generation);
+      const generation = attemptGeneration(task);
       const command = stageNames[stage];
       const [target, signal] = [sshTarget(task), cancellationSignal()];
-      if (data !== undefined && (currentAttempt() === 1 || !(await bootstrapper.hasBegun(target, { stage, generation }, signal)))) {
+      const isFirst = task.retries === 0 && currentAttempt() === 1;
+      if (data !== undefined && (isFirst || !(await bootstrapper.hasBegun(target, { stage, generation }, signal)))) {
         reportProgress({ phase: command, waitingFor: 'its files to be written' });
         await writeBootstrapData({ ...task, ...data });
       }
@@ -84,10 +84,10 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
      * Resets the Machine to its state before kubeadm, so that the next bootstrap attempt starts clean. Resets nothing if only a command
      * that the manifest runs before or after kubeadm has failed.
      */
-    async resetMachine(task: MachineTask & { readonly generation: number }): Promise<NothingUndone | undefined> {
+    async resetMachine(task: MachineTask & CommandTask): Promise<NothingUndone | undefined> {
       const { exitCode, stdout, stderr } = await bootstrapper.reset(
         sshTarget(task),
-        { step: task.generation, generation: attemptGeneration(task.generation) },
+        { step: task.generation, generation: attemptGeneration(task) },
         { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase: 'kubeadm reset', waitingFor: line.slice(0, 200) }) },
       );
       if (exitCode !== 0) throw new KubeadmFailedError({ machine: task.machine.name, command: 'kubeadm reset', exitCode, output: stderr });

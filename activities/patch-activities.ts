@@ -1,6 +1,6 @@
 import type { SystemUpdates } from '../domain/hosts/update-scripts.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
-import { cancellationSignal, reportProgress, attemptGeneration } from './progress.ts';
+import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask } from './progress.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
@@ -11,10 +11,10 @@ export function createPatchActivities({ bootstrapper }: Services) {
       return bootstrapper.findUpdates(sshTarget(task), cancellationSignal());
     },
 
-    async installUpdates(task: MachineTask & { readonly generation: number }): Promise<SystemUpdates> {
+    async installUpdates(task: MachineTask & CommandTask): Promise<SystemUpdates> {
       return bootstrapper.installUpdates(
         sshTarget(task),
-        { step: task.generation, generation: attemptGeneration(task.generation) },
+        { step: task.generation, generation: attemptGeneration(task) },
         { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase: `apt: ${line}` }) },
       );
     },

@@ -28,9 +28,20 @@ export function currentAttempt(): number {
   return Context.current().info.attempt;
 }
 
-/** Returns the fencing token for this attempt's commands. A Machine refuses a command with a lower token than it has seen. */
-export function attemptGeneration(stepGeneration: number): number {
-  return stepGeneration * 1000 + currentAttempt();
+/** Input of an activity that runs a durable command on a Machine. */
+export type CommandTask = {
+  /** Generation of the step. A command that has failed runs again only in a later generation. */
+  readonly generation: number;
+  /** How often the step has scheduled this activity before, because its SSH connection failed. Temporal counts attempts from 1 each time. */
+  readonly retries: number;
+};
+
+/**
+ * Returns the fencing token for this attempt's commands: a Machine refuses a lower token than it has seen. Each generation has 1000
+ * tokens, ten for each retry, because Temporal makes up to ten attempts. Attempts after the 99th retry share the last token.
+ */
+export function attemptGeneration({ generation, retries }: CommandTask): number {
+  return generation * 1000 + Math.min(retries * 10 + currentAttempt(), 999);
 }
 
 /** The workflow run that started this activity. */

@@ -1,7 +1,7 @@
 import { scrub } from '../domain/secrets/scrub.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
-import { cancellationSignal, reportProgress, attemptGeneration } from './progress.ts';
+import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask } from './progress.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
@@ -19,8 +19,8 @@ export function createRemediationActivities({ provider, workload, bootstrapper }
     },
 
     /** Restarts containerd and the kubelet. `refused` is systemd's error message if that failed. */
-    async restartServices(task: MachineTask & { readonly generation: number }): Promise<{ readonly refused?: string }> {
-      const generation = attemptGeneration(task.generation);
+    async restartServices(task: MachineTask & CommandTask): Promise<{ readonly refused?: string }> {
+      const generation = attemptGeneration(task);
       const { exitCode, stderr } = await bootstrapper.restartServices(sshTarget(task), generation, cancellationSignal());
       return exitCode === 0 ? {} : { refused: stderr.trim().slice(-300) };
     },

@@ -19,19 +19,17 @@ import { KubeadmFailedError } from './kubeadm/errors.ts';
 import { removeStaticPodsOfLostNodes } from './kubernetes/lost-static-pods.ts';
 import { waitForAddons } from './kubernetes/wait-for-addons.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
-import { cancellationSignal, reportProgress, attemptGeneration } from './progress.ts';
+import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask } from './progress.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
-type UpgradeTask = MachineTask & {
+type UpgradeTask = (MachineTask & CommandTask) & {
   readonly desired: DesiredCluster;
   /** Kubernetes version to upgrade to. */
   readonly version: string;
   /** Identifies the workflow step. The Machine runs the upgrade command once for each value. */
   readonly step: number;
-  /** Attempt number of the workflow step. It increases with each attempt. */
-  readonly generation: number;
 };
 
 const credentialHours = 0.25;
@@ -58,13 +56,13 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     bootstrapper.writeFile(sshTarget(task), { path, content, mode: '0600' }, cancellationSignal());
 
   const run = async (task: UpgradeTask, part: UpgradePart, options: Pick<UpgradeRequest, 'addon' | 'node'> = {}): Promise<void> => {
-    const { machine, version, step, generation, desired } = task;
+    const { machine, version, step, desired } = task;
     const phase = upgradePartNames[part];
     const { verbosity } = desired.controlPlane.bootstrap;
     reportProgress({ phase });
     const result = await bootstrapper.runUpgrade(
       sshTarget(task),
-      { part, version, step, generation: attemptGeneration(generation), ...defined({ verbosity }), ...options },
+      { part, version, step, generation: attemptGeneration(task), ...defined({ verbosity }), ...options },
       { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase, waitingFor: line.slice(0, 200) }) },
     );
     if (result.exitCode === 0) return;

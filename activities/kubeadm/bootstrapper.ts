@@ -142,7 +142,7 @@ function stillToWrite(files: readonly RemoteFile[], written: string): readonly R
     : [...files, { path: writtenFilesPath, content: note, mode: '0600' }];
 }
 
-/** True if two command generations (step generation × 1000 + activity attempt) have the same step generation, and so share a result. */
+/** True if two results of attemptGeneration have the same step generation, and so share a result. */
 function isSameTry(a: number, b: number): boolean {
   return Math.floor(a / 1000) === Math.floor(b / 1000);
 }

@@ -20,7 +20,7 @@ export type DetectorOptions = {
 /**
  * Runs kubeadm on Machines. Commands survive lost connections, worker restarts and retries: an attempt attaches to a
  * running command, gets the stored result of one that has ended, and fails with FencedAttemptError if a later attempt
- * has been on the Machine. `generation` grows with each attempt: step generation × 1000 + activity attempt.
+ * has been on the Machine. `generation` grows with each attempt (see attemptGeneration).
  */
 export interface Bootstrapper {
   /** Writes everything that kubeadm needs on a Machine of this role, and replaces earlier bootstrap data. */

@@ -26,7 +26,7 @@ export type DurableCommand = {
   /** Name of the systemd unit on the Machine: lowercase letters, digits and dashes. All attempts use the same name. */
   readonly operation: string;
   /**
-   * Grows with each attempt: step generation × 1000 + activity attempt. A Machine refuses a generation below the
+   * Grows with each attempt (see attemptGeneration). A Machine refuses a generation below the
    * highest it has recorded, so that an attempt that timed out cannot act any more.
    */
   readonly generation: number;

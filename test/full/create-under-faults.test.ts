@@ -4,20 +4,21 @@ import { expect, test } from 'vitest';
 import { createKubectl } from '../../cli/demo/kubectl.ts';
 import { proveNetwork } from '../../cli/demo/prove-network.ts';
 import { describeForeignObjects, makeForeignObjects } from '../e2e/harness/foreign-objects.ts';
-import { listIds, installationObjects, listEngine, noObjects } from '../e2e/harness/docker.ts';
+import { listIds, installationObjects, listEngine, noObjects, readInside } from '../e2e/harness/docker.ts';
 import { expectGone, expectSound, type SoundCluster } from '../e2e/harness/expect-sound.ts';
+import { gateCommands, gateField, openGate } from '../e2e/harness/gate.ts';
 import { listOpenWorkflows } from '../e2e/harness/histories.ts';
-import { countUnitStarts, listKubeadmRuns, listSshSessions, signalInside } from '../e2e/harness/inside-machine.ts';
+import { countUnitStarts, listSshSessions, readFencingToken, signalInside } from '../e2e/harness/inside-machine.ts';
 import { killProcess, requireProcess } from '../e2e/harness/local-processes.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
-import { pendingActivities } from '../e2e/harness/pending-activities.ts';
 import { listLeftovers } from '../e2e/harness/store.ts';
 import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines, withoutBackups } from '../e2e/harness/views.ts';
 
 const installed = useInstallation('create-1-1');
+const spec = { KubeadmControlPlane: { [gateField]: gateCommands.waits } };
 let cluster = '';
 let manifest = '';
 let sound: SoundCluster | undefined;
@@ -27,11 +28,11 @@ function created(): SoundCluster {
   return sound;
 }
 
-test('a create completes although the Temporal server is killed and SSH connections drop or hang', async () => {
+test('a create completes although the Temporal server and worker are killed and SSH connections drop or hang', async () => {
   const installation = installed();
   cluster = installation.clusterName('c11');
   await makeForeignObjects(await installation.storeId(), cluster);
-  manifest = await writeManifest(installation, { cluster });
+  manifest = await writeManifest(installation, { cluster, spec });
 
   const applies = [1, 2, 3].map(() => installation.start(['apply', '--yes', '-f', manifest, '--on-failure', 'block']));
   const controlPlane = await until('a Machine of the control plane', async () => {
@@ -44,27 +45,33 @@ test('a create completes although the Temporal server is killed and SSH connecti
   // `slipway` takes a while to start, and the create must still be running when it prints something.
   const watching = installation.start(['watch', 'cluster', cluster]);
 
-  await until('kubeadm init', async () => (await listKubeadmRuns(controlPlane))[0]);
-  const sessions = await until('an SSH session', async () => nonEmpty(await listSshSessions(controlPlane)));
-  note(`kubeadm init runs: kill -9 of its SSH session (${sessions.join(', ')})`);
-  await signalInside(controlPlane, 'KILL', sessions);
-
-  const next = await until('the next SSH session', async () => nonEmpty(await listSshSessions(controlPlane)), { everyMs: 50 });
-  await signalInside(controlPlane, 'STOP', next);
-  const hung = await runKubeadm();
-  if (hung === undefined) throw new Error('kubeadm init was over before its connection could hang');
-  note(`SSH session hangs (${next.join(', ')}) in attempt ${hung.attempt}`);
+  const untilAttached = (token: number) =>
+    untilTrue(`attempt ${token} of kubeadm init`, async () => (await readFencingToken(controlPlane, 'kubeadm-init')) >= token);
+  const signalSessions = async (signal: 'KILL' | 'STOP') => {
+    const sessions = await until('an SSH session', async () => nonEmpty(await listSshSessions(controlPlane)));
+    note(`kubeadm init runs: kill -${signal} of its SSH session (${sessions.join(', ')})`);
+    await signalInside(controlPlane, signal, sessions);
+    return sessions;
+  };
+  const writtenAt = () => readInside(controlPlane, 'stat -c %y /var/lib/slipway/bootstrap/kubeadm.yaml');
+  await untilAttached(11_001);
+  const written = await writtenAt();
+  await killProcess(requireProcess(installation.home, 'worker'));
+  await installation.up();
+  await untilAttached(11_002);
+  await signalSessions('KILL');
+  await untilAttached(11_011);
+  const hung = await signalSessions('STOP');
   await untilTrue('watch to show something', () => watching.story().includes('kubeadm init'));
   watching.kill('SIGINT');
   const detached = await watching.ended;
   expect([detached.code, detached.stderr]).toEqual([130, expect.stringContaining(`slipway watch cluster ${cluster}`)]);
 
-  await until('another attempt', async () => {
-    const pending = await runKubeadm();
-    return pending === undefined || pending.attempt > hung.attempt ? true : undefined;
-  });
-  await signalInside(controlPlane, 'CONT', next);
+  await untilAttached(11_021);
+  await signalInside(controlPlane, 'CONT', hung);
   note('the hung connection was given up');
+  expect(await writtenAt()).toBe(written);
+  await openGate(controlPlane);
 
   const ends = await Promise.all(applies.map(({ ended }) => ended));
   expect(ends.map(({ code, stderr }) => (code === 0 ? 0 : stderr))).toEqual([0, 0, 0]);
@@ -73,11 +80,6 @@ test('a create completes although the Temporal server is killed and SSH connecti
   sound = await expectSound(installation, cluster);
   expect(await countUnitStarts(controlPlane, 'slipway-kubeadm-init')).toBe(1);
   expect(await listOpenWorkflows(await installation.temporal())).toEqual([`cluster/${cluster}`]);
-
-  async function runKubeadm() {
-    const pending = await pendingActivities(await installation.temporal(), `cluster/${cluster}/machine/${controlPlane}/init`);
-    return pending.find(({ type }) => type === 'runKubeadm');
-  }
 });
 
 function nonEmpty<T>(list: readonly T[]): readonly T[] | undefined {
@@ -124,7 +126,7 @@ test('planning an unchanged cluster finds no drift, and a Kubernetes version wit
 
 test('apply and scale add and remove workers with their Nodes', async () => {
   const installation = installed();
-  const more = await writeManifest(installation, { cluster, workers: 2 });
+  const more = await writeManifest(installation, { cluster, spec, workers: 2 });
   await installation.succeed(['apply', '-f', more, '--yes']);
   const grown = await getMachines(installation, cluster);
   expect(grown.filter(({ role }) => role === 'worker')).toHaveLength(2);

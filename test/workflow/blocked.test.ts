@@ -1,5 +1,6 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
+import { attemptGeneration, type CommandTask } from '../../activities/progress.ts';
 import { countCalls, desiredCluster, everyPassToo, isBlocked, operationEnded, operationOf } from './cluster-fixture.ts';
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
@@ -128,6 +129,19 @@ describe('transient failures', () => {
     await apply(desiredCluster('vanished', 1, 0));
     expect(operationOf(await untilEnded('vanished')).phase).toBe('Succeeded');
     expect([countCalls(world, 'runKubeadm'), countCalls(world, 'ensureMachine')]).toEqual([2, 2]);
+  });
+
+  test("each attempt of kubeadm has a higher fencing token, also if its SSH connection is lost after Temporal's retry", async () => {
+    const failures = ['Error', 'SshConnectionLostError', 'Error'];
+    const tokens: number[] = [];
+    const runKubeadm = async (task: CommandTask) => {
+      const type = failures[tokens.push(attemptGeneration(task)) - 1];
+      if (type !== undefined) throw ApplicationFailure.create({ type });
+    };
+    await using _world = await startWorld(createFakeWorld({ host: { runKubeadm } }));
+    await apply(desiredCluster('shaky', 1, 0));
+    expect(operationOf(await untilEnded('shaky')).phase).toBe('Succeeded');
+    expect(tokens).toEqual([11_001, 11_002, 11_011, 11_012]);
   });
 });
 

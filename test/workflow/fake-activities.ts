@@ -137,8 +137,8 @@ function hostActivities(act: Act): HostActivities {
     setBackends: () => act('setBackends'),
     deleteInfrastructure: answering('deleteInfrastructure', { removed: [] }),
     renewKubeletCredential: onMachine('renewKubeletCredential'),
-    runKubeadm: async ({ machine, stage, data }) => {
-      if (data !== undefined && Context.current().info.attempt === 1) await act('writeBootstrapData', machine.name);
+    runKubeadm: async ({ machine, stage, data, retries }) => {
+      if (data !== undefined && retries === 0 && Context.current().info.attempt === 1) await act('writeBootstrapData', machine.name);
       await act('runKubeadm', machine.name, stage);
     },
     resetMachine: onMachine('resetMachine'),

@@ -17,7 +17,7 @@ import { anyHost } from '../../domain/state/serving-host.ts';
  * histories. Each generation has its own task queues, so workers get no tasks of an older one. They take over its
  * clusters from the recorded state (docs/adr/0014-taken-over-not-replayed.md).
  */
-export const workflowGeneration = 14;
+export const workflowGeneration = 15;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 

@@ -35,7 +35,9 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
       await provisionAgain(input, run);
       return;
     }
-    const reset = await run.phase('reset after kubeadm failed', ({ remote }) => remote.resetMachine({ ...task, generation }));
+    const reset = await run.phase('reset after kubeadm failed', ({ remote }, retries) =>
+      remote.resetMachine({ ...task, generation, retries }),
+    );
     // Removes the Node of the failed join. kubeadm refuses a name whose Node is Ready, and Kubernetes reports that for
     // almost a minute after a kubelet has stopped.
     if (bootstrap === 'join-worker' && reset?.undone !== false) {
@@ -98,7 +100,7 @@ async function runStage(input: StepInput, run: StepRun, { suffix, ...command }: 
   );
   return run.phase(
     `${stageNames[command.stage]}${suffix}`,
-    ({ remote }) => remote.runKubeadm({ ...machineTask(input), ...command, options, ...backupOf(input) }),
+    ({ remote }, retries) => remote.runKubeadm({ ...machineTask(input), ...command, retries, options, ...backupOf(input) }),
     beginning.includes(command.stage) ? 'whileItRuns' : 'full',
   );
 }

@@ -18,13 +18,13 @@ type Surroundings = {
 };
 
 /** Retries a phase of a step as long as it fails with errors that are usually transient. */
-export async function outlastFailures<T>(work: () => Promise<T>, surroundings: Surroundings): Promise<T> {
+export async function outlastFailures<T>(work: (retries: number) => Promise<T>, surroundings: Surroundings): Promise<T> {
   const { patience, machine, lookAtMachine, onPause } = surroundings;
   let failingSince: number | undefined;
   for (let times = 1; ; times += 1) {
     const startedAt = Date.now();
     try {
-      return await work();
+      return await work(times - 1);
     } catch (error) {
       const cause = error instanceof ActivityFailure ? error.cause : undefined;
       if (isCancellation(error) || !(cause instanceof ApplicationFailure)) throw error;

@@ -46,7 +46,9 @@ async function patch(input: StepInput, run: StepRun): Promise<StepResult | PutOf
 /** A cancel waits for apt, so that the Node gets no Pods and no other change begins while containerd restarts. */
 function install(input: StepInput, run: StepRun): Promise<SystemUpdates> {
   const task = { ...machineTask(input), generation: input.generation };
-  return run.phase('install updates', ({ delivery }) => CancellationScope.nonCancellable(() => delivery.installUpdates(task)));
+  return run.phase('install updates', ({ delivery }, retries) =>
+    CancellationScope.nonCancellable(() => delivery.installUpdates({ ...task, retries })),
+  );
 }
 
 async function reboot(input: StepInput, run: StepRun): Promise<void> {

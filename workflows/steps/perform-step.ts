@@ -20,9 +20,9 @@ export type StepRun = {
   readonly isOneActivity: boolean;
   /**
    * Runs one phase. Its name appears in the live tree, in timings and on its activities. If a server that it needs is
-   * not available, the phase is repeated for up to ten minutes, unless `patience` says otherwise.
+   * not available, the phase is repeated for up to ten minutes, unless `patience` says otherwise. `retries` counts the repetitions.
    */
-  readonly phase: <T>(name: string, work: (activities: StepActivities) => Promise<T>, patience?: Patience) => Promise<T>;
+  readonly phase: <T>(name: string, work: (activities: StepActivities, retries: number) => Promise<T>, patience?: Patience) => Promise<T>;
   /** Runs a phase that a person may skip before or during its run. Returns undefined if it was skipped. */
   readonly skippable: <T>(name: SkippablePhase, work: (activities: StepActivities) => Promise<T>) => Promise<T | undefined>;
   /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
@@ -97,7 +97,7 @@ export async function performStep(
 
   const run: StepRun = {
     isOneActivity: activityId !== undefined,
-    phase: async <T>(name: string, work: (with_: StepActivities) => Promise<T>, patience: Patience = 'full') => {
+    phase: async <T>(name: string, work: (activities: StepActivities, retries: number) => Promise<T>, patience: Patience = 'full') => {
       const started: PhaseRecord = { name, startedAt: Date.now() };
       let shown = started;
       progress.phases = [...progress.phases, started];
@@ -109,11 +109,11 @@ export async function performStep(
         show();
       };
       const end = (how: Pick<PhaseRecord, 'failed'>): void => update({ ...started, endedAt: Date.now(), ...how });
-      const attempt = (): Promise<T> => work(activities(name));
+      const attempt = (retries: number): Promise<T> => work(activities(name), retries);
       try {
         // A step that runs inside the cluster workflow has one activity and is not retried here (ADR 13). The planner starts it again.
         const result = await (run.isOneActivity
-          ? attempt()
+          ? attempt(0)
           : outlastFailures(attempt, {
               patience,
               machine: input.machine,

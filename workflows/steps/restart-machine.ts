@@ -71,7 +71,7 @@ async function restartServices(input: StepInput, run: StepRun): Promise<string |
   try {
     const { refused } = await run.phase(
       'containerd and kubelet',
-      ({ brief }) => brief.restartServices({ ...task, generation: input.generation }),
+      ({ brief }, retries) => brief.restartServices({ ...task, generation: input.generation, retries }),
       'none',
     );
     if (refused !== undefined) return await unlessBooting(input, run, `its services do not start: ${refused}`);

@@ -19,8 +19,8 @@ export async function uploadConfig(input: StepInput): Promise<StepReport> {
     const uploader = chooseUploader(machines, version);
     if (uploader === undefined) throw malformed(input, 'names no control-plane Machine that has joined');
     await repeatKubeadm(input, ({ generation, suffix }) =>
-      phase(`${upgradePartNames['upload-config']}${suffix}`, ({ remote }) =>
-        remote.uploadConfig({ ...clusterScope(input), ...uploader, desired: wanted, version, step, generation }),
+      phase(`${upgradePartNames['upload-config']}${suffix}`, ({ remote }, retries) =>
+        remote.uploadConfig({ ...clusterScope(input), ...uploader, desired: wanted, version, step, generation, retries }),
       ),
     );
   });

@@ -173,12 +173,12 @@ export async function createContractWorld(backend: Backend) {
     },
     uploadConfig: async (machine: Machine, upload: { version: string; node: string; step: number }): Promise<void> => {
       await new MockActivityEnvironment().run(() =>
-        upgrade.uploadConfig({ ...task(machine), desired, generation: upload.step * 10 + 1, ...upload }),
+        upgrade.uploadConfig({ ...task(machine), desired, generation: upload.step * 10 + 1, retries: 0, ...upload }),
       );
     },
     upgradeAddons: async (machine: Machine, addons: { version: string; step: number }): Promise<void> => {
       await new MockActivityEnvironment().run(() =>
-        upgrade.upgradeAddons({ ...task(machine), desired, generation: addons.step * 10 + 1, ...addons }),
+        upgrade.upgradeAddons({ ...task(machine), desired, generation: addons.step * 10 + 1, retries: 0, ...addons }),
       );
     },
     readNode: async (node: string): Promise<NodeState> => {

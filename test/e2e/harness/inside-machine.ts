@@ -16,6 +16,11 @@ export async function listKubeadmRuns(machine: string): Promise<readonly Kubeadm
   });
 }
 
+/** Returns the fencing token of the latest attempt that has asked the Machine for a durable command; 0 if none has. */
+export async function readFencingToken(machine: string, operation: string): Promise<number> {
+  return Number((await execInside(machine, `cat ${operations}/${operation}/generation`)).stdout);
+}
+
 /** Returns how often systemd has started units with this prefix, from the Machine's journal. */
 export async function countUnitStarts(machine: string, unit: string): Promise<number> {
   const journal = await readInside(machine, `journalctl --no-pager -o cat _PID=1 | grep -c "^Started .*${unit}" || true`);

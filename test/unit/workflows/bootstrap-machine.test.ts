@@ -52,7 +52,7 @@ function stepThat(failures: readonly string[], reset: unknown) {
   });
   const run: StepRun = {
     isOneActivity: false,
-    phase: async (_name, work) => work(activities),
+    phase: async (_name, work) => work(activities, 0),
     skippable: async (_name, work) => work(activities),
     gaveUp: () => undefined,
     reached: async () => undefined,
