@@ -24,8 +24,8 @@ export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: Autos
 
   return {
     /**
-     * Returns the node group changes of an autoscaler decision and records them in the ledger. Unless `decided` is passed, computes them
-     * from the decision's stored input, so that a retry gives the same answer.
+     * Returns the node group changes of an autoscaler decision, and stores the decision's result. Unless `decided` is passed, computes the
+     * changes from the decision's stored input, so that a retry gives the same answer.
      */
     async decideAutoscaling({ cluster, decision: id, decided }: Stored & { readonly decided?: LedgerEntry }): Promise<Changes> {
       const entry = decided ?? (await decideAgain(cluster, id));

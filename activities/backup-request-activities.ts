@@ -24,7 +24,6 @@ import { servingHost } from '../domain/state/serving-host.ts';
 export type BackupSource = {
   readonly identity: ClusterIdentity;
   readonly host: string;
-  /** The cluster's control-plane Machines. */
   readonly machines: readonly Machine[];
   /** Names of the cluster's Machines that are being removed. */
   readonly leaving: readonly string[];
@@ -49,8 +48,8 @@ export function createBackupRequestActivities(
   etcdTools: (kubernetesVersion: string) => EtcdTools,
 ) {
   /**
-   * Marks a backup as damaged at its destination. A failure to write the mark, for example on a read-only disk, does not throw, so that the
-   * caller still throws the error about the damage.
+   * Marks a backup as damaged at its destination. If the mark cannot be written, for example on a read-only disk, only reports that as
+   * progress, so that the caller can still throw the error about the damage.
    */
   const markDamaged = async (backupKey: string, error: Error): Promise<void> => {
     const damage = { at: now(), reason: error.message };
@@ -67,8 +66,8 @@ export function createBackupRequestActivities(
     async findBackupSource(request: { cluster: string; uid?: string }): Promise<BackupSource> {
       const state = await findManaged(clusters, request.cluster);
       const { identity, desired, machines, steps } = state;
-      // Refuses a backup for a deleted cluster whose name was reused. Keeps the backup schedule, which may belong to the new cluster by
-      // now.
+      // Refuses the backup if its cluster was deleted and a new one has the same name. Does not remove the backup schedule, which may
+      // belong to the new cluster by now.
       if (request.uid !== undefined && request.uid !== identity.uid) {
         throw new ClusterNotFoundError(
           `cluster ${request.cluster} was deleted and created again (UID ${identity.uid}, not ${request.uid}). No backup was taken. If this happens again, remove the old cluster's schedule: slipway backup schedule cluster/${request.cluster} --remove`,
@@ -168,8 +167,8 @@ export function createBackupRequestActivities(
     },
 
     /**
-     * Deletes backups beyond the retention limits, oldest first, so that an interruption leaves the newer ones. Must
-     * only run after a newer backup is complete.
+     * Deletes backups beyond the retention limits, oldest first, so that an interruption leaves the newer ones. Callers must wait until a
+     * new backup is complete.
      */
     async pruneBackups(request: { cluster: ClusterIdentity; keep: BackupRetention }): Promise<readonly string[]> {
       const signal = cancellationSignal();

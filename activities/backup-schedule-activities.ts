@@ -76,7 +76,7 @@ export function createBackupScheduleActivities({ clusters, schedules, now }: Ser
         case 'show':
           break;
         case 'remove':
-          // Removes the Temporal schedule only if the cluster workflow wants none, for example if an earlier Slipway version created it.
+          // Removes only a Temporal schedule that the cluster workflow does not manage, such as one from an earlier Slipway version.
           there(wantedSchedule(state) === undefined && (await schedules.find(cluster)) !== undefined);
           await schedules.remove(cluster);
           break;

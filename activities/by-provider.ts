@@ -2,9 +2,9 @@ import type { MachineInfrastructure } from '../api/desired-cluster.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { Provider } from './seams/provider.ts';
 
-/** The ways in which a call to a provider can identify its cluster: by UID, by a `cluster` field, or by the cluster's identity itself. */
+/** The first argument of a call to a provider identifies the cluster in one of these three forms. */
 type OfCluster = { readonly clusterUid: string } | { readonly cluster: ClusterIdentity } | ClusterIdentity;
-/** A call to a provider that names no stored cluster. The infrastructure in its Machine specification selects the provider. */
+/** Argument of a provider call that has no cluster UID. The kind of infrastructure in the Machine's specification selects the provider. */
 type OfSpec = { readonly infrastructure: MachineInfrastructure };
 
 /** Combines all providers into one that forwards each call to the provider of its cluster. There is no default provider. */

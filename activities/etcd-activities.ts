@@ -32,8 +32,7 @@ export function createEtcdActivities({ members }: Services) {
     },
 
     /**
-     * Compares the member lists that the etcd of each control-plane Machine reports, once the joining Machine's member
-     * votes.
+     * After a joining Machine's etcd member has become a voter, checks that all control-plane Machines report the same member list.
      * @throws MemberListsDifferError
      */
     async checkMemberLists(task: MemberTask): Promise<void> {
@@ -101,7 +100,7 @@ export function createEtcdActivities({ members }: Services) {
   };
 }
 
-/** Calls `ask` with the SSH target of one control-plane Machine after the other until one answers. Skips the task's own Machine. */
+/** Tries `ask` on each control-plane Machine until one answers. Skips the Machine whose etcd membership is being changed. */
 function askOthers<T>(task: MemberTask, ask: (via: SshTarget, signal: AbortSignal) => Promise<T>): Promise<T> {
   const signal = cancellationSignal();
   return askServing({ ...task, except: task.machine.name, signal }, (via) => ask(via, signal));

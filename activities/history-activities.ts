@@ -6,7 +6,7 @@ import { chooseUndoTarget, revisionHistory } from '../domain/commands/revision-h
 import { ClusterNotFoundError, RevisionNotFoundError } from './request-errors.ts';
 import type { ClusterRecords } from './store/cluster-records.ts';
 
-/** Reads a cluster's history from the store, which keeps it longer than the cluster exists and Temporal remembers it. */
+/** Reads a cluster's history from the store. The history outlives both the cluster and Temporal's retention period. */
 export function createHistoryActivities(deps: { readonly records: Pick<ClusterRecords, 'listByName' | 'readJournal' | 'listRevisions'> }) {
   const { records } = deps;
   const findIncarnation = async (name: string, wanted: string | undefined) => {

@@ -70,8 +70,8 @@ export function createInfrastructureActivities({ provider, secrets, runner, wait
     }: Omit<AllocationRequest, 'firstPlace'> & PlacesRequest): Promise<ClusterAllocation & { readonly places: MachinePlaces }> {
       const claim = (): Promise<MachinePlaces> =>
         provider.addresses.claimPlaces({ cluster: request.cluster, names, ...defined({ others, hosts, endpoint: request.endpoint }) });
-      // Claims hosts before the cluster's network, because the first host's address may become the API endpoint. Other providers claim
-      // their Machines' SSH ports afterwards.
+      // Claims hosts before the cluster's network, because the first host's address may become the API endpoint. For Machines that are not
+      // hosts, the network comes first and their SSH ports second.
       const claimed = hosts === undefined ? undefined : await claim();
       const firstPlace = claimed?.[names[0] ?? ''];
       const allocation = await provider.addresses.allocate({ ...request, ...defined({ firstPlace }) }, cancellationSignal());
@@ -94,7 +94,7 @@ export function createInfrastructureActivities({ provider, secrets, runner, wait
     /** Creates a Machine and waits until it answers over SSH with its pinned host key. */
     async provisionMachine(task: ProvisionedMachine): Promise<void> {
       await ensureMachine(task);
-      // Waits for SSH half as long as the waitForSsh activity does, because Temporal attempts this activity twice as often.
+      // The SSH timeout is half that of the waitForSsh activity, because Temporal gives this activity twice as many attempts.
       await untilReachable(task, 90_000);
     },
     /** Installs missing software on a Machine whose host was not made from Slipway's image. */
@@ -156,7 +156,6 @@ function oneOfEachVersion(machines: readonly Machine[]): readonly Machine[] {
   return machines.filter((machine, index) => machines.findIndex(({ version }) => version === machine.version) === index);
 }
 
-/** Returns the fields with which a call to a provider names the task's Machine. */
 export function machineOf({ cluster, allocation, machine }: MachineTask): ClusterScope & MachineReference {
   return { cluster, allocation, ...reference(machine) };
 }

@@ -63,7 +63,8 @@ export function createInventoryActivities(deps: {
     },
 
     /**
-     * Removes a host from the inventory. If a provisioner made the machine, has it delete the machine, even if the inventory lacks it.
+     * Removes a host from the inventory. A machine that a provisioner created is also deleted by that provisioner, even if the machine is
+     * not in the inventory.
      * @returns the pool of that provisioner, if there is one
      * @throws HostNotFoundError, HostInUseError
      */

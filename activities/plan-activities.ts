@@ -18,10 +18,7 @@ import { createObserver } from './watch/observer.ts';
 import { AdmissionRefusedError } from './request-errors.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
 
-/**
- * Timeout for each observation in milliseconds. A fact that is not known by then counts as unknown, and the planner
- * waits.
- */
+/** Timeout in milliseconds for each read of a cluster's state. After it the result counts as unknown, and the planner waits. */
 const patienceMs = 8000;
 
 /** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */

@@ -1,6 +1,5 @@
 /**
- * Settles as `promise` does, but rejects with the signal's reason as soon as it aborts. The work behind the promise may
- * continue then.
+ * Settles as `promise` does, but rejects with the signal's reason as soon as the signal aborts. Does not stop the work behind the promise.
  */
 export async function raceAbort<T>(signal: AbortSignal, promise: Promise<T>): Promise<T> {
   const aborted = Promise.withResolvers<never>();

@@ -30,8 +30,9 @@ export function createRecordActivities(
 
   return {
     /**
-     * Saves the revision, then the record that refers to it, then the journal. So the journal never mentions what the
-     * record lacks. @throws RecordConflictError if this revision exists with another specification
+     * Saves a cluster's revision, then the record that refers to it, then its journal entries. In this order, a crash cannot leave journal
+     * entries for changes that the record lacks.
+     * @throws RecordConflictError if this revision exists with another specification
      */
     async recordCluster(request: { state: ClusterState; journal: readonly JournalEntry[] }): Promise<void> {
       const { state, journal } = request;
@@ -64,7 +65,7 @@ export function createRecordActivities(
       await secrets.deleteAll(identity.uid);
     },
 
-    /** Returns the reports of steps that have ended. Steps that still run report by themselves later. */
+    /** Asks Temporal for the results of the given steps. Leaves out running steps, which report to the cluster workflow when they end. */
     async lookUpSteps(wanted: readonly { readonly stepId: string; readonly generation: number }[]): Promise<readonly StepReport[]> {
       const found = await Promise.all(wanted.map((step) => steps.find(step)));
       return found.filter((report) => report !== undefined);

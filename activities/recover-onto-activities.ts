@@ -26,7 +26,7 @@ export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
   readonly from?: string;
 };
 
-/** `uid` is the UID of the new cluster, which must be unused. */
+/** Request to prepare a new cluster from the backup `id` of the cluster `of`. The new cluster's `uid` must be unused. */
 export type NewSeedRequest = {
   readonly name: string;
   readonly uid: string;

@@ -20,9 +20,9 @@ export type BackupCheck = {
 };
 
 /**
- * Reads a backup to its end, so that damage is found before anything changes. If `id` is undefined, takes the newest
- * backup that is not marked as damaged. Imports the keys of `key` only after the backup was read successfully: later
- * backups are sealed to an imported key, so a wrong one must not get in.
+ * Reads a backup to its end, so that damage is found before anything changes. If `id` is undefined, takes the newest backup that is not
+ * marked as damaged. Imports the user's key file (`key`) only after a successful read, because later backups may be encrypted with an
+ * imported key.
  * @throws the errors of openBackup, and BackupNotFoundError
  */
 export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, request: BackupCheck): Promise<ReadBackup> {

@@ -18,7 +18,7 @@ import { sshTarget } from './ssh/ssh-target.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
 type MachineReference = SshReach & { readonly name: string; readonly uid: string };
-/** `recipient` is the CLI's public key, to which the answer is sealed. */
+/** A CLI request about one Machine. The worker encrypts its answer with `recipient`, the CLI's public key. */
 type MachineRequest = { readonly cluster: ClusterReference; readonly machine: MachineReference; readonly recipient: string };
 type Admitted = {
   readonly desired: DesiredCluster;
@@ -27,7 +27,7 @@ type Admitted = {
   readonly isPlaced?: true;
 };
 
-/** A worker's description of its installation and provider host. The CLI needs its public key before it can send secrets. */
+/** What a worker tells the CLI about its installation and provider host. Includes the public key that the CLI needs to send secrets. */
 export type InstallationDescription = EngineDescription & {
   readonly installation: string;
   /** X25519 public key as base64. The CLI seals secrets of manifests to it with the context "manifest". */
@@ -52,7 +52,7 @@ export function createRequestActivities(
   return {
     ...createKubeconfigActivities({ credentials }),
 
-    /** `host` names the provider host to describe. Undefined: any. */
+    /** Describes the installation and the provider host named by `host`. Without `host`, any provider host may answer. */
     async describeInstallation(_request?: { readonly host?: string }): Promise<InstallationDescription> {
       return { installation: deps.installation, sealingKey: box.publicKey, host: deps.host, ...(await deps.describe()) };
     },

@@ -9,12 +9,14 @@ import type { SecretBox } from './store/secret-box.ts';
 import type { BackupSchedules } from './temporal/backup-schedules.ts';
 import type { ClusterLookup } from './temporal/lookups.ts';
 
-/** What a worker gives its activities (workers/dependencies.ts). Calls about a cluster's Machines reach that cluster's provider. */
+/**
+ * Dependencies of a worker's activities, built in workers/dependencies.ts. Each call about a cluster is routed to that cluster's provider.
+ */
 export type Services = Omit<Provider, keyof Infrastructure | 'close'> & {
   readonly provider: Infrastructure;
-  /** ID of the store. */
+  /** ID of this Slipway installation, which is the ID of its store. */
   readonly installation: string;
-  /** This worker's provider host. */
+  /** Name of the provider host on which this worker runs. */
   readonly host: string;
   readonly records: ClusterRecords;
   readonly secrets: ClusterSecrets;

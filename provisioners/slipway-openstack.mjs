@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** The installed command. In a package it runs the built files; in a checkout the sources, which need Node 24. */
+/** Entry point of slipway-openstack. Runs the built files in an installed package, and the sources (Node.js 24 or later) in a checkout. */
 const sources = new URL('openstack/main.ts', import.meta.url);
 if (!existsSync(sources)) {
   await import(new URL('../dist/provisioners/openstack/main.js', import.meta.url).href);

@@ -13,7 +13,7 @@ const longestMessage = 300;
 const clusterName = /^[a-z0-9][a-z0-9-]{0,62}$/;
 /** The worker logs an ignored alert once per alert name, and remembers at most this many names. */
 const mostNames = 1000;
-/** Milliseconds after which an alert that still fires is sent to its cluster's workflow again, which would otherwise let it expire. */
+/** Milliseconds after which the worker reports a firing alert to the cluster's workflow again, so that the alert does not expire there. */
 const renewMs = 30 * 60_000;
 
 /**
@@ -34,7 +34,7 @@ export function createAlertTaker(deps: {
   readonly tell: (cluster: string, report: AlertReport) => Promise<'told' | 'absent'>;
   readonly log: (message: string, facts: Readonly<Record<string, string>>) => void;
 }): AlertTaker {
-  /** The last start or end of each alert that was reported to a cluster's workflow, by cluster, Machine and alert. */
+  /** For each cluster, Machine and alert: whether this worker last reported the alert as started or as ended, and when. */
   const told = new Map<string, Change & { readonly at: number }>();
   const logged = new Set<string>();
 

@@ -35,7 +35,7 @@ type Followed = {
   memory: AutoscalerMemory;
   /** The cluster's state when its workflow was last queried, and the version of its record at that time. */
   seen?: { readonly state: ClusterState; readonly version: number };
-  /** True for clusters with node groups, which are scaled continuously. False if only "explain" was called. */
+  /** True if the cluster has node groups and is autoscaled. False if a user has only asked what the autoscaler would do. */
   isScaled: boolean;
 };
 
@@ -122,7 +122,7 @@ export function createAutoscaler(deps: {
    */
   const findState = async ({ uid, name }: ClusterIdentity, own: Followed): Promise<ClusterState | undefined> => {
     const { version, deletedAt } = { version: undefined, deletedAt: undefined, ...(await deps.records.load(uid)) };
-    // Stops scaling a deleted cluster here, because the periodic health check may no longer pass its record to the autoscaler.
+    // The autoscaler drops a deleted cluster itself, because the periodic health check may no longer pass it that cluster's record.
     if (deletedAt !== undefined) leave(uid);
     if (own.seen !== undefined && own.seen.version === version && unfinishedOperations(own.seen.state).length === 0) return own.seen.state;
     const state = await deps.findCluster(name);

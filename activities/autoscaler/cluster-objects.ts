@@ -67,7 +67,7 @@ export class ClusterObjects implements ObjectsSeen {
     ...defined({ spec }),
   }));
   readonly #storageClasses = keepObjects((storageClass: KubernetesStorageClass) => storageClass);
-  /** Replica counts of each kind of controller. */
+  /** Caches the replica counts of the cluster's Pod controllers, with one cache for each kind. */
   readonly #controllers = Object.entries(controllerPaths).map(([kind, path]) => ({
     path,
     replicas: keepObjects((controller: Controller) => readController(kind, controller)),

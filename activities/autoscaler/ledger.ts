@@ -62,8 +62,8 @@ function key(uid: string, id: string, part: 'input' | 'entry'): string {
 }
 
 /**
- * Converts an autoscaler input that an earlier release stored without `format`. Its default limit of 320,000 cores would now be read as
- * millicores, so today's default replaces it.
+ * Converts an autoscaler input that an earlier release stored without `format`. That release's default limit was 320,000 cores. The field
+ * now holds millicores, so the current default replaces that value.
  */
 function upgradeInput({ format: written, ...input }: StoredInput): AutoscalerInput {
   const { settings } = input;

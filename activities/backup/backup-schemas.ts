@@ -47,7 +47,10 @@ export const headerSchema: z.ZodType<BackupHeader> = z.object({
   recipient: z.object({ keyId: z.string().regex(/^[0-9a-f]{16}$/), sealedKey: z.string() }),
 });
 
-/** Checks only the outer fields of a backup's manifest. `desired` and `machines` were checked when the cluster's manifest was accepted. */
+/**
+ * Checks only the top-level fields of a backup's manifest. The specification and the Machines in it were validated when Slipway accepted
+ * the cluster's manifest.
+ */
 const manifestEnvelope = z.looseObject({
   ...common,
   host: z.string(),

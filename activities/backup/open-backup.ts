@@ -26,7 +26,7 @@ export type OpenedBackup = {
 };
 
 export type OpenRequest = {
-  /** The backup's content. Callers open it after everything else that can fail, because only its reader closes it. */
+  /** Stream of the backup file. Callers must open it last, because the stream stays open if an error occurs before it is read. */
   readonly object: Readable;
   /** Names the object in messages: "backup 20261121-144055-x7k2p9". */
   readonly where: string;
@@ -97,8 +97,8 @@ async function* checked(entry: Entry, part: BackupPart, where: string): AsyncGen
 }
 
 /**
- * Yields the entries of a backup's tar archive. If decrypting fails, throws that error, because errors of decompressing and unpacking only
- * follow from it.
+ * Yields the entries of a backup's tar archive. If decryption fails, throws the decryption error instead of the errors that it causes in
+ * zstd and tar.
  */
 async function* readEntries(archive: ReturnType<typeof extract>, opener: Readable, where: string): AsyncGenerator<Entry> {
   try {

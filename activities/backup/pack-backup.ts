@@ -41,7 +41,7 @@ export function packBackup(request: {
   const archive = pack();
   archive.on('error', () => undefined);
   const sealer = createSealer({ key: createSecretKey(fileKey), context });
-  // The callback is empty, because errors of the pipeline also end `body`, whose reader handles them.
+  // The pipeline's callback ignores errors, because they also fail the backup stream (`body`), whose reader handles them.
   pipeline(Readable.from(archive), createZstdCompress(), sealer, () => undefined);
   const body = Readable.from(object(bytes, sealer), { objectMode: false });
   const done = fill(archive, manifest, sources).catch((error: unknown) => {

@@ -84,8 +84,8 @@ export function createS3Destination(
             orMissing(() => client.send(new HeadObjectCommand({ Bucket, Key: start + key }), { abortSignal })),
           );
           if (there !== undefined) return false;
-          // clearAway deletes the parts of a failed upload. leavePartsOnError keeps the AWS library from doing so, because an error of its
-          // clean-up would hide the upload's error.
+          // Slipway deletes the parts of a failed upload itself (clearAway). If the AWS SDK did that, an error during its clean-up would
+          // hide the upload's error.
           const upload = new Upload({
             client,
             params: { Bucket, Key: start + key, Body: body },
@@ -214,10 +214,7 @@ function readOwnAuthorities(path: string | undefined): OwnAuthorities {
   }
 }
 
-/**
- * Reads an S3 answer that is no object, such as a list or an error. The AWS library reads these completely into memory,
- * so this limits them.
- */
+/** Reads the body of an S3 list or error response, up to a size limit. The AWS SDK would read such a body into memory without any limit. */
 async function collectAnswer(answer: Readable): Promise<Uint8Array> {
   const bytes = await readUpTo(answer, longestAnswer);
   if (bytes !== undefined) return bytes;

@@ -2,8 +2,8 @@ import { raceAbort } from '../race-abort.ts';
 import { withinTime } from '../within-time.ts';
 
 /**
- * Runs a short request with a timeout that includes its retries. A stream that the request opened is not affected by
- * the timeout later.
+ * Runs a short request to the backup destination with one timeout for all its retries. The timeout does not apply to reading a stream that
+ * the request returns.
  */
 export async function withinPatience<T>(
   { signal, ms }: { readonly signal: AbortSignal; readonly ms: number },

@@ -37,7 +37,10 @@ export function createDockerAddresses(deps: DockerContext): Addresses {
     );
   };
 
-  /** Claims a subnet or port of an existing cluster in a store that has lost it. @throws AllocationError if another cluster has it */
+  /**
+   * Restores an existing cluster's claim of a subnet or port after the store lost that claim.
+   * @throws AllocationError if another cluster has claimed the subnet or port
+   */
   const claimAgain = async (cluster: ClusterIdentity, kind: ClaimScope['kind'], name: string, value: string): Promise<void> => {
     const scope: ClaimScope = { store, kind, host };
     if (await claimValue(scope, { cluster, name, value })) return;

@@ -16,7 +16,6 @@ export type DockerDeps = {
   readonly isDeleted: (uid: string) => Promise<boolean>;
 };
 
-/** Dependencies that the modules of the Docker provider share. */
 export type DockerContext = DockerDeps & {
   readonly alive: AliveClusters;
   readonly limitsOf: (cluster: ClusterIdentity, signal: AbortSignal) => Promise<EngineLimits>;

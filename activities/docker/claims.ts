@@ -32,8 +32,8 @@ export async function countSubnets(store: Store, host: string): Promise<number> 
 }
 
 /**
- * Claims a subnet or port for a cluster under a name. Returns true if the cluster now has it under that name, also if it had it before, so
- * that repeated and parallel attempts get the same answer.
+ * Claims a subnet or port for a cluster. `name` identifies the claim within the cluster. Also returns true if the same claim exists
+ * already, so that retries and parallel attempts get the same answer.
  */
 export async function claimValue(
   scope: ClaimScope,

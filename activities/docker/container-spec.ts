@@ -12,7 +12,7 @@ export type EngineLimits = {
   readonly missingCapabilities: readonly string[];
   /** True if /lib/modules exists on the engine's host. */
   readonly kernelModules: boolean;
-  /** True if /dev/kmsg exists on the engine's host. */
+  /** True if Docker remaps user namespaces (userns-remap). Machines opt out, because a kubelet must run as the host's real root. */
   readonly kernelLog: boolean;
   /**
    * True if the engine maps root in containers to another user. Machines turn that off, because a kubelet needs the

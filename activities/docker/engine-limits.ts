@@ -49,8 +49,8 @@ async function probe(docker: Dockerode, request: LimitsRequest, remapsUsers: boo
 }
 
 /**
- * Returns the Docker host's limits, corrected for the missing feature that made a probe container fail. Returns undefined if the probe
- * failed for another reason.
+ * After a probe container failed to start, returns the Docker host's limits, updated with the feature that the host lacks. Returns
+ * undefined if the error names no missing feature.
  */
 async function learn(
   docker: Dockerode,

@@ -59,10 +59,7 @@ export function hasStatus(error: unknown, ...statusCodes: readonly number[]): bo
   return error instanceof DockerRequestError && statusCodes.includes(error.statusCode ?? 0);
 }
 
-/**
- * Calls `attempt` every 100 ms until it returns true. Polls because the engine does not send events for everything that
- * callers wait for.
- */
+/** Calls `attempt` every 100 ms until it returns true. Polling is needed because Docker has no events for some state changes. */
 export async function repeatUntil(
   request: { readonly what: string; readonly timeoutMs: number; readonly signal: AbortSignal },
   attempt: () => Promise<boolean>,

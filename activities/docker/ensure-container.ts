@@ -57,7 +57,7 @@ export async function ensureContainer({ docker, spec, labels, files, signal }: W
       case 'exited':
         return startContainer(container, name, signal);
       default:
-        // States "removing" and "dead" cannot be left, so the container is removed and created again.
+        // A container in the state "removing" or "dead" can never start again, so Slipway removes it and creates a new one.
         await removeContainer(container, name, signal);
         await findInEngine(`wait until container ${name} is gone`, signal, (options) =>
           container.wait({ condition: 'removed', ...options }),

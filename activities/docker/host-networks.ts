@@ -30,8 +30,8 @@ export async function listNetworksInUse(request: {
 
 async function readRoutes(request: Parameters<typeof listNetworksInUse>[0]): Promise<readonly string[]> {
   const info = await callEngine('ask the Docker engine for its settings', request.signal, () => request.docker.info());
-  // The engine runs on this host if both have the same name, since a container or virtual machine has its own name. The
-  // route table can then be read directly.
+  // If Docker reports the worker's own host name, it runs on the same host and not in a container or virtual machine. The worker can then
+  // read the route table directly.
   if (info.Name === hostname()) return parseRouteTable(await readFile(routeTable, 'utf8'));
   return parseRouteTable(await runThrowaway({ ...request, command: ['/bin/cat', routeTable], hostConfig: { NetworkMode: 'host' } }));
 }

@@ -42,8 +42,8 @@ async function claimNext(scope: ClaimScope, cluster: ClusterIdentity, name: stri
 }
 
 /**
- * Lists the host ports of all containers, including stopped ones and those that another installation is just creating.
- * Neither are listening yet, so a test of the port would not find them.
+ * Lists the host ports of all containers, including stopped ones and those that another Slipway installation is just creating. Such
+ * containers do not listen yet, so their ports would look free in a bind test.
  */
 async function listPublishedPorts(docker: Dockerode, signal: AbortSignal | undefined): Promise<readonly number[]> {
   const containers = await listContainers(docker, { label: [] }, signal);

@@ -23,7 +23,7 @@ export const label = {
   address: 'dev.slipway.address',
   sshPort: 'dev.slipway.ssh-port',
   failureDomain: 'dev.slipway.failure-domain',
-  /** Ports of the load balancer: first on the host's 127.0.0.1, then in the cluster's network. */
+  /** Labels for the load balancer's two ports: the one on the host's 127.0.0.1, and the one in the cluster's network. */
   apiServerHostPort: 'dev.slipway.api-server-host-port',
   frontendPort: 'dev.slipway.frontend-port',
 } as const;

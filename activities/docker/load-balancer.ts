@@ -96,8 +96,8 @@ export function createDockerEndpoint({ docker, alive }: DockerContext): Endpoint
 }
 
 /**
- * Folder of HAProxy's socket, writable because HAProxy does not run as root. Not a tmpfs, because runc resets its mode
- * from the second start on.
+ * Folder of HAProxy's socket, world-writable because HAProxy does not run as root. It is not a tmpfs, because runc resets the mode of a
+ * tmpfs when the container restarts.
  */
 const socketFolder: ArchiveEntry = { path: dirname(haproxyPaths.socket), mode: 0o1777 };
 

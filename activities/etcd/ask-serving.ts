@@ -14,7 +14,7 @@ export class NoServingMachineError extends Error {
 type Question = {
   readonly cluster: ClusterIdentity;
   readonly machines: readonly Machine[];
-  /** Name of a Machine that is not asked. */
+  /** Name of a control-plane Machine to skip when asking etcd. */
   readonly except?: string;
   readonly signal: AbortSignal;
 };
@@ -40,8 +40,8 @@ export async function askServing<T>(request: Question, ask: (via: SshTarget) => 
 }
 
 /**
- * Like askServing, for callers with only a few seconds. If a Machine has not answered after momentMs, also asks the
- * next one, because a Machine that hangs would use up all the time.
+ * Asks the control-plane Machines about etcd, for callers with only a few seconds. If a Machine has not answered after `momentMs`, asks the
+ * next one in parallel, so that a hanging Machine cannot use up all the time.
  */
 export async function askFirstServing<T>(request: Question, ask: (via: SshTarget) => Promise<T>): Promise<T> {
   const answered = new AbortController();

@@ -15,7 +15,7 @@ import { findOrderedEndpoint, orderLoadBalancer } from './order-load-balancer.ts
 import { countRoom, withSpec } from '../../domain/hosts/order.ts';
 import { requireHosts } from '../provisioner/order-hosts.ts';
 
-/** Claims hosts of the inventory, so that no two clusters share a host. Addresses need no claims, because hosts have their own. */
+/** Claims hosts of the inventory, so that no two clusters share a host. IP addresses need no claims, because each host already has one. */
 export function createHostAddresses(deps: {
   readonly inventory: Inventory;
   /** Name of the provider host from which the hosts can be reached. */
@@ -93,7 +93,8 @@ export function createHostAddresses(deps: {
       if (endpoint?.loadBalancer !== undefined) await claimLoadBalancer(inventory, cluster, endpoint.loadBalancer.hosts);
       const before = await listOwn(cluster);
       if (others !== undefined) {
-        // Releases hosts that an earlier attempt claimed for Machines which the cluster does not have. These hosts are still untouched.
+        // Releases hosts that an earlier attempt claimed for Machines that are not part of the cluster. Nothing was installed on these
+        // hosts, so they need no cleaning.
         const left = [...before].filter(
           ([machine, entry]) => !names.includes(machine) && !others.includes(machine) && entry.claim?.made === undefined,
         );

@@ -2,7 +2,10 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
 import { OwnersEndpointError } from './errors.ts';
 
-/** An Endpoint that changes nothing, for clusters whose API address is their only control plane or a load balancer of the user's. */
+/**
+ * An Endpoint that does nothing. It is used if clients reach the API directly on the only control plane, or through the user's own load
+ * balancer.
+ */
 const ownersEndpoint: Endpoint = {
   ensure: async () => undefined,
   setBackends: async () => undefined,
@@ -12,10 +15,7 @@ const ownersEndpoint: Endpoint = {
   },
 };
 
-/**
- * Chooses the endpoint of each cluster: the load balancer on hosts if the cluster's allocation contains one, else an
- * endpoint that Slipway does not manage.
- */
+/** Returns an Endpoint that uses Slipway's load balancer for clusters that have one, and does nothing for all other clusters. */
 export function createHostEndpoint(loadBalancer: Endpoint): Endpoint {
   const of = ({ allocation }: ClusterScope): Endpoint => (allocation.loadBalancer === undefined ? ownersEndpoint : loadBalancer);
   return {

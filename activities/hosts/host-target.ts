@@ -3,7 +3,7 @@ import type { SshTarget } from '../seams/command-runner.ts';
 
 export type HostLogin = Pick<Host, 'name' | 'address' | 'port' | 'user' | 'hostKey'>;
 
-/** Stands in for the cluster UID in SSH targets that log in with a host's key from the inventory, not with a cluster's key. */
+/** Placeholder for the cluster UID in an SSH target. It selects the host's own login key from the inventory instead of a cluster's key. */
 const inventoryUid = 'hosts';
 
 /**

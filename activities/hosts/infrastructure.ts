@@ -32,7 +32,7 @@ export function createHostInfrastructure(deps: {
     images: createHostImages(deps),
     async deleteCluster(cluster, signal) {
       const own = await inventory.listOf(cluster);
-      // Hosts that a provisioner made need no cleaning, because it removes them once the cluster is marked as deleted.
+      // Skips cleaning the hosts that a provisioner created, because the provisioner deletes them once the cluster is marked as deleted.
       await Promise.all(own.filter(({ host }) => host.ordered === undefined).map((entry) => release(entry, signal)));
       await untilCleanedUp(inventory, cluster, signal);
       return { removed: own.map(({ host, claim }) => `host ${host.name} (${claim?.machine ?? 'endpoint'})`) };

@@ -95,7 +95,8 @@ export function createHostLoadBalancer(
       const { hosts: names, virtualRouterID } = loadBalancerOf(allocation);
       const hosts = await claimLoadBalancer(inventory, cluster, names);
       const { answers: carriers, silent } = await askAll(hosts, (host) => lookAtCarrier(run, host, signal));
-      // Setting up a new load balancer fails if one of its hosts does not answer. Once it has backends, such hosts are skipped.
+      // A host that does not answer fails the setup of a new load balancer. If the load balancer already has backends, the setup skips such
+      // a host.
       const isInUse = carriers.some(({ look }) => readSlots(look.config).size > 0);
       if (silent[0] !== undefined && !isInUse) throw silent[0];
       const endpoint = heldAddress(allocation);
@@ -106,7 +107,8 @@ export function createHostLoadBalancer(
       const { answers, silent } = await askAll(await findOwn(scope), (host) =>
         changeBackends(haproxyOn(host, heldAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal),
       );
-      // One load balancer host that took the new backends is enough. Unreachable hosts get them later, and listBackends reports the gap.
+      // Succeeds if at least one load balancer host has the new backends. listBackends reports the hosts that lack them, so that they are
+      // updated later.
       if (answers.length === 0) throw silent[0];
     },
     async listBackends({ cluster, allocation }, signal) {

@@ -14,8 +14,8 @@ import { hostTarget, type HostLogin } from './host-target.ts';
 const lookTimeoutMs = 30_000;
 
 /**
- * Maps Node's names of architectures to those of `uname -m`. `slipway setup` builds programs for the worker's own
- * architecture, which hosts must share.
+ * Maps Node.js's names of CPU architectures to those of `uname -m`. Hosts must have the worker's architecture, because `slipway setup`
+ * builds programs only for that one.
  */
 const architectures: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
 
@@ -78,8 +78,8 @@ function explainAnswer({ user }: HostLogin, { exitCode, stdout, stderr }: Comman
   if (user !== 'root' && /\bsudo: (not found|command not found)/.test(stderr)) {
     return fail('sudo', 'it has no sudo', 'Install it there (apt-get install sudo), or log in as root.');
   }
-  // sudo's messages depend on the host's language, so the exit status 1 without output of the script identifies a
-  // refusal. The exception is a host where sudo does not find `timeout`, which is not Linux.
+  // Recognizes a refusal of sudo by exit status 1 and no output from the script, because sudo's messages are localized. sudo also exits
+  // with 1 if `timeout` is missing, which means that the host does not run Linux.
   if (user !== 'root' && exitCode === 1 && stderr !== '' && !/^sudo: timeout: /m.test(stderr)) {
     return fail(
       'sudo',

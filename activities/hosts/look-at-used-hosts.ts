@@ -16,9 +16,9 @@ const graceMs = 10 * 60_000;
 const sideBySide = 50;
 
 /**
- * Records which hosts in use do not answer, and on which hosts a load balancer does not run. No other check notices
- * this: a load balancer's other hosts continue, and a worker with a changed address still has a Ready Node. Switches
- * hosts of load balancers on if they are off, unless they are cordoned or have no power commands.
+ * Records outages of hosts in use: no answer over SSH, or a stopped load balancer. The cluster's health check misses these, because the
+ * load balancer's other hosts still serve, and a host with a changed address still has a Ready Node. Also powers on load balancer hosts
+ * that are off, unless they are cordoned or have no power commands.
  */
 export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: AbortSignal, now = Date.now): Promise<void> {
   const used = (await inventory.list()).filter(

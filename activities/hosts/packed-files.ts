@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const timeoutMs = 8 * 60_000;
 
 type PackedFile = {
-  /** Beginning of the archive's file name, which says what it contains. Older archives with the same subject are deleted. */
+  /** Prefix of the cached archive's file name, such as a Kubernetes version. Older archives with the same prefix are deleted. */
   readonly subject: string;
   /** Version of the cached archive: twelve characters that change with its content. */
   readonly id: string;

@@ -56,7 +56,7 @@ export async function testReachBetween(
   }
 }
 
-/** Returns standard input for a remote command that stays open until `last` resolves, and then sends its bytes. */
+/** Returns standard input for a remote command. The stream stays open until `last` resolves, then sends those bytes and ends. */
 async function* inputAt(last: Promise<Uint8Array>): AsyncGenerator<Uint8Array> {
   yield await last;
 }

@@ -41,7 +41,7 @@ export async function restartHost(deps: Deps, { host, since, signal, keepsPower 
   const isUp = await answers(runner, host, signal);
   if (!isUp && keepsPower !== true) {
     if (host.power === undefined) throw new HostOutOfReachError(host.name);
-    // Does not switch the host off again if an earlier attempt did: it may be booting, and would never finish.
+    // Skips the power-off if an earlier attempt did it, because each retry would otherwise interrupt the host's boot.
     if ((host.switchedOffAt ?? 0) <= since) {
       await runPower(host, 'off', signal);
       await inventory.update(host.name, (known) => ({ ...known, switchedOffAt: now() }));

@@ -95,7 +95,7 @@ export async function setUpCarriers(request: {
   }
 }
 
-/** Returns the address with which other hosts reach this one. */
+/** Returns the IP address at which the cluster's other hosts reach the given host. */
 export function nodeAddress({ name, facts }: Host): string {
   if (facts === undefined) {
     throw new LoadBalancerError(

@@ -81,7 +81,7 @@ export async function takeOverKubeadm(
       admitClusterScript({ user: host.user, authorizedKey }),
       options,
     );
-    // kubeadm does not install etcdctl and etcdutl.
+    // Installs etcdctl and etcdutl on the host if they are missing, because kubeadm does not install them.
     if ((await runner.run(hostTarget(host), hasToolsScript, options)).exitCode === 0) return;
     const input = Readable.from(await readTools(machine.version));
     await createSendToHost(runner)(host, "installing etcd's tools", bringToolsScript, { signal, input });
@@ -96,8 +96,8 @@ export async function takeOverKubeadm(
     signal,
   );
   const createdAt = Math.min(...machines.map((machine) => machine.createdAt));
-  // Stores the certificate authorities last, together with the cluster's record. Otherwise a new cluster that is created under this name
-  // after an interrupted take-over would get them.
+  // Stores the certificate authorities last, just before the cluster's record. Otherwise an interrupted take-over could leave them behind,
+  // and a new cluster of the same name would inherit them.
   await secrets.restore(cluster.uid, { pki, interned: {}, delivered: {} });
   await save(deps.records, {
     schemaVersion: 1,
@@ -131,8 +131,8 @@ async function claimAll(inventory: Inventory, { cluster, machines, hosts }: Clai
 async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machine: Machine, host: Host): Promise<void> {
   const { name, uid, role, owner, version, failureDomain } = machine;
   await inventory.noteMade(host.name, { cluster, machine: name }, { uid, role, owner, version, ...defined({ failureDomain }) });
-  // Removes the host check's findings that the adopted cluster caused. They kept other clusters off this host, and will no longer apply
-  // once the host is cleaned.
+  // Drops the findings that the host check reported only because the adopted cluster runs on this host. They would otherwise keep new
+  // Machines off the host even after it is cleaned.
   await inventory.update(host.name, ({ findings, ...rest }) => ({
     ...rest,
     ...defined({ findings: findings?.filter(({ check }) => !ofItsCluster.includes(check)) }),

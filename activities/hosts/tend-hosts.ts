@@ -33,8 +33,8 @@ export async function tendHosts(deps: Deps): Promise<void> {
 }
 
 /**
- * True if a quarantined host is waiting to be cleaned. False while it is being cleaned, because a second cleaning could still run when the
- * first has freed the host for a Machine.
+ * True if a quarantined host is waiting to be cleaned. False while a cleaning is running, because a second, parallel cleaning could wipe
+ * the host after a new Machine has claimed it.
  */
 function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolean {
   if (claim !== undefined || ordered !== undefined || quarantined?.actor !== quarantineActor) return false;
@@ -43,7 +43,7 @@ function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolea
 
 async function tend({ inventory, runner, forgetNode, signal, warn }: Deps, { host }: HostEntry): Promise<void> {
   const reason = await cleanHost(runner, host, signal);
-  // A host can only be cleaned while it is on.
+  // If cleaning failed because the host is off, switches it on for the next attempt.
   if (reason !== undefined) return switchOnAgain(host, signal);
   await endQuarantine({ inventory, forgetNode }, host, signal);
   warn('a host answers again, was cleaned, and is free', { host: host.name });

@@ -23,7 +23,7 @@ const resetTimeoutSeconds = 120;
 const restartTimeoutSeconds = 45;
 const updatesTimeoutSeconds = 2 * 60 * 60;
 const journalScript = 'journalctl --no-pager --output=short-iso --priority=warning --lines=30';
-/** reset-failed comes first, because systemd refuses to start a unit that has failed too often. */
+/** Restarts containerd and the kubelet. Runs reset-failed first, because systemd refuses to start a unit that has failed too often. */
 const restartServicesScript =
   'systemctl reset-failed containerd.service kubelet.service || true\nsystemctl restart containerd.service kubelet.service';
 /** Prints the number of cores and the memory in KiB. */
@@ -71,7 +71,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     stopApiServer: (target, signal) => runner.run(target, stopApiServerScript, { signal, timeoutMs: stopTimeoutMs }),
     stopControlPlane: (target, signal) => runner.run(target, stopControlPlaneScript, { signal, timeoutMs: stopTimeoutMs }),
     async restartServices(target, generation, signal) {
-      // The command's name contains the step's generation, because a Machine never repeats a command that has succeeded under a name.
+      // Gives each requested restart its own command name, because a Machine never runs a durable command again once it has succeeded.
       const operation = `restart-services-${Math.floor(generation / 1000)}`;
       const command = { operation, generation, script: restartServicesScript, timeoutSeconds: restartTimeoutSeconds };
       return runner.runDurable(target, command, { signal, onOutput: () => undefined });
@@ -126,8 +126,8 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
 }
 
 /**
- * Returns the bootstrap files that still have to be written to a Machine. Leaves out the write-once files if their hash equals `written`,
- * which an earlier attempt stored on the Machine after writing them.
+ * Returns the bootstrap files that still have to be written to a Machine. Leaves out the write-once files if an earlier attempt wrote the
+ * same content. `written` is the hash that such an attempt left on the Machine.
  */
 function stillToWrite(files: readonly RemoteFile[], written: string): readonly RemoteFile[] {
   const once = files.filter((file) => file.once === true);
@@ -142,7 +142,7 @@ function stillToWrite(files: readonly RemoteFile[], written: string): readonly R
     : [...files, { path: writtenFilesPath, content: note, mode: '0600' }];
 }
 
-/** True if two command generations (step generation × 1000 + activity attempt) have the same step generation, and so share a result. */
+/** True if two command generations (step generation × 1000 + activity attempt) belong to the same run of a workflow step. */
 function isSameTry(a: number, b: number): boolean {
   return Math.floor(a / 1000) === Math.floor(b / 1000);
 }

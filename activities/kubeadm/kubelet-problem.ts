@@ -8,7 +8,7 @@ export const kubeletProblemScript =
 
 /** Matches klog's format: severity, date, time, process, place] "message" err="reason" … */
 const entry = /^E\d{4} .*?\] ("(?:[^"\\]|\\.)*")(?: err=("(?:[^"\\]|\\.)*"))?/;
-/** Beginnings of kubelet errors that only say what the kubelet tried. They are cut off. */
+/** Prefixes of kubelet errors that name only the failed action. Slipway strips them to show the cause. */
 const attempts = /^(?:failed to run Kubelet|cannot create certificate signing request|Internal error occurred): /;
 
 /** Returns the reason in an error line of the kubelet's log, or undefined if the line contains none. */

@@ -77,8 +77,8 @@ export async function findChanged(api: Pick<ObjectApi, 'wouldCreate'>, objects: 
 }
 
 /**
- * True if the object may be accepted later: the API server or an admission webhook is still starting, or the object's
- * namespace or kind is created by something else.
+ * True if the API server may accept the object on a retry: it or an admission webhook is still starting, or the object's namespace or
+ * CustomResourceDefinition does not exist yet.
  */
 function isForNow(error: unknown): boolean {
   const status = statusOf(error);

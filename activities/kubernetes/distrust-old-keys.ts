@@ -70,8 +70,8 @@ async function untilPodsAreTold(clients: ApiClients, { own, signal }: Own): Prom
 }
 
 /**
- * Deletes Pods that have started and that a controller recreates. Only the first Machine has Pods now, because no other
- * has joined.
+ * Deletes all running and starting Pods that a controller will recreate. At this point of a recovery only the first Machine has
+ * joined, so all these Pods are on it.
  */
 async function restartPods(clients: ApiClients, signal: AbortSignal): Promise<void> {
   const core = clients.core(signal);

@@ -16,7 +16,7 @@ export class ApiUnreachableError extends Error {
 /** The API server answered that it cannot serve the request now: it is starting, has no etcd leader, or is overloaded. */
 export class ApiBusyError extends Error {
   override readonly name = 'ApiBusyError';
-  /** HTTP status, in the same field as in the client library's errors. */
+  /** HTTP status of the API server's answer. Named `code`, as in the errors of the Kubernetes client library. */
   readonly code: number;
 
   constructor(asked: string, { code, answer }: { readonly code: number; readonly answer: string }) {

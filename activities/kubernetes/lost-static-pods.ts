@@ -2,9 +2,9 @@ import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 
 /**
- * Deletes static and DaemonSet Pods of control planes whose Node is gone. Kubernetes deletes them only about a minute
- * later. Until then kubeadm believes that the control plane exists. A DaemonSet's controller that is deleting such a
- * Pod replaces no other Pods for up to five minutes (controller_utils.go, ExpectationsTimeout).
+ * Deletes the static and DaemonSet Pods of control planes whose Node is gone, which Kubernetes would do only about a minute later. While
+ * these Pods exist, kubeadm believes that their control plane does too. They can also stall a DaemonSet's rollout for up to five minutes
+ * (controller_utils.go, ExpectationsTimeout).
  */
 export async function removeStaticPodsOfLostNodes(request: {
   readonly workload: Pick<WorkloadCluster, 'listNodes' | 'listComponents'>;

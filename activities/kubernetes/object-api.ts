@@ -16,8 +16,8 @@ export type PlainObject = {
 };
 
 /**
- * create: creates the object; answers 409 if it exists. apply: creates or updates it, and takes over fields of other
- * managers. merge, strategicMerge: patch an existing object.
+ * How an object is sent to the API server. 'create' fails with 409 if the object exists. 'apply' is a server-side apply that takes over
+ * fields of other managers. 'merge' and 'strategicMerge' patch an existing object.
  */
 export type Sending = 'create' | 'apply' | 'merge' | 'strategicMerge';
 
@@ -43,8 +43,8 @@ export class ObjectApi extends KubernetesObjectApi {
   }
 
   /**
-   * Applies the object as a dry run, and returns whether that would create it.
-   * @throws with code 409 if somebody else has changed one of its fields
+   * Runs a server-side apply as a dry run, and returns true if it would create the object.
+   * @throws with code 409 if another field manager has changed one of the object's fields
    */
   async wouldCreate(object: PlainObject): Promise<boolean> {
     const request = await this.requestFor(object, 'apply');

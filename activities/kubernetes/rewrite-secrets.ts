@@ -21,7 +21,7 @@ export async function rewriteSecrets(core: Pick<CoreV1Api, 'listSecretForAllName
     } catch (error) {
       if (!(error instanceof ApiException)) throw error;
       if (error.code === 404) continue;
-      // The error has no cause, because an admission webhook's answer may quote the Secret.
+      // Does not attach the API server's error as `cause`, because an admission webhook's answer may quote the Secret.
       // oxlint-disable-next-line preserve-caught-error
       throw new Error(
         `Secret ${secret.namespace}/${secret.name} could not be encrypted with the new key: the API server answered ${error.code}`,

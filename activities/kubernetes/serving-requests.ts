@@ -28,7 +28,10 @@ export async function approveServingRequests(
   return machines.map(({ name }) => name).filter((name) => newest.get(`system:node:${name}`)?.certificate !== undefined);
 }
 
-/** A request that cannot be parsed gets no subject and no names, so that it stays pending and does not hold up the others. */
+/**
+ * Parses a kubelet's CertificateSigningRequest. A malformed request yields an empty subject and no names instead of an error, so that it
+ * stays pending and does not block the approval of others.
+ */
 function readRequest({ spec: { username = '', groups = [], usages = [], request } }: V1CertificateSigningRequest): ServingRequest {
   try {
     const { subjectName, extensions } = new Pkcs10CertificateRequest(Buffer.from(request, 'base64').toString('utf8'));

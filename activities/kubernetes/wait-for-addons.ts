@@ -4,8 +4,8 @@ import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 import { AddonsNotReadyError } from './errors.ts';
 
 /**
- * Milliseconds without progress after which waiting fails. kube-proxy's Pods are replaced one by one, each within 30 s,
- * and a controller that waits for the Pod of a lost Node gives up after five minutes.
+ * Milliseconds without progress after which the wait for the add-ons' rollout fails. It must exceed five minutes, which is how long a
+ * DaemonSet's controller may wait for the Pod of a lost Node. Replacing one kube-proxy Pod takes up to 30 s.
  */
 const withoutProgressMs = 10 * 60_000;
 const pollMs = 1000;

@@ -16,10 +16,10 @@ const leases = 'kube-node-lease';
 const statusWithinMs = 12_000;
 
 /**
- * Waits until a restarted kubelet reports its Node as Ready. A Node stays Ready for about 50 s after its kubelet stops.
- * So the kubelet must have renewed its lease after `since`, and then written the Node's status. If the Machine's clock
- * is slow, waits statusWithinMs after the new lease instead. Errors of the API server are ignored, because the
- * restarted Machine may run it.
+ * Waits until a restarted kubelet reports its Node as Ready. The Ready condition alone proves nothing, because it stays for about 50 s
+ * after a kubelet stops. So the kubelet must renew its lease and write the Node's status after `since`. If the status still looks older, as
+ * with a slow clock, it is trusted `statusWithinMs` after the renewal was seen. Ignores errors of the API server, which may run on the
+ * restarted Machine.
  */
 export async function waitForKubelet(
   clients: Clients,
@@ -41,7 +41,7 @@ export async function waitForKubelet(
 }
 
 /**
- * Checks that the kubelet has renewed its lease after `since` and that its Node is Ready; `missing` describes what is not so yet.
+ * Checks that the kubelet has renewed its lease after `since` and that its Node is Ready; `missing` describes the unmet condition.
  * `reportedAt` is the Node's last heartbeat in epoch milliseconds, or undefined until the lease is renewed.
  */
 async function whatIsMissing(

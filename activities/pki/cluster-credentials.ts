@@ -103,7 +103,8 @@ export function createCredentials(dependencies: {
     bootstrapKubeconfig: (uid, { server, ttlMinutes }) =>
       issue({
         uid,
-        // The user is named like that of a bootstrap token, "system:bootstrap:<token ID>", so that audit logs look as usual.
+        // The user name has the form that bootstrap tokens use, "system:bootstrap:<token ID>", so that audit logs show a usual kubeadm
+        // join.
         identity: { user: 'system:bootstrap:slipway', groups: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token'] },
         lifetime: { ttlMs: ttlMinutes * MINUTE_MS },
         // Only `kubeadm join` reads this kubeconfig, so it keeps kubeadm's default cluster name.

@@ -66,8 +66,8 @@ export async function joinInstallation(joining: Joining): Promise<void> {
   } catch (error) {
     if (error instanceof ForeignHostError) throw error;
     const [what, reason] = ['could not check that the provider hosts share their backups', String(error)];
-    // If the backup destination cannot be checked, only a new provider host's worker refuses to start. A known host may have clusters that
-    // need its worker.
+    // If the backup destination cannot be checked, the worker of a new provider host refuses to start. The worker of a known provider host
+    // only warns, because its clusters may need it.
     if (!hosts.includes(host)) throw new ForeignHostError(`${what}: ${reason}. Nothing was started. Start this worker again.`);
     joining.warn(what, { reason });
   }

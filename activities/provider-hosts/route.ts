@@ -122,7 +122,10 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       return present === undefined ? onEmptiest(hosts, 'previewManifest', request) : on(present, 'previewManifest', request);
     },
 
-    /** Prefers the host of the backed-up cluster, because only there can a worker see whether that cluster still serves. */
+    /**
+     * Checks the backup on the provider host of the backed-up cluster if possible, because only a worker there can tell whether that
+     * cluster is still running.
+     */
     async checkSource(request) {
       const hosts = await listHosts();
       if (!hasOthers(hosts)) return local.checkSource(request);

@@ -60,7 +60,8 @@ export async function compareWithCloud(context: PoolContext): Promise<void> {
   const at = now();
   try {
     const { machines } = await callProvisioner(pool, { kind: 'ListRequest', ...about(context, {}) }, signal);
-    // Counts machines as ordered if the store had their order before or after the list request, because orders change meanwhile.
+    // Reads the pool's orders again, because they may have changed while the provisioner listed its machines. A machine counts as ordered
+    // if either read has its order.
     const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
     if (after === undefined) return;
     const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
@@ -133,7 +134,7 @@ async function admit(order: Order, context: PoolContext): Promise<void> {
   const { machine } = order;
   const { setback: before, ...rest } = order;
   if (machine === undefined) throw new TypeError(`order ${order.id} is made, and has no machine`);
-  // A Machine may have claimed the host already if a worker was killed after adding it.
+  // Skips adding the host if a Machine has already claimed it, which happens if a worker was killed right after adding it.
   const isClaimed = (await inventory.listOf(order.cluster)).some(({ host }) => host.name === order.id);
   const admission = isClaimed ? ({ outcome: 'added' } as const) : await admitMachine(context, { pool, order, machine }, signal);
   if (admission.outcome === 'added') {

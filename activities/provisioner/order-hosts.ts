@@ -28,19 +28,23 @@ export async function requireHosts(inventory: Inventory, cluster: ClusterIdentit
   await Promise.all(discard.map((name) => discardHost(inventory, name, 'it makes room for another machine')));
   for (const pool of new Set([...wanted.values()].map((found) => found.pool))) {
     const specs = order.filter((each) => each.pool === pool).map(({ spec }) => ({ spec }));
-    // addOrders comes first, because decidePool orders spare machines for minMachines if it sees a use without orders.
+    // Stores the orders before recording that the cluster uses the pool. In between, decidePool would otherwise see a cluster without
+    // orders, and order extra machines to reach minMachines.
     await inventory.pools.addOrders(pool, cluster, specs);
     await inventory.pools.addUse(pool.name, cluster);
   }
   throw new HostsOrderedError(why);
 }
 
-/** Has the provisioner remove an ordered host as soon as no Machine claims it. No Machine gets it meanwhile. */
+/** Quarantines a host that a provisioner created, so that no new Machine gets it. The provisioner deletes it as soon as it is unclaimed. */
 export async function discardHost(inventory: Inventory, name: string, reason: string): Promise<void> {
   await setQuarantine(inventory, name, { at: Date.now(), actor: 'provisioner', reason });
 }
 
-/** Has the provisioner remove a machine that no cluster knows. Returns its pool; undefined if no pool has listed such a machine. */
+/**
+ * Asks a provisioner to delete a machine that it lists but that belongs to no cluster. Returns the pool's name, or undefined if no pool
+ * lists such a machine.
+ */
 export async function removeUnknown(inventory: Inventory, id: string): Promise<string | undefined> {
   const pool = (await inventory.pools.list()).find(({ listing }) => listing?.unknown.some(({ order }) => order === id) === true);
   if (pool === undefined || pool.orders.some((order) => order.id === id)) return pool?.name;

@@ -12,7 +12,10 @@ import type { SecretBox } from '../store/secret-box.ts';
 import { createSshKey, type SshKey } from '../store/ssh-keys.ts';
 import { encodeJson, parseJson } from '../store/store-json.ts';
 
-/** SSH keys of a machine that is not a host yet. `firstHostKey` travels in the user data; `hostKey` replaces it. */
+/**
+ * SSH keys of an ordered machine that is not in the inventory yet. The machine boots with `firstHostKey` from its cloud-init user data;
+ * Slipway then replaces that key with `hostKey`.
+ */
 export type OrderKeys = { readonly login: SshKey; readonly firstHostKey: SshKey; readonly hostKey: SshKey };
 
 type SavedPool = { readonly pool: ProvisionedPool; readonly savedAt: number };
@@ -121,7 +124,10 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
       await deleteAll(`pools/${pool}/wanted/${uid}/`);
       await store.delete(useKey(pool, uid));
     },
-    /** Records that a cluster waits for machines with this specification, so that those which are ready first are not removed as idle. */
+    /**
+     * Records that a cluster is waiting for machines with this specification, so that the first ready machines are not deleted as idle
+     * while the rest still boot.
+     */
     noteWanted: (pool: string, uid: string, { hash }: OrderSpec): Promise<void> =>
       put(`pools/${pool}/wanted/${uid}/${hash}.json`, { hash, at: now() } satisfies Wanted),
     listWanted: async (pool: string): Promise<readonly Wanted[]> => getAll(await store.list(`pools/${pool}/wanted/`), ''),

@@ -39,7 +39,10 @@ export async function tendPools(deps: Deps): Promise<void> {
 
 async function keepPools(deps: Deps): Promise<void> {
   const { inventory, store, records, signal, now, log, everyMs = 1_000 } = deps;
-  /** Running tasks, by pool and subject. An ended task stays until the next pass, so that outdated data cannot start it again. */
+  /**
+   * Running provisioner tasks, by pool and by what they work on. A finished task stays in the map until the next poll, because data read
+   * before it finished would start it again.
+   */
   const running = new Map<string, { readonly pool: string; readonly work: Promise<void> }>();
   const ended = new Set<string>();
   const start = (pool: string, subject: string, work: () => Promise<void>): void => {
@@ -99,8 +102,8 @@ async function keepPools(deps: Deps): Promise<void> {
 }
 
 /**
- * Returns a function that collects the input of decidePool. Idle times and the expiry of clusters' requests for machines count from now at
- * the earliest, because no cluster could renew its request while no worker ran.
+ * Returns a function that collects the input of decidePool. Timers for idle machines and for clusters' requests start no earlier than this
+ * call, because clusters could not renew their requests while no worker was running.
  */
 function createFactReader({ inventory, records, now }: Deps) {
   const began = now();

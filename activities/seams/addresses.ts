@@ -11,7 +11,7 @@ export type AllocationRequest = {
   readonly avoid: readonly string[];
   /** Port on which API servers listen inside the cluster's network. */
   readonly apiServerPort: number;
-  /** Endpoint as the manifest gives it. Only set where Machines are hosts. */
+  /** API endpoint from the manifest. Only set for clusters that run on hosts of the inventory. */
   readonly endpoint?: DesiredEndpoint;
   /** Address and SSH port of the first control-plane Machine. Its address is the API endpoint if the manifest names none. */
   readonly firstPlace?: MachinePlace;
@@ -21,7 +21,7 @@ export type PlacesRequest = {
   readonly cluster: ClusterIdentity;
   readonly names: readonly string[];
   readonly others?: readonly string[];
-  /** What each Machine requires of its host, by the Machine's name. Only set where Machines are hosts. */
+  /** What each Machine requires of its host, by the Machine's name. Only set for clusters that run on hosts of the inventory. */
   readonly hosts?: HostRequests;
   /** Endpoint of a new cluster. Hosts that it names for the load balancer are not used for Machines. */
   readonly endpoint?: DesiredEndpoint;
@@ -33,7 +33,7 @@ export interface Addresses {
   allocate(request: AllocationRequest, signal: AbortSignal): Promise<ClusterAllocation>;
   /**
    * Claims an SSH port or a host for each Machine in `names`; an existing claim is kept. `others` names all other Machines of the cluster.
-   * Claims for Machines in neither list are released, because they come from an attempt whose answer was lost.
+   * Releases claims for Machines in neither list: they are left over from an attempt whose result never reached the workflow.
    */
   claimPlaces(request: PlacesRequest): Promise<MachinePlaces>;
   /**

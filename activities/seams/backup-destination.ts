@@ -33,7 +33,7 @@ export interface BackupDestination {
   list(prefix: string, signal: AbortSignal): Promise<readonly StoredObject[]>;
   /** Deletes an object. Succeeds if there is no such object. */
   delete(key: string, signal: AbortSignal): Promise<void>;
-  /** Removes incomplete uploads that began before that time (epoch milliseconds). Returns how many it removed. */
+  /** Removes incomplete uploads that started earlier than `before` (epoch milliseconds). Returns how many it removed. */
   removeAbandoned(before: number, signal: AbortSignal): Promise<number>;
   locate(key: string): Promise<ObjectLocation>;
 }

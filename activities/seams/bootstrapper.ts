@@ -33,7 +33,9 @@ export interface Bootstrapper {
   writeFile(target: SshTarget, file: RemoteFile, signal: AbortSignal): Promise<void>;
   /** Returns the cores and the memory that the Machine's kernel reports; undefined if the Machine is simulated. */
   readSize(target: SshTarget, signal: AbortSignal): Promise<HostSize | undefined>;
-  /** Replaces the EncryptionConfiguration of the Machine's API server, whose URL is `server`, and resolves when that has loaded it. */
+  /**
+   * Replaces the EncryptionConfiguration on the Machine, and resolves when its API server, at the URL `server`, has loaded the new file.
+   */
   loadEncryption(target: SshTarget, request: { readonly config: string; readonly server: string }, signal: AbortSignal): Promise<void>;
   /** Shuts the Machine's API server down gracefully and keeps the kubelet from starting it again. */
   stopApiServer(target: SshTarget, signal: AbortSignal): Promise<CommandResult>;
@@ -61,8 +63,8 @@ export interface Bootstrapper {
   /** Returns the last warnings in the Machine's system journal, oldest first. */
   journal(target: SshTarget, signal: AbortSignal): Promise<readonly string[]>;
   /**
-   * True if this stage of kubeadm has started on the Machine, and `run` would only attach to it or return its result. Its input files must
-   * not be written again then, because the stage may have changed them.
+   * True if this stage of kubeadm has already started on the Machine, so that `run` would only attach to it or return its result. Callers
+   * must not rewrite the stage's input files then, because kubeadm may have changed them.
    */
   hasBegun(
     target: SshTarget,
@@ -85,8 +87,8 @@ export interface Bootstrapper {
   /** Returns when the serving certificate of the Machine's API server expires, in epoch milliseconds. */
   certificatesExpireAt(target: SshTarget, signal: AbortSignal): Promise<number>;
   /**
-   * Resets the Machine to its state before kubeadm, without changing etcd's member list. From then on no stage counts
-   * as run. `step` identifies the workflow step: each step resets once.
+   * Resets the Machine to its state before kubeadm, without changing etcd's member list. Afterwards all stages of kubeadm can run again.
+   * The reset runs once for each value of `step`, which identifies the workflow step.
    */
   reset(
     target: SshTarget,

@@ -8,8 +8,7 @@ export type SshTarget = {
   /** Login name. Every user except root needs sudo without a password. */
   readonly user: string;
   /**
-   * The host's public SSH key line, for a host that existed before it became a Machine. If undefined, the key that the
-   * store holds for the Machine is expected.
+   * Public SSH host key to expect from a host of the inventory. If undefined, Slipway expects the key that it generated for the Machine.
    */
   readonly hostKey?: string;
 };
@@ -32,7 +31,10 @@ export type DurableCommand = {
   readonly generation: number;
   /** POSIX shell script, run as root. Must not contain secrets; pass those with writeFiles. */
   readonly script: string;
-  /** Names of the durable commands that this command reverts, as a reset does a join. Once it starts, they count as never run. */
+  /**
+   * Names of the durable commands that this command undoes; a reset undoes a join, for example. Once this command starts, the Machine
+   * forgets their results, so that they can run again.
+   */
   readonly undoes?: readonly string[];
   readonly timeoutSeconds: number;
 };
@@ -45,7 +47,7 @@ export type RemoteFile = {
   /** Owner and group of the file. Defaults to "root:root". */
   readonly owner?: string;
   readonly append?: boolean;
-  /** True for bootstrap data that is written only once, because later commands may have changed the file. */
+  /** True for a bootstrap file that a retry must not write again, because commands on the Machine may have changed it since. */
   readonly once?: true;
 };
 
@@ -61,9 +63,9 @@ export interface CommandRunner {
   /** Runs a command on a Machine and resolves with any exit code. Rejects only if the command's outcome is unknown. */
   run(target: SshTarget, script: string, options: RunOptions): Promise<CommandResult>;
   /**
-   * Attaches to the command if it runs. Returns the stored result if it has ended successfully, or has failed in the
-   * same step generation (the thousands of `generation`). If it failed in an earlier step generation, starts the
-   * command anew. `onOutput` receives complete lines while the command runs.
+   * Runs a command that survives lost connections, or attaches to it if it is running. If it has already succeeded, returns the stored
+   * result. A stored failure is returned only to attempts of the same step generation (`generation` / 1000, rounded down); a later step
+   * generation runs the command again. `onOutput` receives complete lines while the command runs.
    */
   runDurable(
     target: SshTarget,

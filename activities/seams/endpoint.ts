@@ -5,7 +5,7 @@ export type Backend = { readonly name: string; readonly address: string; readonl
 
 export type BackendState = Backend & {
   readonly state: 'up' | 'down' | 'maintenance';
-  /** Load balancer hosts that do not have this backend while other hosts of the load balancer do. */
+  /** Hosts of the load balancer whose HAProxy lacks this backend, although another host has it. */
   readonly missingOn?: readonly string[];
 };
 

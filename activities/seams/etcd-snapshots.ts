@@ -12,8 +12,8 @@ export type SnapshotRequest = {
 
 export type TakenSnapshot = {
   readonly etcd: SnapshotFacts;
-  /** Size and checksum of the tar archive with the requested files. */
-  readonly files: { readonly bytes: number; /** SHA-256 of the snapshot, in hexadecimal. */ readonly sha256: string };
+  /** Size and hexadecimal SHA-256 of the tar archive with the requested files. */
+  readonly files: { readonly bytes: number; readonly sha256: string };
 };
 
 export type SnapshotPart = 'etcd-snapshot.db' | 'control-plane-files.tar';

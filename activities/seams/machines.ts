@@ -51,8 +51,8 @@ export interface Machines {
     signal: AbortSignal,
   ) => Promise<void>;
   /**
-   * Puts the software of this version beside the one that the Machine runs, for an upgrade in place. Undefined for
-   * providers whose Machines need none.
+   * Copies the software of a Kubernetes version to a Machine without activating it, to prepare an upgrade in place. Undefined for providers
+   * whose Machines need no such copy.
    */
   readonly stage?: Machines['install'];
   /**

@@ -11,8 +11,8 @@ import type { NodeMaintenance } from './node-maintenance.ts';
 import type { WorkloadCluster } from './workload-cluster.ts';
 
 /**
- * Machines, load balancer, addresses and images of one provider. A new provider whose Machines are reached over SSH
- * only implements this.
+ * Machines, load balancer, addresses and images of one provider. A new provider whose Machines are reached over SSH needs to implement
+ * nothing else.
  */
 export type Infrastructure = {
   readonly machines: Machines;
@@ -24,8 +24,8 @@ export type Infrastructure = {
 };
 
 /**
- * Everything that acts on the Machines of one provider and on their Kubernetes. The table in workers/providers.ts has
- * an entry for each provider.
+ * A complete provider: its infrastructure, plus access to kubeadm, etcd and the Kubernetes API on its Machines. workers/providers.ts lists
+ * all providers.
  */
 export type Provider = Infrastructure & {
   readonly runner: CommandRunner;

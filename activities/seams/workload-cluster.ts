@@ -15,7 +15,7 @@ export type ApiAccess = {
   readonly server: string;
 };
 
-/** Addresses and identity of a cluster that the store may not know. */
+/** What is needed to check whether a cluster's API server still answers, even if the store has no record of the cluster. */
 export type Whereabouts = {
   readonly uid: string;
   /** Possible URLs of its API server, "https://172.30.4.2:6443". All of them are tried. */
@@ -85,9 +85,8 @@ export interface WorkloadCluster {
   /** Applies the objects in this order with server-side apply, as field manager "slipway". */
   apply(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<void>;
   /**
-   * Creates the objects that are missing. With 'Reconcile' also updates existing ones.
-   * @throws DeliveryError or ObjectsNotAcceptedError if an object could not be created. Their messages do not contain
-   * the object's content.
+   * Creates the missing objects of a ClusterResourceSet. With the strategy 'Reconcile', also updates existing ones.
+   * @throws DeliveryError or ObjectsNotAcceptedError if an object could not be created. Their messages do not contain the object's content.
    */
   deliver(
     access: ApiAccess,

@@ -43,7 +43,7 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
         await send('restartServices', at(target), signal);
         return succeeded;
       } catch (error) {
-        // A service that does not start is reported by the exit code, as systemctl does.
+        // Turns an injected fault into exit code 1, which is how systemctl reports a service that does not start.
         if (!(error instanceof SimulatedRefusalError) || error.name !== 'InjectedFaultError') throw error;
         return { exitCode: 1, stdout: '', stderr: error.message };
       }

@@ -76,7 +76,7 @@ export async function longPoll<Result>(
   }
 }
 
-/** Returns the fields with which a request names the Machine of this target. */
+/** Returns the cluster UID and Machine name that identify an SSH target in requests to the simulator. */
 export function at(target: SshTarget) {
   return { cluster: target.clusterUid, machine: target.machine };
 }

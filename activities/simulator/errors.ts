@@ -25,7 +25,7 @@ export class NotSimulatedError extends Error {
   }
 }
 
-/** Returns false if the simulator refuses the call with an error of this name. */
+/** Returns true if a call to the simulator succeeds, and false if it fails with the error named `refusal`. Rethrows other errors. */
 export async function succeeds(call: Promise<unknown>, refusal: string): Promise<boolean> {
   try {
     await call;

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { bringsNetwork } from '../../api/delivered-objects.ts';
 
 /**
- * Folder in which flannel stores its subnet lease. A Machine then sets up its Pod network itself
- * (slipway-pod-network.path in its image).
+ * Folder in which flannel stores its subnet lease. Once the lease is there, a real Machine sets up its Pod network (systemd unit
+ * slipway-pod-network.path).
  */
 const leaseFolder = '/run/flannel';
 
@@ -14,7 +14,7 @@ const daemonSet = z.object({
   spec: z.object({ template: z.object({ spec: z.object({ volumes: z.array(volume) }) }) }),
 });
 
-/** True if this Kubernetes object brings a Pod network, which makes Nodes Ready: Slipway's own add-on or another one. */
+/** True if this Kubernetes object installs a Pod network, Slipway's flannel or any other. Simulated Nodes need one to become Ready. */
 export function makesNodesReady(value: unknown): boolean {
   const object = anyObject.safeParse(value).data;
   if (object !== undefined && bringsNetwork(object)) return true;

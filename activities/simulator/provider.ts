@@ -81,7 +81,7 @@ function createSimulatedEndpoint({ send }: SimulatorClient): Endpoint {
   };
 }
 
-/** Simulated Machines run no images. */
+/** Creates the simulator's image operations, which load nothing because simulated Machines run no containers. */
 function createSimulatedImages({ send }: SimulatorClient): Images {
   return {
     /** Accepts every version. Contacts the simulator, so that no cluster is admitted while it does not run. */

@@ -63,10 +63,10 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
     return result;
   };
 
-  /** Runs a script that may take any time, as long as data flows. */
+  /** Runs a script that streams data to or from a Machine. It has no total timeout, and only times out if no data flows. */
   const transfer = (target: SshTarget, script: string, request: Pick<Collected, 'signal' | 'stdinRest' | 'onStdout'>) =>
     pool.use(target, { signal: request.signal, timeoutMs: limits.connectTimeoutMs }, (connection) => {
-      // The script is sent without input of its own, so that it reads `stdinRest`, which follows it on standard input.
+      // Passes no `input` to frameScript, so that the script reads the stream `stdinRest` directly from the SSH session's standard input.
       const framed = frameScript({ user: target.user, script });
       return collect(connection, { target, ...framed, ...request, timeoutMs: limits.silenceMs, timeoutFrom: 'last-output' });
     });

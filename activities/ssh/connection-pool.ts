@@ -67,7 +67,8 @@ export function createConnectionPool({ keys, limits, log }: PoolOptions): Connec
   };
 
   const entryOf = (target: SshTarget): Entry => {
-    // Keyed by address and Machine UID, because a port can pass to another Machine, and a Machine can get another port.
+    // SSH connections are cached by both address and Machine UID, because a port can be reassigned to another Machine, and a Machine can
+    // move to another port.
     const key = [target.clusterUid, target.machineUid, target.host, target.port].join(' ');
     const known = entries.get(key);
     if (known !== undefined) {

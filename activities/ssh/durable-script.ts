@@ -43,8 +43,8 @@ export function renderDurableScript(command: DurableCommand, directory = OPERATI
 }
 
 /**
- * Returns a script that prints the latest started generation of an operation and its state, "12001 failed" or "12001
- * running". It prints nothing if the operation never started.
+ * Returns a script that prints the generation and state of a durable command's latest start, such as "12001 failed" or "12001 running". The
+ * script prints nothing if the command never started.
  */
 export function lastStartScript(operation: string): string {
   return `cd ${OPERATIONS_DIRECTORY} 2>/dev/null && [ -e .lock ] || exit 0

@@ -15,7 +15,7 @@ export type DurableStatus = {
 /** Exit code for a timeout, as timeout(1) returns it. */
 const EXIT_TIMED_OUT = 124;
 
-/** Parses the status file that a durable command leaves on a Machine. Returns undefined if the text is not one. */
+/** Parses the status file that a durable command leaves on a Machine. Returns undefined if the text has another format. */
 export function parseDurableStatus(text: string): DurableStatus | undefined {
   const [verdict] = text.trim().split('\n');
   if (verdict !== 'succeeded' && verdict !== 'failed' && verdict !== 'vanished') {
@@ -33,8 +33,8 @@ type EndedCommand = {
 };
 
 /**
- * Returns the command's result. The exit code is 124 after a timeout and 128 + n after signal n. What the exit code
- * cannot express is appended to stderr as a last line.
+ * Converts a durable command's systemd status into a command result. The exit code is 124 after a timeout and 128 + n after signal n.
+ * Details that an exit code cannot express are appended to stderr as a last line.
  */
 export function toCommandResult({ status, stdout, stderr, timeoutSeconds }: EndedCommand): CommandResult {
   const note = (text: string): string => `${stderr}${stderr === '' || stderr.endsWith('\n') ? '' : '\n'}slipway: ${text}\n`;

@@ -164,8 +164,7 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
   try {
     connection.client.exec(request.command, (error, opened) => {
       if (settled) {
-        // exec was aborted or timed out before the session opened. The command has received no script, so it does
-        // nothing.
+        // The caller aborted or timed out before the SSH session opened. Closing the session is safe, because no script was sent yet.
         if (error === undefined) {
           discard(opened);
         }

@@ -1,8 +1,8 @@
 const maxLineLength = 400;
 
 /**
- * Returns the last `count` lines of a command's output that are not blank, without trailing white space, each cut after
- * `maxLineLength` characters. Does not remove secrets; the classes of errors do that.
+ * Returns the last `count` non-blank lines of a command's output, trimmed at the end and cut after `maxLineLength` characters. Does not
+ * remove secrets; the error classes that quote the output do that.
  */
 export function lastLines(text: string, count: number): string {
   return text

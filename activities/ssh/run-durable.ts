@@ -21,7 +21,7 @@ type RunDurableRequest = {
    * few seconds.
    */
   readonly silenceMs: number;
-  /** Folder in which the Machine keeps the command's state; undefined: the usual one. */
+  /** Folder in which the Machine keeps the state of durable commands. Defaults to OPERATIONS_DIRECTORY. */
   readonly directory: string | undefined;
 };
 

@@ -61,7 +61,7 @@ export async function waitForSsh({ runner, target, signal, timeoutMs, onProgress
   }
 }
 
-/** Returns whether a booting Machine still waits for systemd or containerd, as text for the user. Undefined means that it is ready. */
+/** Returns what a booting Machine is still waiting for, systemd or containerd, as text for the user. Undefined if the Machine is ready. */
 function whatIsMissing(stdout: string): string | undefined {
   const stateOf = (unit: string): string => new RegExp(`^${unit}=(.+)$`, 'm').exec(stdout)?.[1] ?? 'unknown';
   const [systemd, containerd] = [stateOf('systemd'), stateOf('containerd')];

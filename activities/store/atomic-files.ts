@@ -90,7 +90,7 @@ async function withTemporary<T>(write: FileWrite, finish: (made: string) => Prom
   }
 }
 
-/** Runs `write`, and creates the folder only if that fails because it is missing. Most folders exist. */
+/** Runs `write`. If that fails because the folder is missing, creates the folder and retries. This saves a mkdir for most writes. */
 export async function intoFolder<T>(folder: string, write: () => Promise<T>): Promise<T> {
   try {
     return await write();

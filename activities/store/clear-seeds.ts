@@ -30,8 +30,8 @@ async function isUsed({ records, clusters }: SeedDeps, { name, uid }: ClusterSee
 }
 
 /**
- * Ends an attempt to create a cluster from a backup. If the cluster exists, assigns the name to it; otherwise deletes the secrets that were
- * stored for it.
+ * Ends an attempt to create a cluster from a backup. If the cluster was created, registers its name in the store. Otherwise deletes the
+ * secrets that were stored for it.
  */
 export async function concludeSeed(
   { seeds, records, secrets, now }: Pick<SeedDeps, 'seeds' | 'records' | 'secrets' | 'now'>,

@@ -31,7 +31,7 @@ const entrySchema = z.looseObject({
   phases: z.array(phaseSchema).exactOptional(),
 });
 
-/** Number of bytes at the journal's end that an append searches for duplicates, in addition to twice the size of its own entries. */
+/** To skip duplicates, an append searches the end of a cluster's journal: this many bytes plus twice the size of the new entries. */
 const SEARCHED_BYTES = 32 * 1024;
 
 /**

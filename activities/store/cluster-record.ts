@@ -15,14 +15,11 @@ export type ClusterRecord = {
   readonly identity: ClusterIdentity;
   /** Specification of the cluster. Contains references instead of secrets. */
   readonly desired: DesiredCluster;
-  /** Revision of `desired`, 1 for the first manifest. */
+  /** Revision number of the cluster's specification (`desired`); 1 for the first manifest. */
   readonly revision: number;
   readonly allocation?: ClusterAllocation;
   readonly machines: readonly Machine[];
-  /**
-   * State to keep besides manifest and Machines, such as pauses and settings made by commands. Undefined if there is
-   * none.
-   */
+  /** Cluster state that is not in the manifest, such as pauses and settings made with CLI commands. Undefined if there is none. */
   readonly standing?: Standing;
   /** When the cluster was created, in epoch milliseconds of workflow time. */
   readonly createdAt: number;

@@ -32,7 +32,7 @@ export type ClusterRecords = {
   list(): Promise<readonly ClusterRecord[]>;
   /** Lists the live clusters whose records have alerts, without reading the others. */
   listAlerted(): Promise<readonly ClusterRecord[]>;
-  /** Returns the UID of this name, and reserves a new one if there is none; see cluster-names.ts. */
+  /** Returns the UID reserved for this cluster name. Reserves a new UID if there is none or if its cluster was deleted. */
   reserveUid(name: string): Promise<string>;
   /** Assigns the name to a cluster whose UID was generated elsewhere. No other live cluster may have this name. */
   takeName(name: string, uid: string): Promise<void>;
@@ -50,7 +50,7 @@ export type ClusterRecords = {
   listRevisions(uid: string): Promise<readonly ClusterRevision[]>;
   markDeleted(uid: string, at: number): Promise<void>;
   isDeleted(uid: string): Promise<boolean>;
-  /** Appends entries and returns the new ones. A call can be repeated, because readJournal returns each ID once. */
+  /** Appends entries to a cluster's journal and returns those that were new. Safe to retry, because readJournal drops duplicate IDs. */
   appendJournal(uid: string, ...entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]>;
   readJournal(uid: string): Promise<readonly JournalEntry[]>;
 };
@@ -176,7 +176,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
  */
 async function assertSameContent(store: Store, key: string, bytes: Uint8Array): Promise<void> {
   const existing = await store.get(key);
-  // A missing key is no conflict: saving a later version of the record has deleted it.
+  // A missing key is no conflict: a writer has saved a later version of the record meanwhile, and deleted this one.
   if (existing === undefined || isDeepStrictEqual(parseJson(existing), parseJson(bytes))) return;
   throw new RecordConflictError(
     `${key} exists with other content: two writers used the same version. Nothing was changed. Look for a second workflow or installation that manages this cluster.`,

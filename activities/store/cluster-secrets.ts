@@ -46,18 +46,17 @@ export type ClusterSecrets = {
   /** Returns the encryption keys for Kubernetes Secrets and the seed that they are derived from, for a backup. */
   listSecretsKeys(uid: string): Promise<NonNullable<BackupSecrets['secretsKeys']>>;
   /**
-   * Stores a secret text of a manifest and returns a reference "UID/fingerprint", which workflows use instead. The same
-   * text always gets the same reference, so an unchanged manifest stays unchanged. `kept` is 'delivered' for objects of
-   * a ClusterResourceSet: they may have hundreds of KiB and never reach a Machine's commands, so listInterned leaves
-   * them out.
+   * Stores a secret text of a manifest and returns a reference "UID/fingerprint", which workflows use instead. The same text always gets
+   * the same reference, so an unchanged manifest stays unchanged. Pass 'delivered' for objects of a ClusterResourceSet, so that command
+   * output is not searched for them: they may have hundreds of KiB and never reach a Machine's commands.
    * @throws ClusterDeletedError
    */
   internSecret(uid: string, plain: string, kept?: 'delivered'): Promise<string>;
-  /** Returns the reference that the text would get, without storing it. */
+  /** Returns the reference that internSecret would return for this secret text, without storing anything. */
   referenceTo(uid: string, plain: string): string;
-  /** Returns the text of a reference. @throws SecretNotFoundError */
+  /** Returns the secret text that a reference stands for. @throws SecretNotFoundError */
   resolveSecret(ref: string): Promise<string>;
-  /** Lists the cluster's secret texts that must be removed from command output. Leaves out 'delivered' ones. */
+  /** Lists the cluster's secret texts that must be removed from command output. Leaves out the objects of ClusterResourceSets. */
   listInterned(uid: string): Promise<readonly string[]>;
   /** Returns all secret texts of the cluster's manifests by their references, for a backup. */
   listReferenced(
@@ -113,8 +112,8 @@ export function createClusterSecrets(dependencies: {
     ensureSshKey,
     listSecretsKeys,
     async ensureSecretsKeys(uid, number) {
-      // Derives each key from a seed that no Machine gets. A store that was restored from an older backup then makes the same key
-      // again, and can still read the newer backups.
+      // Derives each encryption key for Secrets from a seed that no Machine gets. A store that was restored from an older backup then
+      // derives the same keys again, so the Secrets in newer backups stay readable.
       const seed = await values.ensure(uid, keyOf(uid, 'secrets-keys', 'seed'), () => randomBytes(32).toString('base64'));
       const make = (): string => createHmac('sha256', Buffer.from(seed, 'base64')).update(String(number)).digest('base64');
       if (number > 0) await values.ensure(uid, keyOf(uid, 'secrets-keys', String(number)), make);

@@ -28,7 +28,7 @@ export async function copyStore(from: Place, openDestination: () => Promise<Plac
   if (leftovers.length > 0 && (leftovers.includes(IDENTITY_KEY) || (await readCopyMark(to.values))?.store !== id)) {
     throw new StoreCopyError(`${to.shown} is not empty: name a new directory, or a database without a store`);
   }
-  // The copy's timestamp must be later than its source's, even if this host's clock is behind.
+  // If the source store is itself a copy, the new copy gets a later timestamp than the source, even if this host's clock is behind.
   const at = Math.max(now, ((await readCopyMark(from.values))?.at ?? 0) + 1);
   await to.values.put(COPY_KEY, encodeJson({ store: id, at }));
   await inBatches(await listContent(to.values), AT_ONCE, (key) => to.values.delete(key));
@@ -37,7 +37,7 @@ export async function copyStore(from: Place, openDestination: () => Promise<Plac
     if (value !== undefined) await to.values.put(key, value);
   });
 
-  // Reads the source again, which shows whether a worker has written to it meanwhile.
+  // Compares the copy with a fresh read of the source store, to detect a worker that wrote to the source during the copy.
   const [source, copy] = await Promise.all([measure(from.values), measure(to.values)]);
   if (source.digest !== copy.digest) {
     throw new StoreCopyError(

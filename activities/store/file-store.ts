@@ -76,10 +76,9 @@ function createFileOperations(data: string, temporary: string): StoreValues {
 }
 
 /**
- * Appends a line with a single write call on a file opened with O_APPEND. Local file systems lock the file during the
- * call, so lines never mix, and a killed process leaves no lock behind. A full disk or kill -9 can still cut a line
- * short. Its append has failed then, and the next one starts on a new line. A line that is just being written looks cut
- * short too, which is why empty lines occur.
+ * Appends a line with a single write call on a file opened with O_APPEND. Local file systems lock the file during the call, so lines never
+ * mix, and a killed process leaves no lock behind. A full disk or kill -9 can still truncate a line, so an append first adds a newline if
+ * the file does not end in one. If another process is just writing, that adds a harmless empty line.
  */
 async function appendWholeLine(path: string, line: string): Promise<void> {
   await using file = await intoFolder(dirname(path), () => open(path, 'a+', 0o600));

@@ -7,7 +7,7 @@ export type KeySource =
   | {
       readonly kind: 'file';
       readonly path: string;
-      /** Whether a new store may create the key file. Only true for the default path, because another may not be mounted yet. */
+      /** Whether a new store may create its key file. Only true for the default path, because a custom path may be on an unmounted disk. */
       readonly create: boolean;
     }
   | { readonly kind: 'environment'; readonly text: string }
@@ -16,7 +16,7 @@ export type KeySource =
 const COMMAND_TIMEOUT_MS = 60_000;
 
 /**
- * Returns the key, or undefined if its file does not exist.
+ * Reads the store's encryption key from a file, the environment or a command. Returns undefined if the file does not exist.
  * @throws StoreKeyFileError
  */
 export async function readKey(source: KeySource): Promise<StoreKey | undefined> {

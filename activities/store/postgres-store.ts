@@ -49,7 +49,7 @@ const APPEND = `
   with created as (insert into slipway_values values ($1, '') on conflict do nothing)
   insert into slipway_lines (key, line) values ($1, $2)`;
 
-/** "~" sorts after every character of a key. */
+/** SQL query for the keys with the prefix $1. "~" is the upper bound, because it sorts after every character that a key may contain. */
 const LIST = `select key from slipway_values where key >= $1 and key < $1 || '~' order by key`;
 
 type ValueRow = { readonly value: Buffer; readonly lines: Buffer | null };
@@ -81,7 +81,7 @@ export async function openPostgresValues(
     try {
       return (await pool.query<Row>(text, values)).rows;
     } catch (error) {
-      // The error has no cause, because PostgreSQL's details can quote a row.
+      // Does not attach PostgreSQL's error as `cause`, because its details can quote a row of the store.
       throw new StoreUnavailableError(`cannot ${action} the store in ${shown}: ${reasonOf(error)}`);
     }
   };
@@ -126,7 +126,10 @@ export async function openPostgresValues(
   };
 }
 
-/** Appended lines begin on a new line, because a value that was copied from a directory may end in a truncated one. */
+/**
+ * Joins a stored value and its appended lines. Inserts a newline if the value lacks one, because a value that was copied from a file store
+ * may end in a truncated line.
+ */
 function joinLines([row]: readonly ValueRow[]): Uint8Array | undefined {
   if (row?.lines == null) return row?.value;
   const isTruncated = row.value.length > 0 && row.value.at(-1) !== 0x0a;

@@ -7,15 +7,17 @@ import type { StoreKey } from './store-key.ts';
 export type SecretBox = {
   /** Public key with which the CLI seals secrets (see api/secrets/sealed-box.ts). */
   readonly publicKey: string;
-  /** `context` is the value's store key. A value that was copied to another key cannot be decrypted there. */
+  /**
+   * Encrypts a value and binds it to `context`, its path in the store. A value that is copied to another path cannot be decrypted there.
+   */
   encrypt(plain: Uint8Array | string, context: string): Uint8Array;
   /** @throws SecretBoxError */
   decrypt(box: Uint8Array, context: string): Buffer;
   /** @throws SealedBoxError */
   unseal(sealed: string, context: string): Uint8Array;
   /**
-   * Returns 64 hex digits that are the same for the same content. They depend on the store's key, so that nobody
-   * without it can check guesses, as would be possible with a plain hash.
+   * Returns a keyed hash of the content, as 64 hex digits. Unlike a plain hash, it cannot be used to test guesses of a secret without the
+   * store's encryption key.
    */
   fingerprint(plain: Uint8Array | string): string;
 };

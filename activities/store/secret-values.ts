@@ -28,14 +28,15 @@ export function createSecretValues(store: Store, box: SecretBox) {
   };
   return {
     load,
-    /** Returns the texts whose keys start with `prefix`, by the rest of their keys. */
+    /** Decrypts all secrets whose store keys start with `prefix`. The result is indexed by the store key without that prefix. */
     async list(prefix: string): Promise<Readonly<Record<string, string>>> {
       const keys = await store.list(prefix);
       return Object.fromEntries(await Promise.all(keys.map(async (key) => [key.slice(prefix.length), await load(key)] as const)));
     },
     /**
-     * Returns the stored value, or stores and returns the result of `make`. Parallel callers all get the value that was
-     * stored first. @throws ClusterDeletedError
+     * Returns the secret under this store key. If there is none, stores and returns the result of `make`. Parallel callers all get the
+     * value that was stored first.
+     * @throws ClusterDeletedError
      */
     async ensure(uid: string, key: string, make: () => Promise<string> | string): Promise<string> {
       await assertNotDeleted(store, uid);

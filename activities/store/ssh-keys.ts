@@ -14,7 +14,7 @@ export type SshHostKey = SshKey & {
 
 const KEY_TYPE = 'ssh-ed25519';
 const MAGIC = 'openssh-key-v1\0';
-/** Number of bytes to a multiple of which OpenSSH's format pads an unencrypted key. */
+/** OpenSSH's file format pads an unencrypted private key to a multiple of this many bytes. */
 const BLOCK_BYTES = 8;
 const PEM_COLUMNS = 70;
 
@@ -29,7 +29,7 @@ export function createSshKey(comment: string): SshKey {
   const { d: seed = '', x: point = '' } = privateKey.export({ format: 'jwk' });
   const publicPoint = Buffer.from(point, 'base64url');
   const publicBlob = Buffer.concat([field(KEY_TYPE), field(publicPoint)]);
-  // The format contains this random number twice. In encrypted files this shows whether the passphrase is right.
+  // OpenSSH's key format contains this random number twice. After decrypting a key, ssh compares the two to check the passphrase.
   const check = randomBytes(4);
   const secret = Buffer.concat([
     check,

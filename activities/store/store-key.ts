@@ -96,7 +96,7 @@ export function decodeKey(origin: string, content: string): StoreKey {
     if (sealingPrivateKey.asymmetricKeyType !== 'x25519') throw new TypeError('not an X25519 key');
     return { keyId: key.keyId, encryptionKey: createSecretKey(key.encryptionKey, 'base64'), sealingPrivateKey };
   } catch {
-    // The error has no cause, because the parsers' messages quote the file's content.
+    // Does not attach the parser's error as `cause`, because its message quotes the content of the key file.
     throw new StoreKeyFileError(
       `${origin} contains no valid store key. Nothing was changed. Restore it from a backup: a new key cannot read the secrets that are already stored.`,
     );

@@ -15,7 +15,7 @@ export function assertStoreKey(key: string): void {
 }
 
 /**
- * Checks a prefix. It may end anywhere within a key, so its last part may be empty or consist of dots.
+ * Validates a prefix of store keys. A prefix may end anywhere within a key, so its last part may be empty or consist of dots.
  * @throws StoreKeyError
  */
 export function assertStorePrefix(prefix: string): void {
@@ -31,8 +31,8 @@ export function assertOneLine(key: string, line: string): void {
 }
 
 /**
- * Returns the key of a value that belongs to one cluster. An empty last part makes it a prefix. Refuses parts with a
- * slash, because they would point to other keys.
+ * Returns the store key "clusters/UID/…" for a value of one cluster. An empty last part yields a prefix for listing. Refuses parts with a
+ * slash, because they could address other keys.
  */
 export function clusterKey(uid: string, ...path: readonly string[]): string {
   if (!UID.test(uid)) {

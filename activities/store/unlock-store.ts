@@ -38,7 +38,8 @@ export async function unlockStore(store: Store, source: KeySource): Promise<Secr
   const mark = recorded ?? (await readJson(store, MARK_KEY, markSchema)) ?? own;
   if (mark.fingerprint === own.fingerprint) return box;
   if (!madeFile) throw other([mark.keyId]);
-  // A worker on another host has registered its key first. The key generated here has encrypted nothing, so it is deleted.
+  // A worker on another host has registered its encryption key first. Deletes the key file that this worker just generated, which has not
+  // encrypted anything yet.
   await removeFile(source.path);
   throw refusal([mark.keyId], `${describeSource(source)} does not exist`);
 }

@@ -18,7 +18,7 @@ import type { BackupFailure } from '../../domain/backup/backup-health.ts';
 import type { BackupScheduleView, ScheduleSource } from '../../domain/backup/backup-view.ts';
 import { isPauseOfPerson } from '../../domain/backup/pause-of-person.ts';
 
-/** How to start a backup workflow. The worker provides this, because activities must not import workflows. */
+/** Workflow type, task queue and IDs for starting backups. The worker passes them in, because activities must not import workflows. */
 export type BackupStart = {
   readonly workflowType: string;
   readonly taskQueue: string;

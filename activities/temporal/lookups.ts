@@ -46,7 +46,8 @@ export function createStepLookup(client: WorkflowClient) {
       const status = (await ifFound(handle.describe()))?.status.name;
       if (status === 'RUNNING') return undefined;
       const report = status === 'COMPLETED' ? await ifFound(handle.result()) : undefined;
-      // A report of another generation comes from an earlier run of the step. The requested run never started, so it counts as cancelled.
+      // A report with another generation comes from an earlier run of the step. The requested run then never started, and counts as
+      // cancelled.
       return report?.generation === generation ? report : { stepId, generation, outcome: { kind: 'cancelled' }, phases: [] };
     },
   };

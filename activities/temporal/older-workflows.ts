@@ -12,7 +12,10 @@ type HistoryEvent = NonNullable<NonNullable<HistoryPage['history']>['events']>[n
 export type OlderWorkflow = { readonly workflowId: string; readonly runId: string; readonly type: string };
 export type OlderWorkflows = ReturnType<typeof createOlderWorkflows>;
 
-/** How to start workflows of this version. The worker provides this, because activities must not import workflows. */
+/**
+ * Task queue and search attributes for restarting older workflows on this Slipway version. The worker passes them in, because activities
+ * must not import workflows.
+ */
 export type TakeOverStart = {
   readonly isOlder: (taskQueue: string) => boolean;
   readonly taskQueue: string;
@@ -115,8 +118,8 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
 }
 
 /**
- * Returns the payloads that may contain the cluster's state: the run's input, or that of a recording activity.
- * Undefined for other events.
+ * Returns the payloads of a history event that may contain the cluster's state: the input of the workflow run, or of the activity that
+ * records the cluster. Undefined for other events.
  */
 function recordedPayloads({
   activityTaskScheduledEventAttributes: scheduled,

@@ -1,7 +1,7 @@
 import type { WorkflowClient } from '@temporalio/client';
 import { historyToJSON } from '@temporalio/common/proto-utils';
 
-/** `status` is Temporal's name: "RUNNING", "COMPLETED", "FAILED" … */
+/** A workflow run. `status` is Temporal's execution status, such as "RUNNING", "COMPLETED" or "FAILED". */
 type WorkflowRun = { readonly workflowId: string; readonly runId: string; readonly type: string; readonly status: string };
 export type WorkflowHistories = ReturnType<typeof createWorkflowHistories>;
 

@@ -11,8 +11,8 @@ import type { createObserver } from './observer.ts';
 const batchSize = 30;
 
 /**
- * Returns a function that checks the next batch of a cluster's ClusterResourceSet objects for drift, among those that `isKept` selects. It
- * repeats a batch that has drift, because the health watch reports only what two checks have found.
+ * Returns a function that checks a cluster's ClusterResourceSet objects for drift, one batch per call; `isKept` selects the objects. A
+ * batch with drift is checked again at the next call, because drift is only reported once two checks have found it.
  */
 export function createKeptObjectsLook(deps: {
   readonly workload: Pick<WorkloadCluster, 'findChanged'>;

@@ -19,7 +19,10 @@ import type { createObserver } from './observer.ts';
  * health check.
  */
 const endpointEveryMs = 35_000;
-/** Up to this number of Machines, Nodes are listed at every check. A list contains some ten kilobytes per Node. */
+/**
+ * In clusters with up to this many Machines, every health check lists the Nodes. Larger clusters are listed less often, because each Node
+ * adds some ten kilobytes.
+ */
 const nodesOfEachLook = 100;
 const nodesEveryMs = 18_000;
 

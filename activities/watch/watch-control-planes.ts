@@ -22,7 +22,7 @@ const looksAfterMs = [300, 1_000] as const;
 /** Number of clusters that are checked in parallel. */
 const sideBySide = 8;
 
-/** A cluster that was created and whose workflow runs, on any provider host. */
+/** A cluster that has finished its creation and has a running workflow. It may belong to any provider host. */
 export type ListedCluster = { readonly name: string; /** True if the cluster's workflow reports no problem. */ readonly healthy: boolean };
 
 type Watched = {
@@ -44,7 +44,7 @@ export type ControlPlaneWatch = {
 export function createControlPlaneWatch(deps: {
   readonly host: string;
   readonly listClusters: () => Promise<readonly ListedCluster[]>;
-  /** Queries the cluster's workflow for its state. Called once for each healthy cluster. */
+  /** Queries a cluster's workflow for its state. The health watch caches the answer as long as the cluster stays healthy. */
   readonly findCluster: (name: string) => Promise<ClusterState | undefined>;
   readonly tell: (cluster: string, report: HealthReport) => Promise<void>;
   readonly records: Pick<ClusterRecords, 'load'>;
@@ -54,7 +54,7 @@ export function createControlPlaneWatch(deps: {
   readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
 }): ControlPlaneWatch {
   const { host, records } = deps;
-  /** Checked clusters by name. Undefined for clusters of other provider hosts. */
+  /** Latest health reports by cluster name. The value is undefined for clusters that another provider host checks. */
   const watched = new Map<string, Watched | undefined>();
 
   /**
@@ -65,7 +65,7 @@ export function createControlPlaneWatch(deps: {
     const before = watched.get(name);
     if (watched.has(name) && (before === undefined || (healthy && isWell(before.told)))) return before;
     const state = await deps.findCluster(name);
-    // Until a cluster is created, its workflow steps notice problems themselves.
+    // Skips clusters that are not Provisioned. While a cluster is being created, its steps notice problems themselves.
     if (state?.phase !== 'Provisioned') return undefined;
     const seen = before?.told.uid === state.identity.uid ? before.seen : undefined;
     const met = [host, anyHost].includes(servingHost(state)) ? { told: lastReport(state), ...defined({ seen }) } : undefined;

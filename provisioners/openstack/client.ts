@@ -20,13 +20,16 @@ export function toError(message: string): Error {
   return new Error(message);
 }
 
-/** Flags without their dashes. `true` is a flag without a value, a list repeats the flag, and `false` and undefined leave it out. */
+/**
+ * Flags for the `openstack` program, without their dashes. `true` is a flag without a value, a list repeats the flag, and `false` and
+ * undefined leave it out.
+ */
 export type Flags = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
 export type Client = {
   /** Runs a command that prints nothing, such as `port delete`. */
   readonly run: (command: string, flags: Flags, ...names: readonly string[]) => Promise<void>;
-  /** Runs a command, and returns its JSON. */
+  /** Runs an `openstack` command and returns its JSON output. */
   readonly read: <T>(schema: z.ZodType<T>, command: string, flags: Flags, ...names: readonly string[]) => Promise<T>;
 };
 

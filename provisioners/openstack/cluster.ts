@@ -66,7 +66,7 @@ export async function prepare(
 
   const shared: z.input<typeof sharedSchema> = { network, subnet, floatingNetwork, securityGroups, serverGroups };
   if (request.endpoint === undefined) return { shared };
-  // No server has this port. It reserves the address that keepalived holds, and carries the floating IP.
+  // The endpoint's Neutron port is attached to no server. It reserves keepalived's virtual IP address and carries the floating IP.
   const port = await ensurePort(client, owner, async () => ({
     network,
     'fixed-ip': `subnet=${subnet}${parameters.endpointFixedIP === undefined ? '' : `,ip-address=${parameters.endpointFixedIP}`}`,

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { Client, Flags } from './client.ts';
 
 /**
- * Neutron's resources are found by their names, and floating IPs by their descriptions. Tags would not do: the client sets them in a
- * second request, so a crash could leave a resource without them.
+ * The provisioner finds Neutron's resources by name, and floating IPs by description. It does not use tags, because the `openstack` program
+ * sets them in a second request, so a crash could leave a resource untagged.
  */
 
 type Tags = Readonly<Record<string, string>>;
