@@ -4,7 +4,7 @@ import { deflateSync, inflateSync } from 'node:zlib';
 /** The fields of Temporal's Payload that compression and encryption need. */
 export type Payload = { readonly metadata?: Readonly<Record<string, Uint8Array>> | null; readonly data?: Uint8Array | null };
 
-/** Bytes from which a payload is compressed. Temporal's limit is 2 MiB. Smaller payloads stay readable in Temporal's Web UI. */
+/** Size in bytes at which compression of a payload starts; Temporal's limit is 2 MiB. Smaller payloads stay readable in the Web UI. */
 const large = 256 * 1024;
 /** Compression level of deflate. A payload that lists a thousand Machines is so repetitive that level 1 shrinks it to a tenth. */
 const level = 1;

@@ -30,7 +30,7 @@ export const findLongestPause = (cron: string): number => {
   let before: number | undefined;
   for (let day = FIRST_DAY; day < FIRST_DAY + DAYS * DAY; day += DAY) {
     if (!runsOn(day)) continue;
-    // The cron expression runs at the same times on every matching day, so intervals within a day are measured only on the first.
+    // A cron expression runs at the same times on every matching day, so the gaps within a day are measured only for the first day.
     for (const time of before === undefined ? times : times.slice(0, 1)) {
       longest = Math.max(longest, day + time - (before ?? day + time));
       before = day + time;

@@ -10,7 +10,7 @@ export type DeliveredObject = Readonly<Record<string, unknown>> & {
   readonly metadata: { readonly name: string; readonly namespace?: unknown; readonly labels?: unknown };
 };
 
-/** Largest depth and number of values in a delivered text. CustomResourceDefinitions are large and deeply nested. */
+/** Parsing limits for the YAML in a ClusterResourceSet. They are high, because CustomResourceDefinitions are large and deeply nested. */
 const LIMITS: StreamLimits = { depth: 500, values: 100_000, schema: 'kubectl' };
 
 /**
@@ -36,7 +36,7 @@ const readValues = (text: string): readonly unknown[] | undefined => {
     toPosition: () => ({ line: 1, column: 1 }),
     find: (offset: number) => void problems.push(offset),
     warn: () => undefined,
-    // Allows twice as many values as the text may have, because aliases expand.
+    // The budget is twice the limit on YAML values, because expanding aliases adds values.
     budget: { nodes: 2 * LIMITS.values, depth: LIMITS.depth },
   };
   const values = composed.documents.map((parsed) => toValues({ parsed, ...options }).value);
@@ -51,7 +51,10 @@ const isObject = (value: unknown): value is DeliveredObject => {
 
 export const KEEP_LABEL = 'slipway.dev/keep';
 
-/** True if Slipway restores this object of a `Reconcile` set after somebody has deleted or changed it in the cluster. */
+/**
+ * True if an object has the label slipway.dev/keep=true. If its ClusterResourceSet has the strategy Reconcile, Slipway restores the object
+ * when a user deletes or changes it.
+ */
 export const isKept = ({ metadata: { labels } }: DeliveredObject): boolean => isMap(labels) && labels[KEEP_LABEL] === 'true';
 
 /** Folder in which the container runtime looks for the configuration of the Pod network. */

@@ -237,7 +237,7 @@ export type DesiredControlPlane = {
   readonly bootstrap: BootstrapSpec;
   /** The cluster's security settings, such as encryption of Secrets. They apply to the whole cluster, not only to the control plane. */
   readonly safeguards?: Safeguards;
-  /** Number of the key that encrypts Secrets; 0: none does. In a stored cluster it is set exactly if secretsEncryption is on. */
+  /** Number of the key that encrypts Secrets in etcd; 0: no key encrypts. Stored clusters have it exactly when secretsEncryption is on. */
   readonly secretsKey?: number;
 };
 
@@ -267,7 +267,10 @@ export type DesiredMachineDeployment = {
   readonly join?: KubeadmCommand;
   readonly failureDomain?: string;
   readonly bootstrap: BootstrapSpec;
-  /** Copy of the cluster's safeguards that concern workers. They are part of the template, so a change replaces the Machines. */
+  /**
+   * Copy of the cluster's security settings that apply to workers. They are part of the Machine template, so a change replaces the
+   * Machines.
+   */
   readonly safeguards?: Safeguards;
 };
 
@@ -320,7 +323,7 @@ export type DesiredEndpoint = {
   /** IP address or DNS name at which the API servers are reached. undefined: the provisioner of the pool in `ordered` chooses it. */
   readonly host?: string;
   readonly port: number;
-  /** Load balancer that Slipway runs on machines which it orders from this pool. Never set together with `loadBalancer`. */
+  /** Set if Slipway runs the load balancer on machines that it orders from a pool's provisioner. Never set together with `loadBalancer`. */
   readonly ordered?: { readonly pool: string; readonly replicas: number };
   /** Load balancer that Slipway runs; undefined: the user provides the endpoint. */
   readonly loadBalancer?: {

@@ -49,8 +49,8 @@ export function parsePayloadKeys(text: string): PayloadKeys {
 }
 
 /**
- * Returns the data converter for Temporal's clients and workers. It compresses large payloads, and then encrypts all if
- * there is a current key. It reads unencrypted payloads too, so that an existing installation can begin to encrypt.
+ * Returns the data converter for Temporal's clients and workers. It compresses large payloads, and encrypts every payload if an encryption
+ * key is configured. It also reads unencrypted payloads, so that an existing installation can switch encryption on.
  */
 export function payloadConverter(keys: PayloadKeys | undefined) {
   const encryption = {

@@ -48,7 +48,7 @@ export type WantedHost = {
   readonly privateKey: SecretValue | undefined;
 };
 
-/** The program that makes and removes the machines of a pool, and its limits. */
+/** The external program that creates and deletes the machines of a host pool, with its machine counts and timeouts. */
 export type Provisioner = {
   readonly command: string;
   readonly args: readonly string[];

@@ -5,7 +5,6 @@ type Requirement = {
   readonly values?: readonly string[] | undefined;
 };
 
-/** A selector for objects by their labels, as defined by Kubernetes. */
 export type LabelSelector = { readonly matchLabels?: Labels | undefined; readonly matchExpressions?: readonly Requirement[] | undefined };
 
 /** Returns whether a selector matches an object's labels. As in Kubernetes, all requirements must hold. */
@@ -13,7 +12,7 @@ export const selects = ({ matchLabels = {}, matchExpressions = [] }: LabelSelect
   Object.entries(matchLabels).every(([key, value]) => valueOf(labels, key) === value) &&
   matchExpressions.every((requirement) => holds(requirement, valueOf(labels, requirement.key)));
 
-/** Reads an own property only, because a label may be named "constructor". */
+/** Reads a label with Object.hasOwn, because a label named "constructor" would otherwise match Object.prototype. */
 const valueOf = (labels: Labels, key: string): string | undefined => (Object.hasOwn(labels, key) ? labels[key] : undefined);
 
 const holds = ({ operator, values = [] }: Requirement, value: string | undefined): boolean => {

@@ -21,7 +21,7 @@ export const LIMITS = {
   problems: 200,
   /** Largest number of Machines in a cluster. */
   machines: 1000,
-  /** etcd recommends at most 7 members: more slow down writes without adding safety. */
+  /** Largest number of control-plane Machines. etcd recommends at most 7 members, because more slow down writes without adding safety. */
   controlPlaneReplicas: 7,
   labels: 128,
   /** Kubernetes' limit on the size of all annotations of an object. */
@@ -42,7 +42,7 @@ export const LIMITS = {
   remediationRules: 100,
   /** Largest number of hosts in an SSHHostPool. */
   hosts: 1000,
-  /** Largest number of suites, and of components, of a package repository. */
+  /** Largest number of suites, and of components, in the apt source of a host pool. */
   packageSuites: 10,
   /**
    * Largest length of a package repository's signing keys, in characters; enough for Debian's and Ubuntu's. The inventory
@@ -51,7 +51,7 @@ export const LIMITS = {
   signingKeyLength: 20_000,
   /** Largest number of arguments of a command that switches a host on or off. */
   powerArguments: 40,
-  /** Largest number of a provisioner's environment variables, and the longest value in characters. Linux allows 128 KiB for one. */
+  /** Largest number of a provisioner's environment variables, and the longest value in characters. Linux allows 128 KiB per variable. */
   variables: 100,
   variableLength: 100_000,
   /** Largest size of a provisioner's parameters in characters of JSON. Each Machine and each order for a machine stores a copy. */

@@ -39,7 +39,7 @@ type ReadGroup = {
   readonly group?: GroupAnnotations;
   /** Annotations with invalid values. Manifests with them are refused, but clusters made by older releases may have them. */
   readonly problems: readonly { readonly annotation: string; readonly wrong: Wrong }[];
-  /** Messages about annotations that have no effect because another one is missing. */
+  /** Warnings about autoscaler annotations that have no effect because another annotation is missing. */
   readonly notes: readonly string[];
 };
 

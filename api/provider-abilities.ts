@@ -1,9 +1,8 @@
 import type { MachineInfrastructure } from './desired-cluster.ts';
 import { providerOf, type ProviderName } from './provider-name.ts';
 
-/** Describes what the Machines of a provider support. */
 export type ProviderAbilities = {
-  /** Kubernetes versions that Machines can have: those for which set-up built images, or any. */
+  /** Kubernetes versions that the provider supports: 'built' (only those for which `slipway setup` built a Machine image) or 'any'. */
   readonly versions: 'built' | 'any';
   /** Whether Slipway can run commands on the Machines. */
   readonly hasShell: boolean;

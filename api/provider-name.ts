@@ -1,6 +1,5 @@
 import type { MachineInfrastructure } from './desired-cluster.ts';
 
-/** Who provides the machines of a cluster. */
 export type ProviderName = 'docker' | 'simulator' | 'ssh';
 
 /** Returns the provider that the machine template asks for. It never changes during the life of a cluster. */

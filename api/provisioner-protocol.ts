@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Version of the requests and answers. Within a version, Slipway only adds optional fields. */
+/** Version of the protocol between Slipway and provisioner programs. Within a version, Slipway only adds optional fields. */
 export const PROVISIONER_API_VERSION = 'provisioner.slipway.dev/v1alpha1';
 
 const apiVersion = z.literal(PROVISIONER_API_VERSION);
@@ -46,7 +46,7 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('CleanUpRequest'), ...ofPool, cluster, shared }),
 ]);
 
-/** Schemas of the answers, by the kind of their request. */
+/** Schemas of a provisioner's answers, keyed by the kind of request. */
 export const provisionerAnswerSchemas = {
   PrepareRequest: z.object({
     apiVersion,
@@ -75,7 +75,7 @@ export const provisionerAnswerSchemas = {
   CleanUpRequest: z.object({ apiVersion, kind: z.literal('CleanUpAnswer') }),
 };
 
-/** Schema of the answer to a PrepareRequest or CreateRequest that the cloud cannot serve now. */
+/** Schema of a provisioner's answer when the cloud has no capacity or quota left for a PrepareRequest or CreateRequest. */
 export const provisionerRefusalSchema = z.object({
   apiVersion,
   kind: z.literal('Refusal'),
@@ -89,7 +89,7 @@ export type ProvisionerAnswer<Kind extends ProvisionerRequest['kind'] = Provisio
 >;
 export type ProvisionerRefusal = z.output<typeof provisionerRefusalSchema>;
 
-/** Returns the JSON schema of all requests and answers. */
+/** Returns the JSON schema of all requests and answers of the provisioner protocol. */
 export const printProvisionerSchema = (): string => {
   const all = z.union([...provisionerRequestSchema.options, ...Object.values(provisionerAnswerSchemas), provisionerRefusalSchema]);
   return `${JSON.stringify({ title: PROVISIONER_API_VERSION, ...z.toJSONSchema(all, { io: 'input' }) }, undefined, 2)}\n`;

@@ -10,7 +10,6 @@ type Quantity<Unit extends string> = { readonly [unitOf]: Unit };
 export type Millicores = Quantity<'millicores'>;
 export type Bytes = Quantity<'bytes'>;
 
-/** A range with the smallest and the largest allowed amount. */
 export type Range<Amount> = { readonly min: Amount; readonly max: Amount };
 
 export function millicores(count: number): Millicores;

@@ -13,13 +13,13 @@ export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
  */
 export type Signal = string;
 
-/** The first action for a signal, and how long the signal must last before it. */
+/** A remediation rule: the first action for a health signal, and how long the signal must last before that action starts. */
 export type RemediationRule = {
   readonly signal: Signal;
-  /** The first action for the signal. 'ignore': the signal causes no remediation. */
+  /** The first remediation action for the health signal. 'ignore': the signal causes no remediation. */
   readonly rung: RemediationAction | 'ignore';
   readonly afterSeconds: number;
-  /** Taint that the Node has while the signal lasts. */
+  /** Taint that Slipway sets on the Node while the health signal lasts. */
   readonly taint?: Taint;
 };
 
@@ -100,7 +100,7 @@ export const BUILT_IN_RULES: readonly RemediationRule[] = [
   { signal: 'KernelDeadlock=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
   { signal: 'CperHardwareErrorFatal=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
   { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: seconds.long },
-  // Remediation starts at once, because Prometheus raises these alerts only after 15 minutes.
+  // Remediation for Prometheus alerts starts at once, because Prometheus has already waited 15 minutes before it fires them.
   { signal: 'alert/KubeNodeNotReady', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'alert/KubeNodeUnreachable', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'alert/NodeRAIDDegraded', rung: 'breakfix', afterSeconds: seconds.atOnce },

@@ -1,4 +1,4 @@
-/** The protections that a new cluster has by default, each with its description for the reference. */
+/** The security settings that a new cluster has by default, each with its description for the generated documentation. */
 export const SAFEGUARDS = {
   auditLog: 'The API server logs who did what to /var/log/kubernetes/audit, and rotates the log.',
   secretsEncryption: 'The API server encrypts Secrets before it stores them in etcd. Cannot be switched off once the cluster has it.',
@@ -16,7 +16,7 @@ export type SafeguardName = keyof typeof SAFEGUARDS;
 export const SAFEGUARD_NAMES = Object.keys(SAFEGUARDS).filter((name): name is SafeguardName => name in SAFEGUARDS);
 
 /**
- * Which security settings of a cluster are on. In a manifest, a missing name means that the user has not chosen. A stored cluster omits
- * those that are off instead of storing false, so that clusters from Slipway releases without safeguards keep their template hashes.
+ * Which security settings of a cluster are on. In a manifest, an omitted setting means that the user has not chosen. A stored cluster omits
+ * settings that are off instead of storing false, so that clusters older than these settings keep their template hashes.
  */
 export type Safeguards = { readonly [Name in SafeguardName]?: boolean };

@@ -1,8 +1,8 @@
 import type { StoreAddress } from './store-address.ts';
 
-/** Result of a copy of a store. Users rely on these keys in JSON. */
+/** Result of copying Slipway's store to another location. The keys appear in JSON output, so they must not change. */
 export type StoreCopy = {
-  /** ID of the store, which the copy keeps. */
+  /** ID of the store. The copy has the same ID as the source. */
   readonly id: string;
   readonly from: string;
   readonly to: string;

@@ -44,7 +44,7 @@ const shapes = [
   { name: 'large', count: 1000, cpu: 95, memory: 190 },
 ];
 
-/** Returns the workload for which Cluster Autoscaler has published how long one scaling decision takes. */
+/** Returns the autoscaler's input for the workload with which Cluster Autoscaler's published decision time was measured. */
 export function publishedCase(): AutoscalerInput {
   const classes = shapes.map(({ name, cpu, memory }): PodClass => ({
     namespace: 'default',
@@ -64,7 +64,7 @@ export function publishedCase(): AutoscalerInput {
   };
 }
 
-/** Returns the Pods of Cluster Autoscaler's published example as Kubernetes API objects. */
+/** Returns the Pods of Cluster Autoscaler's published benchmark as Kubernetes API objects. */
 export function publishedPods(): readonly KubernetesPod[] {
   return shapes.flatMap(({ name, count, cpu, memory }) =>
     Array.from({ length: count }, (_, place): KubernetesPod => ({

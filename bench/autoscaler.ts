@@ -84,7 +84,7 @@ const cases = [
   },
 ];
 
-/** Reads the Pods page by page, as the API server returns them. */
+/** Feeds the benchmark's Pods into the autoscaler's Pod table page by page, as the API server returns them. */
 function classify(apart: Apart): void {
   const table = new PodTable();
   for (const page of pages) {

@@ -77,8 +77,8 @@ async function watchMemory<T>(work: () => Promise<T>): Promise<{ readonly result
 }
 
 /**
- * Adds keys of a million random bytes each to etcd, outside of the API server's data, so that no compression makes
- * them smaller and no watch cache stores them.
+ * Fills etcd with values of 1 MB each. They are random, so that they cannot be compressed, and their keys are outside the API server's
+ * prefix, so that no watch cache holds them.
  * @returns the size of etcd's database afterwards, in bytes
  */
 async function fillEtcd(container: string, megabytes: number): Promise<number> {

@@ -39,8 +39,8 @@ const rows = commands.map((command, index) => {
 printTable(['COMMAND', 'SECONDS WITH 1 CLUSTER', `WITH ${clusters}`, 'RATIO'], rows);
 
 /**
- * Returns the median duration of each CLI command in seconds. The commands run by turns, so that other load on the machine affects all of
- * them equally.
+ * Returns the median duration of each CLI command in seconds. The runs are interleaved, so that other load on the machine affects all
+ * commands equally.
  */
 async function measure(): Promise<readonly number[]> {
   const seconds = commands.map((): number[] => []);

@@ -16,7 +16,7 @@ type Wanted = {
   readonly names: readonly string[];
   /** Number of clusters created at the same time. */ readonly parallel: number;
   /** Number of workers in each cluster; undefined: 3. */ readonly workers?: number;
-  /** Wraps each request, for example to retry it. undefined: each is sent once. */ readonly send?: Send;
+  /** Wraps each request to Temporal, for example to retry it. Default: no retries. */ readonly send?: Send;
 };
 
 /** Creates simulated clusters with one control plane and some workers. Resolves when all are provisioned. */
@@ -43,7 +43,7 @@ function describe(name: string, workers: number): DesiredCluster {
   const { machineDeployments, network, ...rest } = parsed.cluster;
   return {
     ...rest,
-    // A Pod network with a /24 for each of a thousand Machines.
+    // A /14 Pod network is large enough to give each of a thousand Nodes a /24.
     network: { ...network, podCIDR: '10.244.0.0/14' },
     machineDeployments: machineDeployments.map((deployment) => ({ ...deployment, replicas: workers })),
   };

@@ -87,7 +87,7 @@ async function measureCreate(size: Size, handFirst: boolean, idleMinutes: number
   }
 }
 
-/** Returns the number of workflow tasks per minute of all open workflows while nothing happens, from their histories. */
+/** Returns how many workflow tasks per minute all open workflows run while the cluster is idle, counted from their histories. */
 async function countIdleTasks(client: Client, minutes: number): Promise<number> {
   const before = await countTasks(client);
   await delay(minutes * 60_000);

@@ -8,17 +8,17 @@ export type Span = {
   /** Name of the step's phase, or of the activity if it has no phase. */
   readonly phase: string;
   readonly scheduledAt: number;
-  /** Time at which a worker has started the last attempt. */
+  /** Time at which a worker started the activity's last attempt. */
   readonly startedAt: number;
   readonly endedAt: number;
 };
 
-/** An activity on the critical path, and the milliseconds between it and the one before. */
+/** An activity on the critical path, and the milliseconds between the previous activity and this one. */
 export type Link = { readonly span: Span; readonly waitedMs: number };
 
 /**
- * Returns the activities that the end of the operation had to wait for, oldest first. It begins with the activity that
- * ended last, and each time goes back to the last one to end among those it may have waited for.
+ * Returns an operation's critical path: the activities that determined its duration, oldest first. Walks back from the activity that ended
+ * last, each time to the possible predecessor that ended latest.
  */
 export function criticalPath(spans: readonly Span[], operation: { readonly startedAt: number }): readonly Link[] {
   const path: Link[] = [];
@@ -41,10 +41,7 @@ function latest(spans: readonly Span[]): Span | undefined {
 const apiServerAnswers = 'API server';
 const memberVotes = 'kubeadm join: etcd member';
 
-/**
- * True if `later` may have waited for `earlier`, by the order of phases in a step and the order in which planSteps
- * starts steps.
- */
+/** True if activity `later` can depend on activity `earlier`, judged by the order of phases in a step and of steps in planSteps. */
 function mayPrecede(earlier: Span, later: Span): boolean {
   const sameMachine = earlier.machine === later.machine;
   if (earlier.step === later.step && sameMachine) return true;

@@ -106,7 +106,7 @@ function supervise(program: {
   return {
     pid: () => child?.pid ?? 0,
     kill,
-    /** True once the running process has printed this text. */
+    /** True once the supervised process has written `text` to its log since its last start. */
     hasSaid: (text: string) => readFileSync(program.log).subarray(loggedBefore).includes(text),
     async [Symbol.asyncDispose]() {
       stopped.abort();
@@ -116,7 +116,7 @@ function supervise(program: {
   };
 }
 
-/** Relays TCP between two ports. A cut holds back all bytes and closes nothing, so that neither side learns of it. */
+/** Relays TCP between two ports. To simulate a network cut, it holds back all bytes but closes no socket, so that neither side notices. */
 function link(from: number, to: number) {
   const sockets = new Set<Socket>();
   let isCut = false;

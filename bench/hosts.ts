@@ -29,7 +29,7 @@ await using installation = await startInstallation(flags);
 const lent = await startTestHosts({ count: 1 + Math.max(...counts), label: name });
 await using _hosts = { [Symbol.asyncDispose]: () => lent.remove() };
 await createOnHosts();
-// The first join also extracts the software from its image, so it is not measured.
+// The first join of a host is an unmeasured warm-up, because it also extracts Kubernetes' software from the image.
 await measureJoin(1);
 const rounds: HostRound[] = [];
 for (let round = 1; round <= flags.rounds; round += 1) {
@@ -68,7 +68,7 @@ async function createOnHosts(): Promise<void> {
   await applyManifest(installation, name, documents.map(String).join('---\n'));
 }
 
-/** Lets `count` hosts join at the same time, and then restores them to their state before. */
+/** Measures `count` hosts joining the cluster at the same time, and then resets the hosts for the next round. */
 async function measureJoin(count: number): Promise<HostRound> {
   const workers = lent.hosts.slice(1);
   const [load = Number.NaN] = loadavg();

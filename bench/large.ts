@@ -58,8 +58,8 @@ async function measure(workers: number): Promise<string[]> {
 }
 
 /**
- * Reads the history of the cluster's own workflow. Payloads must stay far below Temporal's limit of 2 MiB, and
- * workflow tasks that failed or timed out had to be repeated.
+ * Returns the largest payload in the cluster workflow's history, which must stay far below Temporal's limit of 2 MiB, and the number of
+ * workflow tasks that failed or timed out.
  */
 async function readEntity(client: Client): Promise<{ readonly largestPayload: number; readonly lostTasks: number }> {
   const { events } = await client.workflow.getHandle(clusterWorkflowId('large')).fetchHistory();

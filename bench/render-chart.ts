@@ -82,7 +82,7 @@ function segments(size: SizeResults, { y, scale, colours }: Place): readonly str
   });
 }
 
-/** Phases with a smaller share than this in every bar are grey, because their colour would not be visible. */
+/** Share of a bar that a phase must reach in at least one bar to get a colour in the chart. Smaller phases are grey. */
 const visible = 0.02;
 
 function phaseColours(sizes: readonly SizeResults[]): ReadonlyMap<string, string> {

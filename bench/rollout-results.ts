@@ -3,11 +3,11 @@ import { formatSeconds, formatShare, median } from './statistics.ts';
 
 /** Results of `npm run bench:rollout`, stored as bench/results/DATE-rollout.json. */
 export type RolloutResults = BenchRun & {
-  /** Rounds with Docker containers, in the order of their measurement. */
+  /** Results of the benchmark's rounds with Docker containers, in the order in which they ran. */
   readonly rounds: readonly RolloutRound[];
-  /** An upgrade by one minor version of simulated Machines that start as slowly as containers. */
+  /** Timings of an upgrade by one minor version, on simulated Machines with the startup times of containers. */
   readonly upgrade: Replaced;
-  /** A rollout of a hundred simulated Machines without startup times. */
+  /** Timings of a rollout of a hundred simulated Machines that start instantly. */
   readonly simulated: SimulatedRollout;
 };
 
@@ -25,8 +25,8 @@ export type Replaced = {
   /** Milliseconds of the operation in which no activity was running. */
   readonly outsideMs: number;
   /**
-   * Milliseconds of `outsideMs` in which no step was running either, because the operation waited for the next check
-   * of a condition.
+   * Milliseconds of the operation in which neither an activity nor a step ran, because it waited to check a condition again. Included in
+   * `outsideMs`.
    */
   readonly heldMs: number;
 };

@@ -28,7 +28,7 @@ const flags = readFlags({ rounds: 3, size: '3+2', against: '', ...versionFlags, 
 const size = parseSize(flags.size);
 if (size.workers === 0) throw new RangeError(`--size takes at least one worker, not ${flags.size}: there would be none to replace`);
 
-/** Replaces the control plane and then the workers with equal Machines, without a new version or image. */
+/** Replaces the control-plane Machines and then the workers without changing their version or image. */
 async function restartAll(
   { slipway, client }: Installation,
   name: string,
@@ -49,10 +49,7 @@ async function measureRollout(installation: Installation): Promise<RolloutRound>
   return { ...(await restartAll(installation, name, size)), load };
 }
 
-/**
- * Returns the seconds that the upgrade of a new cluster in Docker takes. It uses only commands, so that the installation
- * may be of any release.
- */
+/** Returns the seconds that the upgrade of a new Docker cluster takes. Uses only the CLI, so that it works with any release of Slipway. */
 async function upgradeWith(checkout?: string): Promise<number> {
   await using installation = await startInstallation(flags, checkout);
   const name = 'bench-upgrade';
@@ -70,7 +67,7 @@ async function measureSimulatedRollout(installation: Installation): Promise<Simu
   return { ...(await restartAll(installation, name, hundred)), maxSurge };
 }
 
-/** Startup times of containers on two idle cores, multiplied by ten because the simulator's clock runs ten times as fast. */
+/** Seconds that containers take to start on two idle cores, multiplied by ten because the simulator's clock runs ten times as fast. */
 const asContainers = { vm: 30, etcd: 40, apiServer: 80, node: 40 };
 
 /**

@@ -59,7 +59,7 @@ export async function inRounds<Round extends object>(rounds: number, measure: ()
 
 export type BenchRun = Awaited<ReturnType<typeof describeRun>>;
 
-/** Says when and where a benchmark ran, because times of different machines cannot be compared. */
+/** Returns the date and the machine of a benchmark run. Results record them, because times from different machines are not comparable. */
 export async function describeRun() {
   const { Version: docker } = await new Docker().version();
   const machine = { cores: cpus().length, memoryGiB: Math.round(totalmem() / 2 ** 30), kernel: release(), docker };

@@ -7,7 +7,7 @@ export type ScaleResults = BenchRun & {
   readonly growth: GrowthResults;
 };
 
-/** Seconds from the start of a command to its end, when all Nodes are Ready, in the order of their measurement. */
+/** Seconds that each `slipway scale` of a benchmark round took until all Nodes were Ready. The fields are in the order of the commands. */
 export type ScaleRound = {
   readonly oneToThree: number;
   readonly threeToFive: number;
@@ -22,7 +22,7 @@ export type ScaleRound = {
 
 /** Durations of adding one worker, in an installation with few Machines and in one with many. */
 export type GrowthResults = { readonly few: Growth; readonly many: Growth };
-/** `cluster` is the number of Machines in the growing cluster, `machines` that of all clusters, both before the growth. */
+/** Times for adding one worker. `cluster` counts the Machines of the scaled cluster beforehand, and `machines` those of all clusters. */
 export type Growth = { readonly cluster: number; readonly machines: number; readonly seconds: readonly number[] };
 
 export type Aim = { readonly what: string; readonly aim: string; readonly value: string; readonly met: boolean };

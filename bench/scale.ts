@@ -21,7 +21,9 @@ await using installation = await startInstallation(flags);
 /** Pause between measurements, because a control plane that has just grown is checked again before it may grow further. */
 const restMs = 15_000;
 
-/** Creates a cluster of 1 + 1, scales its control plane up and down, adds a worker, and deletes it. */
+/**
+ * Creates a cluster with one control plane and one worker, scales the control plane up and down, adds a worker, and deletes the cluster.
+ */
 async function measureScale(): Promise<ScaleRound> {
   const [load = Number.NaN] = loadavg();
   const name = 'bench-scale';

@@ -9,7 +9,6 @@ type Simulated = {
   readonly version?: string;
   /** Simulated seconds that each component of a Machine takes to start. A component that is left out starts at once. */
   readonly startup?: Readonly<Partial<Record<'vm' | 'node' | 'apiServer' | 'etcd', number>>>;
-  /** maxSurge of the workers. */
   readonly maxSurge?: string;
 };
 

@@ -9,7 +9,7 @@ export function currentActor(): string {
 
 let givenReason: string | undefined;
 
-/** Keeps the command's `--reason` for all requests that it sends. */
+/** Stores the value of --reason, so that every request of this CLI command carries it. */
 export function setReason(reason: string | undefined): void {
   givenReason = reason;
 }

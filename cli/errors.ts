@@ -30,7 +30,7 @@ export class GeneralError extends CliError {
   readonly kind = 'general';
 }
 
-/** The workflow of one cluster does not answer. Other clusters may still work. */
+/** Thrown if the workflow of one cluster does not answer. Other clusters may still work. */
 export class ClusterUnreadableError extends GeneralError {}
 
 export class UsageError extends CliError {
@@ -49,7 +49,7 @@ export class ConflictError extends CliError {
   readonly kind = 'conflict';
 }
 
-/** The cluster was deleted while a request was sent to it, so sending it again does not help. */
+/** Thrown if the cluster was deleted while the CLI sent it a request. A retry does not help. */
 export class DeletedClusterError extends ConflictError {}
 
 export class NotSupportedError extends CliError {
@@ -95,7 +95,7 @@ export class TimeoutError extends CliError {
   readonly kind = 'timeout';
 }
 
-/** A request was carried out only in part. The message names what is missing. */
+/** Thrown if a request was carried out only in part. The message names what is missing. */
 export class PartialError extends CliError {
   readonly kind = 'partial';
 }
@@ -108,7 +108,7 @@ export class BackupDestinationError extends CliError {
   readonly kind = 'backupDestination';
 }
 
-/** An SSH host was refused, for example because its host key is not the expected one or Slipway cannot log in. */
+/** Thrown if Slipway refuses an SSH host, for example because its host key is not the expected one or the login fails. */
 export class HostUnfitError extends CliError {
   readonly kind = 'hostUnfit';
 }

@@ -4,10 +4,7 @@ import { findFullDisk, findFullDiskOfServer } from './local/full-disk.ts';
 import { localHome } from './local/home.ts';
 import { shellWord } from './render/shell-word.ts';
 
-/**
- * Returns a more precise error if the real cause is a full disk. A command that only times out
- * cannot see the cause itself.
- */
+/** Replaces an error by one that names a full disk, if that is the real cause. A command would otherwise often report only a timeout. */
 export function explainError(error: unknown): unknown {
   const saysFull = causesOf(error).some(({ message }) => /\b(ENOSPC|EDQUOT)\b|database or disk is full/.test(message));
   const isSilence = error instanceof CliError && (error.kind === 'noWorker' || error.kind === 'temporalUnreachable');

@@ -7,7 +7,7 @@ import { UsageError } from './errors.ts';
 import { parseDuration } from './render/age.ts';
 import { isLiveTerminal } from './terminal.ts';
 
-/** The flag --reason, which every command has that changes something or issues a credential. `currentCaller` returns its value. */
+/** The flag --reason of every command that changes something or issues a credential. `currentCaller` returns its value. */
 export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;
 
 export const ownerClusterFlag = [
@@ -24,7 +24,6 @@ export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonl
 /** Flags of `slipway create`. With `yes`, it asks for no confirmation, even if a cluster of that name exists and would change. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
 
-/** Flags of an apply that shows its plan first. */
 export type ConfirmedApplyFlags = CreateFlags & { readonly force?: true; readonly plan?: string };
 
 export function addFollowFlags(command: Command): Command {
@@ -76,7 +75,7 @@ export function durationArgument(text: string): number {
   return duration;
 }
 
-/** Returns a parser for whole numbers from `minimum` on. */
+/** Returns a parser for flags whose value is an integer of at least `minimum`. */
 export function countArgument(minimum: number): (text: string) => number {
   return (text) => {
     const count = /^\d{1,6}$/.test(text) ? Number(text) : Number.NaN;

@@ -7,7 +7,6 @@ export type OutputFormat = (typeof outputFormats)[number];
 /** The `-o` flag of commands that have no wide table and no list of names. */
 export type OutputFlags = { readonly output: 'table' | 'json' | 'yaml' };
 
-/** Returns the option `-o` with the formats that a command supports. */
 export function outputOption(formats: readonly OutputFormat[] = ['table', 'json', 'yaml']): Option {
   return new Option('-o, --output <format>', 'output format').choices(formats).default('table');
 }

@@ -6,8 +6,8 @@ import { verbs } from './verbs.ts';
 import { cliVersion } from './version.ts';
 
 /**
- * Returns the program with all commands. Loads only the module of the command in `words`, because loading Temporal's
- * client alone takes longer than `slipway --help` should.
+ * Returns the CLI's commander program. Imports only the module of the command named in `words`, because loading Temporal's client would
+ * make `slipway --help` slow.
  */
 export async function buildProgram(words: readonly string[]): Promise<Command> {
   const [first, second] = words.filter((word) => !word.startsWith('-'));

@@ -16,12 +16,12 @@ export function colorsFor(stream: Stream): Colors {
   return pc.createColors(!refused && (forced || terminal));
 }
 
-/** Returns whether a live tree can be shown, which needs a terminal with a movable cursor. */
+/** Returns whether a stream is a terminal with cursor movement, so that the CLI can redraw its progress tree in place. */
 export function isLiveTerminal(stream: Stream): boolean {
   return stream.isTTY === true && process.env['TERM'] !== 'dumb' && (process.env['CI'] ?? '') === '';
 }
 
-/** Returns whether a user can answer a question. */
+/** Returns whether the CLI can prompt the user, which needs a terminal on both stdin and stderr. */
 export function canAsk(): boolean {
   return process.stdin.isTTY && process.stderr.isTTY;
 }

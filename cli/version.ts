@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 
-/** Returns Slipway's version from package.json. */
 export function cliVersion(): string {
   const manifest: unknown = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
   if (typeof manifest === 'object' && manifest !== null && 'version' in manifest) return String(manifest.version);

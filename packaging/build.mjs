@@ -14,7 +14,7 @@ const dist = join(root, 'dist');
 
 rmSync(dist, { recursive: true, force: true });
 
-// npm puts tsc on PATH, wherever it has installed the packages.
+// tsc is called by name, because npm adds it to PATH wherever node_modules is.
 const { status, error } = spawnSync('tsc', ['-p', join(root, 'packaging')], { stdio: 'inherit' });
 if (status !== 0) throw new Error(`tsc made no package: ${error?.message ?? `exit status ${status}`}`);
 

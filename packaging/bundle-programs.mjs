@@ -77,6 +77,6 @@ function withoutOthersMessages(code) {
   const { coresdk: _workers, ...messages } = JSON.parse(code.slice(start, end));
   delete messages.temporal.nested.api.nested.cloud;
   delete messages.grpc.nested.gateway;
-  // V8 parses JSON faster than the same object as JavaScript.
+  // Emits the Protobuf definitions as a JSON.parse call, because V8 parses JSON faster than an object literal.
   return `${code.slice(0, start)}JSON.parse(${JSON.stringify(JSON.stringify(messages))})${code.slice(end)}`;
 }

@@ -24,7 +24,7 @@ function bundledNode() {
 }
 
 /**
- * Runs a script with this process's arguments in Node 24, and takes over its exit code.
+ * Runs a script with this process's arguments in Node 24, and exits with the script's exit code.
  * @param {string} script
  */
 export async function runWithNode24(script) {
@@ -35,7 +35,7 @@ export async function runWithNode24(script) {
     process.stderr.write(`Error: ${node} cannot be started: ${error.message}\n  next:      install Node 24 or later\n`);
     process.exitCode = 22;
   });
-  // The terminal sends Ctrl-C to both processes, so only the child reacts to it.
+  // Ignores SIGINT, because the terminal also sends Ctrl-C to the child process, which handles it.
   process.on('SIGINT', () => undefined);
   process.on('SIGTERM', () => child.kill('SIGTERM'));
   child.once('exit', (code, signal) => {

@@ -5,8 +5,8 @@ import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 const [workflowsPath = ''] = process.argv.slice(2);
 const { code } = await bundleWorkflowCode({
   workflowsPath,
-  // Loads the bundled modules once for all workflows of a worker, which makes starting and caching them much cheaper. So these modules must
-  // not keep mutable state.
+  // Loads the workflow modules once per worker instead of once per workflow, which makes starting and caching workflows much cheaper. The
+  // modules must therefore not keep mutable state.
   preloadModules: [workflowsPath],
   logger: new DefaultLogger('WARN'),
   // A worker holds several copies of the source map. Stack traces need its positions, but not the text of the sources.

@@ -1,7 +1,6 @@
 import { isMap } from '../read/manifest-document.ts';
 import { HIDDEN } from '../validation/hidden.ts';
 
-/** A path at which two values differ. */
 type Difference = { readonly path: readonly string[]; readonly from: unknown; readonly to: unknown };
 
 const SECRET_FORMS: ReadonlySet<string> = new Set(['plain', 'sealed', 'ref']);
@@ -11,7 +10,7 @@ const isSecret = (value: unknown): boolean => {
   return key !== undefined && more.length === 0 && SECRET_FORMS.has(key) && isMap(value) && typeof value[key] === 'string';
 };
 
-/** Reads an own property only, because a label may be named "constructor". */
+/** Reads a map's value with Object.hasOwn, because a label named "constructor" would otherwise match Object.prototype. */
 const own = (map: Readonly<Record<string, unknown>>, key: string): unknown => (Object.hasOwn(map, key) ? map[key] : undefined);
 
 /**

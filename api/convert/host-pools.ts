@@ -46,7 +46,7 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
     }));
   });
 
-/** Returns the host pools that have a provisioner: such SSHHostPools of a validated manifest, and the pool for its OpenStackCluster. */
+/** Returns a manifest's host pools that have a provisioner, including the pool that Slipway derives from an OpenStackCluster. */
 export const convertProvisionedPools = (resources: readonly Resource[]): readonly ProvisionedPool[] => {
   const pools = ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest }): readonly ProvisionedPool[] => {
     if (manifest?.spec.provisioner === undefined) return [];

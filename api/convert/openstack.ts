@@ -10,7 +10,7 @@ import { readSecretText } from '../read/provided-data.ts';
 import { findResource, type Resource } from '../read/read-resources.ts';
 import type { Manifests } from '../schema/manifests.ts';
 
-/** Returns the name of the pool from which the Machines of a manifest with an OpenStackCluster come. */
+/** Returns the name of the host pool that supplies the Machines of a cluster on OpenStack. */
 export const findOpenStackPool = (resources: readonly Resource[]): string =>
   nameOpenStackPool(findManifest(resources, 'Cluster').metadata.name);
 

@@ -49,14 +49,14 @@ export const generateManifest = (options: GenerateOptions): string => {
 };
 
 /**
- * Fields of a generated manifest that hold a user's option unchanged. Only their validation problems are reported, because those of derived
- * fields would be duplicates.
+ * Manifest fields that the generator copies directly from the user's options. Only their validation problems are reported, because problems
+ * of derived fields would be duplicates.
  */
 const OWN_FIELDS = new Set(['metadata.name', 'metadata.namespace', 'spec.replicas', 'spec.version']);
 
 const isOwn = (path: string): boolean => OWN_FIELDS.has(path) || path.startsWith('spec.controlPlaneEndpoint');
 
-/** Keeps one validation problem for each of the generator's options. Replicas of the control plane and of the workers are two options. */
+/** Keeps one validation problem for each option of the manifest generator. Control-plane and worker replicas count as separate options. */
 const selectOwn = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => {
   const found = new Map<string, ManifestProblem>();
   for (const problem of problems.filter(({ path }) => isOwn(path))) {

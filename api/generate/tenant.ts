@@ -12,13 +12,15 @@ export type TenantRequest = {
   readonly targetNamespace?: string;
   /** The tenant's Namespaces in the cluster. */
   readonly namespaces: readonly string[];
-  /** Quota of each Namespace, as quantities. */
+  /** ResourceQuota of each of the tenant's Namespaces, as Kubernetes quantities. */
   readonly quota: Readonly<Record<'cpu' | 'memory' | 'storage' | 'pods', string>>;
-  /** True if the tenant's Pods run only on Nodes of its own. */
+  /** True if the tenant's Pods run only on Nodes that are dedicated to the tenant. */
   readonly hasPool: boolean;
 };
 
-/** Taints that Kubernetes itself lets Pods tolerate. A list of allowed tolerations must have them, or no Pod is admitted. */
+/**
+ * Taints for which Kubernetes adds tolerations to Pods. A Namespace's allowlist of tolerations must contain them, or no Pod is admitted.
+ */
 const USUAL_TAINTS = ['not-ready', 'unreachable', 'memory-pressure', 'disk-pressure', 'pid-pressure', 'unschedulable'];
 
 const namespaceOf = (namespace: string, { name, hasPool }: TenantRequest) => {

@@ -1,6 +1,5 @@
 import { isMap } from '../read/manifest-document.ts';
 
-/** The fields of T as optional fields that are never undefined. */
 type Set<T> = { readonly [K in keyof T]?: Exclude<T[K], undefined> };
 
 const isEmpty = (value: unknown): boolean =>

@@ -29,7 +29,7 @@ const readYaml = (text: string): unknown => {
   try {
     return document.errors.length === 0 ? document.toJS() : undefined;
   } catch {
-    // An alias has no anchor, or expands too far.
+    // clouds.yaml cannot be converted, because a YAML alias has no anchor or expands to too many values.
     return undefined;
   }
 };

@@ -10,7 +10,7 @@ import { TOO_LARGE } from './yaml-documents.ts';
 /** The text of a file, or why it cannot be read as text. */
 type Decoded = { readonly text: string } | { readonly problem: ManifestProblem };
 
-/** Largest file in bytes. UTF-16 uses two bytes for characters that take one in UTF-8. */
+/** Largest size of a manifest file in bytes. It is twice the UTF-8 limit, because UTF-16 needs two bytes for each ASCII character. */
 const FILE_BYTES = 2 * LIMITS.manifestBytes;
 
 /**

@@ -1,6 +1,6 @@
 import { Lexer, type ScalarTag } from 'yaml';
 
-/** Where kubectl's YAML (1.1, as Go's library reads it) differs from the YAML 1.2 of the `yaml` package. */
+/** Patterns for the unquoted words that kubectl (YAML 1.1) types differently from the `yaml` package (YAML 1.2). */
 
 const YES = /^(y|Y|yes|Yes|YES|on|On|ON|true|True|TRUE)$/;
 const BOOLEAN = new RegExp(`${YES.source}|^(n|N|no|No|NO|off|Off|OFF|false|False|FALSE)$`);

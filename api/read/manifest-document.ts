@@ -13,12 +13,9 @@ export type ManifestDocument = {
   /** Position of the YAML document in its file, from 1. Empty documents are not counted. */
   readonly number: number;
   readonly value: Readonly<Record<string, unknown>>;
-  /**
-   * Returns where the value at a path begins. If the path does not exist, returns where the key of its nearest ancestor
-   * begins.
-   */
+  /** Returns the line and column of the value at a YAML path. For a missing path, returns those of its nearest ancestor's key. */
   readonly locate: (path: Path) => Position;
-  /** Returns where the key at a path begins. */
+  /** Returns the line and column of the key at a YAML path. */
   readonly locateKey: (path: Path) => Position;
 };
 
@@ -34,31 +31,29 @@ export const valueIn = (root: unknown, path: Path): unknown =>
 
 export const valueAt = (document: ManifestDocument | undefined, path: Path): unknown => valueIn(document?.value, path);
 
-/** Returns the string at a path; undefined if there is none. */
 export const textAt = (document: ManifestDocument | undefined, path: Path): string | undefined => {
   const value = valueAt(document, path);
   return typeof value === 'string' ? value : undefined;
 };
 
-/** Returns the number at a path; undefined if there is none. */
 export const numberAt = (document: ManifestDocument | undefined, path: Path): number | undefined => {
   const value = valueAt(document, path);
   return typeof value === 'number' ? value : undefined;
 };
 
-/** Returns the entries of the list at a path; empty if there is no list. */
+/** Returns the list at a path in a manifest document; empty if the value is missing or not a list. */
 export const itemsAt = (document: ManifestDocument, path: Path): readonly unknown[] => {
   const value = valueAt(document, path);
   return Array.isArray(value) ? (value as readonly unknown[]) : [];
 };
 
-/** Returns the map at a path; empty if there is none. */
+/** Returns the map at a path in a manifest document; empty if the value is missing or not a map. */
 export const mapAt = (document: ManifestDocument | undefined, path: Path): Readonly<Record<string, unknown>> => {
   const value = valueAt(document, path);
   return isMap(value) ? value : {};
 };
 
-/** Returns the string entries of the map at a path; empty if there is no map. */
+/** Returns the entries with string values of a map in a manifest document; empty if the map is missing. */
 export const textsAt = (document: ManifestDocument | undefined, path: Path): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(mapAt(document, path)).flatMap(([key, text]) => (typeof text === 'string' ? [[key, text]] : [])));
 

@@ -16,9 +16,8 @@ export type ProblemReason =
   | 'Differs'
   | 'Permanent';
 
-/** One problem or warning about a manifest. */
 export type ManifestProblem = {
-  /** Name of the file, as the caller passed it. */
+  /** Name of the manifest file that has the problem. */
   readonly source?: string;
   /** Position of the document in the file, from 1. Empty documents are not counted. */
   readonly document: number;

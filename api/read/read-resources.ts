@@ -95,7 +95,7 @@ export const parseAsKubectl = <Parsed extends { readonly error?: { readonly issu
   return value === document.value ? parsed : parse(value);
 };
 
-/** Returns a copy of `value` in which the value at `path` is changed. */
+/** Returns a copy of a parsed document in which the string at a path is replaced by the result of `to`. */
 const change = (value: unknown, [first, ...rest]: readonly PropertyKey[], to: (before: string) => unknown): unknown => {
   if (first === undefined) return typeof value === 'string' ? to(value) : value;
   if (Array.isArray(value)) return value.map((item: unknown, index) => (index === first ? change(item, rest, to) : item));

@@ -19,7 +19,7 @@ const WRITTEN: readonly Path[] = [
  */
 const ENDPOINT: Path = ['spec', 'controlPlaneEndpoint'];
 
-/** Removes the fields that an API server added, and returns the paths of those that had a value. */
+/** Removes from a manifest document the fields that an API server added, and returns the paths of the removed fields that had a value. */
 export const withoutWritten = (document: ManifestDocument): { readonly document: ManifestDocument; readonly written: readonly Path[] } => {
   const isSaved = typeof valueAt(document, ['metadata', 'uid']) === 'string' && document.value['kind'] !== 'SSHCluster';
   const written = [...WRITTEN, ...(isSaved ? [ENDPOINT] : [])].filter((path) => valueAt(document, path) !== undefined);

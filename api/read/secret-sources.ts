@@ -23,7 +23,7 @@ export const listKubeletArguments = ({ kind, document }: Resource): readonly Wri
 /** A field that takes its value from a Secret: files[].contentFrom, users[].passwdFrom or a provisioner's env[].valueFrom. */
 export type SecretSource = {
   readonly document: ManifestDocument;
-  /** Path of the map with the Secret's name and key. */
+  /** Path of the reference to the Secret, a map with `name` and `key`. */
   readonly path: Path;
   readonly secret: string;
   readonly key: string | undefined;

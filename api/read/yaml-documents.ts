@@ -32,7 +32,7 @@ const splitList = (document: ManifestDocument): readonly ManifestDocument[] => {
   );
 };
 
-/** Text of a file. `source` is the file's name, for messages. */
+/** Text of a manifest file. `source` is the file's name, for messages. */
 export type ManifestText = { readonly text: string; readonly source: string };
 
 export type ReadDocuments = {
@@ -139,8 +139,8 @@ const lineAt = (text: string, offset: number): string => {
 const LINES_BEFORE = 50;
 
 /**
- * Returns the likely cause of a syntax error: a character that looks like another one, a Markdown fence or a Helm
- * template in the same line or the one before. YAML reads such a line as text and reports an error only after it.
+ * Returns the likely cause of a YAML syntax error in its line or the one before: a Unicode lookalike of an ASCII character, a Markdown
+ * fence or a Helm template. The parser reads such a line as text and reports an error only after it.
  */
 const findCause = (text: string, offset: number): { readonly offset: number; readonly wrong: Wrong } | undefined => {
   let end = text.indexOf('\n', offset);

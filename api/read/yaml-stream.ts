@@ -66,7 +66,7 @@ const countLexemes = (text: string, values: number, lexer: Lexer): Counted => {
   let left = 2 * values;
   let [offset, documents] = [0, 0];
   const findExcess = (): Wrong | undefined => {
-    // The lexer emits a document start before each document, and perhaps one after the last.
+    // The limit allows one extra document start, because the YAML lexer may emit one after the last document.
     if (documents > LIMITS.documents + 1) return TOO_MANY_DOCUMENTS;
     if (left < 0) return TOO_MANY;
     return lexemes.length < most ? undefined : TOO_MANY_TOKENS;
@@ -127,7 +127,7 @@ export const composeDocuments = (text: string, lineCounter: LineCounter, limits:
   return 'stopped' in lenient || hasErrors(lenient) ? strict : lenient;
 };
 
-/** Parses token by token, and stops at the first one beyond a limit, so that the rest of a huge text costs nothing. */
+/** Parses YAML token by token and stops at the first token that exceeds a limit, so that the rest of a huge text is never parsed. */
 const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core' }: StreamLimits): Composed => {
   const parser = new Parser();
   const composer = new Composer({
@@ -138,7 +138,7 @@ const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core
   const documents: Document.Parsed[] = [];
   let directives = 0;
   const findExcess = (lexeme: string): Wrong | undefined => {
-    // The margin of 3 is needed, because the YAML parser's stack also contains the document and the value that is being read.
+    // The depth limit has a margin of 3, because the YAML parser's stack also contains the document and the value that is being read.
     if (parser.stack.length > depth + 3) return TOO_DEEP;
     if (documents.length > LIMITS.documents) return TOO_MANY_DOCUMENTS;
     // Limits the number of directives: YAML has only %YAML and %TAG, so two for each document are enough.

@@ -7,13 +7,13 @@ import type { Wrong } from '../validation/wrong.ts';
 import { describeSyntaxError } from './yaml-errors.ts';
 import { TOO_DEEP, TOO_MANY } from './yaml-stream.ts';
 
-/** Reports a problem at an offset of the text. */
+/** Callback that reports a problem at a character offset in the YAML text. */
 export type Find = (offset: number, wrong: Wrong) => void;
 
 /** Limits for parsing YAML: the number of values that all documents of a text may still have, and the largest depth of nesting. */
 export type Budget = { nodes: number; readonly depth: number };
 
-/** Offsets at which a value and its key begin, and the same for the values inside it. */
+/** Offsets in the YAML text of a value and of its key, and those of its nested values. */
 type Place = { readonly value: number; readonly key: number; readonly below: Places };
 type Places = Map<string | number, Place>;
 
@@ -72,8 +72,8 @@ export const toValues = ({
   };
 
   /**
-   * Kinds of problems that are reported only once, because they usually affect every line: indentation with wrong
-   * characters, and encryption.
+   * Kinds of YAML problems that were already reported. Unicode lookalikes in indentation and SOPS-encrypted values are reported only once,
+   * because they usually affect every line.
    */
   const told = new Set<string>();
   const findOnce = (kind: 'lookalike' | 'encrypted', offset: number, wrong: Wrong): void => {
@@ -86,7 +86,7 @@ export const toValues = ({
     { path, offset, below }: { readonly path: Path; readonly offset: number; readonly below: Places },
   ) => {
     const entries = new Map<string, unknown>();
-    // As for kubectl, the last value of a key counts, also if it comes from a merge key.
+    // As in kubectl, the last value of a repeated YAML key wins, even if it comes from a merge key (`<<`).
     const ownKeys = new Set<string>();
     for (const { key: written, value } of items) {
       const node = isAlias(written) ? anchors.get(written.source) : written;
@@ -198,7 +198,7 @@ const offsetOf = (node: unknown): number | undefined => {
   return node.range?.[0];
 };
 
-/** Returns the offset of a value or key; for a path that does not exist, that of the key of its nearest ancestor. */
+/** Returns the offset in the YAML text of the value or key at a path. For a missing path, returns that of its nearest ancestor's key. */
 const findPlace = (root: Places, path: Path, pick: 'value' | 'key'): number | undefined => {
   let place = root.get('');
   for (const part of path) {

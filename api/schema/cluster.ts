@@ -27,7 +27,7 @@ const networkRange = (description: string, usual: string) =>
 const OWN_ENDPOINT = "Slipway sets the cluster's endpoint itself, to its own load balancer";
 const IN_INFRASTRUCTURE = 'leave it out; for your own machines, set it in the SSHCluster';
 
-/** Schema of the endpoint's host and port, which a Docker cluster cannot set. */
+/** Schema of controlPlaneEndpoint for Docker clusters. It refuses any value, because Slipway creates their endpoint itself. */
 export const controlPlaneEndpoint = notSupported(OWN_ENDPOINT, 'leave it out');
 
 /** Fields of a Cluster's spec, except references, that are the same in all versions of Cluster API. */

@@ -10,7 +10,7 @@ import { providerID } from './machines.ts';
 import { defined } from '../defined.ts';
 
 /**
- * Checks a number that is written as a string. Cluster API uses a string, because languages read floating-point numbers
+ * Checks startupJitter, a decimal number in a string. Cluster API uses a string, because programming languages parse floating-point numbers
  * differently.
  */
 const checkJitter = checkThat(/^\d{1,2}(\.\d{1,6})?$/, {

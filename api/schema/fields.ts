@@ -12,9 +12,8 @@ const dropNulls = (fields: z.ZodRawShape) => (value: unknown) =>
 const notSuggested = new WeakSet<object>();
 
 /**
- * Schema of a map with the given fields and no others. The message of its `unrecognized_keys` issue lists the known
- * fields, because zod's issue lacks them and suggestions need them. Fields that are not suggested have a "!" before
- * their name.
+ * Schema of a map that allows only the given fields. For an unknown key, the zod issue's message lists the known fields, so that Slipway
+ * can suggest the right spelling. A "!" before a name in that list marks a field that must not be suggested.
  */
 export const object = <Fields extends z.ZodRawShape>(fields: Fields) =>
   z.preprocess(
@@ -92,7 +91,6 @@ export const list = <Schema extends z.ZodType>(
     })
     .meta({ maxItems: max });
 
-/** Returns a check that refuses an empty list. */
 export const notEmpty =
   (expected: string): Check<readonly unknown[]> =>
   ({ length }) =>

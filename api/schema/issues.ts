@@ -25,7 +25,7 @@ const toPath = (path: readonly PropertyKey[]): Path => path.map((part) => (typeo
 const EXAMPLES: Readonly<Record<string, string>> = {
   version: `write a version such as "${newestRelease}"`,
   kubernetesVersion: `write a version such as "${newestRelease}"`,
-  // The next two fields are often written unquoted, and YAML then reads 0644 as a number and true as a boolean.
+  // Users often leave `permissions` and `sudo` unquoted, and YAML then reads 0644 as a number and true as a boolean.
   permissions: 'write octal digits in quotes, such as "0644"',
   sudo: 'write a rule of sudoers, such as "ALL=(ALL) NOPASSWD:ALL"',
 };
@@ -118,8 +118,8 @@ const describeUnknown = (document: ManifestDocument, parent: Path, key: string, 
   const other = findOtherSpelling(document, [...parent, key]);
   const nearest = findNearest(key, known);
   const isKnown = other !== undefined || nearest !== undefined;
-  // A key that is similar to a known field is a typing error and can be shown. Any other key below files or users may
-  // be a secret.
+  // An unknown key that resembles a known field is a typo, so the message may quote it. Any other key below `files` or `users` may be part
+  // of a secret.
   const shown = isKnown ? key : showKey(parent, key);
   const choices = usable.length === 0 ? 'leave it out: nothing can be set here' : `use one of ${usable.join(', ')}`;
   const advice = nearest === undefined ? choices : `did you mean ${nearest}?`;

@@ -16,7 +16,7 @@ const threshold: Check<string> = (value) =>
     ? undefined
     : { message: 'is not a threshold', expected: 'write a quantity above zero such as "500Mi", or a share such as "10%"' };
 
-/** The kubelet refuses an age that is not above imageMinimumGCAge, which is two minutes. */
+/** Checks the kubelet's maximum image age. The kubelet requires it to exceed imageMinimumGCAge, which is two minutes. */
 const imageAge: Check<string> = (value) =>
   (parseDuration(value) ?? 0) > 120_000 ? undefined : { message: 'must be longer than 2m', expected: 'write a duration such as "168h"' };
 
@@ -27,7 +27,7 @@ const reserved = textMap({
 const thresholds = textMap({ key: signal, value: () => threshold }).optional();
 const percent = integer({ min: 0, max: 100, expected: 'use a number from 0 to 100' }).optional();
 
-/** Slipway's own field of a KubeadmConfigSpec. Its fields have the names and forms of Kubernetes' KubeletConfiguration. */
+/** Schema of the kubelet settings that Slipway adds to a KubeadmConfigSpec. Their names and formats are those of KubeletConfiguration. */
 export const kubeletConfigurationSchema = object({
   kubeReserved: reserved.describe("Resources kept for kubelet and containerd. Default on hosts: by the host's size."),
   systemReserved: reserved.describe('Resources kept for the operating system.'),

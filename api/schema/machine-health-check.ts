@@ -19,7 +19,7 @@ const healthCheckFields = {
   }).describe('Selects Machines by their labels: those of their template and those that Cluster API adds.'),
 };
 
-/** Fields of a Node condition, except its timeout. */
+/** Fields of a Node condition in a MachineHealthCheck, except the timeout. */
 const conditionFields = { type: text(checkConditionType), status: z.enum(['True', 'False', 'Unknown']) };
 
 const checkBadStatus = (condition: { readonly type: string; readonly status: string }, context: z.RefinementCtx): void =>

@@ -74,7 +74,7 @@ const ownMeta: Partial<Record<Kind, typeof usualMeta>> = {
   MachineDeployment: objectMeta(checkName(NAME_LENGTHS.machineDeployment)),
 };
 
-/** Returns the fields with which every document begins; by default for the kind's oldest version. */
+/** Returns the schemas of a document's apiVersion, kind and metadata. The default `version` is the kind's oldest. */
 export const headOf = <K extends Kind>(kind: K, version?: Version<K>) => {
   const metadata: typeof usualMeta = ownMeta[kind] ?? usualMeta;
   return { apiVersion: z.literal(apiVersionOf(kind, version)), kind: z.literal(kind), metadata };

@@ -8,7 +8,6 @@ import { checkThat } from '../validation/wrong.ts';
 
 const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'] as const;
 
-/** Fields that all taints have. */
 export const taintFields = {
   key: text(checkLabelKey),
   value: text(checkLabelValue).optional(),
@@ -20,7 +19,7 @@ const taint = object({ ...taintFields, timeAdded: notSupported('is written by th
 /** Paths of containerd's socket on the machines, in the forms that Cluster API's templates use. */
 const CRI_SOCKETS = ['/run/containerd/containerd.sock', '/var/run/containerd/containerd.sock'].flatMap((path) => [`unix://${path}`, path]);
 
-/** Placeholders of cloud-init for the machine's host name. It is the Node's name anyway. */
+/** cloud-init placeholders for the machine's host name. They are accepted as a Node's name, because Nodes get the host name anyway. */
 const MACHINE_NAMES = ['{{ ds.meta_data.local_hostname }}', '{{ ds.meta_data.hostname }}', '{{ local_hostname }}'];
 
 const checkPreflightError = checkThat(/^[A-Za-z0-9][\w.-]{0,252}$/, {

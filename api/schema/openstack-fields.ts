@@ -9,7 +9,7 @@ import { checked, isUnset, list, notSupported, object, only, text } from './fiel
 
 /** Schemas that OpenStackCluster and OpenStackMachineTemplate share. */
 
-/** Marks a field that the manifest sets and Slipway ignores. It replaces the field's parsed value and holds the reason for the warning. */
+/** Parsed value of a manifest field that Slipway ignores. It holds the reason that the warning shows. */
 class Ignored {
   readonly reason: string;
 
@@ -18,7 +18,7 @@ class Ignored {
   }
 }
 
-/** Schema of a field that changes nothing in Slipway. {@link listIgnored} makes a warning of it. */
+/** Schema of a manifest field that Slipway ignores. {@link listIgnored} produces a warning if the field is set. */
 export const ignored = (reason: string) =>
   z
     .unknown()

@@ -7,10 +7,7 @@ import { addWrong, list, notSupported, object, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
 import { headOf, status } from './metadata.ts';
 
-/**
- * Schemas of objects that are not Cluster API's infrastructure kinds: ClusterResourceSet, and the ConfigMaps and
- * Secrets with its contents.
- */
+/** Schemas of ClusterResourceSets, ConfigMaps and Secrets in a manifest. */
 
 const DATA_KEY = /^[-._A-Za-z0-9]{1,253}$/;
 

@@ -42,7 +42,7 @@ export const referenceTo = (...kinds: readonly [Kind, ...Kind[]]) => {
   }).transform(toTarget);
 };
 
-/** The object to which a reference of any version points. */
+/** Kind and name of the object that a reference points to, in both v1beta1 and v1beta2. */
 export type Target = { readonly kind: string; readonly name: string };
 
 const toTarget = ({ kind, name }: Target): Target => ({ kind, name });

@@ -11,10 +11,7 @@ import { conflictsWith, missing } from '../validation/wrong.ts';
 
 const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
 
-/**
- * Schema of an apt source. It has fields of its own instead of apt's format, which has options that Slipway could not
- * support.
- */
+/** Schema of an apt source. It uses separate fields instead of apt's own syntax, because that has options that Slipway cannot support. */
 const packageRepository = object({
   uri: text(checkRepositoryUri).describe('`http://`, `https://`, or `file://` for a folder of the host.'),
   suites: names(checkSuite).optional().describe("Default: the host's own release, `bookworm` or `noble`. Use `./` for a flat repository."),

@@ -3,8 +3,8 @@ import { LIMITS } from '../limits.ts';
 import { seal } from './sealed-box.ts';
 
 /**
- * Bytes from which texts are compressed. Manifests of network add-ons have hundreds of KiB and shrink to a tenth, which
- * keeps them within Temporal's limit of 2 MiB.
+ * Size in bytes at which a text is compressed before encryption. Manifests of network add-ons have hundreds of KiB and shrink to a tenth,
+ * which keeps them within Temporal's payload limit of 2 MiB.
  */
 const COMPRESS_FROM = 8 * 1024;
 /** First bytes of compressed data. No UTF-8 text begins with them, so they show whether a text was compressed. */

@@ -22,10 +22,7 @@ export const checkClusterNameRules = (resources: readonly Resource[]): readonly 
     }),
   );
 
-/**
- * Checks that a name is that of the manifest's Cluster. An invalid name of the Cluster, or a second Cluster, is
- * reported elsewhere.
- */
+/** Checks that a cluster name in another object matches the manifest's Cluster. Other checks report an invalid or a second Cluster. */
 export const checkClusterName = (resources: readonly Resource[], named: string | undefined): Wrong | undefined => {
   const names = ofKind(resources, 'Cluster').map(({ name }) => name);
   const [first = ''] = names;

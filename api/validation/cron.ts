@@ -91,7 +91,7 @@ const PART = /^(?:(\*)|(\w+)(?:-(\w+))?)(?:\/(\d{1,2}))?$/;
 const readPart = (part: string, field: Field): readonly number[] | undefined => {
   const [, star, from = '', to, writtenStep] = PART.exec(part) ?? [];
   const first = star === undefined ? valueOf(from, field) : field.min;
-  // Like "*", "5/10" runs to the field's largest value.
+  // A cron step without an end, such as "5/10", runs up to the field's largest value, as "*" does.
   const end = star === undefined && writtenStep === undefined ? first : field.max;
   const last = to === undefined ? end : valueOf(to, field);
   const step = Number(writtenStep ?? 1);

@@ -45,8 +45,7 @@ const checkClusterNames = ({ document }: Resource, clusterName: string): readonl
     expected: `use "${clusterName}"`,
   };
   const labels = [LABELS, SELECTOR].map((path): Path => [...path, CLUSTER_LABEL]);
-  // If the Cluster's own name is invalid, references that differ from it are not reported, because the advice would suggest that
-  // name.
+  // If the Cluster's own name is invalid, mismatching cluster names are not reported, because the advice would suggest the invalid name.
   if (checkObjectName(clusterName) !== undefined) return [];
   return [...CLUSTER_NAMES, ...labels]
     .filter((path) => (textAt(document, path) ?? clusterName) !== clusterName)

@@ -26,7 +26,7 @@ export const writeSeconds = (seconds: number): string => {
   return `${seconds / size}${unit}`;
 };
 
-/** Returns a check that refuses durations below `milliseconds`. `least` is that time in words. */
+/** Returns a check that refuses durations below `milliseconds`. `least` is that minimum as text for the error message. */
 export const checkAtLeast = (milliseconds: number, least: string, example: string): Check<string> =>
   checkThat((text) => (parseDuration(text) ?? 0) >= milliseconds, {
     message: `must be at least ${least}`,

@@ -9,8 +9,8 @@ const hasNone = ({ document }: Resource): boolean =>
   ['controlPlaneEndpoint', 'loadBalancer'].every((field) => isUnset(valueAt(document, ['spec', field])));
 
 /**
- * Checks that a cluster of hosts with several control-plane Machines has an endpoint. Only a single one can be reached
- * at its own address, and Slipway runs a load balancer for hosts only if the manifest asks for it.
+ * Checks that a cluster of SSH hosts with several control-plane Machines has an API endpoint. Without an endpoint, clients use one
+ * Machine's address, and Slipway runs a load balancer for hosts only if the manifest asks for it.
  */
 export const checkEndpoint = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const replicas = numberAt(findResource(resources, 'KubeadmControlPlane')?.document, ['spec', 'replicas']) ?? DEFAULT_REPLICAS;
@@ -28,8 +28,8 @@ export const checkEndpoint = (resources: readonly Resource[]): readonly Manifest
 };
 
 /**
- * Warns that the control plane of a cluster of hosts without an endpoint cannot be replaced. Without the warning, the
- * user would learn this only at the first change of its settings.
+ * Warns if a cluster of SSH hosts has no API endpoint, because its control-plane Machine can then never be replaced. The user would
+ * otherwise learn that only when first changing the control plane's settings.
  */
 export const findFixedControlPlanes = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   ofKind(resources, 'SSHCluster')

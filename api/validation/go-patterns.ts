@@ -2,7 +2,7 @@ import type { Check } from './wrong.ts';
 
 /** Matches regular-expression features that Go lacks: lookahead, lookbehind and backreferences. */
 const NOT_IN_GO = /\(\?(?:[=!]|<[=!])|(?<!\\)(?:\\\\)*\\[1-9]/;
-/** Matches flags such as "(?i)", which Go allows inside a pattern. */
+/** Matches inline flags such as "(?i)", which Go allows in a regular expression. */
 const FLAGS = /\(\?[imsU-]+\)/;
 
 /** Checks a regular expression that a Go program will use. */

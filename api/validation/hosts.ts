@@ -8,7 +8,7 @@ import { checkThat, type Check, type Wrong } from './wrong.ts';
 /** Checks the address of a host: IPv4, IPv6 or a DNS name in any letter case. */
 export const checkHostAddress: Check<string> = (address) => {
   if (ipaddr.IPv4.isValidFourPartDecimal(address) || (ipaddr.IPv6.isValid(address) && !address.includes('%'))) return undefined;
-  // Texts of digits and dots such as 10.0.0.256 are valid DNS names, but are meant as addresses.
+  // A text of digits and dots, such as 10.0.0.256, is refused although it is a valid DNS name, because it is a mistyped IP address.
   if (isDnsSubdomain(address.toLowerCase()) && !/^[\d.]+$/.test(address)) return undefined;
   const part = address.includes('@') ? 'user' : /^[^:]+:\d+$|\]:\d+$/.test(address) ? 'port' : undefined;
   if (part !== undefined) return { message: `must not have the ${part} in it`, expected: `write it into ${part}` };

@@ -10,7 +10,7 @@ const WORKER_VERSION: Path = ['spec', 'template', 'spec', 'version'];
 
 const countReplicas = ({ document }: Resource): number => {
   const replicas = numberAt(document, REPLICAS);
-  // Counts invalid replicas as the default, because the schema reports them and they should cause no second problem.
+  // An invalid replica count is treated as the default, because the schema already reports it and a second problem would be noise.
   return replicas !== undefined && Number.isInteger(replicas) && replicas >= 0 && replicas <= LIMITS.machines ? replicas : DEFAULT_REPLICAS;
 };
 
@@ -30,7 +30,7 @@ export const checkMachineRules = (resources: readonly Resource[]): readonly Mani
   ...checkNames(resources),
 ];
 
-/** Reports too many machines at the first MachineDeployment that exceeds the limit. */
+/** Checks the cluster's total number of Machines, and reports an excess at the MachineDeployment that takes the total over the limit. */
 const checkCount = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   let total = 0;
   for (const owner of listOwners(resources)) {

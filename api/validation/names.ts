@@ -39,7 +39,7 @@ export const checkNamespace = checkThat(isDnsLabel, {
   expected: 'use lower case letters, digits and "-", such as "default"',
 });
 
-/** Checks the name of an object after which no machine is named, such as a template. Kubernetes' rule is enough for it. */
+/** Checks the name of an object, such as a template, that never becomes part of a host name. Kubernetes' DNS subdomain rule suffices. */
 export const checkObjectName = checkThat(isObjectName, {
   message: 'must be a DNS-1123 subdomain of at most 253 characters',
   expected: 'use lower case letters, digits, "-" and ".", beginning and ending with a letter or digit',

@@ -81,7 +81,7 @@ export const checkPodNetworkSize = (network: Network, nodeMask: number, machines
     };
   }
   const capacity = network.prefix > nodeMask ? 0 : 2 ** (nodeMask - network.prefix);
-  // Needs one spare Node network, because a Machine and its replacement exist at the same time.
+  // The Pod network needs one spare Node subnet, because a Machine and its replacement exist at the same time.
   const needed = machines + 1;
   if (capacity >= needed) return undefined;
   const fitting = nodeMask - Math.ceil(Math.log2(needed));

@@ -2,7 +2,7 @@ import { LIMITS } from '../limits.ts';
 import { readSigningKey } from '../read/openpgp-key.ts';
 import { checkThat, type Check } from './wrong.ts';
 
-/** Checks for the package repository of hosts, which is an apt source. */
+/** Validation of the apt source from which hosts install packages. */
 
 const SCHEMES: ReadonlySet<string> = new Set(['http:', 'https:', 'file:']);
 const URI_EXPECTED = 'write its address, such as "http://mirror.example.com/debian"';
@@ -26,7 +26,7 @@ export const checkRepositoryUri: Check<string> = (uri) => {
   return url.search === '' && url.hash === '' ? undefined : { message: 'must not have a "?" or "#" in it', expected: URI_EXPECTED };
 };
 
-/** Checks a suite: a name, or a folder such as "./". */
+/** Checks the suite of an apt source: a name such as "bookworm", or a folder such as "./". */
 export const checkSuite = checkThat(/^[\w.][\w.+~:/-]{0,127}$/, {
   message: 'is not a suite',
   expected: 'write one such as "bookworm" or "noble-updates"; "./" for a repository without suites',

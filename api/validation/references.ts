@@ -120,7 +120,7 @@ const readTarget = (resource: Resource, { path, to }: Pick<Reference, 'path' | '
   return typeof name === 'string' ? { name, kind: to.find((known) => known === kind) ?? to[0] } : undefined;
 };
 
-/** Checks that each reference leads to a document. */
+/** Checks that each reference in the manifest, such as an infrastructureRef, names a document that exists. */
 export const checkTargets = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   resources.flatMap((resource) =>
     referencesOf(resource).flatMap((reference) => {

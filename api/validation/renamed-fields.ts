@@ -10,7 +10,7 @@ const DEPLOYMENT: readonly Kind[] = ['MachineDeployment'];
 const HEALTH_CHECK: readonly Kind[] = ['MachineHealthCheck'];
 const CONFIG = 'spec.kubeadmConfigSpec';
 
-/** From Cluster API's list of changes between v1.10 and v1.11. */
+/** Fields that were renamed or moved in v1beta2, taken from Cluster API's list of changes between v1.10 and v1.11. */
 export const RENAMED_FIELDS: readonly RenamedField[] = [
   ...[
     ['machineTemplate.infrastructureRef', 'machineTemplate.spec.infrastructureRef'],
@@ -137,7 +137,9 @@ export const findOtherSpelling = (document: ManifestDocument, path: Path): strin
 
 const isWithin = (field: string, parent: string): boolean => field === parent || field.startsWith(`${parent}.`);
 
-/** Returns the paths of all fields at or below a value, because only some of them may have moved in the other version. */
+/**
+ * Returns the paths of all leaf fields of a value. Each is looked up separately, because the other API version may have moved only some.
+ */
 const listLeaves = (value: unknown, field: string): readonly string[] =>
   isMap(value) && Object.keys(value).length > 0
     ? Object.entries(value).flatMap(([key, inner]) => listLeaves(inner, `${field}.${key}`))

@@ -26,8 +26,8 @@ const listSettings = (cluster: ManifestDocument, controlPlane: ManifestDocument)
 };
 
 /**
- * Checks fields that repeat other values. Cluster API fills them in, so saved manifests contain them. They are accepted
- * if they match and refused if they differ.
+ * Checks that kubeadm settings which duplicate values of the Cluster or KubeadmControlPlane, such as podSubnet, match those values. They
+ * are allowed, because Cluster API fills them in and exported manifests contain them.
  */
 export const checkRepeatedSettings = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const cluster = findResource(resources, 'Cluster');

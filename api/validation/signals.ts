@@ -9,7 +9,7 @@ const STATUSES = ['True', 'False', 'Unknown'];
 const isAlert = (signal: string): boolean => /^alert\//i.test(signal);
 const BUILT_IN = BUILT_IN_RULES.map(({ signal }) => signal);
 const KNOWN_ALERTS = BUILT_IN.filter(isAlert);
-/** Signals that are no conditions of a Node, such as MachineStopped, MachineGone and NodeGone. */
+/** Health signals that are not Node conditions, such as MachineStopped, MachineGone and NodeGone. */
 const BESIDE_NODES = BUILT_IN.filter((signal) => !signal.includes('=') && !isAlert(signal));
 const KNOWN_TYPES = [
   ...new Set([...BUILT_IN.filter((signal) => !isAlert(signal)).map((signal) => signal.split('=')[0] ?? ''), 'NetworkUnavailable']),

@@ -100,7 +100,7 @@ const findLockedPasswords = (document: ManifestDocument, users: Path): readonly 
     return field === undefined ? [] : [{ path: [...users, index, field], wrong }];
   });
 
-/** Slipway ends a run of kubeadm after this time, so longer timeouts of kubeadm have no effect. */
+/** Slipway's timeout for a run of kubeadm. Longer timeouts in kubeadm's own configuration have no effect. */
 const LONGEST_MS = 8 * 60_000;
 
 const findLongTimeouts = (document: ManifestDocument, config: Path): readonly Warning[] => {
@@ -134,6 +134,6 @@ const INSECURE: Wrong = {
 
 const findSecrets = (resource: Resource): readonly Warning[] =>
   [...LABELS_AND_ARGUMENTS.flatMap((path) => argumentsAt(resource.document, path)), ...listKubeletArguments(resource)]
-    // Paths, booleans and durations are no secrets, even if the argument's name suggests it: `token-auth-file: /etc/…`
+    // Paths, booleans and durations do not count as secrets, even if the argument's name suggests one, as in `token-auth-file: /etc/…`.
     .filter(({ name, value }) => looksSecret(value) || (isSecretName(name) && !/^(|true|false|\d+[smh]?|\/.*)$/.test(value)))
     .map(({ path }) => ({ path, wrong: INSECURE }));

@@ -12,13 +12,12 @@ export type Wrong = {
 /** Validates a value: returns its problem, or undefined if it is valid. */
 export type Check<T> = (value: T) => Wrong | undefined;
 
-/** Returns a check that reports `wrong` for each text that `valid` does not accept. */
 export const checkThat =
   (valid: RegExp | ((text: string) => boolean), wrong: Wrong): Check<string> =>
   (text) =>
     (valid instanceof RegExp ? valid.test(text) : valid(text)) ? undefined : wrong;
 
-/** Returns a check that accepts only these names. `what` says what they are, for example "an eviction signal". */
+/** Returns a check that accepts only `names`. `what` describes them in the error message, for example "an eviction signal". */
 export const checkOneOf = (names: readonly string[], what: string): Check<string> =>
   checkThat((name) => names.includes(name), {
     reason: 'Unsupported value',

@@ -41,7 +41,7 @@ export function addGenerateFlags(command: Command): Command {
  * @throws UsageError that names each flag with an invalid value
  */
 export async function generateFrom(name: string, { targetNamespace: namespace, ...flags }: GenerateFlags): Promise<string> {
-  // Loaded here and not at the start, because loading YAML and the schemas would delay messages about wrong flags.
+  // The manifest generator is imported lazily, because loading YAML and the schemas would delay messages about wrong flags.
   const { generateManifest, InvalidGenerateOptionsError } = await import('../../api/generate/manifest.ts');
   try {
     return generateManifest({ ...flags, name, ...defined({ namespace }) });

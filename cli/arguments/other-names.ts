@@ -1,7 +1,4 @@
-/**
- * Commands of kubeadm, kind, clusterctl and kubectl, and other common words, with the command of Slipway that does the
- * same.
- */
+/** Maps commands of kubeadm, kind, clusterctl and kubectl, and other words that users try, to the equivalent Slipway command. */
 export const otherNames: ReadonlyMap<string, string> = new Map([
   ['upgrade', 'slipway apply -f FILE, with the new version in the file'],
   ['edit', 'slipway apply -f FILE'],

@@ -21,7 +21,7 @@ const spellings: Readonly<Record<ResourceKind, readonly string[]>> = {
   kubeconfig: ['kubeconfig'],
 };
 
-/** Returns the one of `kinds` that a word such as "machines" or "ma" names. */
+/** Returns the kind that a command-line word such as "machines" or "ma" stands for; undefined if it is not among `kinds`. */
 export function kindNamed<Kind extends ResourceKind>(word: string, kinds: readonly Kind[]): Kind | undefined {
   return kinds.find((kind) => spellings[kind].includes(word.toLowerCase()));
 }
@@ -67,10 +67,7 @@ export function parseNameOf(kind: ResourceKind, args: readonly string[]): string
   return parseNameOrResource(args, [kind]).name;
 }
 
-/**
- * Parses `NAME`, `KIND NAME` or `KIND/NAME` for a command that accepts several kinds. A name without a kind means the
- * first of them.
- */
+/** Parses `NAME`, `KIND NAME` or `KIND/NAME` for a command that accepts several kinds. A bare name gets the first kind in `allowed`. */
 export function parseNameOrResource(
   args: readonly string[],
   allowed: readonly [ResourceKind, ...ResourceKind[]],

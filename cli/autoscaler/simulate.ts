@@ -73,7 +73,7 @@ export async function readPods(paths: readonly string[]): Promise<readonly Extra
   });
 }
 
-/** Returns for example "Service/shop". */
+/** Returns an object's kind and name, for example "Service/shop". */
 function nameObject({ kind, metadata }: Readonly<Record<string, unknown>>): string | undefined {
   const name = typeof metadata === 'object' && metadata !== null && 'name' in metadata ? metadata.name : undefined;
   return typeof name === 'string' ? `${String(kind)}/${name}` : undefined;

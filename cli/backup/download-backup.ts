@@ -47,7 +47,7 @@ async function fetchWhole(location: BackupLocation, path: string): Promise<void>
     try {
       for await (const chunk of await source(location)) {
         received += chunk.length;
-        // Stops the download if it brings more bytes than the backup has, because it might be endless.
+        // Stops the download once it exceeds the backup's known size, because the server might never stop sending.
         if (received > location.bytes) break;
         await file.writeFile(chunk);
       }

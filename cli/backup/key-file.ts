@@ -29,7 +29,7 @@ export async function readKeyFile(path: string): Promise<string> {
   });
 }
 
-/** Encrypts a key so that only this installation's worker can read it. */
+/** Encrypts a backup key so that only this installation's worker can read it. */
 export async function sealKey(session: TemporalSession, text: string): Promise<string> {
   return seal(await fetchSealingKey(session), text, 'backup-key');
 }

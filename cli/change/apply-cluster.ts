@@ -103,9 +103,8 @@ function otherPlan(cluster: string, { wanted, now }: { readonly wanted: string; 
 }
 
 /**
- * Creates a cluster without asking, and follows the work unless --detach is set. If a cluster of that name exists,
- * flags that were left out could remove Machines from it. The user then sees the changes first, and a script needs
- * --yes.
+ * Creates a cluster without asking, and follows the work unless --detach is set. If the cluster already exists, shows the changes and asks
+ * first, because the defaults of omitted flags could remove Machines.
  * @throws UsageError without a terminal and without --yes
  */
 export async function createCluster(desired: DesiredCluster, flags: CreateFlags): Promise<Applied> {
@@ -133,7 +132,7 @@ export async function createCluster(desired: DesiredCluster, flags: CreateFlags)
   });
 }
 
-/** Ties the apply to the plan that the user saw, so that the cluster workflow refuses any other. */
+/** Returns the revision and plan that the user confirmed, so that the cluster workflow refuses the apply if either has changed. */
 function agreedTo({ revision, order }: ClusterPlan): ChangeRequest {
   return defined({ seenRevision: revision, plan: order });
 }

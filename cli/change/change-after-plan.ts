@@ -15,7 +15,6 @@ import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { carryOut, type SentCommand } from './send-command.ts';
 
-/** Flags of commands that change an existing cluster. */
 export type ChangeFlags = FollowFlags & {
   readonly cluster?: string;
   readonly dryRun?: true;

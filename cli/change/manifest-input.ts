@@ -85,7 +85,7 @@ async function* download(address: string): AsyncIterable<Uint8Array> {
   }
 }
 
-/** Returns the bytes of a path, and its name for messages. The name of a URL lacks login and query, which may be secret. */
+/** Opens a manifest file, URL or stdin, and returns its bytes and its name for messages. The name omits a URL's credentials and query. */
 function open(path: string): readonly [bytes: AsyncIterable<Uint8Array>, source: string] {
   if (path === '-') return [process.stdin, 'stdin'];
   if (!isUrl(path)) return [createReadStream(path), path];
@@ -132,7 +132,7 @@ export function tellWarnings(warnings: readonly ManifestProblem[]): void {
 
 type Named = Pick<ManifestText, 'source'>;
 
-/** Returns for example "prod.yaml" or "prod.yaml and 2 more files". */
+/** Returns a short name for a list of manifest files, for example "prod.yaml" or "prod.yaml and 2 more files". */
 export function nameFiles([first, ...more]: readonly Named[]): string {
   const others = more.length === 0 ? '' : ` and ${counted(more.length, 'more file')}`;
   return `${first?.source ?? ''}${others}`;

@@ -55,7 +55,7 @@ export function parseAnnotate(args: readonly string[]): AnnotationChange {
   };
 }
 
-/** Parses one change of an annotation. Without a value, the annotation is removed. */
+/** Parses one argument of `slipway annotate`: KEY=VALUE sets an annotation, and KEY- removes it. */
 function parseChange(text: string): { readonly key: string; readonly value?: string } {
   const equals = text.indexOf('=');
   if (equals > 0) return { key: text.slice(0, equals), value: text.slice(equals + 1) };

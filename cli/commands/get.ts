@@ -52,7 +52,7 @@ export function register(command: Command): void {
       );
       if (kind === 'kubeconfig') refuseFlags(flags, listFlags, 'does not apply to kubeconfig');
       else refuseFlags(flags, kubeconfigFlags, 'applies only to kubeconfig');
-      // An output format is refused before a certificate is issued, because a program that expects JSON could not read the kubeconfig.
+      // `get kubeconfig` refuses formats such as JSON before it issues a certificate, because the kubeconfig is always YAML.
       if (kind === 'kubeconfig' && flags.output !== 'table' && flags.output !== 'yaml') {
         throw new UsageError({
           what: `-o ${flags.output} does not apply to kubeconfig, which is always YAML`,

@@ -61,7 +61,7 @@ async function unpause(session: TemporalSession, cluster: string): Promise<void>
   });
 }
 
-/** Returns which of --retry, --skip and --abort the user chose for a Blocked operation; undefined, if none, resumes a paused cluster. */
+/** Returns which of --retry, --skip and --abort the user chose for a Blocked operation. undefined means "resume a paused cluster". */
 function parseHow(flags: ResumeFlags): ResumeHow | undefined {
   const [how, ...others] = (['retry', 'skip', 'abort'] as const).filter((flag) => flags[flag] === true);
   if (others.length === 0) return how;

@@ -153,7 +153,7 @@ function completeArgument(argument: Argument, { operands, cluster }: Place, curr
   }
 }
 
-/** Converts a word such as "machines", "ma" or "machine" to the kind of names that follow it. */
+/** Returns the kind of object whose names the shell completes after a word such as "machines", "ma" or "kubeconfig". */
 function kindOf(text: string): 'cluster' | 'machine' | 'operation' | undefined {
   return text === 'kubeconfig' ? 'cluster' : kindNamed(text, ['cluster', 'machine', 'operation']);
 }

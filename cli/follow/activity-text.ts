@@ -23,7 +23,7 @@ export function describeMachineWork(machine: string, { state, steps }: Progress)
   return running.map((step) => `${stepVerb(step)}: ${describeStepWork(step, steps[step.id])}`);
 }
 
-/** Returns for example "attempt 3: connection refused" for each activity that was retried. */
+/** Returns a line for each activity of a step that was retried, for example "attempt 3: connection refused". */
 export function describeAttempts(progress: StepProgress | undefined): readonly string[] {
   return (progress?.activities ?? [])
     .filter((activity) => activity.attempt > 1)

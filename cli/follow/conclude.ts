@@ -104,7 +104,9 @@ function concludeClosed(followed: Closed, { cluster, operationId }: Subject): vo
   }
 }
 
-/** Lists Machines whose removal has begun and does not continue by itself. Their Nodes accept no Pods. */
+/**
+ * Returns a message for each Machine that the operation left half removed. Its Node accepts no Pods until the next operation removes it.
+ */
 function halfRemoved(operation: Operation, { state }: Progress): readonly string[] {
   const { back, tooFar } = sortRemovals(state, operation);
   return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation completes it`);

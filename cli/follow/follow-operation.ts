@@ -29,7 +29,7 @@ export type FollowRequest = Polling & {
   readonly operationId: string;
   readonly view: ProgressView;
   /**
-   * Fetches the current state.
+   * Fetches the current state of the cluster and of its running steps.
    * @throws NotFoundError if the cluster's workflow has ended
    */
   readonly look: (before: Progress | undefined) => Promise<Progress>;

@@ -85,8 +85,8 @@ export async function fetchProgress(session: TemporalSession, name: string, befo
 }
 
 /**
- * Limits a cluster's progress report to one operation. Returns it unchanged if the cluster has no such operation, because a new cluster may
- * have the same name.
+ * Selects the operation that a cluster's progress report shows. Returns the report unchanged if the operation is unknown, which happens if
+ * the cluster was deleted and created again under the same name.
  */
 export function focusProgress(progress: Progress, operation: string): Progress {
   const { state } = progress;
@@ -111,15 +111,15 @@ function progressOf(
 }
 
 /**
- * Returns the progress of a step with its own workflow. Phases come from a query, which a busy worker answers late, and
- * attempts from the server, which knows them first.
+ * Returns the progress of a step that has its own workflow. Its phases come from a workflow query. Its activities' attempts come from the
+ * Temporal server, because a busy worker answers queries late.
  */
 async function fetchStep(session: TemporalSession, step: Step, before: StepProgress | undefined): Promise<StepProgress> {
   if (before?.askedAt !== undefined && Date.now() - before.askedAt < STEP_REST_MS) return before;
   // Queries only an open run: until the step's child workflow starts, a closed run of an earlier cluster with the same name could
   // answer.
   const handle = session.openClient.getHandle(step.id);
-  // These requests fail before the step's workflow has started. The next poll asks again.
+  // Errors are ignored, because both requests fail until the step's workflow has started. The next poll retries them.
   const [{ phases, attempts }, activities] = await Promise.all([
     withDeadline(session, () => handle.query(stepQuery), STEP_CALL_MS).catch(() => before ?? step),
     fetchActivities(session, step.id).catch(() => before?.activities ?? []),

@@ -45,8 +45,8 @@ export async function runFollowed(session: TemporalSession, target: FollowTarget
 }
 
 /**
- * Returns how the cluster's workflow ended. An ended workflow still answers queries; if it does not, the last known
- * state is used.
+ * Returns how the cluster's workflow ended, and its final state. Falls back to the last polled state if the closed workflow answers no
+ * query.
  */
 async function readEnd(session: TemporalSession, cluster: string, last: Progress | undefined): Promise<Closed> {
   const handle = session.client.getHandle<() => Promise<ClusterWorkflowResult>>(clusterWorkflowId(cluster));

@@ -9,7 +9,6 @@ import type { Progress } from './progress.ts';
 import { describeSilence, SilenceLines, type Silence } from './silence.ts';
 import { WaitLines } from './wait-lines.ts';
 
-/** Shows the progress of an operation. */
 export type ProgressView = {
   show(progress: Progress): void;
   /** Shows that Temporal or the workers do not answer, and why. */
@@ -33,7 +32,7 @@ function createLiveView(): ProgressView {
   const draw = (note?: string): void => {
     const width = process.stderr.columns;
     const tree = last === undefined ? '' : paintLines(renderOperationTree(last), colors, width);
-    // Commands are not cut to the terminal's width, because the user must be able to copy them.
+    // Suggested commands are not truncated to the terminal's width, because the user must be able to copy them.
     const next = last === undefined ? '' : renderNext(nextForWaiting(last).map(({ command }) => command));
     const hint = colors.dim('Ctrl-C detaches; the work continues');
     update([tree, next, note === undefined ? hint : colors.yellow(note)].filter((part) => part !== '').join('\n'));

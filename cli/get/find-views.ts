@@ -12,7 +12,7 @@ export type ViewQuestion = {
   readonly kind: Exclude<ResourceKind, 'kubeconfig'>;
   /** Names of the requested objects; empty: all objects. */
   readonly names: readonly string[];
-  /** Only Machines or operations of this cluster; undefined: of all. */
+  /** Limits Machines and operations to those of the cluster with this name; undefined: all clusters. */
   readonly cluster: string | undefined;
   /** True to return only operations that wait for the user's decision. */
   readonly blocked?: boolean;
@@ -41,7 +41,7 @@ export async function findPresentViews(session: TemporalSession, question: ViewQ
     : present;
 }
 
-/** Summary of each cluster, or the error if it does not exist, by name. */
+/** Maps each cluster name to the cluster's summary, or to the error if no such cluster exists. */
 type Answers = ReadonlyMap<string, ClusterSummary | NotFoundError>;
 
 /** Kinds of objects that are named after a Machine. The name does not identify the cluster, so all clusters are searched. */

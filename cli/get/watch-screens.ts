@@ -6,7 +6,7 @@ import { listingLines, nothingFound, type ViewFormat } from './list-views.ts';
 
 /** The display of `get --watch`: a list of objects that is updated continuously. */
 export type WatchScreen = {
-  /** Shows all objects as they are at `now` (epoch milliseconds). */
+  /** Displays the listed objects, with ages computed at `now` (epoch milliseconds). */
   show(views: readonly View[], now: number): Promise<void>;
   /** Stops updating the list and leaves the last output on the screen. */
   end(): void;

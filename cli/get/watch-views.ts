@@ -14,7 +14,7 @@ const POLL_MS = 1_000;
 
 export type Watching = Polling & {
   /**
-   * Fetches the objects.
+   * Fetches the objects that `slipway get --watch` shows.
    * @throws NotFoundError if a named object does not exist
    */
   readonly look: () => Promise<readonly View[]>;
@@ -46,7 +46,7 @@ export async function watchViews(asked: ViewQuestion & { readonly format: ViewFo
 export async function followViews(watching: Watching): Promise<void> {
   const { look, screen, pollMs = POLL_MS, signal } = watching;
   const silences = new SilenceLines();
-  // An error of the first poll is reported at once. Later, objects that are not found have been deleted.
+  // If the first poll of `get --watch` fails, the command fails. In later polls, an object that is not found counts as deleted.
   let first: readonly View[] | undefined = await look();
   try {
     await poll(watching, {

@@ -120,10 +120,7 @@ function subjectOf(subject: string, cluster: string): string {
   return subject.startsWith(prefix) ? subject.slice(prefix.length) : subject;
 }
 
-/**
- * Sorts history items by their start. Of items that start in the same millisecond, a command comes before its steps, and then the one that
- * ended first.
- */
+/** Sorts history items by start time. On a tie, a command comes before its steps; after that, the item that ended earlier comes first. */
 function byStart(a: HistoryItem, b: HistoryItem): number {
   if (a.startedAt !== b.startedAt) return a.startedAt - b.startedAt;
   if (a.kind !== b.kind) return a.kind === 'command' ? -1 : 1;

@@ -18,7 +18,7 @@ export function criticalPath<T extends Span>(spans: readonly T[]): readonly T[] 
   return path;
 }
 
-/** Returns the span that ended last; of several, the longest. */
+/** Returns the time span that ended last. On a tie, returns the longest. */
 function latest<T extends Span>(spans: readonly T[]): T | undefined {
   return spans.reduce<T | undefined>((best, span) => {
     if (best === undefined || span.end > best.end) return span;

@@ -17,7 +17,7 @@ export type StepBar = Span & { readonly step: HistoryItem; readonly lanes: reado
 
 export type Row = { readonly label: string; readonly bars: readonly StepBar[]; readonly lanes: number };
 
-/** One command with all of its steps, on its own time axis. */
+/** An operation in the timeline chart: its command and all of its steps, on a time axis of their own. */
 export type TimelineOperation = Span & {
   readonly id: string;
   /** The command that started the operation; undefined if it is older than the journal entries that were fetched. */

@@ -44,7 +44,7 @@ async function removePool(name: string): Promise<void> {
 }
 
 /**
- * Replaces the Machine on a host by one on another host, and leaves the host cordoned.
+ * Moves a Machine off an SSH host by replacing it on another host, and leaves the first host cordoned.
  * @throws ConflictError if the host is part of a load balancer
  */
 export async function drainHost(argument: string, flags: FollowFlags & { readonly yes?: true; readonly reason?: string }): Promise<void> {

@@ -20,7 +20,7 @@ export type HostDefaults = { readonly user?: string; readonly keyFile?: string; 
 type ReadHosts = { readonly hosts: readonly HostWithKey[]; readonly pools: readonly ProvisionedPool[] };
 
 /**
- * Reads hosts and their keys from a list or from SSHHostPools, and detects the format itself.
+ * Reads hosts and their SSH keys from a file, which may be a plain host list or a manifest with SSHHostPools.
  * @throws InvalidManifestError after printing all problems
  */
 export async function readHosts(file: ManifestText, defaults: HostDefaults): Promise<ReadHosts> {

@@ -29,7 +29,7 @@ export type Merged = {
  * @throws CliError if a file is locked, malformed or cannot be written
  */
 export async function mergeKubeconfig(request: {
-  /** Text of the kubeconfig with the new entries. */
+  /** Text of the newly issued kubeconfig, whose entries are merged into the user's files. */
   readonly issued: string;
   readonly files: readonly string[];
   readonly keepContext: boolean;

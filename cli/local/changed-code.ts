@@ -5,8 +5,8 @@ import { join } from 'node:path';
 const folders = ['activities', 'api', 'domain', 'node-image', 'simulator', 'workers', 'workflows'];
 
 /**
- * Returns whether the worker's code has changed since a time (epoch milliseconds), through a pull or a new
- * installation. Uses the time at which the file system changed the file, because files in packages keep older dates.
+ * Returns whether the worker's code has changed since `time` (epoch milliseconds), for example through `git pull` or an npm install.
+ * Compares ctime instead of mtime, because files from npm packages keep an old mtime.
  */
 export function hasCodeChangedSince(root: string, time: number): boolean {
   return folders.some((folder) =>

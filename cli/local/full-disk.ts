@@ -24,7 +24,7 @@ export function findFullDiskOfServer(): FullDisk | undefined {
   return readRecord(home, 'temporal') === undefined ? undefined : findFullDisk(home);
 }
 
-/** Returns the first folder on a full disk: one that the installation writes to, or one of `others`. */
+/** Returns the first full disk among those that hold SLIPWAY_HOME, the store and the folders in `others`; undefined if none is full. */
 export function findFullDisk(home: LocalHome, others: readonly string[] = []): FullDisk | undefined {
   const folder = [home.root, ...(isAbsolute(home.store) ? [home.store] : []), ...others].find(hasNoRoom);
   if (folder === undefined) return undefined;

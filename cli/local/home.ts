@@ -75,8 +75,8 @@ export function shownStore(home: LocalHome): string {
 }
 
 /**
- * Makes a relative path absolute, because the worker runs in another folder. Leaves other text unchanged, so that a
- * mistyped URL, a connection string or a "~" that no shell expanded is refused and does not become a folder.
+ * Makes a relative store path absolute, because the worker has another working directory. Text that looks like a URL or a connection
+ * string, or starts with "~", stays unchanged, so that a typo is refused later instead of becoming a folder.
  */
 function storeLocation(chosen: string): string {
   return /^(~|[^/]*[:=@]|postgres(ql)?\/\/|$)/.test(chosen) ? chosen : resolve(chosen);

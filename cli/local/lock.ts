@@ -55,8 +55,8 @@ function tryLock(path: string): boolean {
 }
 
 /**
- * Removes the lock of a process that no longer runs. Several processes can try this at once, so it first moves the lock
- * aside, and restores it if it turns out to be a new one.
+ * Removes the lock file of a dead process. Several processes may do so at once, so this renames the file first, and restores it if another
+ * process has just taken the lock.
  */
 function removeStale(path: string): void {
   const aside = `${path}.stale.${process.pid}`;

@@ -3,8 +3,8 @@ import type { InstallationDescription } from '../../workflows/contracts/request-
 import { messageOf } from '../errors.ts';
 
 /**
- * Returns the Docker engine that the docker command and set-up would use now, if it differs from the one that this host's worker chose
- * at its start. undefined if both are the same.
+ * Returns the Docker engine that `docker` and `slipway setup` would use now, if the local worker was started with another engine. Otherwise
+ * returns undefined.
  */
 export function otherEngineHere({ dockerEndpoint: used }: InstallationDescription): string | undefined {
   if (used === undefined) return undefined;

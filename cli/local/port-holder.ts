@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 
-/** Process that listens on a port, as far as the user may see it. */
 export type PortHolder = {
   readonly pid: number;
   readonly program: string;

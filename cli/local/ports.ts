@@ -10,7 +10,7 @@ type ServerPorts = { readonly port: number; readonly uiPort: number };
 
 export type PortUse = {
   readonly port: number;
-  /** What the port is for, in messages: "Temporal's server". */
+  /** Purpose of the port as error messages name it, for example "Temporal's server". */
   readonly purpose: string;
   readonly flag: string;
   readonly variable: string;
@@ -46,7 +46,7 @@ function nameHolder(holder: PortHolder | undefined): string {
   return holder === undefined ? 'another process' : `process ${holder.pid} (${holder.program})`;
 }
 
-/** Returns a free port close to the default one, so that users recognise it. */
+/** Returns the first free port above `port`, so that the suggested port resembles the default one. */
 async function freePortAfter(port: number): Promise<string> {
   for (let next = port + 1; next <= Math.min(port + 100, 65_535); next += 1) if ((await bindOnce(next)) === undefined) return String(next);
   return '<another port>';
@@ -77,10 +77,6 @@ function portsFile(home: LocalHome): string {
   return join(home.run, 'ports.json');
 }
 
-/**
- * Parses a port number.
- * @throws UsageError if the text is not a port
- */
 export function parsePort(text: string, name: string): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
   if (port >= 1 && port <= 65_535) return port;

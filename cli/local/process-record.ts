@@ -10,15 +10,12 @@ export type LocalProcessName = 'temporal' | 'worker' | 'simulator';
 export type ProcessRecord = {
   readonly name: LocalProcessName;
   readonly pid: number;
-  /**
-   * Result of processIdentity(pid) at the start. The process ID alone is not enough, because another process can have
-   * it later.
-   */
+  /** Identity of the process when it started, from processIdentity(pid). The PID alone is not enough, because the system reuses PIDs. */
   readonly identity: string;
   /** When the process was started, in epoch milliseconds. */
   readonly startedAt: number;
   readonly log: string;
-  /** Address of Temporal for "temporal" and "worker"; the simulator's own address for "simulator". */
+  /** For the Temporal server and the worker: Temporal's address. For the simulator: its own address. */
   readonly address: string;
   readonly namespace?: string;
   /** Address of the Web UI, for example "http://127.0.0.1:8233". */
@@ -53,7 +50,6 @@ export function removeRecord(home: LocalHome, name: LocalProcessName): void {
   rmSync(recordPath(home, name), { force: true });
 }
 
-/** Returns whether the recorded process still runs. */
 export function isRunning(record: ProcessRecord): boolean {
   return processIdentity(record.pid) === record.identity;
 }

@@ -9,7 +9,6 @@ export function readJsonFields(path: string): Readonly<Record<string, unknown>> 
   }
 }
 
-/** Returns the last `bytes` of a file. */
 export function readTail(path: string, bytes: number): Buffer {
   const file = openSync(path, 'r');
   try {

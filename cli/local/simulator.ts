@@ -12,8 +12,8 @@ import { startProcess, untilReady } from './start-process.ts';
 export const defaultSimulatorSpeed = '10';
 
 /**
- * Starts the process that simulates clusters with backend.inMemory, unless it runs. It writes its address to a file
- * that the worker reads, and saves its clusters when it is stopped normally.
+ * Starts the simulator for clusters with backend.inMemory, unless it is already running. The simulator writes its address to a file that
+ * the worker reads, and saves its clusters on a normal shutdown.
  * @throws SetupError if it does not start
  */
 export async function ensureSimulator(
@@ -42,7 +42,7 @@ export async function ensureSimulator(
     version: cliVersion(),
   };
   writeRecord(home, record);
-  // Compares the process ID, because a killed simulator leaves its file behind.
+  // The simulator is ready only when its address file has the new PID, because a killed simulator leaves its old file behind.
   await untilReady(
     simulator,
     () => readJsonFields(accessFile)['pid'] === pid,

@@ -11,7 +11,7 @@ export const SERVER_GRACE_MS = 15_000;
 
 export type StopOutcome = 'stopped' | 'killed' | 'not running';
 
-/** Stops a recorded process with SIGTERM, and kills its session after `graceMs`. Then removes the record. */
+/** Stops a process that `slipway up` started: sends SIGTERM, kills its process group after `graceMs`, and then removes its record. */
 export async function stopRecorded(request: {
   readonly home: LocalHome;
   readonly name: LocalProcessName;

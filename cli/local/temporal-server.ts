@@ -32,7 +32,7 @@ export const dynamicConfigArgs = [
 ] as const;
 
 /**
- * Starts Temporal's development server, unless it runs and works.
+ * Starts Temporal's development server, unless a healthy one is already running.
  * @throws SetupError if the program is missing, a port is in use, or the server does not start
  */
 export async function ensureTemporalServer(request: {
@@ -83,8 +83,8 @@ async function startServer(request: { home: LocalHome; port: number; uiPort: num
       `--ui-port=${uiPort}`,
       ...(process.env['TEMPORAL_CODEC_ENDPOINT'] ? [`--ui-codec-endpoint=${process.env['TEMPORAL_CODEC_ENDPOINT']}`] : []),
       `--db-filename=${home.database}`,
-      // With WAL, SQLite writes to disk once for each transaction instead of several times, which is most of the time
-      // that steps wait for Temporal. FULL keeps confirmed transactions after a power failure.
+      // WAL makes SQLite write to disk once per transaction instead of several times; these writes are most of Temporal's latency for
+      // steps. synchronous=FULL keeps committed transactions after a power failure.
       '--sqlite-pragma=journal_mode=WAL',
       '--sqlite-pragma=synchronous=FULL',
       '--log-level=warn',

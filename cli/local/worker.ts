@@ -42,7 +42,7 @@ const nothing: TakeOverResult = { clusters: [], failed: [] };
 const TAKE_OVER_TIMEOUT_MS = 600_000;
 
 /**
- * Starts the local worker, unless it runs, and waits until it answers.
+ * Starts the local worker, unless it is already running, and waits until it answers.
  * @throws ConflictError if a running worker uses another Temporal server or store; SetupError if it ends or does not answer
  */
 export async function ensureWorker(home: LocalHome, session: TemporalSession): Promise<RunningWorker> {
@@ -162,9 +162,8 @@ function withoutNoise(lines: string): string {
 }
 
 /**
- * Waits until this worker polls Temporal, and then asks it to describe the installation. A starting worker first builds
- * its workflow bundle for seconds, and after a restart of the server it must reconnect. Before that, another worker
- * would answer the request.
+ * Waits until the local worker polls Temporal, and then asks it to describe the installation. Asking earlier, while the worker still builds
+ * its workflow bundle or reconnects, would let another worker answer.
  */
 async function answerWhenPolling(session: TemporalSession, record: ProcessRecord): Promise<InstallationDescription> {
   const { pid, log } = record;

@@ -69,7 +69,7 @@ function findUnderWay(state: ClusterState, { key, backup }: RecoverFlags): strin
 }
 
 /**
- * Starts the recovery.
+ * Starts the recovery of a cluster from its own backup.
  * @returns the ID of its operation; undefined if the user declined
  */
 async function begin(session: TemporalSession, { name, state, key }: Wanted, flags: RecoverFlags): Promise<string | undefined> {

@@ -68,7 +68,7 @@ function underWay({ identity, recovery, operations }: ClusterState, { from, id }
 }
 
 /**
- * Starts the recovery.
+ * Starts the recovery of a backup into a new cluster.
  * @returns the ID of its operation; undefined if the user declined
  */
 async function begin(

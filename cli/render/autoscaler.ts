@@ -68,7 +68,7 @@ export function renderWaiting({ pod, pods, reason, groups }: WaitingPods): strin
     .join('')}`;
 }
 
-/** Formats why the autoscaler keeps a Node, with the age of that finding, because it examines the Node again only after some minutes. */
+/** Formats why the autoscaler keeps a Node. Adds how old that reason is, because the autoscaler rechecks the Node only after minutes. */
 function withAge({ reason, lookedAt }: NodeStatus, now: number): string {
   return lookedAt === undefined ? reason : `${reason} (found ${formatAge(now - lookedAt)} ago)`;
 }

@@ -3,10 +3,7 @@ import type { TreeNode } from './tree.ts';
 /** Largest number of identical table rows that are shown one by one instead of as a count. */
 const many = 10;
 
-/**
- * A row that can be combined with equal ones. Rows with the same `equalBy` are combined; undefined: the row is always
- * shown.
- */
+/** A tree row that can be merged with similar rows. Rows with the same `equalBy` are merged; a row without it is always shown. */
 export type CountedRow = { readonly row: TreeNode; readonly equalBy?: string; readonly ofMany: (count: number) => TreeNode };
 
 /** Replaces more than ten identical table rows by one row with their count, in the place of the first. */

@@ -2,7 +2,7 @@ import type { ToldNotice } from '../../domain/state/notice.ts';
 import { formatAge } from './age.ts';
 import { printableLine } from './printable.ts';
 
-/** Returns an empty line and then one line for each notice of a cluster, with whether it was delivered to the webhook. */
+/** Returns an empty line and then one line for each webhook notification of a cluster, with its delivery status. */
 export function describeNotices(notices: readonly ToldNotice[], now: number): readonly string[] {
   if (notices.length === 0) return [];
   return ['', ...notices.map((notice) => `${notice.kind} for ${formatAge(now - notice.since)}: ${describeDelivery(notice)}`)];

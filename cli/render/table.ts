@@ -16,7 +16,6 @@ export function renderTable(table: { readonly header: readonly string[]; readonl
 /** Maps each header to the function that returns its cell for an item. Undefined and null are shown as "-". */
 type Columns<Item> = Readonly<Record<string, (item: Item) => Cell | number | null | undefined>>;
 
-/** Returns a table with one row for each item. */
 export function renderColumns<Item>(items: readonly Item[], columns: Columns<Item>): string {
   const rows = items.map((item) =>
     Object.values(columns)

@@ -2,7 +2,7 @@ import type { Colors } from '../terminal.ts';
 
 export type Style = 'plain' | 'dim' | 'bold' | 'green' | 'red' | 'yellow' | 'cyan';
 export type Segment = { readonly text: string; readonly style: Style };
-/** A line without colour codes, so that it can be measured, cut, and compared with golden files. */
+/** A line of terminal output whose colours are not applied yet, so that it can be measured, truncated and compared with golden files. */
 export type Line = readonly Segment[];
 
 export function segment(text: string, style: Style = 'plain'): Segment {
@@ -42,7 +42,7 @@ export function firstLine(text: string): string {
   return next === undefined ? first : first.replace(/(?<=\.) [^.]*:$/, '');
 }
 
-/** Returns for example "1 step" or "3 steps". */
+/** Returns a count with its noun in singular or plural, for example "1 step" or "3 steps". */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -78,7 +78,7 @@ function renderPath(drawn: {
     const y = (tops[row] ?? 0) + rowPadding + index * (lane + laneGap) + lane + 2;
     return { from: scale(segment.start) * 10, to: scale(segment.end) * 10, y };
   });
-  // The line runs along each phase of the critical path to the start of the next phase, and then up or down to it.
+  // In the chart, the critical path runs horizontally along each phase until the next phase starts, and then vertically to that phase.
   const points = spots.flatMap(({ from, to, y }, nth) => [from, spots[nth + 1]?.from ?? to].map((x) => `${x.toFixed(2)},${y}`));
   return html`<svg class="path" viewBox="0 0 1000 ${height}" preserveAspectRatio="none" style="height:${height}px" aria-hidden="true"><polyline points="${points.join(' ')}"/></svg>`;
 }
@@ -94,7 +94,7 @@ const steps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800
   (each) => each * SECOND,
 );
 
-/** Returns up to ten round times for the ticks of the timeline chart's axis, in milliseconds from the start. */
+/** Returns up to ten evenly spaced ticks for the timeline chart's time axis, in milliseconds from the operation's start. */
 function ticksOf({ start, end }: TimelineOperation): readonly number[] {
   const span = end - start;
   const step = steps.find((each) => span / each <= 10) ?? span;

@@ -1,7 +1,7 @@
 import type { Line, Segment } from './text.ts';
 import { segment } from './text.ts';
 
-/** A row of a tree. The first cell follows the branches; the others are aligned in columns. */
+/** A row of a tree in terminal output. Its first cell comes right after the branch characters; the other cells are aligned in columns. */
 export type TreeNode = {
   readonly cells: readonly Segment[];
   readonly children: readonly TreeNode[];

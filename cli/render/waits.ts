@@ -7,10 +7,7 @@ import { renderNext } from './next.ts';
 import { printableLine } from './printable.ts';
 import { indent } from './text.ts';
 
-/**
- * Largest number of lines shown of the reason for a wait. `describe` shows the complete output of a failed command
- * above them.
- */
+/** Largest number of lines that the CLI prints to explain one wait. `describe` prints a failed command's complete output separately. */
 const mostReasons = 3;
 
 /**

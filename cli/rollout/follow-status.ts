@@ -16,7 +16,7 @@ export type StatusView = { show(shown: ShownRollout): void; silent(silence: Sile
 
 export type StatusRequest = Polling & {
   readonly cluster: string;
-  /** KubeadmControlPlane or MachineDeployment whose rollout is shown; undefined: all of the cluster. */
+  /** KubeadmControlPlane or MachineDeployment whose rollout is shown; undefined: the rollouts of the whole cluster. */
   readonly owner?: Owner | undefined;
   readonly look: () => Promise<ClusterState>;
   readonly observe: (state: ClusterState) => Promise<Observed<readonly ObservedNode[]>>;

@@ -29,10 +29,7 @@ export class Bundle {
   }
 }
 
-/**
- * Returns whether a path stays inside the bundle. Workers name the files, and unpacking the archive must not write
- * elsewhere.
- */
+/** Returns whether a file's path stays inside the support bundle. Workers choose the paths, and unpacking must not write elsewhere. */
 function isInside(path: string): boolean {
   return /^[\w.-]+(?:\/[\w.-]+)*$/.test(path) && !path.split('/').some((part) => /^\.+$/.test(part));
 }

@@ -31,7 +31,7 @@ export async function fetchCluster(session: TemporalSession, name: string): Prom
   } catch (error) {
     const translated = translateFailure(error, { session, notFound });
     if (!(translated instanceof CliError)) throw unreadable(name, translated);
-    // A query times out not only without a worker, but also if every task of the cluster's workflow fails.
+    // A query also times out if the cluster's workflow fails every task, so a timeout does not prove that no worker runs.
     if (translated instanceof NoWorkerError && (await isStuck(session, name))) throw stuckCluster(name, error);
     throw translated;
   }
@@ -90,8 +90,8 @@ export async function listClusters(session: TemporalSession): Promise<readonly C
 }
 
 /**
- * Returns the clusters for which `matches` is true. Temporal's workflow list contains the summaries of clusters without running work; only
- * the others are queried. A cluster that cannot be read causes a message, and an error only if no other was found.
+ * Returns the clusters for which `matches` is true. Takes the summaries of idle clusters from Temporal's workflow list, and queries only
+ * busy ones. Prints a message for an unreadable cluster, and throws its error only if no other cluster matches.
  */
 export async function findClusters(
   session: TemporalSession,

@@ -22,7 +22,7 @@ const PAUSE_MS = 200;
 const PAUSE_MAX_MS = 2_000;
 
 export type Delivery<Answer> = {
-  /** Sends the update with this ID. The receiver carries out updates with the same ID only once. */
+  /** Sends the Temporal update with the given ID. The workflow runs an update ID only once, so resending is safe. */
   readonly send: (updateId: string) => Promise<Answer>;
   /** Returns whether the receiving workflow is open, according to Temporal. */
   readonly isOpen: () => Promise<boolean>;

@@ -22,7 +22,7 @@ import { unreachable } from './session.ts';
 
 type ErrorClass = new (facts: ErrorFacts) => CliError;
 
-/** Types of ApplicationFailure with their own exit code: refused updates and errors of activities. */
+/** Maps the type of an ApplicationFailure, from a refused update or a failed activity, to the CLI error that decides the exit code. */
 const byType: Readonly<Record<string, ErrorClass>> = {
   Conflict: ConflictError,
   ChangeNotSupported: NotSupportedError,
@@ -81,7 +81,7 @@ export function translateFailure(error: unknown, attempt: Attempt): unknown {
   const code = grpcCode(error);
   if (code === UNAVAILABLE) return unreachable(attempt.session.target, error);
   if (code === RESOURCE_EXHAUSTED) return tooMany(attempt, error);
-  // When a deadline passes, the server may end the call first, which arrives as CANCELLED.
+  // gRPC's CANCELLED counts as a timeout too, because the Temporal server may end the call just before the client's deadline does.
   if (code === DEADLINE_EXCEEDED || code === CANCELLED || code === FAILED_PRECONDITION) return noWorker(attempt, error);
   if (code === NOT_FOUND) return new NotFoundError(attempt.notFound ?? { what: messageOf(error), cause: error });
   return error;

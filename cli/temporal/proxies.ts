@@ -3,13 +3,13 @@ import { hostname, networkInterfaces } from 'node:os';
 
 const loopback = ['localhost', '127.0.0.1', '::1'];
 
-/** Environment variables that the gRPC client reads, in its order. */
+/** Proxy variables of the environment, in the order in which the gRPC client reads them. */
 const proxyVariables = ['grpc_proxy', 'https_proxy', 'http_proxy'] as const;
 const exceptionVariables = ['no_grpc_proxy', 'no_proxy'] as const;
 
 /**
- * Excludes this host from proxies, for this process and all that it starts. Sets both no_proxy and NO_PROXY, because
- * programs read only one of them.
+ * Adds this host to the proxy exceptions of this process and its children. Sets both no_proxy and NO_PROXY, because many programs read only
+ * one of them.
  */
 export function exemptThisHost(env: NodeJS.ProcessEnv): void {
   const given = {

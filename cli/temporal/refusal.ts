@@ -5,7 +5,7 @@ import { causesOf, NeedsAdministratorError, NotAllowedError, SetupError, type Cl
 const PERMISSION_DENIED = 7;
 const UNAUTHENTICATED = 16;
 
-/** Returns the error for the user if a token, a permission or a key of payloads is missing; otherwise undefined. */
+/** Returns an error with advice if a Temporal request failed for lack of a token, a permission or a payload key; otherwise undefined. */
 export async function explainRefusal(error: unknown): Promise<CliError | undefined> {
   const keyError = causesOf(error).find((cause) => cause instanceof PayloadKeyError);
   if (keyError !== undefined) {

@@ -21,7 +21,7 @@ export type TemporalSession = {
   readonly target: TemporalTarget;
   readonly connection: Connection;
   readonly client: WorkflowClient;
-  /** Client whose queries are refused by workflows that have ended. */
+  /** Temporal client that rejects queries to closed workflows. */
   readonly openClient: WorkflowClient;
 };
 

@@ -46,7 +46,7 @@ export function resolveTarget(env: NodeJS.ProcessEnv = process.env): TemporalTar
   };
 }
 
-/** Returns a function that reads the token again for each call, because a command may follow its work for hours. */
+/** Returns a function that rereads the Temporal token for each request, because the token may be renewed while a command runs for hours. */
 export function renewedToken(first: string): () => string {
   let token = first;
   return () => {

@@ -10,7 +10,7 @@ const HEAD = ['argument or flag', ''];
 export async function printCommands(): Promise<string> {
   const commands: Command[] = [];
   for (const { verb } of verbs) {
-    // The CLI loads only the command that its arguments name.
+    // Builds the program once for each command, because the CLI loads only the command that its arguments name.
     const program = await buildProgram([verb]);
     commands.push(...program.commands.filter((command) => command.name() === verb));
   }
@@ -53,7 +53,7 @@ function describeCommand(command: Command, parent: string): readonly string[] {
   ];
 }
 
-/** Indented lines at the end of a description are examples. */
+/** Formats a command's description as Markdown. Its indented lines are examples. */
 function describeText(text: string): string {
   const lines = text.split('\n').filter((line) => line !== '');
   const examples = lines.filter((line) => line.startsWith('  ')).map((line) => line.trim());

@@ -20,7 +20,7 @@ const effects: Readonly<Record<ChangeEffect, string>> = {
   record: 'at once',
 };
 
-/** Fields that several kinds share. They get a table of their own. */
+/** Path of the KubeadmConfigSpec. Several kinds share its fields, so the reference lists them in a separate table. */
 const CONFIG = 'spec.kubeadmConfigSpec';
 
 /** Returns the reference of all fields, from the schemas that check manifests. */

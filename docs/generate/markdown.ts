@@ -16,7 +16,7 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].map((each) => `${each}\n`).join('');
 }
 
-/** Returns a generated page, with a note that names the source to change instead of it. */
+/** Returns a generated Markdown page. A note at its top tells readers to edit the source (`from`) instead. */
 export function page(title: string, { from, parts }: { readonly from: string; readonly parts: readonly string[] }): string {
   return [`# ${title}\n`, `<!-- Generated from ${from} by "npm run docs". Edit the source, not this file. -->\n`, ...parts].join('\n');
 }

@@ -5,7 +5,7 @@ import { printEnvironment } from './environment.ts';
 import { printFields } from './fields.ts';
 import { printReleases, withCurrentReleases } from './releases.ts';
 
-/** Generated files, and files that name Kubernetes releases, by their path below docs/. */
+/** Maps each path below docs/ that `npm run docs` writes to the function that returns the file's text. */
 export const references: Readonly<Record<string, () => string | Promise<string>>> = {
   'reference/commands.md': printCommands,
   'reference/environment.md': printEnvironment,

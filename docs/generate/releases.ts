@@ -57,8 +57,8 @@ const paths = [
 ];
 
 /**
- * For each file, a function that returns its text with current Kubernetes releases. The newest release in the text becomes the newest that
- * Slipway supports, and older ones become the release of the minor version before it.
+ * Maps each documentation file that names Kubernetes releases to a function that updates them. The newest release in the file becomes the
+ * newest that Slipway supports, and older ones become the release of the previous minor version.
  */
 export const withCurrentReleases: Readonly<Record<string, () => string>> = Object.fromEntries(
   paths.map((path) => [path, () => renewReleases(readFileSync(new URL(`../${path}`, import.meta.url), 'utf8'))]),

@@ -24,7 +24,7 @@ export function schemaAt(definition: string, path: readonly string[]): JsonSchem
   }, start);
 }
 
-/** Returns a row for each field with a value. Fields that only contain other fields get none. */
+/** Returns a row of the field reference for each field of a JSON schema, except fields that only contain other fields. */
 export function listSchemaRows(schema: JsonSchema, path = ''): readonly SchemaRow[] {
   return Object.entries(isMap(schema['properties']) ? schema['properties'] : {}).flatMap(([name, value]) => {
     const field = resolve(value);
@@ -105,7 +105,7 @@ function describeType(field: JsonSchema): string {
   }
 }
 
-/** Examples that the reference shows instead of these regular expressions. */
+/** Maps regular expressions in the manifest schema to the example values that the field reference shows instead. */
 const examples: Readonly<Record<string, string>> = { [String.raw`^v\d+\.\d+\.\d+`]: 'v1.34.4', [String.raw`^\d{1,3}%?$`]: '25%' };
 
 function exampleOf(pattern: string): string {
