@@ -79,18 +79,18 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   writeFiles: overSsh((cluster, { role }, machine) =>
     done(role === undefined ? cluster : replaceMachine(cluster, { ...machine, bootstrapData: role })),
   ),
-  /** Restarts containerd and the kubelet. Containers continue. */
+  /** Simulates a restart of containerd and the kubelet. Containers keep running. */
   restartServices: overSsh((cluster, _request, machine) =>
     done(machine.kubelet === undefined ? cluster : replaceMachine(cluster, { ...machine, kubelet: { upAt: cluster.at } })),
   ),
-  /** Each simulated Machine begins with one update, which needs a reboot. */
+  /** Each simulated Machine starts with one pending operating system update, which needs a reboot. */
   findUpdates: overSsh((cluster, _request, { update }) =>
     answer(cluster, { packages: update === undefined ? ['kernel'] : [], needsReboot: update === 'installed' }),
   ),
   installUpdates: overSsh((cluster, _request, { update = 'installed', ...machine }) =>
     answer(replaceMachine(cluster, { ...machine, update }), { packages: ['kernel'], needsReboot: update === 'installed' }),
   ),
-  /** The API server stays stopped after a restart of the Machine, as do all components after stopControlPlane. */
+  /** Stops the simulated API server permanently: restarting the Machine does not start it again. stopControlPlane is permanent too. */
   stopApiServer: overSsh((cluster, _request, { apiServer: _apiServer, ...rest }) => done(replaceMachine(cluster, rest))),
   stopControlPlane: overSsh((cluster, _request, { apiServer: _apiServer, etcd: _etcd, kubelet: _kubelet, ...rest }) =>
     done(replaceMachine(cluster, rest)),
@@ -196,7 +196,7 @@ function observe({ name, uid, role, owner, version, address, sshPort, failureDom
   return { ...facts, state: power.on ? 'running' : 'stopped' } as const;
 }
 
-/** `deletingSince` is in simulated time here. server.ts converts it to real time. */
+/** Returns a Pod as the API shows it. `deletingSince` is in simulated time; server.ts converts it to real time. */
 function observePod({ namespace, name, owner, emptyDir, terminatingSince }: SimulatedPod) {
   return { namespace, name, owner, emptyDir, ...defined({ deletingSince: terminatingSince }) };
 }
@@ -216,7 +216,7 @@ function readNode(node: SimulatedNode) {
   return { name, labels, annotations, taints, conditions: conditionsOf(node) };
 }
 
-/** Runs the handler if a command could be run on the Machine over SSH. */
+/** Wraps a simulator handler so that it runs only if the Machine is reachable over SSH. */
 function overSsh<Request extends OfMachine, Answer>(handler: MachineHandler<Request, Answer>): Handler<Request, Answer> {
   return (cluster, request) => {
     const machine = findMachine(cluster, request.machine);
@@ -227,7 +227,10 @@ function overSsh<Request extends OfMachine, Answer>(handler: MachineHandler<Requ
   };
 }
 
-/** Runs the handler if etcdctl on the Machine would get an answer. A member that cannot reach its peers has no leader and refuses. */
+/**
+ * Wraps a simulator handler so that it runs only if etcdctl on the Machine would get an answer. A member that cannot reach its peers has no
+ * leader, so the call fails.
+ */
 function throughEtcd<Request extends OfMachine, Answer>(handler: MachineHandler<Request, Answer>): Handler<Request, Answer> {
   return overSsh<Request, Answer>((cluster, request, machine) => {
     const fail = (why: string) => refuse(cluster, 'EtcdctlError', `etcdctl on Machine ${machine.name}: ${why}`);
@@ -237,7 +240,7 @@ function throughEtcd<Request extends OfMachine, Answer>(handler: MachineHandler<
   });
 }
 
-/** Runs the handler if an API server answers through the load balancer. */
+/** Wraps a simulator handler so that it runs only if an API server answers through the load balancer. */
 function throughApi<Request, Answer>(handler: Handler<Request, Answer>): Handler<Request, Answer> {
   return (cluster, request) =>
     endpointAnswers(cluster)

@@ -132,10 +132,7 @@ const requests = {
   listComponents: z.object({ cluster }),
   listAddonRollouts: z.object({ cluster }),
   updateNode: z.object({ ...node, labels, annotations: labels, taints: z.array(taint).exactOptional() }),
-  /**
-   * Cordons or uncordons a Node. With `marked`, acts like Slipway, which uncordons only Nodes that it cordoned itself. Without it, acts
-   * like a user.
-   */
+  /** Cordons or uncordons a Node. With `marked`, uncordons only a Node that Slipway cordoned. Without it, acts like a user's kubectl. */
   cordonNode: z.object({ ...node, unschedulable: z.boolean(), marked: z.boolean().exactOptional() }),
   taintBreakfix: z.object(node),
   declareOutOfService: z.object(node),
@@ -210,7 +207,7 @@ export type Eviction = {
   readonly message: string;
   /** Name of the PodDisruptionBudget that prevents the eviction. Only with status 429. */
   readonly budget?: string;
-  /** Numbers of needed and existing healthy Pods, as the API's details state them. Only with status 429. */
+  /** Details of a refused eviction (status 429): how many healthy Pods the PodDisruptionBudget needs, and how many it has. */
   readonly cause?: string;
 };
 

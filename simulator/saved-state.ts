@@ -30,7 +30,7 @@ export function readState(path: string): SavedState | undefined {
   );
 }
 
-/** Writes the file atomically, with access for its user only. */
+/** Writes a file atomically, and makes it accessible only to its owner. */
 export function writePrivately(path: string, content: string): void {
   const temporary = `${path}.${process.pid}`;
   writeFileSync(temporary, `${content}\n`, { mode: 0o600 });

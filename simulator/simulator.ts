@@ -85,7 +85,7 @@ export class Simulator {
       const cluster = this.#clusters.get(request.cluster);
       if (cluster === undefined) return { refused: deletedRefusal(request.cluster) };
       const left = deadline - Date.now();
-      // A long poll checks its condition at least once before it times out, because the call itself may have fulfilled it.
+      // A long poll checks its condition at least once before it times out, because the request itself may have made the condition true.
       if (round > 0 && left <= 0) return answer;
       if (round > 0) await this.#sleep(request.cluster, nextTime(cluster), { signal: wait.signal, atMostMs: left });
       const current = this.#clusters.get(request.cluster);

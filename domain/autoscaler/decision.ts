@@ -17,7 +17,7 @@ export type ScaleUp = {
   /** Changes of `replicas`, by MachineDeployment. */
   readonly groups: readonly { readonly group: string; readonly from: number; readonly to: number }[];
   readonly options: readonly ScaleUpOption[];
-  /** Group name of the chosen option; undefined if groups grow because they are below their minimum size. */
+  /** Node group of the chosen scale-up option; undefined if groups grow only because they are below their minimum size. */
   readonly chosen?: string;
 };
 
@@ -40,16 +40,13 @@ export type Waiting = {
   /** Index of the Pods' class in `AutoscalerInput.classes`. */
   readonly podClass: number;
   readonly pods: number;
-  /**
-   * Why no node group grows for these pending Pods. undefined if `groups` has a reason for each group, or if a Node is being added for them
-   * now.
-   */
+  /** Why no node group grows for these pending Pods. Undefined if each group has its own reason, or if a Node is being added for them. */
   readonly reason?: NoScaleUp;
   /** Why each node group does not grow for these pending Pods. A group that grows for them has no entry. */
   readonly groups: Readonly<Record<string, Refusal | Skip>>;
 };
 
-/** A Node that is not removed, and why. `lookedAt`: when an earlier decision found the reason; undefined if this one did. */
+/** A Node that the autoscaler keeps, and why. `lookedAt` is set if the reason is cached from an earlier decision, and is that time. */
 export type Staying = { readonly node: string; readonly reason: Stay; readonly unneededSince?: number; readonly lookedAt?: number };
 
 /** A resource whose amount in a node group's capacity annotations differs from that of its real Node. The Node's amount is used. */

@@ -45,11 +45,11 @@ export type NodeGroup = GroupAnnotations & {
   readonly name: string;
   /** The MachineDeployment's `spec.replicas`. */
   readonly target: number;
-  /** True while a rollout replaces its Machines. The autoscaler does not change the group then. */
+  /** True while a rollout replaces the node group's Machines. The autoscaler does not scale the group meanwhile. */
   readonly rollingOut?: true;
   /**
-   * Set while a cluster operation keeps the node group from shrinking. `holdsGrowth` is true if the group cannot grow either, which is the
-   * case unless the operation only replaces a single Machine.
+   * Set while a cluster operation keeps the node group from shrinking. `holdsGrowth`: it cannot grow either. Only an operation that
+   * replaces a single Machine allows growth.
    */
   readonly busy?: { readonly message: string; readonly holdsGrowth?: true };
   /** Labels, taints and extended resources that the group's Nodes get from the manifest and from Slipway. */
@@ -58,11 +58,13 @@ export type NodeGroup = GroupAnnotations & {
   readonly reserved?: Resources;
   /** Machines without a Node. `since`: when each was requested. */
   readonly unregistered: readonly { readonly machine: string; readonly since: number }[];
-  /** If Machines are hosts: number of hosts for this group that are free or can be ordered. */
+  /** Number of hosts that are free or can be ordered for this node group. Undefined unless its Machines run on hosts. */
   readonly spareHosts?: number;
   /** The pool whose provisioner makes the group's hosts, if there is one. */
   readonly pool?: { readonly name: string; readonly maxMachines: number };
-  /** Number of Machines that wait for a provisioner, whoever asked for them. They have no name yet, so `unregistered` lacks them. */
+  /**
+   * Number of the node group's Machines that wait for a provisioner to deliver a host. They have no name yet, so `unregistered` lacks them.
+   */
   readonly ordered?: number;
   /** The latest failure to create or remove a Machine of this group. Without `machine`, it concerns all its Machines that have no Node yet. */
   readonly failure?: {
@@ -93,7 +95,7 @@ export type VolumeClaim = {
   readonly forOnePod?: true;
   /** Nodes from which the volume can be used, or on which it can be created. At least one term must match. */
   readonly nodeAffinity?: readonly NodeSelectorTerm[];
-  /** Zone and region labels of the volume. A Node without such labels is accepted. */
+  /** Zones and regions in which the volume is available, by label key. Nodes without zone or region labels may use the volume too. */
   readonly zones?: Readonly<Record<string, readonly string[]>>;
 };
 
@@ -104,7 +106,7 @@ export type AutoscalerInput = {
   /** Random seed that breaks ties between equally good scale-up options. */
   readonly seed: string;
   readonly settings: AutoscalerSettings;
-  /** Why nothing may be scaled, for example a pause or a recovery. */
+  /** Why the autoscaler may not scale the cluster now, for example a pause or a recovery. */
   readonly held?: string;
   readonly nodeGroups: readonly NodeGroup[];
   readonly nodes: readonly NodeFacts[];
@@ -112,7 +114,6 @@ export type AutoscalerInput = {
   readonly pods: readonly PodRow[];
   readonly budgets: readonly PodDisruptionBudget[];
   readonly daemonSets: readonly DaemonSet[];
-  /** PersistentVolumeClaims by `NAMESPACE/NAME`. */
   readonly claims: Readonly<Record<string, VolumeClaim>>;
   /** Labels of namespaces, for selectors that use them. */
   readonly namespaces: Readonly<Record<string, Labels>>;

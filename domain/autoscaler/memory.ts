@@ -8,7 +8,7 @@ export type NodeTemplate = {
   readonly taints: readonly Taint[];
   readonly capacity: Resources;
   readonly allocatable: Resources;
-  /** Requests of DaemonSets' Pods and static Pods. */
+  /** Resources that DaemonSet Pods and static Pods request on each Node of the group. */
   readonly overhead: Resources;
   readonly volumeLimits?: Resources;
 };

@@ -2,7 +2,7 @@ import type { LabelSelector } from '../../api/label-selector.ts';
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** Amounts by resource: `cpu` in thousandths of a core, all others in their own unit (bytes, pieces). Whole numbers. */
+/** Amounts by resource name, as integers: `cpu` in millicores, memory and storage in bytes, all others as a count. */
 export type Resources = Readonly<Record<string, number>>;
 
 export type NodeSelectorRequirement = {
@@ -11,7 +11,7 @@ export type NodeSelectorRequirement = {
   readonly values?: readonly string[];
 };
 
-/** All requirements must match. `fields` can only refer to the Node's name, as in Kubernetes. */
+/** A term of a node selector. A Node must match all of its requirements. `fields` can only refer to the Node's name, as in Kubernetes. */
 export type NodeSelectorTerm = {
   readonly expressions?: readonly NodeSelectorRequirement[];
   readonly fields?: readonly NodeSelectorRequirement[];
@@ -40,11 +40,11 @@ export type SpreadConstraint = {
   readonly topologyKey: string;
   readonly maxSkew: number;
   readonly minDomains?: number;
-  /** Selects the Pods that are counted; undefined: none. */
+  /** Selects the Pods that the spread constraint counts; undefined selects no Pod. */
   readonly labels?: LabelSelector;
-  /** True if Nodes that the Pod's node affinity excludes still count as domains. */
+  /** True for `nodeAffinityPolicy: Ignore`: the spread constraint also counts Nodes that the Pod's node affinity excludes. */
   readonly ignoresNodeAffinity?: true;
-  /** True if Nodes with taints that the Pod does not tolerate do not count as domains. */
+  /** True for `nodeTaintsPolicy: Honor`: the spread constraint ignores Nodes with taints that the Pod does not tolerate. */
   readonly honorsTaints?: true;
 };
 

@@ -58,7 +58,7 @@ export type Stay =
   | Stop
   | { readonly code: 'NoGroup' | 'RollingOut' | 'ScaleDownDisabled' | 'ScaleDownOff' | 'Deleting' | 'NotStarted' }
   | { readonly code: 'Busy'; readonly message: string }
-  /** `value`: text of the annotation scale-down-disabled. */
+  /** The Node's annotation scale-down-disabled is neither "true" nor "false". `value` is its text. */
   | { readonly code: 'ScaleDownUnreadable'; readonly value: string }
   | { readonly code: 'MinSize'; readonly min: number }
   | { readonly code: 'Limit'; readonly limit: 'cores-total'; readonly min: Millicores }
@@ -66,7 +66,7 @@ export type Stay =
   | { readonly code: 'Utilized'; readonly resource: string; readonly utilization: number; readonly threshold: number }
   | { readonly code: 'Pod'; readonly pod: string; readonly rule: DrainRule }
   | { readonly code: 'NoPlace'; readonly pod: string }
-  /** The Node is unneeded and will be removed after this time. */
+  /** The Node is unneeded, but has not been so for long enough. The autoscaler may remove it from the time `until` on. */
   | { readonly code: 'Unneeded'; readonly until: number }
   | { readonly code: 'Delay'; readonly after: 'scale-up' | 'scale-down' | 'failed scale-down'; readonly until: number }
   /** The Node is unneeded, but other Nodes are removed first. */
@@ -81,7 +81,7 @@ export type DrainRule =
   | { readonly code: 'Budget'; readonly budget: string }
   /** The API server refuses to evict a Pod that several budgets select. */
   | { readonly code: 'SeveralBudgets'; readonly budgets: readonly string[] }
-  /** The controller's kind is not one of Kubernetes' own. */
+  /** The Pod belongs to a custom controller, not to one that is built into Kubernetes. */
   | { readonly code: 'CustomController'; readonly kind: string }
   /** The annotation safe-to-evict cannot be read. `value`: its text. */
   | { readonly code: 'UnreadableAnnotation'; readonly value: string };

@@ -23,11 +23,11 @@ export type BackupFacts = {
     readonly paused: boolean;
     readonly since: number;
   };
-  /** Failure of the latest attempt; undefined if a later one succeeded. */
+  /** Why the latest backup attempt failed; undefined if it succeeded. */
   readonly failure?: BackupFailure;
   /**
-   * Key with which new backups are encrypted. Without a copy outside of this installation, backups cannot be opened if
-   * it is lost. The first backup creates a key if there is none.
+   * The key that encrypts new backups; the first backup creates it. Unless the user has exported the key, losing this Slipway installation
+   * makes the backups unreadable.
    */
   readonly key?: { readonly keyId: string; readonly exportedAt?: number };
 };

@@ -16,7 +16,7 @@ export type BackupHeader = {
   readonly id: string;
   readonly origin: BackupOrigin;
   readonly cluster: ClusterIdentity;
-  /** Time just before etcd's snapshot was taken, in epoch milliseconds of the workflow. Later changes are not in the backup. */
+  /** Workflow time just before the etcd snapshot was taken, in epoch milliseconds. Later changes are not in the backup. */
   readonly createdAt: number;
   /**
    * Kubernetes version that the control plane runs, for example "v1.34.4". During an upgrade it is older than that in
@@ -82,7 +82,7 @@ export type BackupManifest = Pick<BackupHeader, 'formatVersion' | 'id' | 'cluste
   readonly endpoint: string;
   /** All Machines of the cluster, with their addresses and ports. */
   readonly machines: readonly Machine[];
-  /** The desired cluster. Its secrets are references to texts in secrets.json. */
+  /** The cluster's specification. Instead of secrets it has references to texts in the backup's secrets.json. */
   readonly desired: DesiredCluster;
   readonly revision: number;
   /** Version of the cluster's record in the store. */
@@ -109,7 +109,9 @@ export type BackupSecrets = {
   readonly ssh: { readonly privateKey: string; readonly publicKey: string };
   /** SSH host keys in OpenSSH format, by the Machine's UID. They identify Machines that still run. */
   readonly hostKeys: Readonly<Record<string, { readonly privateKey: string; readonly publicKey: string }>>;
-  /** Keys that encrypt the Secrets in the snapshot, by number, and the `seed` of later keys; undefined if the cluster has none. */
+  /**
+   * Encryption keys of the Secrets in the etcd snapshot, by number, plus the `seed` for future keys. Undefined if the cluster has no keys.
+   */
   readonly secretsKeys?: Readonly<Record<string, string>>;
   /** Texts of the manifest's secrets, by the reference ("UID/fingerprint") that replaces them in the stored specifications. */
   readonly interned: Readonly<Record<string, string>>;

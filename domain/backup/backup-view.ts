@@ -5,7 +5,6 @@ import type { BackupHeader } from './backup-manifest.ts';
 /** An entry in a list of backups: the metadata that can be read without the backup key. */
 export type ListedBackup = Omit<BackupHeader, 'recipient'> & {
   readonly keyId: string;
-  /** Size of the backup in bytes. */
   readonly bytes: number;
   /** Damage that the latest `verify` found; undefined if there was none. */
   readonly damaged?: BackupDamage;

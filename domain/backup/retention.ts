@@ -15,8 +15,7 @@ const DAY = 24 * HOUR;
  */
 export function backupsToRemove(backups: readonly KeptBackup[], rule: BackupRetention): readonly KeptBackup[] {
   const newestFirst = backups.toSorted((a, b) => b.createdAt - a.createdAt || (a.id < b.id ? 1 : -1));
-  // Applies the retention rule again to the intact backups alone. Damaged backups are thus kept as long as intact ones would be, but never
-  // cause an intact one to be removed.
+  // Also applies the retention rule to the intact backups alone, so that a damaged backup never displaces an intact one.
   const intact = newestFirst.filter(({ damaged }) => damaged === undefined);
   const kept = new Set([...keptOf(newestFirst, rule), ...keptOf(intact, rule)]);
   return newestFirst.filter((backup) => backup.origin === 'scheduled' && !kept.has(backup)).toReversed();

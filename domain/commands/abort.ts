@@ -58,7 +58,7 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
 }
 
-/** Returns why the control plane cannot return to the version of `desired`. Empty: it can. */
+/** Returns why an abort cannot take the control plane back to the Kubernetes version in `desired`. Empty if it can. */
 function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly string[] {
   const inPlace = noWayBackInPlace(state, desired);
   const isUpgrade = isOlder(state.desired.controlPlane.version, desired.controlPlane.version);
@@ -79,15 +79,15 @@ export function refuseNotBlocked({ identity }: ClusterState, operation: Operatio
   return refuse('Conflict', `cluster ${identity.name} is not Blocked${instead}`);
 }
 
-/** Returns the names of the single Machines that other unfinished operations restart or replace. */
+/** Returns the names of Machines that are being restarted or replaced individually by unfinished operations other than the given one. */
 function machinesAskedToGo(state: ClusterState, { id }: Operation): ReadonlySet<string> {
   const others = unfinishedOperations(state).filter((other) => other.id !== id);
   return new Set(others.flatMap(({ scope = [] }) => scope.flatMap(({ machine }) => machine ?? [])));
 }
 
 /**
- * Restores the overrides and the backup schedule that CLI commands had set before the aborted operation. A later override stays if it
- * concerns a control plane or MachineDeployment outside of that operation.
+ * Restores the settings that CLI commands had made before the aborted operation: field overrides and the backup schedule. Keeps newer
+ * overrides of a control plane or MachineDeployment that the operation did not change.
  */
 function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since: number, scope: Scope): ClusterState {
   const { previousSettings = {} } = state;
@@ -102,8 +102,8 @@ function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since:
 }
 
 /**
- * Returns a Machine as an abort leaves it. Its removal is called off, unless another operation asked for it. A Machine that the aborted
- * operation created is marked to be removed first, whatever its owner's deletePolicy says.
+ * Returns a Machine's record after an abort. Cancels its removal unless another operation requested it. If the aborted operation created
+ * the Machine, marks it to be removed first, regardless of its owner's deletePolicy.
  */
 function asBefore({ deletion, ...machine }: Machine, { since, isAsked }: { readonly since: number; readonly isAsked: boolean }): Machine {
   const kept = deletion !== undefined && (isAsked || deletion.beside === true) ? { ...machine, deletion } : machine;

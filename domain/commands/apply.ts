@@ -24,9 +24,9 @@ export type ApplyRequest = Caller & {
   /** UID and provider host that the admission workflow chose for the cluster. Used only if the cluster is new. */
   readonly placement: ClusterPlacement;
   readonly onFailure: OnFailure;
-  /** True if the user did not set --on-failure. A create that is resumed then keeps the value of its first apply. */
+  /** True if the user did not pass --on-failure. A resumed create then keeps the --on-failure value that it started with. */
   readonly onFailureByDefault?: true;
-  /** Overwrites values that other commands have set since the last apply. */
+  /** Set by --force: the manifest overwrites values that commands such as `scale` have set since the last apply. */
   readonly force?: true;
   /** The plan that the user saw and confirmed. */
   readonly plan?: PlanOrder;
@@ -75,7 +75,7 @@ function withOverrides({ overrides: _before, ...state }: ClusterState, { overrid
   return overrides.length === 0 ? state : { ...state, overrides };
 }
 
-/** Handles a manifest that asks for no change: it follows a running operation or resumes a stopped one. */
+/** Handles an apply of an unchanged manifest: attaches the caller to the running operation, or resumes a stopped one. */
 function applySame(state: ClusterState, request: ApplyRequest, now: number): Decision {
   const operation = unfinishedOperations(state).findLast(({ phase }) => phase !== 'Running') ?? currentChange(state);
   if (operation === undefined) return accept(resumeStopped(state, request, now), 'resumed', { reasons: ['nothing has been done yet'] });
@@ -101,7 +101,7 @@ function applySame(state: ClusterState, request: ApplyRequest, now: number): Dec
   }
 }
 
-/** Drops the overrides of fields for which the applied manifest now has the value that a command such as `scale` had set. */
+/** Forgets that a command such as `scale` has overridden a field, once the applied manifest has the same value. */
 function takeOverFields(state: ClusterState, manifest: DesiredCluster): ClusterState {
   const { overrides } = state;
   if (overrides === undefined) return state;
@@ -114,8 +114,8 @@ function resumeStopped(state: ClusterState, request: ApplyRequest, now: number):
   const { actor, reason, onFailureByDefault } = request;
   const stopped = unfinishedOperations(state).filter(({ phase }) => phase !== 'Running');
   const newest = stopped.at(-1);
-  // Without --on-failure, the stopped operation's setting stays. Otherwise `undo`, the default without a terminal, could remove a cluster
-  // that was kept after a failed create and is in use.
+  // Without --on-failure, keeps the stopped operation's setting. The default without a terminal is `undo`, which could delete a cluster
+  // that was retained after a failed create and is now in use.
   const onFailure = onFailureByDefault === true ? (newest?.onFailure ?? 'block') : request.onFailure;
   return startOperation(state, {
     verb: newest?.verb ?? 'create',
@@ -142,8 +142,7 @@ export function agreedOnResume(operation: Operation | undefined): AgreedPlan | u
 }
 
 /**
- * Describes a field that another command has set. The text contains no time, so that a repeated apply gives the same
- * message.
+ * Describes an apply's conflict with a field that another command has set. It has no timestamp, so a repeated apply prints the same text.
  */
 function describeConflict({ change, override }: ApplyConflict): string {
   return `${describeChange(change)}: ${override.actor} set ${describeValue(change.from)} since the last apply (${override.operation}); --force overrides that`;

@@ -7,10 +7,7 @@ import { goOn } from './go-on.ts';
 
 export type ApproveRequest = Caller & { readonly gate: ApprovalGate; readonly reason: string };
 
-/**
- * Approves a gate at which a rollout waits now. The approval is valid only for the current templates: a later change
- * asks again.
- */
+/** Approves the gate at which a rollout is waiting. The approval covers only the current templates; a later change needs a new one. */
 export function approve(state: ClusterState, request: ApproveRequest, now: number): Decision {
   const { gate, actor, reason } = request;
   const cluster = `cluster ${state.identity.name}`;

@@ -83,7 +83,7 @@ export function autoscaleGroup(state: ClusterState, { group, from, to, machines 
   if (other !== undefined) return refuse('Conflict', `operation ${other.id} is changing ${describeOwner(owner)}`);
   const decision = scale(letGoFirst(state, machines), { owner, replicas: to, actor: autoscaler, reason }, now);
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return refuse('Conflict', ...decision.reasons);
-  // `instead` is the number of replicas that a user last set. `apply` keeps the autoscaler's number while the manifest has this one.
+  // `instead` records the replicas that a user last set. While the manifest has that number, `apply` keeps the autoscaler's replicas.
   const field = replicasField(owner);
   const instead = state.overrides?.find((override) => override.field === field)?.instead ?? from;
   const overrides = (decision.state.overrides ?? []).map((override) => (override.field === field ? { ...override, instead } : override));

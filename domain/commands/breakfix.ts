@@ -6,6 +6,7 @@ import { bump } from '../state/update-state.ts';
 import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 
 /**
+ * How a user ends the breakfix of a Machine:
  * resolve  the hardware is repaired: its infrastructure is removed, and the host is free for a new Machine
  * return   the Machine is healthy and returns to service
  * retire   the Machine is not worth a repair: its infrastructure is removed

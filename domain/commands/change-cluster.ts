@@ -28,8 +28,8 @@ export type ChangeRequest = {
 };
 
 /**
- * Refuses a change to these control planes or MachineDeployments during a recovery, or while an operation on them creates or adopts the
- * cluster or is Cancelling or Undoing. Other operations do not stop a change, so that a user can correct a mistake within seconds.
+ * Refuses to change the given control plane or MachineDeployments while the cluster is being recovered, created or adopted, or while an
+ * operation on them is Cancelling or Undoing. Other operations do not prevent a change, so that a user can correct a mistake at once.
  */
 export function mayChange(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
   const recovery = pendingRecovery(state);
@@ -81,8 +81,8 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
 }
 
 /**
- * Keeps user-confirmed plans in force when `scale` or `restart` changes the specification. These commands do not change Machine templates,
- * so each step is still compared with the plan. The plan's hash is not checked again, because it belongs to the earlier specification.
+ * Keeps the plans that users have confirmed valid after `scale` or `restart`, which change the specification but no Machine template. Steps
+ * are still compared with the plan. The plan's hash is no longer checked, because it was computed from the earlier specification.
  */
 export function keepAgreed(state: ClusterState, change: Pick<AgreedPlan, 'scaled'> = {}): ClusterState {
   const operations = state.operations.map((operation) =>
@@ -92,8 +92,8 @@ export function keepAgreed(state: ClusterState, change: Pick<AgreedPlan, 'scaled
 }
 
 /**
- * Changes fields by a command and records who did it. A later apply of the older manifest is then refused instead of
- * silently resetting them.
+ * Changes fields of the specification for `scale`, `restart` or `undo`, and records who did it. A later apply of the older manifest is then
+ * refused instead of silently resetting the fields.
  */
 export function setFields(
   state: ClusterState,
@@ -120,9 +120,7 @@ export function changeDesired(
   return startOperation(withDesired(state, desired), { verb, ...changeRequest, ...defined({ scope, plan }) });
 }
 
-/**
- * True if operations may be limited to single owners. While the cluster is created or recovered, one operation covers the whole cluster.
- */
+/** True if operations with different scopes may run side by side. A create or a recovery is one operation on the whole cluster. */
 export function mayBeSideBySide(state: ClusterState): boolean {
   return state.phase === 'Provisioned' && pendingRecovery(state) === undefined;
 }
@@ -147,8 +145,8 @@ export function hasRolloutLeft(state: ClusterState): boolean {
 export function withDesired(state: ClusterState, desired: DesiredCluster): ClusterState {
   // Keeps the hashes of the configuration and add-ons that the cluster has now. The planner compares them with the new specification.
   const before = publishedBefore(state);
-  // A rotation of the Secrets' encryption key that is reverted half-way must run again, although the manifest then names the key with which
-  // all Secrets were last written.
+  // Marks a key change as unfinished, so that Secrets are encrypted again even if the user reverts the rotation half-way. The manifest
+  // would then name the old key, and the planner would see no difference.
   const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);
   const published = isOtherKey ? { ...before, secretsKey: 'changing' } : before;
   const words = wordsThatCount({ ...state, desired });
@@ -175,7 +173,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
 export function wholeBefore(state: ClusterState): Pick<ClusterState, 'previous' | 'previousSettings'> {
   const { desired, previous, overrides, backupSchedule } = state;
   const isWhole = unfinishedOperations(state).length === 0 && !hasRolloutLeft(state);
-  // While an earlier change is unfinished, `previous` stays as it is, so that an abort returns to the state before that change.
+  // While an earlier change is unfinished, keeps the stored `previous` specification, so that an abort goes back to before that change.
   if (!isWhole && previous !== undefined) return {};
   return { previous: desired, previousSettings: defined({ overrides, backupSchedule }) };
 }
@@ -220,8 +218,8 @@ export function touches(field: string, { role, name }: Owner): boolean {
 }
 
 /**
- * Returns the owners that changes of the specification concern. Changes to the whole cluster or to Nodes belong to the
- * control plane.
+ * Returns the scope of a specification change: the affected MachineDeployments and control plane. Changes to the whole cluster or to Nodes
+ * count as changes of the control plane.
  */
 export function scopeOfChanges(changes: readonly DesiredChange[], before: DesiredCluster, after: DesiredCluster): NonNullable<Scope> {
   const names = new Set([...before.machineDeployments, ...after.machineDeployments].map(({ name }) => name));

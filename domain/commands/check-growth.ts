@@ -43,8 +43,8 @@ function checkAddresses(subnet: string, before: DesiredCluster, after: DesiredCl
 }
 
 /**
- * Returns the highest number of Machines during a rollout: one more control plane, and for each pool up to maxSurge
- * more workers, but at most twice its replicas.
+ * Returns the peak number of Machines during a rollout: all replicas, one extra control plane, and each MachineDeployment's maxSurge
+ * (capped at its replicas).
  */
 function mostMachines({ controlPlane, machineDeployments }: DesiredCluster): number {
   return machineDeployments.reduce(

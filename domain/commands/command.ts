@@ -4,7 +4,7 @@ import { type Owner, describeOwner, ownersIn } from '../state/owner.ts';
 import type { RolloutSaying, RolloutControl } from '../state/rollout-control.ts';
 import { bump } from '../state/update-state.ts';
 
-/** Who sends a command, the reason, and the revision of the cluster that they saw. */
+/** Fields of every command: who sends it, why, and which revision of the cluster the user saw. */
 export type Caller = {
   /** User and computer that send the command, for example "anna@laptop". */
   readonly actor: string;
@@ -22,6 +22,7 @@ export type CommandAccepted = {
   /** ID of the operation that the command started or concerns. Empty if the cluster has never had an operation. */
   readonly operationId: string;
   /**
+   * What an accepted command did:
    * started    a new operation was started
    * changed    only the cluster's record has changed, which needs no operation
    * unchanged  the cluster already is as requested
@@ -30,7 +31,7 @@ export type CommandAccepted = {
    */
   readonly result: 'started' | 'changed' | 'unchanged' | 'attached' | 'resumed';
   readonly revision: number;
-  /** Text that the CLI prints. */
+  /** Summary of the command's result, which the CLI prints. */
   readonly message: string;
 };
 
@@ -38,13 +39,12 @@ export type Accepted = {
   readonly action: 'accept';
   readonly state: ClusterState;
   readonly answer: CommandAccepted;
-  /** What changes, one line each, or why nothing changes. */
+  /** What the command changes, one line each, or why it changes nothing. */
   readonly reasons: readonly string[];
 };
 
 export type Decision = Accepted | Refusal;
 
-/** Returns the result of a command as one word. */
 export function resultOf(decision: Decision): CommandAccepted['result'] | 'refused' {
   return decision.action === 'refuse' ? 'refused' : decision.answer.result;
 }

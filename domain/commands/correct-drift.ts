@@ -29,8 +29,8 @@ function uncordonPatched(state: ClusterState, now: number): ClusterState {
 }
 
 /**
- * Applies settings of the manifest that differ from the cluster although no operation is left to apply them. Release
- * 8f7c8551 lost settings that were applied while a Machine joined.
+ * Starts a repair if settings of the manifest were never applied and no operation is left to apply them. Release 8f7c8551 caused this by
+ * losing settings that a user applied while a Machine was joining.
  */
 function applyMissingSettings(state: ClusterState, now: number): ClusterState {
   const controlPlane = ownerOfControlPlane(state.desired);
@@ -47,7 +47,7 @@ const missing: Partial<Readonly<Record<StepKind, string>>> = {
   ConfigureDetector: "node-problem-detector's setup differs from the manifest",
 };
 
-/** Replaces the recorded hash of a setting that has drifted. It matches no real hash, so the planner applies the setting again. */
+/** Placeholder for the recorded hash of a setting that has drifted. It matches no real hash, so the planner applies the setting again. */
 const changedByHand = 'changed by hand';
 
 /**

@@ -19,8 +19,8 @@ export function goOn(state: ClusterState, changeRequest: ChangeRequest): Cluster
 }
 
 /**
- * Returns the control plane and MachineDeployments whose rollout was paused or waited for approval, and that no operation covers any more.
- * If the control plane's rollout is held, includes the pools that wait for it.
+ * Returns the control plane and MachineDeployments whose rollout is held by a pause or an approval gate and has no operation. If the
+ * control plane's rollout is held, also returns the MachineDeployments that wait for it.
  */
 function rolloutsLeft(state: ClusterState): readonly Owner[] {
   const { holdUps = [], desired } = state;

@@ -22,9 +22,8 @@ export type MergedApply = {
 };
 
 /**
- * Merges a manifest into the current specification as kubectl does, compared with what was applied last. Replicas that
- * the manifest leaves out keep their value. A value that a command has set is reported as a conflict and not
- * overwritten silently.
+ * Merges a manifest into the current specification, like `kubectl apply`. Replicas that the manifest omits keep their value. If a command
+ * has set a field since the last apply, reports a conflict instead of silently overwriting it.
  */
 export function mergeApply({ current, overrides, manifest }: Merge): MergedApply {
   const marked = leaveToAutoscaler(settleSafeguards(manifest, current), overrides);
@@ -40,8 +39,7 @@ export function mergeApply({ current, overrides, manifest }: Merge): MergedApply
 }
 
 /**
- * Treats replicas as left out if the manifest still has the number from before the autoscaler changed them: the user
- * has not asked for another number.
+ * Keeps the autoscaler's replicas on apply if the manifest still has the number from before autoscaling, by treating the field as omitted.
  */
 function leaveToAutoscaler(manifest: DesiredCluster, overrides: readonly FieldOverride[]): DesiredCluster {
   const isSame = ({ name, replicas }: DesiredMachineDeployment): boolean =>
@@ -94,8 +92,8 @@ function keepRestarts(current: DesiredCluster, manifest: DesiredCluster, overrid
 }
 
 /**
- * Converts a field's name from `compareDesired` to the name under which its override is stored. Stored names are those of v1beta1, because
- * the records and backups of released versions use them.
+ * Converts a field name from `compareDesired` to the key under which the field's override is stored. The keys are Cluster API's v1beta1
+ * names, because records and backups of released versions use them.
  */
 export function storedName(field: string): string {
   const [renamed] = RENAMED_FIELDS.filter(
@@ -105,7 +103,7 @@ export function storedName(field: string): string {
   return field.replace(/^Dev(.*\.spec)\.backend(?:\.docker)?\./, 'Docker$1.');
 }
 
-/** Returns the stored name of an owner's field spec.rollout.after. */
+/** Returns the key under which an override of an owner's spec.rollout.after is stored. The key uses the v1beta1 name. */
 function restartField({ role, name }: Owner): string {
   return `${kindOf(role)}/${name}.spec.rolloutAfter`;
 }
@@ -116,7 +114,6 @@ function leftOutFields(manifest: DesiredCluster): readonly string[] {
     .map(replicasField);
 }
 
-/** Returns the name of an owner's field spec.replicas, in the form of `compareDesired`. */
 export function replicasField({ role, name }: Owner): string {
   return `${kindOf(role)}/${name}.spec.replicas`;
 }

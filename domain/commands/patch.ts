@@ -41,7 +41,7 @@ export function patch(state: ClusterState, request: PatchRequest, now: number): 
   return accept(startOperation(withoutOldSkips(state), start), 'started', { reasons });
 }
 
-/** Forgets the drains that a person has skipped in an earlier patch, because the steps of each patch have the same IDs. */
+/** Forgets which drains a user skipped in an earlier patch. Each patch reuses the same step IDs, so the skips would apply again. */
 function withoutOldSkips({ skipped = [], ...state }: ClusterState): ClusterState {
   const ids = new Set(state.machines.map(({ name }) => stepId(state.identity.name, 'PatchMachine', name)));
   const others = skipped.filter(({ step }) => !ids.has(step));

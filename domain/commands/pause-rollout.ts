@@ -5,7 +5,6 @@ import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
 import { noSuchOwner, recordRolloutControl, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { goOn } from './go-on.ts';
 
-/** `paused: false` resumes the rollout. */
 export type PauseRolloutRequest = Caller & { readonly owner: Owner; readonly paused: boolean };
 
 /** Pauses or resumes the rollout of one owner. */

@@ -2,7 +2,6 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { recordRolloutControl, accept, type Caller, type Decision } from './command.ts';
 
-/** `paused: false` resumes the cluster. */
 export type PauseRequest = Caller & { readonly paused: boolean };
 
 /** Pauses or resumes a cluster. While it is paused it starts nothing new; running steps continue to their end. */

@@ -166,7 +166,7 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
     if (remediation.phase === 'Replacing') {
       // The user has aborted the operation, which cancelled the Machine's removal.
       if (isStaying(machine)) return endRemediation(before, remediation, { outcome: 'CalledOff', now });
-      // A Machine that has recovered is kept only after its running removal step has stopped (see stepsToStop).
+      // A Machine that became healthy again is kept, but only once its removal step has stopped (see stepsToStop).
       const stays = isWellAgain(before, machine.name) && !isStepRunning(before, machine, ['RemoveMachine']);
       return stays ? keepMachine(before, machine.name, now) : before;
     }
@@ -178,8 +178,8 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
 }
 
 /**
- * Ends the remediation of a removed Machine when its owner has a replacement with a Ready Node. Until then the remediation counts
- * as under way, so that a second control plane is not replaced before the first replacement votes.
+ * Ends the remediation of a removed Machine once its replacement has a Ready Node. Ending it earlier would let a second control plane be
+ * replaced before the first replacement is a voting etcd member.
  */
 function endReplacement(state: ClusterState, remediation: Remediation, now: number): ClusterState {
   const { owner, phase, tried } = remediation;
@@ -189,8 +189,8 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const waiting = remediationsUnderWay(state).filter(
     (each) => isSameOwner(each.owner, owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
-  // Counts each Ready new Machine as the replacement of only one remediation. Several remediations may wait for a replacement at
-  // once, because a replacement that fails gets a remediation of its own.
+  // Several remediations can wait for a replacement at once, because a failed replacement gets a remediation of its own. Each new Ready
+  // Machine ends only one of them.
   const decidedAt = tried.at(-1)?.at ?? now;
   const served = (state.remediations ?? []).filter(
     (each) => isSameOwner(each.owner, owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,
@@ -198,7 +198,7 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const successors = ready.filter(({ phaseSince }) => phaseSince > decidedAt).length;
   const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : successors > 0 ? 'Replaced' : 'Removed';
   if (missing <= 0 || (waiting > missing && successors > served.length)) return endRemediation(state, remediation, { outcome, now });
-  // Calls the remediation off if no open operation is left to create the replacement Machine, because a person has stopped it.
+  // Calls the remediation off if a user has stopped the operation that would create the replacement Machine.
   const isMade = state.operations.some((operation) => isOpen(operation) && touchesOwner(operation.scope, owner));
   return isMade ? state : endRemediation(state, remediation, { outcome: 'CalledOff', now });
 }

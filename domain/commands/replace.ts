@@ -28,7 +28,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   const fixed = whyIrreplaceable(state.desired, owner);
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const operation = operationOfOwner(state, owner);
-  // The command attaches to an existing removal only if its operation is open, because a cancelled one will not remove the Machine.
+  // `replace` attaches to a removal in progress only if its operation is still open, because a cancelled one will not remove the Machine.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
     const message = `Machine ${name} is already being removed`;
     return accept(confirmReplacement(state, name, actor), 'attached', { message });

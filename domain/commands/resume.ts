@@ -12,6 +12,7 @@ import { continueOperation, withDecision } from './continue-operation.ts';
 import { isSkippable, listSkippable } from './skippable-phase.ts';
 
 /**
+ * What `slipway resume` does with an operation:
  * retry  repeats the failed phase
  * skip   skips the failed phase, which only waits, drains and add-ons allow; or ends the waits in `running`
  * abort  returns the cluster to its state before the operation

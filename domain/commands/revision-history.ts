@@ -85,8 +85,8 @@ export function chooseUndoTarget(
 }
 
 /**
- * Returns the newest revision after `since` that restarted the owner's Machines by setting rollout.after. `undo` checks this, because a
- * user who wants to undo a restart does not expect the upgrade before it to be undone.
+ * Returns the newest revision after `since` that restarted the owner's Machines by setting rollout.after. `undo` needs it so that a user
+ * who wants to undo a restart does not undo the upgrade before it by accident.
  */
 function restartSince(revisions: readonly Revision[], since: number, owner: Owner): number | undefined {
   const afterOf = (revision: Revision | undefined): number | undefined =>

@@ -7,8 +7,8 @@ import { bump } from '../state/update-state.ts';
 import { accept, refuse, type Caller, type Decision } from './command.ts';
 
 /**
- * Sets, removes or pauses the backup schedule that is stored with the cluster. The cluster workflow then updates
- * Temporal's schedule. A schedule in the manifest can only be changed there; a pause of it is kept in Temporal alone.
+ * Sets, removes or pauses the backup schedule in the cluster's record. The cluster workflow then updates the Temporal schedule. If the
+ * manifest defines the schedule, only `apply` can change it, and its paused state is stored only in Temporal.
  */
 export function schedule(state: ClusterState, request: Caller & { readonly change: ScheduleRequest }, now: number): Decision {
   const { change, actor } = request;

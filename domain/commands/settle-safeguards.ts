@@ -6,7 +6,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 
 /**
- * Safeguards that a worker Machine gets when it is created. They include networkPolicies, because the Machine holds the image of the
+ * Safeguards that are built into a worker Machine at its creation. networkPolicies is one, because the Machine needs the image of the
  * program that enforces NetworkPolicies.
  */
 const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'privateFiles', 'nodeLimits', 'networkPolicies'];
@@ -71,7 +71,7 @@ export function checkEncryption(desired: DesiredCluster, state?: ClusterState): 
     : `${field}.secretsKey cannot change while Machines are made or replaced. Apply the other changes first, and wait for their end`;
 }
 
-/** True if every API server has Slipway's keys, and no abort can lead back to API servers without them. */
+/** True if every API server has Slipway's encryption keys for Secrets, and no abort could bring back API servers without these keys. */
 function isReadyForKey(state: ClusterState, desired: DesiredCluster): boolean {
   const { phase, machines, previous = desired, holdUps = [] } = state;
   const mayAbort = unfinishedOperations(state).length > 0 || holdUps.length > 0;

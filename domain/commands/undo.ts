@@ -40,8 +40,8 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   if (unreachable !== undefined) return unreachable;
   const against = [...skewed(desired, owner), ...noWayBack(state, desired)];
   if (against.length > 0) return refuse('Conflict', ...against);
-  // An undo ends the pause of the rollout, unlike in kubectl. A paused rollout that went wrong is usually undone next,
-  // and resuming it first could take it past the point of no return.
+  // Unlike in kubectl, an undo also resumes a paused rollout. If the user had to resume a bad rollout first, it could advance so far that
+  // it can no longer be undone.
   const paused = ownersIn(state.desired).filter(
     (each) => pauseReasons(state, each).length > 0 && changes.some(({ field, effect }) => effect === 'rollout' && touches(field, each)),
   );

@@ -2,6 +2,7 @@ import type { DrainPod, EvictionAnswer } from './drain-pod.ts';
 import type { NodeStanding } from './node-standing.ts';
 
 /**
+ * What a drain does with a Pod:
  * evict    request an eviction from the API server, which respects PodDisruptionBudgets
  * delete   delete the Pod without regard to budgets, because its Node is lost and the Pod no longer serves
  * leave    do nothing: the Pod belongs to a DaemonSet, is static, or has ended

@@ -1,6 +1,7 @@
 import type { ObservedNode } from '../state/observation.ts';
 
 /**
+ * State of a Node's kubelet, which decides how a drain treats its Pods:
  * answers  the kubelet reports
  * silent   the kubelet does not report, but the Machine runs: its Pods may still serve
  * lost     the kubelet will not return to end the Node's Pods

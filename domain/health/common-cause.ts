@@ -1,15 +1,12 @@
 import { nodeRegistered, wellAgain, type HealthReport } from '../state/control-plane-health.ts';
 
-/**
- * If more than this share of the installation's clusters are unhealthy at once, and more than three, the cause is
- * probably not in the single clusters.
- */
+/** Share of unhealthy clusters above which Slipway assumes a common cause. More than three clusters must be unhealthy as well. */
 const share = 0.4;
 const few = 3;
 
 /**
- * Returns the probable common cause if an unhealthy cluster is one of too many at once, else undefined. The cause is
- * then a host's network, disk or load, which no remediation of a Machine solves.
+ * Returns a message if this cluster is unhealthy together with too many others, else undefined. The likely cause is then a host's network,
+ * disk or load, which remediating a Machine cannot fix.
  */
 export function findCommonCause(of: HealthReport, reports: readonly HealthReport[]): string | undefined {
   if (!isSick(of)) return undefined;

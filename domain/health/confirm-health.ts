@@ -2,9 +2,7 @@ import { defined } from '../../api/defined.ts';
 import { isApiSilent, type Drift, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
 import type { CertificateEnd } from '../state/expiring.ts';
 
-/**
- * Keys that match a health finding across reports. The key of a Node's signal omits the message, which may change while the fault lasts.
- */
+/** Keys that identify the same health finding in successive reports. They omit a Node's message, which may change while the fault lasts. */
 const keyOf = {
   lost: ({ name, state }: LostMachine) => `${name} ${state}`,
   expiring: ({ kind, name, endsAt }: CertificateEnd) => `${kind} ${name} ${endsAt}`,
@@ -40,7 +38,8 @@ export function confirmHealth(
     ...defined({
       quorumLost: agreeOnText('quorumLost'),
       unseen,
-      // Keeps the list of Machines whose kubelets have not reported yet, until a second check confirms that the API server is back.
+      // After an API server outage, keeps the list of Machines whose kubelets have yet to report until two checks agree that the outage is
+      // over.
       returning: unseen === undefined ? undefined : (seen.returning ?? told.returning),
       expiring: unlessEmpty(agree(({ expiring }) => expiring, keyOf.expiring)),
       drift: unlessEmpty(agree(({ drift }) => drift, keyOf.drift)),

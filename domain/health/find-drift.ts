@@ -23,8 +23,8 @@ export function seeEndpoint(
   const missing = joinedControlPlanes(machines).filter((machine) => !backends.value.some(({ name }) => name === machine.name));
   const reasons = [
     ...(missing.length === 0 ? [] : [`the load balancer does not forward to ${missing.map(({ name }) => name).join(', ')}`]),
-    // A host of the load balancer may have been down when the backends changed. The watch cannot see which host is
-    // right, so correcting the drift writes the backends to all of them.
+    // A load balancer host that was down when the backends changed has an outdated list. The health watch cannot tell which host is right,
+    // so the repair writes the backends to all of them.
     ...backends.value.flatMap(({ name, missingOn }) =>
       missingOn === undefined ? [] : [`not all hosts of the load balancer forward to ${name}: ${missingOn.join(', ')} does not`],
     ),
@@ -42,7 +42,7 @@ export function seeNodes({ desired, machines }: Cluster, nodes: Observed<readonl
   ];
 }
 
-/** Reports drift if Slipway's network add-on or kubeadm's configuration was deleted from the cluster. Empty if it could not be read. */
+/** Reports drift if Slipway's network add-on or kubeadm's configuration was deleted. Returns no result if the check could not read it. */
 export function seeWhole(part: 'network add-on' | 'kubeadm configuration', isThere: Observed<boolean>): readonly SeenPart[] {
   if (!isThere.known) return [];
   return [isThere.value ? { part } : { part, reason: `the ${part} was deleted outside Slipway` }];

@@ -20,15 +20,15 @@ export type WatchedFacts = {
   readonly expiring?: readonly CertificateEnd[];
   /** Results of the drift checks that ran this time, such as those of the endpoint and the network add-on. */
   readonly drift?: readonly SeenPart[];
-  /** API servers as the load balancer sees them. Undefined: not read this time. */
+  /** State of the API servers according to the load balancer. Undefined if this health check did not read it. */
   readonly backends?: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
-  /** Nodes with their conditions. Undefined: not read this time. */
+  /** Nodes with their conditions. Undefined if this health check did not read them. */
   readonly nodes?: Observed<readonly WatchedNode[]>;
 };
 
 /** Answers of the etcd members. Each was asked separately. */
 export type MembersAnswer = {
-  /** Member list as one of the members returned it. Undefined: none did. */
+  /** etcd's member list, from any member that returned it. Undefined if no member did. */
   readonly members?: readonly EtcdMember[];
   /** Names of Machines that could be reached, but whose etcd member did not answer. */
   readonly refused: readonly string[];
@@ -70,7 +70,7 @@ export function judgeControlPlane(
 }
 
 /**
- * True if the Machine runs and the load balancer does not report its API server as down. The Node is no proof of that, because it stays
+ * True if the Machine runs and the load balancer does not report its API server as down. Ignores the Node's status, because a Node stays
  * Ready for 50 s after a failure.
  */
 function isUp(machine: string, { infrastructure, backends }: WatchedFacts): boolean {
@@ -137,8 +137,7 @@ function judgeQuorum(
   if (members !== undefined) {
     return hasLostQuorum(members) ? `etcd has lost its majority: ${describeMembership(countMembership(members))}` : undefined;
   }
-  // Without a majority no etcd member returns the member list. Members that could not be asked may be healthy, so only
-  // those that are known to be down count.
+  // Without a majority, etcd returns no member list. Counts only members known to be down, because unreachable ones may be healthy.
   const down = new Set([...lost.map(({ name }) => name), ...refused]);
   const needed = quorumOf(all);
   if (all === 0 || all - down.size >= needed) return before.quorumLost;

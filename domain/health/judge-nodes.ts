@@ -46,7 +46,8 @@ function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: Des
   }
   const faults = all.filter((seen) => isAskedFor(seen) || (seen.signal.startsWith('Ready=') && seen.signal !== nodeReady));
   if (phase === 'Running') return faults;
-  // A Machine that is not Running yet gets signals only if a MachineHealthCheck selects it, because its join step waits for the Node.
+  // Reports the health of a Machine that is not Running yet only if a MachineHealthCheck selects it. Otherwise its join step alone waits
+  // for the Node.
   if (healthChecksOf(desired, ownerOf(machine)).length === 0) return [];
   return faults.length > 0 ? faults : [{ signal: nodeRegistered, message: `Machine ${name} has a Node` }];
 }

@@ -34,8 +34,8 @@ export function installBalancerScript(missing: readonly string[], repository?: P
 }
 
 /**
- * Prints the hardware address of a machine that already uses an IP address. Must run while no host of this load
- * balancer has the address.
+ * Prints the MAC address of any machine that already uses the load balancer's virtual IP address. Must run before a host of this load
+ * balancer takes the address.
  */
 export function findHolderScript(address: string): string {
   return `ip neighbour flush to ${quote(address)}
@@ -45,8 +45,7 @@ ip neighbour show to ${quote(address)} | sed -n 's/.* lladdr \\([^ ]*\\).*/\\1/p
 }
 
 /**
- * Writes changed files and starts services that do not run. Running services reload their configuration, so that
- * connections continue.
+ * Writes the load balancer's changed files and starts its stopped services. Running services only reload, so that connections stay open.
  */
 export function configureBalancerScript(request: {
   readonly haproxy: string;
@@ -123,10 +122,7 @@ systemctl reset-failed ${allUnits} 2>/dev/null
 echo '${cleanMark}'
 `;
 
-/**
- * Cleans a host whose last use is unknown: removes the load balancer if there are traces of one, else what a Machine
- * has left.
- */
+/** Cleans a host whose last use is unknown. Removes the load balancer if its marker file exists, else the remains of a Machine. */
 export function cleanAfterUseScript(host: { readonly user: string }): string {
   return `if [ -e ${balancerTrace} ]; then
 ${removeBalancerScript}

@@ -30,8 +30,8 @@ export function parseBalancerLook(stdout: string): BalancerLook {
 }
 
 /**
- * Returns the interface through which the other hosts reach this one, and the interface whose network contains the
- * virtual address. If there is none, returns a sentence that says why.
+ * Chooses two network interfaces of a load balancer host: the one that its peers reach, and the one whose subnet contains the virtual
+ * address. Returns an error message if either is missing.
  */
 export function chooseLinks(
   { links }: Pick<BalancerLook, 'links'>,
@@ -96,8 +96,8 @@ type SeenBackend = {
 };
 
 /**
- * Returns the API servers behind a load balancer, as the host with the virtual address sees them. Adds those that only
- * other hosts list, with the state "maintenance": a host that was unreachable during a change still lists old ones.
+ * Returns the load balancer's backends as the host with the virtual address sees them. Backends that only other hosts list are added with
+ * the state "maintenance", because a host that was unreachable during a change still has old ones.
  */
 export function mergeBackends(
   hosts: readonly { readonly host: string; readonly holds: boolean; readonly backends: readonly SeenBackend[] }[],

@@ -9,9 +9,11 @@ export type HostRequest = {
   readonly machine: string;
   readonly requirements: HostRequirements;
   readonly failureDomain?: string;
-  /** Role that a provisioner is told when it makes the host; undefined means worker. */
+  /** Role that Slipway passes to the provisioner when it orders the host; undefined means worker. */
   readonly role?: MachineRole | 'load-balancer';
-  /** A host made by a provisioner fits this request only if it was ordered with this specification hash; undefined: no such host fits. */
+  /**
+   * Hash of the machine specification that a provisioner's host must have been ordered with. If undefined, no provisioner's host matches.
+   */
   readonly spec?: string;
 };
 
@@ -26,8 +28,8 @@ export type HostChoice = {
 };
 
 /**
- * Chooses a free host for each Machine, in alphabetical order. If there is a way to serve all Machines, finds it: a
- * Machine that can use any host gives up its host for one that has no alternative.
+ * Assigns a free host to each Machine, trying hosts in alphabetical order. Finds a complete assignment if one exists, by moving a Machine
+ * to another host when a second Machine has no alternative.
  */
 export function chooseHosts(requests: readonly HostRequest[], entries: readonly HostEntry[]): HostChoice {
   const free = entries

@@ -85,7 +85,10 @@ const endContainers = `if systemctl is-active --quiet containerd; then
 fi
 pkill -KILL -f '${shims}' 2>/dev/null`;
 
-/** Keeps network namespaces that have processes. The Pods are stopped, so these belong to the host's other containers. */
+/**
+ * Unmounts the Pods' volumes and network namespaces. Keeps namespaces that still have processes, because they belong to the host's other
+ * containers.
+ */
 const unmount = `awk '$2 ~ "^/var/lib/kubelet/" { print $2 }' /proc/mounts | sort -r | while read -r point; do umount -l "$point"; done
 for space in /run/netns/cni-*; do
   [ ! -e "$space" ] || [ -n "$(ip netns pids "\${space##*/}" 2>/dev/null)" ] || { umount -l "$space" 2>/dev/null; rm -f "$space"; }

@@ -21,7 +21,10 @@ export type SupplyDecision = {
 
 const nothing = { order: [], discard: [] };
 
-/** Decides which machines to order for a cluster. Orders none unless all Machines can get a host, because they claim all or none. */
+/**
+ * Decides which machines to order from a provisioner. Orders none unless every Machine can get a host, because hosts are claimed all or
+ * none.
+ */
 export function decideSupply(
   cluster: Pick<ClusterIdentity, 'uid'>,
   requests: readonly HostRequest[],
@@ -77,7 +80,7 @@ function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly
   const order = missing.slice(0, Math.max(0, pool.maxMachines - pool.orders.length));
   const blocking = order.length < missing.length ? pool.orders.filter(({ phase }) => phase === 'leaving') : [];
   const setbacks = [...new Set([...awaited, ...blocking].flatMap((each) => setbackOf(each, pool)?.message ?? []))];
-  // Reports the provisioner's failure only when no awaited order can still succeed, so that the autoscaler knows how many hosts it got.
+  // Reports the provisioner's failure only once no pending order can succeed any more, so that the autoscaler knows how many hosts it got.
   if (missing.length === 0 && awaited.every(isHeld)) return { action: 'held', ...nothing, reasons: setbacks };
   return {
     action: 'wait',
@@ -120,7 +123,7 @@ export function decidePool(facts: PoolFacts): readonly PoolTask[] {
 function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly PoolTask[] {
   const { pool, deleted, now } = facts;
   let aboveLeast = orders.filter(({ phase }) => phase !== 'leaving').length - pool.minMachines;
-  // Retires unfinished orders first, so that the machines kept for minMachines are those that already work.
+  // Retires unfinished orders first, so that the machines kept to satisfy the pool's minMachines are ones that already work.
   return orders
     .toSorted((a, b) => Number(isComing(b)) - Number(isComing(a)))
     .flatMap((order): readonly PoolTask[] => {

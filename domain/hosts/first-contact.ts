@@ -14,7 +14,7 @@ export function renderUserData({
   const config = {
     ssh_keys: { ed25519_private: hostKey.privateKey, ed25519_public: hostKey.publicKey },
     ...(user === 'root' ? { disable_root: false } : {}),
-    // "default" keeps the image's own user, to which the cloud gives the owner's key pair.
+    // "default" keeps the image's default user, for whom the cloud installs the account owner's SSH key.
     users: ['default', { name: user, ...rights, ssh_authorized_keys: [loginKey] }],
   };
   return `#cloud-config\n${JSON.stringify(config)}\n`;

@@ -3,7 +3,7 @@ import type { HostSummary } from './host.ts';
 
 /** The operating system, hardware and network settings that a host check has read. judge-host.ts derives problems from them. */
 export type HostFacts = {
-  /** From /etc/os-release, for example "debian", "12", "Debian GNU/Linux 12 (bookworm)". */
+  /** The host's distribution from /etc/os-release, for example id "debian", version "12", name "Debian GNU/Linux 12 (bookworm)". */
   readonly system: { readonly id: string; readonly version: string; readonly name: string };
   readonly systemd: boolean;
   /** Architecture of the host's processor, for example "x86_64". */
@@ -132,7 +132,7 @@ function findPorts(listeners: readonly string[]): readonly TakenPort[] {
 }
 
 /**
- * Returns the address that the user gave if the host has it, because that is in the network that the user wants. Else
+ * Returns the IP address for the host's Node. Prefers the address that the user gave for SSH, if an interface of the host has it. Else
  * returns the source address of the default route.
  */
 function findNodeAddress(

@@ -3,11 +3,11 @@ import type { ClusterIdentity } from '../state/identity.ts';
 import type { MachineRole } from '../state/machine.ts';
 import type { HostFinding } from './host-finding.ts';
 
-/** A machine in the inventory that its owner has given to Slipway. */
+/** A computer in Slipway's inventory, on which Slipway may run a Machine or a load balancer. */
 export type Host = {
-  /** Valid name of a Kubernetes object; the address if the user gave no name. */
+  /** Name of the host, valid as a Kubernetes object name. Defaults to the host's address. */
   readonly name: string;
-  /** Name of its SSHHostPool; "default" for hosts that `slipway host add` added. */
+  /** Name of the host's SSHHostPool; "default" for hosts that `slipway host add` added. */
   readonly pool: string;
   /** IP address or DNS name for SSH. */
   readonly address: string;
@@ -24,9 +24,9 @@ export type Host = {
   readonly power?: HostPower;
   /** When Slipway last switched the host off to restart it, in epoch milliseconds. */
   readonly switchedOffAt?: number;
-  /** Package repository of its pool, from which missing packages are installed; undefined: the host's own sources. */
+  /** Package repository of the host's pool, from which missing packages are installed; undefined: the host's own sources. */
   readonly packageRepository?: PackageRepository;
-  /** Problems from the latest check. After a failure no Machine gets the host until a later check finds none. */
+  /** Problems that the latest host check found. If one is a failure, no Machine gets the host until a later check passes. */
   readonly findings?: readonly HostFinding[];
   /** Set if a user has taken the host out of use. No Machine gets it then. */
   readonly cordoned?: HostNote;

@@ -22,7 +22,7 @@ export const hostPrograms = [
   ].map((name) => `etc/systemd/system/${name}`),
 ] as const;
 
-/** Package names in Debian and Ubuntu, each by a command that exists if the package is installed. */
+/** Maps a command to the Debian or Ubuntu package that provides it. A missing command means that the package must be installed. */
 const packages: Readonly<Record<string, string>> = {
   containerd: 'containerd',
   runc: 'runc',
@@ -52,8 +52,8 @@ dpkg-query --show --showformat='\${db:Status-Status} \${Package}\\n' ${Object.va
 /** Installs missing packages. `repository` replaces the host's own package sources. */
 export function installPackagesScript(missing: readonly string[], repository?: PackageRepository): string {
   const { prepare, options } = repository === undefined ? { prepare: '', options: '' } : renderPackageSource(repository);
-  // The options keep the owner's configuration files and packages, and make apt report the errors of dpkg, which it
-  // hides on a terminal. apt waits for unattended-upgrades, and needrestart leaves the owner's services running.
+  // apt's options make it remove none of the host's packages, show dpkg's errors (hidden on a terminal) and wait for
+  // unattended-upgrades to release its lock. NEEDRESTART_SUSPEND keeps needrestart from restarting the host's other services.
   const install = `DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get${options} -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=120 install --yes --no-remove --no-install-recommends`;
   // The first `apt-get install` may fail because package lists are old or missing, or an earlier installation was interrupted. The script
   // then finishes that installation, updates the lists and tries again.
@@ -96,7 +96,7 @@ rm -f ${hostFolder}/images.tar
 `;
 }
 
-/** Prepares a host for each new Machine: starts the services that cleaning has stopped. */
+/** Prepares a host for a new Machine: configures containerd and starts the services that were stopped when the host was cleaned. */
 export const readyScript = `set -eu
 ${setNetworksAside()}
 ${configureContainerd}

@@ -19,7 +19,7 @@ const packages: Readonly<Record<string, string>> = { ip: 'iproute2', ss: 'iprout
 
 const gibibyte = 1024;
 const needed = { memoryMiB: 700, diskMiB: 3 * gibibyte, runMiB: 16 };
-/** Minimum that kubeadm requires for a control plane. */
+/** Minimum CPUs and memory that kubeadm requires for a control plane. */
 const controlPlane = { cpus: 2, memoryMiB: 1700 };
 /** The kubelet's default threshold for free space on the disk with its images. */
 const evictionPercent = 15;
@@ -187,7 +187,7 @@ function* judgeLeftovers({ cluster: { files, networks, server } }: HostFacts, { 
           `To take that cluster over, as it is: slipway adopt kubeadm. Else: ${reset}`,
         );
   } else if (networks.length > 0) {
-    // `kubeadm reset` leaves these files.
+    // `kubeadm reset` does not delete CNI configuration files, so they can outlive their cluster.
     yield fail(
       'cluster',
       `another cluster has left its Pod network configuration there (${networks.join(', ')})`,

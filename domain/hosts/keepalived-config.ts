@@ -34,7 +34,7 @@ export function renderKeepalivedConfig(request: KeepalivedRequest): string {
     '',
     'vrrp_instance endpoint {',
     '  state BACKUP',
-    // A host that returns does not take the address back, because each move interrupts all watches.
+    // With nopreempt, a host that comes back does not reclaim the virtual address, because each move interrupts all API watches.
     '  nopreempt',
     `  interface ${own.interface}`,
     `  virtual_router_id ${virtualRouterID}`,

@@ -103,5 +103,5 @@ export const ownTools = [
 ] as const;
 
 export const hasToolsScript = `for file in ${ownTools.join(' ')}; do [ -e "/$file" ] || exit 1; done`;
-/** Unpacks the tools from the archive on standard input. Keeps files that exist. */
+/** Unpacks the tools that an adopted host lacks from the tar archive on standard input. Never overwrites existing files. */
 export const bringToolsScript = 'tar --extract --file=- --directory=/ --no-same-owner --skip-old-files && systemctl daemon-reload';

@@ -14,8 +14,8 @@ const updateGuards: Readonly<Record<string, string>> = {
 };
 
 /**
- * Allows SSH logins with the cluster's own key while the host is its Machine, and keeps automatic updates off its
- * container runtime. The owner's key is used only for the inventory.
+ * Adds the cluster's SSH key to a host that becomes one of its Machines, and keeps automatic updates from restarting the container runtime.
+ * Slipway uses the key of the host's owner only to manage the inventory.
  */
 export function admitClusterScript({ user, authorizedKey }: { readonly user: string; readonly authorizedKey: string }): string {
   return `set -eu

@@ -8,6 +8,7 @@ import type { ListedHost } from './import/listed-host.ts';
 /** Why a host was not added to the inventory. Nothing was changed. */
 export type HostRefusal = {
   /**
+   * Why the host was refused:
    * - conflict: another host has this name or address
    * - unknown: the user has not confirmed the host key yet
    * - unfit: the host key is not the expected one, or Slipway cannot log in
@@ -81,17 +82,17 @@ export function matchHost(
   };
 }
 
-/** Returns advice on how to take a host out of use. A drain is refused for the hosts that a cluster's endpoint depends on. */
+/**
+ * Returns advice on how to take a host out of use. The advice warns that a control plane's host cannot be drained if its address is the
+ * cluster's endpoint.
+ */
 export function howToFree(host: string, { cluster, machine, made }: HostClaim): string {
   if (machine === undefined) return `It is free again when cluster ${cluster.name} is deleted`;
   const unless = made?.role === 'control-plane' ? ", unless its address is the cluster's endpoint" : '';
   return `Take it out of use first${unless}: slipway host drain ${host}`;
 }
 
-/**
- * Returns whether a host in use may get another address. Only workers may, because nothing but SSH and their own
- * kubelet uses it.
- */
+/** Returns whether the address of a host in use may change. Only a worker's may, because only SSH and its own kubelet use that address. */
 function mayMove({ claim }: HostEntry): boolean {
   return claim?.made?.role === 'worker';
 }

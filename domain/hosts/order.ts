@@ -20,6 +20,7 @@ export type OrderSpec = {
 };
 
 /**
+ * Progress of a machine that was ordered from a provisioner:
  * ordered: the order is stored, and no machine exists for it
  * sent:    Slipway has begun the CreateRequest, so a machine may exist
  * made:    the machine has an address
@@ -35,7 +36,9 @@ export type Setback = {
   readonly since: number;
   readonly times: number;
   readonly message: string;
-  /** True if the next attempt has to start from scratch, which may mean creating another machine. The back-off is longer then. */
+  /**
+   * True if the provisioner's next attempt must start from scratch, possibly with a new machine. The back-off is then minutes, not seconds.
+   */
   readonly isUndone?: true;
 };
 
@@ -44,7 +47,9 @@ export type Order = {
   /** ID of the order. It is also the name of the host, and the value of the machine's tag. */
   readonly id: string;
   readonly pool: string;
-  /** Number in the order's store key. Two clusters that order at the same time compete for it, which keeps maxMachines exact. */
+  /**
+   * Number in the order's store key. Clusters that order at the same time compete for the same key, so the pool never exceeds maxMachines.
+   */
   readonly slot: number;
   readonly cluster: ClusterIdentity;
   readonly spec: OrderSpec;
@@ -60,12 +65,12 @@ export type PoolUse = {
   readonly prepared?: ProvisionerAnswer<'PrepareRequest'>;
   /** Hash of the parameters that the pool had when the provisioner answered the PrepareRequest. */
   readonly preparedFor?: string;
-  /** Set once a CleanUpRequest has failed. Until then `setback` is that of a PrepareRequest. */
+  /** Set once the provisioner has failed a CleanUpRequest. While it is unset, `setback` describes a failed PrepareRequest. */
   readonly phase?: 'leaving';
   readonly setback?: Setback;
 };
 
-/** The result of the last ListRequest. `unknown`: machines without an order. */
+/** The provisioner's latest answer to a ListRequest. `unknown`: machines that it lists although Slipway has no order for them. */
 export type PoolListing = {
   readonly at: number;
   readonly unknown: ProvisionerAnswer<'ListRequest'>['machines'];
@@ -109,7 +114,7 @@ export function withSpec<Request extends Need>(
   return { ...request, ...defined({ spec: findSpec(request, cluster, pools)?.spec.hash }) };
 }
 
-/** True while the order is expected to bring a host. */
+/** True if an order to a provisioner is still in progress: its host is neither ready nor being removed. */
 export function isComing({ phase }: Order): boolean {
   return phase !== 'ready' && phase !== 'leaving';
 }

@@ -2,8 +2,8 @@ import type { PackageRepository } from '../../api/host-pool.ts';
 import { quote } from '../kubeadm/quote.ts';
 
 /**
- * File with the package source. It is outside /etc/apt, because apt would fail if the owner had configured the same
- * source with another key. It disappears at the next restart.
+ * Path of Slipway's temporary apt source, which a reboot deletes. It is outside /etc/apt, because apt would fail if the host's owner had
+ * configured the same source with another key.
  */
 export const packageSourcePath = '/run/slipway-packages.sources';
 
@@ -15,7 +15,7 @@ export function renderPackageSource({ uri, suites, components, signingKey }: Pac
   readonly prepare: string;
   readonly options: string;
 } {
-  // In a field of several lines, each line is indented, and a dot stands for an empty one.
+  // In apt's deb822 format, each line of a multi-line field is indented, and a dot stands for an empty line.
   const keyLines = signingKey?.split('\n').map((line) => ` ${line === '' ? '.' : line}`);
   const stanzas = (suites ?? [undefined]).map((suite) => {
     const fields = [quote('Types: deb'), quote(`URIs: ${uri}`)];

@@ -15,18 +15,18 @@ const isOwners = `is_owners() { case "\${1##*/}" in ${ownersTools.map((tool) => 
 
 const eachNetwork = (folder: string): string => `for file in ${folder}/*.conf ${folder}/*.conflist ${folder}/*.json`;
 
-/** Runs `command` for each network file of a cluster, with its path in "$file". */
+/** Returns a script that runs `command` for each CNI configuration file of a Kubernetes cluster, with its path in "$file". */
 export function forEachNetwork(command: string, folder: string = networkFolder): string {
   return `${isOwners}
 ${eachNetwork(folder)}; do if [ -e "$file" ] && ! is_owners "$file"; then ${command}; fi; done`;
 }
 
-/** Renames all network files before a host becomes a Machine, so that its Pods use only the network of their own cluster. */
+/** Renames all CNI configuration files before a host becomes a Machine, so that its Pods use only the network of their own cluster. */
 export function setNetworksAside(folder: string = networkFolder): string {
   return `${eachNetwork(folder)}; do [ ! -e "$file" ] || mv -f "$file" "$file${aside}"; done`;
 }
 
-/** Deletes network files that clusters have left, and restores those of the owner's tools. */
+/** Deletes the CNI configuration files that clusters have left, and restores those of the host's other container tools. */
 export function removeNetworks(folder: string = networkFolder): string {
   return `${isOwners}
 for file in ${folder}/*; do

@@ -56,7 +56,7 @@ export function planReach(hosts: readonly SeenHost[], { node, controlPlane, pods
   });
 }
 
-/** Returns problems for connections that do not work, each at the host that cannot be reached. */
+/** Returns a finding for each host that other hosts could not reach in the connection test. */
 export function judgeReach(trials: readonly ReachTrial[], { node, pods }: ClusterPorts): readonly ReachFinding[] {
   const open = new Set(trials.flatMap(({ connected = [], heard }) => [...connected, ...heard]).map(keyOf));
   const needed = [...node.map(tcp), udp(pods)];
@@ -72,7 +72,8 @@ export function judgeReach(trials: readonly ReachTrial[], { node, pods }: Cluste
     for (const [ports, from] of Map.groupBy(others, closedFrom)) {
       if (ports === '') continue;
       const isNeeded = ports.split(', ').some((port) => needed.includes(port));
-      // Only a warning for hosts of different pools, which may be in different networks, and for ports that only a control plane needs.
+      // A blocked port is only a warning if only a control plane needs it, or if the hosts are in different pools and so maybe different
+      // networks.
       const report = isNeeded && from.some(({ pool }) => pool === host.pool) ? fail : warn;
       yield report(
         'reach',

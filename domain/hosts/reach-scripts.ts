@@ -1,7 +1,7 @@
 import { quote } from '../kubeadm/quote.ts';
 import { tcp, udp, type ReachSite, type Way } from './reach-between.ts';
 
-/** Timeout of each connection, because a firewall that drops packets does not answer. */
+/** Timeout of each attempt in the connection test between hosts. It is needed because a firewall that drops packets never answers. */
 const patienceSeconds = 5;
 /** Number of connections that are tried at the same time. */
 const atOnce = 100;
@@ -14,9 +14,9 @@ export function reachSeconds(sites: readonly ReachSite[]): number {
 }
 
 /**
- * Opens the ports of the test until standard input ends, at most for `seconds`. Standard input also ends when the SSH
- * connection is lost. Uses systemd's listener, because a minimal Debian has neither nc nor Python. The listener answers
- * with the host's name, and prints which hosts sent UDP packets.
+ * Listens on the ports of the connection test for at most `seconds`, or until standard input ends, as it does when SSH disconnects. Uses
+ * systemd's listener, because a minimal Debian has neither nc nor Python. The listener answers with the host's name, and prints which hosts
+ * sent UDP packets.
  */
 export function listenScript({ host, address, opened }: ReachSite, seconds: number): string {
   const listeners = opened.map((name) => {

@@ -26,6 +26,6 @@ printf '%s' '${id}' >${idPath}
 `;
 }
 
-/** Imports the staged images. Runs at each attempt, because a kubelet with a full disk deletes unused images. */
+/** Imports the next Kubernetes version's images. Runs at each upgrade attempt, because a kubelet with a full disk deletes unused images. */
 export const importStagedScript = `tar --extract --gzip --file=${archive} --to-stdout ${hostFolder.slice(1)}/images.tar |
   ctr --namespace k8s.io images import --no-unpack - >/dev/null`;

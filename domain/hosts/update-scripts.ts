@@ -9,8 +9,8 @@ const rebootRequired = '/var/run/reboot-required';
 const preferences = '/run/slipway-apt-preferences';
 
 /**
- * Defines `upgrade`, which adds packages such as a new kernel, but removes none and keeps changed configuration files.
- * It skips Kubernetes' packages, which an adopted host has from apt, because only the manifest changes their version.
+ * Defines the shell function `upgrade`, which updates packages and may add some, such as a new kernel. It removes none, and keeps edited
+ * configuration files. It skips the Kubernetes packages of adopted hosts, because only the manifest may change their version.
  */
 const prelude = `set -eu
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
@@ -42,8 +42,8 @@ if [ -n "$packages" ] && [ -z "$(ls /var/lib/dpkg/updates)" ]; then upgrade --do
 ${report}`;
 
 /**
- * Installs the updates, after it has finished an interrupted installation. Asks for a reboot after a new kernel, because
- * Debian does that only if unattended-upgrades is installed.
+ * Finishes any interrupted package installation, then installs the updates. Requests a reboot after a new kernel, because Debian does that
+ * only if unattended-upgrades is installed.
  */
 export const installUpdatesScript = `${prelude}
 kernels() { cksum /boot/vmlinuz-* 2>/dev/null || true; }

@@ -1,9 +1,9 @@
 import type { JournalEntry } from './journal.ts';
 
-/** One of the clusters that have had the same name, one after the other. The UID tells them apart. */
+/** One cluster among those that have had the same name over time. The UID tells them apart. */
 export type ClusterIncarnation = {
   readonly uid: string;
-  /** When the cluster was created (epoch milliseconds). Undefined: the store has only its name. */
+  /** When the cluster was created, in epoch milliseconds. Undefined if the store knows only the cluster's name. */
   readonly createdAt?: number;
   /** Epoch milliseconds when the cluster was deleted. Undefined: it exists. */
   readonly deletedAt?: number;
@@ -34,7 +34,7 @@ export function pageOf(
   let bytes = 0;
   for (const entry of all.slice(Math.max(0, end - wanted.limit), end).toReversed()) {
     const readable = cutTexts(entry);
-    // Counts characters instead of bytes. A character takes one to three bytes in UTF-8, mostly one.
+    // Estimates the page size by characters instead of bytes. In UTF-8 a character takes one to three bytes, but mostly one.
     bytes += JSON.stringify(readable).length;
     if (entries.length > 0 && bytes > maxPageBytes) break;
     entries.unshift(readable);

@@ -90,8 +90,8 @@ function wordEntry({ reason = '', ...saying }: RolloutSaying): JournalEntry {
 }
 
 /**
- * Returns the outcome of an ended operation. An operation that a newer command replaced counts as cancelled and not as
- * failed. If it was Blocked at that time, it stays blocked.
+ * Returns the journal's outcome for an ended operation. If a newer command superseded the operation, the outcome is "cancelled", or
+ * "blocked" if it was Blocked at that time.
  */
 function outcomeOf({ phase, evidence, cancelled }: Operation): JournalEntry['outcome'] {
   if (phase === 'Succeeded') return 'done';

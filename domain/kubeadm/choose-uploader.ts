@@ -5,8 +5,8 @@ export type Uploader = { readonly machine: Machine; readonly node: string };
 
 /**
  * Chooses the Machine whose kubeadm uploads the ClusterConfiguration. Prefers a Machine of the Kubernetes version being uploaded, even if
- * it has not joined yet, because its kubeadm knows all fields. Else uses the newest Machine, because kubeadm can also write versions above
- * its own.
+ * it has not joined yet, because its kubeadm knows all fields. Else uses the newest Machine; kubeadm can upload the configuration of a
+ * later version too.
  */
 export function chooseUploader(machines: readonly Machine[], version: string): Uploader | undefined {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');

@@ -28,7 +28,7 @@ export function clusterConfiguration(request: {
   const { desired, allocation } = request;
   const { network, controlPlane } = desired;
   const configuration = controlPlane.clusterConfiguration;
-  // The image tag for Slipway's own etcd image is not used if the manifest sets another repository.
+  // Slipway's etcd image tag is used only if the manifest sets no image repository of its own.
   const isOwnEtcd = configuration.imageRepository === undefined && configuration.etcd.imageRepository === undefined;
   const etcdImageTag = configuration.etcd.imageTag ?? (isOwnEtcd ? request.etcdImageTag : undefined);
   // ECDSA instead of kubeadm's default RSA, because RSA keys take seconds to generate and slow down each TLS handshake.
@@ -48,7 +48,7 @@ export function clusterConfiguration(request: {
     },
     apiServer: {
       ...component({ ...configuration.apiServer, ...guardApiServer(controlPlane) }, profiling, collectLess),
-      // The provider host reaches the API server through a port on 127.0.0.1.
+      // The certificate must be valid for 127.0.0.1, because the provider host reaches the API server through a port on that address.
       certSANs: [
         ...new Set([
           allocation.loadBalancerAddress,

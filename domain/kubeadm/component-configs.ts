@@ -13,7 +13,7 @@ const kubeletInContainer = {
 
 const isOnHosts = ({ controlPlane }: DesiredCluster): boolean => providerOf(controlPlane.infrastructure) === 'ssh';
 
-/** Leaves out the cgroup driver. Each machine sets it by a flag, because it depends on its cgroup version. */
+/** Returns the cluster's KubeletConfiguration. It omits the cgroup driver, which each Machine sets by a flag to suit its cgroup version. */
 export function kubeletConfiguration(desired: DesiredCluster) {
   return {
     apiVersion: 'kubelet.config.k8s.io/v1beta1',

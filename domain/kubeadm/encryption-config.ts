@@ -2,7 +2,7 @@ import { encryptionConfigPath } from './paths.ts';
 import { quote } from './quote.ts';
 import { renderDocuments } from './render-documents.ts';
 
-/** A cluster's keys for Secrets by their number, from 1. Each is 32 bytes as base64. */
+/** A cluster's encryption keys for Secrets, by key number starting at 1. Each key is 32 bytes in base64. */
 export type SecretsKeys = Readonly<Record<string, string>>;
 
 /**

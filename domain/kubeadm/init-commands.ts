@@ -6,9 +6,8 @@ import { quote } from './quote.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
 
 /**
- * Returns the commands for `kubeadm init`, split into three runs. In a single run the controllers would start together
- * with the API server, which would then take half as long again, and kubeadm would configure the cluster only after all
- * components are healthy.
+ * Returns the commands for `kubeadm init`, split into three runs for speed. In a single run the controllers would start with the API server
+ * and make its start 50 % slower, and kubeadm would configure the cluster only after all components are healthy.
  * @param flags for the run that includes the preflight checks
  */
 export function initCommands(machine: Machine, options: KubeadmOptions, flags = ''): readonly string[] {
@@ -45,8 +44,8 @@ function finalizeKubelet({ skipPhases, kubeletCertificates = '/var/lib/kubelet/p
 const kubectlAsKubelet = 'kubectl --kubeconfig /etc/kubernetes/kubelet.conf --namespace kube-system --request-timeout=10s';
 
 /**
- * Restarts the kubelet if the API lacks the Pod of its etcd, from which `kubeadm join` reads etcd's address. A new API
- * server refuses the Pod until it has created its PriorityClasses, and the kubelet tries again only after 60 to 90 s.
+ * Restarts the kubelet if etcd's mirror Pod is missing from the API, because `kubeadm join` reads etcd's address from that Pod. A new API
+ * server refuses the Pod until it has created its PriorityClasses, and the kubelet would retry only after 60 to 90 s.
  */
 function registerEtcdPod(machine: Machine, options: KubeadmOptions): readonly string[] {
   return [

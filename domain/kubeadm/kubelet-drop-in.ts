@@ -40,7 +40,10 @@ const usualOnHosts = {
   'imagefs.inodesFree': '5%',
 };
 
-/** Memory is reserved as on GKE, but no more than EKS reserves for that number of Pods. Soft eviction begins at 5 % of the memory. */
+/**
+ * Returns the kubelet's reservations for a host of this size. Reserves memory as GKE does, capped at what EKS reserves for `maxPods`. Soft
+ * eviction begins when less than 5 % of the memory is free (at least 200 MiB, at most 1 GiB).
+ */
 function limitsBySize({ cpu, memory }: HostSize, maxPods = 110): KubeletSettings {
   const reserved = Math.min(shareOf(memory, memoryTiers) / mebibyte, 255 + 11 * maxPods);
   const soft = Math.min(Math.max((0.05 * memory) / mebibyte, 200), 1024);
@@ -50,12 +53,15 @@ function limitsBySize({ cpu, memory }: HostSize, maxPods = 110): KubeletSettings
   };
 }
 
-/** True if the safeguard nodeLimits is on, unless the manifest has a kubeadm patch for the kubelet, which the drop-in would override. */
+/**
+ * True if Slipway sets the kubelet limits of the safeguard nodeLimits. False if the manifest has a kubeadm patch for the kubelet, because
+ * Slipway's drop-in file would override that patch.
+ */
 function hasLimits({ safeguards, bootstrap }: Owner): boolean {
   return safeguards?.nodeLimits === true && !bootstrap.files.some(({ path }) => /\/kubeletconfiguration[^/]*$/.test(path));
 }
 
-/** True if the kubelet's settings depend on the size of its Machine. A container has no size: it sees that of the engine's host. */
+/** True if the kubelet's settings depend on its Machine's cpu and memory. False for containers, which see those of the Docker host. */
 export function dependsOnSize(owner: Owner): boolean {
   return hasLimits(owner) && owner.infrastructure.ssh !== undefined;
 }

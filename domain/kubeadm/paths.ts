@@ -1,7 +1,7 @@
 /** Folder of bootstrap data on a Machine. Only root can read it, and it survives a restart. */
 export const bootstrapFolder = '/var/lib/slipway/bootstrap';
 export const kubeadmConfigPath = `${bootstrapFolder}/kubeadm.yaml`;
-/** Patches of static Pods, which kubeadm reads where the manifest names no folder of its own. */
+/** Folder of Slipway's patches for static Pods. kubeadm reads it unless the manifest names a patch folder of its own. */
 export const patchesFolder = `${bootstrapFolder}/patches`;
 /** Kubeconfig for joining, with a client certificate that is valid for minutes. It is deleted as soon as kubeadm has joined. */
 export const discoveryPath = `${bootstrapFolder}/discovery.conf`;

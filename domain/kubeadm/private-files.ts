@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 
-/** Returns the files and folders that the safeguard privateFiles closes to all users but root; undefined if it is off. */
+/** Returns the files and folders that the safeguard privateFiles makes readable only by root; undefined if the safeguard is off. */
 export function privatePaths({ controlPlane: { safeguards, clusterConfiguration } }: DesiredCluster): readonly string[] | undefined {
   if (safeguards?.privateFiles !== true) return undefined;
   // The components of a rootless control plane run as other users, and must read the certificates.

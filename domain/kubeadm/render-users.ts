@@ -24,14 +24,14 @@ function addUser({ name, shell = '/bin/sh', groups = '', primaryGroup, gecos, ho
     ...(more.length === 0 ? [] : [`--groups ${quote(more.join(','))}`]),
     ...(gecos === undefined ? [] : [`--comment ${quote(gecos)}`]),
     ...(homeDir === undefined ? [] : [`--home-dir ${quote(homeDir)}`]),
-    // Sets an expiry date in 1970, so that no login is possible, not even with an SSH key.
+    // An inactive user's account gets an expiry date in 1970, so that no login is possible, not even with an SSH key.
     ...(inactive === true ? ['--expiredate 1'] : []),
   ];
   const wanted = [...more, ...(primaryGroup === undefined ? [] : [primaryGroup])];
   return [
     ...wanted.map((group) => `getent group ${quote(group)} >/dev/null || groupadd ${quote(group)}`),
-    // If the image already has a group with the user's name, such as operator or staff, it is used, because useradd
-    // would refuse to create it.
+    // Reuses an existing group with the user's name, such as operator or staff, because useradd would fail when it tries to create that
+    // group.
     primaryGroup === undefined
       ? `gid=; if getent group ${quote(name)} >/dev/null; then gid=${quote(`--gid=${name}`)}; fi`
       : `gid=${quote(`--gid=${primaryGroup}`)}`,

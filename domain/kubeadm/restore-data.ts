@@ -1,6 +1,6 @@
 import type { Machine } from '../state/machine.ts';
 
-/** Folder for a restore. Only root can read it. It is in /var, because snapshots need space. */
+/** Working folder for an etcd restore. Only root can read it. It is in /var, because snapshots are large. */
 export const restoreFolder = '/var/lib/slipway/restore';
 
 export function deliveredSnapshotPath(backup: string): string {

@@ -32,7 +32,7 @@ export type BootstrapRole = 'init' | 'join-control-plane' | 'join-worker';
  */
 export type KubeadmStage = 'init' | 'restore' | 'join' | 'prepare' | 'etcd' | 'serve';
 
-/** Names of the stages of a bootstrap in timings, the live tree and errors. */
+/** Display names of the bootstrap stages, for timings, the CLI's progress tree and errors. */
 export const stageNames: Readonly<Record<KubeadmStage, string>> = {
   init: 'kubeadm init',
   restore: 'kubeadm init from the backup',
@@ -57,7 +57,7 @@ export function kubeadmScript(request: StageRequest): string {
 function commands({ stage, machine, options, backup = '' }: StageRequest): readonly string[] {
   const verbosity = options.verbosity === undefined ? '' : ` -v=${options.verbosity}`;
   const join = `kubeadm join --config ${kubeadmConfigPath}${verbosity}`;
-  // kubeadm stops at the first phase that fails, and names it.
+  // One `kubeadm join` can run several phases, because kubeadm stops at the first phase that fails and names it.
   const joinOnly = (...kept: readonly JoinPhase[]) =>
     `${join} --skip-phases=${skipAllBut(kept, { version: machine.version, alsoSkipped: options.skipPhases }).join(',')}`;
   const after = [...makePrivate(options.privatePaths), ...finish];
@@ -69,7 +69,7 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
         ...before,
         ...onceOnly(
           ...restoreDataScript(machine, backup),
-          // Add-ons are skipped, because the snapshot contains them with the users' changes.
+          // A restore skips kubeadm's add-ons, because the etcd snapshot already contains them, including users' changes.
           ...initCommands(
             machine,
             { ...options, skipPhases: ['addon', ...options.skipPhases] },
@@ -105,7 +105,7 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
         // only after ten seconds.
         joinOnly('control-plane-prepare/control-plane'),
         waitForApiServer(machine, options, 'ready'),
-        // Restarts the kubelet. The API server was not running before, so the kubelet's retries have become slow.
+        // Restarts the kubelet so that it connects at once. Its retries have backed off while the API server was not running.
         'systemctl restart kubelet',
         joinOnly('kubelet-wait-bootstrap', 'control-plane-join/mark-control-plane'),
         ...after,
@@ -114,7 +114,7 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
   }
 }
 
-/** Folders that `kubeadm reset` empties, including files that others have written there. */
+/** Folders that `kubeadm reset` empties, including files that kubeadm did not write. */
 const resetFolders = 'etc/kubernetes var/lib/kubelet';
 
 const before = [
@@ -126,7 +126,7 @@ const before = [
   // Archives the folders that `kubeadm reset` empties, so that resetScript can restore them. tar's status 1 only means that a file changed
   // while it was read.
   `if [ ! -e ${beforeKubeadmPath} ] && { [ -f ${preKubeadmPath} ] || [ -f ${writtenFilesPath} ]; }; then`,
-  // The folders may not exist yet on a new Machine.
+  // Creates the folders to archive, because a new Machine may not have them yet.
   '  mkdir -p -m 0700 /var/lib/kubelet',
   '  mkdir -p /etc/kubernetes',
   `  tar --create --file=${beforeKubeadmPath}.new --directory=/ ${resetFolders} || [ $? -eq 1 ]`,

@@ -10,10 +10,9 @@ const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-s
 const defaultTimeoutSeconds = 240;
 
 /**
- * Patches that have the kubelet probe a starting static Pod every second. kubeadm's own manifests have it probe every 10 s,
- * and only after the first 10: the Pod is then Ready up to 20 s after it serves, and the next change of the control plane
- * waits for that. The time in which a component must come up stays the same.
- * @returns no patch where the manifest names a folder of its own, because kubeadm reads a single one
+ * Returns kubeadm patches that make the kubelet probe a starting static Pod every second. By default it waits 10 s and then probes every 10
+ * s, so a Pod is Ready up to 20 s late, which delays the next control-plane change. The total start-up timeout stays the same.
+ * @returns no patches if the manifest names its own patch folder, because kubeadm reads only one
  */
 export function startupProbePatches({ patches, timeouts }: KubeadmCommand = {}): readonly {
   readonly path: string;

@@ -6,9 +6,8 @@ const credentials =
   '--cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key';
 
 /**
- * Returns commands that wait for the API server on its own Machine, as long as kubeadm would. After the timeout they
- * print its answer or the error. `until`: a new API server answers about three seconds before it is ready, because it
- * creates its own objects first.
+ * Returns commands that wait for the Machine's own API server, as long as kubeadm would. On a timeout they print its answer or the error.
+ * `until` selects the first answer or readiness. A new API server is ready about three seconds after its first answer.
  */
 export function waitForApiServer(
   { address }: Pick<Machine, 'address'>,

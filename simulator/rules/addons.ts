@@ -6,8 +6,8 @@ import type { SimulatedCluster } from './state.ts';
 const replicas = 2;
 
 /**
- * Returns the rollout state of the add-ons. Pods of kube-proxy are replaced one after the other on Ready Nodes; those
- * of CoreDNS together, in the time that one takes.
+ * Returns the simulated rollout state of the add-ons. kube-proxy's Pods are replaced one by one on Ready Nodes. CoreDNS's Pods are all
+ * replaced at once.
  */
 export function observeAddons({ at, nodes, addonsVersion, addonsSince }: SimulatedCluster): readonly AddonRollout[] {
   if (addonsVersion === undefined) return [];

@@ -20,7 +20,7 @@ function podsOf(cluster: SimulatedCluster, node: SimulatedNode) {
     ['SchedulerPodHealthy', apiServer],
   ] as const;
   return pods.map(([type, works]) => {
-    // While the kubelet does not report, the API shows its last report, until the Node is Unknown.
+    // While the kubelet does not report, its static Pods count as healthy until the Node's Ready condition becomes Unknown.
     const healthy = kubeletReports(cluster, node) ? works : node.ready !== 'Unknown';
     return { machine: node.name, type, healthy, message: healthy ? '' : 'its Pod is not Ready' };
   });

@@ -17,7 +17,7 @@ export function evictPod(cluster: SimulatedCluster, name: EndOfPod): Outcome<Evi
   }
   if (budget !== undefined) {
     const { healthy, needed } = count(cluster, budget);
-    // An unhealthy Pod can be evicted as long as enough others are healthy.
+    // The PodDisruptionBudget allows evicting an unhealthy Pod as long as enough other Pods are healthy.
     const isAllowed = isHealthyPod(cluster, pod) ? healthy > needed : healthy >= needed;
     if (!isAllowed) {
       const message = "Cannot evict pod as it would violate the pod's disruption budget.";

@@ -30,7 +30,7 @@ function takeByChance(cluster: SimulatedCluster, chaos: Chaos, call: Call): Take
   const counted = { ...cluster, calls: { ...cluster.calls, [key]: count } };
   const chance = draw(chaos.seed, `${key}/${count}`);
   if (chance < chaos.failureRate) {
-    // Half of the failures happen after the operation took effect. They reveal callers that are not idempotent.
+    // Half of the injected failures happen after the operation has taken effect, to reveal callers that are not idempotent.
     const after = draw(chaos.seed, `${key}/${count}/after`) < 0.5;
     return { cluster: counted, effect: { kind: 'fail', after, message: `random fault, seed ${chaos.seed}` } };
   }

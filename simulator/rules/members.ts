@@ -58,7 +58,7 @@ export function promotableFrom(member: EtcdMemberState): number | undefined {
   return catchUp === undefined ? undefined : catchUp.from + promotableShare * (catchUp.until - catchUp.from);
 }
 
-/** Returns the member's etcd version, or {} if it does not answer. */
+/** Returns `{ version }` with an etcd member's version, or `{}` if the member does not answer. */
 export function etcdVersionOf(cluster: SimulatedCluster, member: EtcdMemberState): { readonly version?: string } {
   const machine = machineOf(cluster, member.id);
   if (machine === undefined || !isConnected(cluster, member)) return {};

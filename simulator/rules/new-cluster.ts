@@ -30,7 +30,7 @@ export function newCluster({
   };
 }
 
-/** Claims a port for each name. A name that has a port keeps it. */
+/** Allocates a simulated port for each name. A name that already has a port keeps it. */
 export function claimPorts(
   cluster: SimulatedCluster,
   names: readonly string[],
@@ -46,7 +46,7 @@ export function claimPorts(
   };
 }
 
-/** Releases ports of Machines that are not in `names` because they were never created. The API server keeps its port. */
+/** Releases the ports of all Machines that are not in `names`, such as Machines that were never created. The API server keeps its port. */
 export function releaseOtherPorts(cluster: SimulatedCluster, names: readonly string[]): SimulatedCluster {
   const kept = Object.entries(cluster.ports).filter(([name]) => name === 'apiServer' || names.includes(name));
   return { ...cluster, ports: Object.fromEntries(kept) };

@@ -70,7 +70,7 @@ function updateNode(cluster: SimulatedCluster, node: SimulatedNode): SimulatedNo
   return isLost && node.ready !== 'Unknown' ? { ...node, ready: 'Unknown', since: cluster.at } : node;
 }
 
-/** Returns when the Node becomes Ready. Never without a network add-on. */
+/** Returns the time at which a simulated Node becomes Ready; Infinity while the cluster has no network add-on. */
 function readyFrom(cluster: SimulatedCluster, node: SimulatedNode): number {
   if (cluster.workloads.networkAddon === false) return Infinity;
   const machine = findMachine(cluster, node.name);
@@ -100,7 +100,7 @@ export function describeNode(node: SimulatedNode): { readonly reason: string; re
   }
 }
 
-/** Returns the Ready condition and the conditions set by other programs. */
+/** Returns a simulated Node's conditions: Ready, and those set by programs such as node-problem-detector. */
 export function conditionsOf(node: SimulatedNode): readonly NodeCondition[] {
   return [{ type: 'Ready', status: node.ready, ...describeNode(node), changedAt: node.since }, ...(node.conditions ?? [])];
 }

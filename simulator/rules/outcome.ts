@@ -12,7 +12,7 @@ export function answer<T>(cluster: SimulatedCluster, value: T): Outcome<T> {
   return { cluster, value };
 }
 
-/** Returns the outcome of an operation without a result. */
+/** Returns the outcome of a simulator operation that succeeds and has no return value. */
 export function done(cluster: SimulatedCluster): Outcome<null> {
   return { cluster, value: null };
 }

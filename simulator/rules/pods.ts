@@ -24,8 +24,8 @@ function nodeOf(cluster: SimulatedCluster, pod: SimulatedPod): SimulatedNode | u
 }
 
 /**
- * True if the Pod no longer exists. It disappears with its Node, or if the Node is out of service; otherwise its
- * kubelet must end it.
+ * True if a simulated Pod is gone. A Pod disappears with its Node. A terminating Pod also disappears if its Node is out of service, or once
+ * its grace period is over and its kubelet reports.
  */
 function hasEnded(cluster: SimulatedCluster, pod: SimulatedPod): boolean {
   if (pod.node === undefined) return pod.terminatingSince !== undefined;

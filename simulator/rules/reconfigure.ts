@@ -67,7 +67,7 @@ function mayNotRemove(cluster: SimulatedCluster, member: EtcdMemberState): strin
   const rest = all.filter(({ id }) => id !== member.id);
   const started = rest.filter(({ name }) => name !== '').length;
   if (rest.length === 0 || started < quorumOf(rest.length)) return refusals.notStarted;
-  // A disconnected member does not count for the active quorum, so it can always be removed.
+  // etcd always allows the removal of a disconnected member, because that member does not count towards the active quorum.
   if (!isConnected(cluster, member)) return undefined;
   const active = all.filter((candidate) => isConnected(cluster, candidate)).length;
   return active - 1 < quorumOf(rest.length) ? refusals.unhealthy : undefined;
@@ -102,7 +102,7 @@ function etcdError(cluster: SimulatedCluster, message: string) {
 }
 
 function newMember(cluster: SimulatedCluster, machine: SimulatedMachine, learner: boolean): EtcdMemberState {
-  // IDs have sixteen hexadecimal digits like etcd's own. The last four are a counter, so that IDs are unique.
+  // Simulated member IDs have sixteen hexadecimal digits, like etcd's. The last four are a counter, which makes them unique.
   const id = `8e9e05c52164${(cluster.etcd.membersEver + 1).toString(16).padStart(4, '0')}`;
   return { id, name: '', peerUrl: `https://${machine.address}:2380`, learner };
 }

@@ -8,14 +8,14 @@ import type { KubeadmRun, SimulatedCluster, SimulatedMachine } from './state.ts'
 type CommandRequest = RequestOf<'runCommand'>;
 
 /**
- * Temporal's retries of one activity use generation numbers from one block of this size. A failed kubeadm command returns its failure to
- * all of these retries, and runs again only for a later block.
+ * Size of the range of generation numbers that Temporal's retries of one activity use. All these retries get the stored failure of a failed
+ * kubeadm command. The command runs again only for a generation in a later range.
  */
 const block = 1000;
 
 /**
- * Simulates a kubeadm command that outlives its caller. A call attaches to the running command or returns the result of the ended one. It
- * is refused if a later attempt has already called.
+ * Simulates a kubeadm command that outlives its caller. A repeated call attaches to the running command or returns its stored result. A
+ * call from an older attempt than the latest one is refused.
  */
 export function runCommand(cluster: SimulatedCluster, request: CommandRequest, machine: SimulatedMachine): Outcome<AnswerOf<'runCommand'>> {
   const known = findRun(machine, request.operation);

@@ -12,7 +12,9 @@ import type { SimulatedCluster, MembershipEntry } from './state.ts';
  */
 const rules = [updateMembers, electLeader, updateReadyz, runKubeadm, updateNodes, updatePods, logMembership] as const;
 
-/** Maximum number of passes over the simulator's rules at one point in time. More mean that two rules keep reverting each other. */
+/**
+ * Maximum number of passes over the simulator's rules at one point in time. Exceeding it means that two rules keep reverting each other.
+ */
 const maxRounds = 200;
 
 /** Advances a simulated cluster to the time `now`, applying all events until then in order. */
@@ -39,7 +41,7 @@ function applyRules(cluster: SimulatedCluster): SimulatedCluster {
   throw new Error(`simulated cluster ${cluster.name} does not come to rest at ${cluster.at}`);
 }
 
-/** Returns when the next event happens without any call, or undefined if none will. */
+/** Returns the time of a simulated cluster's next scheduled event, such as a Node becoming Ready; undefined if there is none. */
 export function nextTime(cluster: SimulatedCluster): number | undefined {
   const times = [
     ...cluster.machines.flatMap(({ power, timing, etcd, apiServer, kubelet }) =>

@@ -4,11 +4,11 @@ import { findMachine, replaceMachine } from './machines.ts';
 import { answer, done, refuse, type Outcome } from './outcome.ts';
 import type { EtcdSnapshot, SimulatedCluster, SimulatedMachine } from './state.ts';
 
-/** A snapshot is stored on the Machine whose member it was taken from, and is deleted with it. */
+/** A simulated etcd snapshot is stored on the Machine that took it, and is deleted with that Machine. */
 
 type Request = RequestOf<'takeSnapshot'>;
 
-/** Takes a snapshot. A repeated call with the same ID returns the first one, without later changes. */
+/** Takes a simulated etcd snapshot. A repeated call with the same ID returns the original snapshot. */
 export function takeSnapshot(cluster: SimulatedCluster, { id }: Request, machine: SimulatedMachine): Outcome<EtcdSnapshot> {
   const { etcd, nodes, workloads, moved } = cluster;
   const snapshot = machine.snapshots?.[id] ?? { revision: etcd.revision, values: etcd.values, nodes, workloads, ...defined({ moved }) };
@@ -52,7 +52,7 @@ function parseSnapshot(text: string): EtcdSnapshot | undefined {
   }
 }
 
-/** Tells a simulated etcd snapshot from a real one by its fields. It checks no more, because the checksum was verified before. */
+/** Returns whether a value has the fields of a simulated etcd snapshot. Their content is not checked, because the checksum covers it. */
 function isSnapshot(value: unknown): value is EtcdSnapshot {
   return (
     typeof value === 'object' && value !== null && 'revision' in value && 'values' in value && 'nodes' in value && 'workloads' in value

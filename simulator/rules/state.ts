@@ -36,7 +36,7 @@ export type SimulatedCluster = {
   readonly workloads: Workloads;
   readonly faults: readonly Fault[];
   readonly chaos?: Chaos;
-  /** Number of calls by operation and Machine. Random faults are drawn from it, so that calls for other clusters do not affect them. */
+  /** Number of calls so far, by operation and Machine. It seeds the random faults, so that calls for other clusters do not affect them. */
   readonly calls: Readonly<Record<string, number>>;
 };
 
@@ -74,9 +74,9 @@ export type SimulatedMachine = {
   readonly run?: KubeadmRun;
   /** The last run of each earlier kubeadm command on the Machine. They are kept so that calls from outdated attempts can be refused. */
   readonly earlierRuns: readonly KubeadmRun[];
-  /** The etcd member whose data is on the Machine, and when its process starts to serve if the Machine stays on. */
+  /** ID of the etcd member whose data is on the Machine. `upAt`: when that member starts to serve, if the Machine stays on. */
   readonly etcd?: { readonly memberId: string; readonly upAt: number };
-  /** etcd version on the Machine, if it is not the one that belongs to its Kubernetes version. */
+  /** etcd version on the Machine, if it differs from the default for the Machine's Kubernetes version. */
   readonly etcdVersion?: string;
   readonly apiServer?: { readonly upAt: number };
   /** When the control plane's certificates expire. */
@@ -177,7 +177,7 @@ export type EtcdMemberState = {
   readonly learner: boolean;
   /** Since when the member is connected to the others. Undefined if it is not. */
   readonly activeSince?: number;
-  /** When a learner started to copy the leader's log, and when it will have all of it. It can be promoted at 90 %. */
+  /** When an etcd learner started to copy the leader's log, and when it will finish. etcd can promote it once it has 90 % of the log. */
   readonly catchUp?: { readonly from: number; readonly until: number };
 };
 
@@ -228,7 +228,7 @@ export type SimulatedPod = {
   readonly controller?: string;
   readonly emptyDir: boolean;
   readonly graceSeconds: number;
-  /** When the Pod was asked to end. It ends after its grace period if the Node's kubelet works. */
+  /** When the Pod's deletion began. The Pod disappears after its grace period if its Node's kubelet works. */
   readonly terminatingSince?: number;
 };
 

@@ -1,7 +1,7 @@
 import { parseVersion } from '../../api/validation/versions.ts';
 import type { SimulatedCluster, SimulatedMachine } from './state.ts';
 
-/** Returns the minor version, or 0 if the text is no version. A customImage may use any name. */
+/** Returns the minor number of a Kubernetes version, or 0 if the text is not a version, as with the name of a customImage. */
 function minorOf(kubernetes: string): number {
   return parseVersion(kubernetes)?.minor ?? 0;
 }

@@ -45,7 +45,7 @@ export function decideScaleDown(
     }
   }
 
-  // Nodes that do not exist yet accept no Pods here, so that the simulation moves no Pod of a removed Node onto them.
+  // Closes Nodes that do not exist yet, so that the scale-down simulation moves no Pod of a removed Node onto them.
   for (const { slots } of snapshot.pools) for (const slot of slots) if (slot.like.name === undefined) slot.isOpen = false;
   const emptier = new NodeEmptier(input, snapshot);
   const mark = snapshot.mark();

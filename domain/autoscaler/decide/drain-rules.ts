@@ -19,8 +19,8 @@ export function findDrainRule(row: PodRow, input: AutoscalerInput, budgets: Budg
   const podClass = input.classes[index];
   if (podClass === undefined || podClass.mirror === true || isLongTerminating(row, now)) return undefined;
   const { owner, namespace, safeToEvict, localVolumes = [], unreadable } = podClass;
-  // A Pod's controller that is missing from `input.controllers` counts as deleted only if it is of a built-in kind, because custom
-  // controllers are never listed.
+  // A Pod's controller counts as deleted if `input.controllers` lacks it. This holds only for built-in kinds, because the autoscaler does
+  // not list custom controllers.
   if (owner !== undefined && owner.group === undefined && controllers.includes(owner.kind) && input.controllers !== undefined) {
     const replicas = input.controllers[`${namespace}/${owner.kind}/${owner.name}`];
     if (replicas === undefined) return { code: 'ControllerGone' };

@@ -5,7 +5,8 @@ import { placePods } from '../place/place-pods.ts';
 import { setOpen, type Pool, type Slot, type Snapshot } from '../place/snapshot.ts';
 
 /**
- * A candidate Node for a scale-down: its position in the simulated cluster, and the name of one of its Pods for each class of equal Pods.
+ * A Node that a scale-down may remove. `slot` and `pool` locate it in the simulated cluster. `names` has one example Pod for each class of
+ * equal Pods on it.
  */
 export type Leaver = { readonly slot: Slot; readonly pool: Pool; readonly names: ReadonlyMap<number, string> };
 

@@ -14,10 +14,7 @@ export type Estimate = {
   readonly nodes: ReadonlyMap<string, number>;
   /** Number of Pods that would run thanks to the new Nodes, by class. */
   readonly placed: ReadonlyMap<number, number>;
-  /**
-   * Number of new Nodes, by group, with a Pod that a Node of another group could not take, because the Pod is bound to
-   * a zone.
-   */
+  /** Number of new Nodes that must be in a specific node group because one of their Pods needs that group's zone, by group. */
   readonly bound: ReadonlyMap<string, number>;
 };
 

@@ -12,7 +12,7 @@ export type Candidate = {
   readonly pods: number;
   /** Resources of one Node of the group. */
   readonly capacity: Resources;
-  /** Requests of all Pods that the option places. */
+  /** Total resource requests of the Pods that this scale-up option places. */
   readonly requests: Resources;
 };
 
@@ -88,8 +88,8 @@ function wasted(capacity: Resources, requests: Resources, nodes: number, resourc
 }
 
 /**
- * Returns the cost of the Nodes divided by the value of the Pods' requests, multiplied by how badly the size of the
- * Nodes suits the cluster.
+ * Scores a scale-up option for the expander `price`: the cost of the new Nodes divided by the value of the Pods' requests. Applies a
+ * penalty if the Nodes are too large or too small for a cluster of this size.
  */
 function priceOf(
   { group, nodes, capacity, requests }: Candidate,
@@ -118,7 +118,9 @@ function unfitness(capacity: Resources, clusterNodes: number, nodes: number): nu
   return 1 + (ratio - 1) * (1 - Math.tanh((nodes - 1) / 15));
 }
 
-/** Returns the value of resources in cores. Cloud providers sell about 7.5 GiB for the price of a core. */
+/**
+ * Converts cpu and memory to one number of cores, to compare prices. 7.5 GiB count as one core, because they cost about the same in clouds.
+ */
 function worth({ cpu = 0, memory = 0 }: Resources): number {
   return cpu / 1000 + memory / GiB / 7.5;
 }

@@ -11,7 +11,7 @@ export function sizeOf({ cpu = 0, memory = 0 }: Resources): Omit<Totals, 'nodes'
   return { cores: millicores(cpu), memory: bytes(memory) };
 }
 
-/** Returns the resources of all Nodes, including those being created and without those being removed. */
+/** Returns the cluster's total resources for the autoscaler's limits. Includes Nodes being created, and excludes Nodes being removed. */
 export function totalsOf(
   { nodes }: AutoscalerInput,
   upcoming: readonly { readonly template: NodeTemplate; readonly count: number }[],

@@ -4,7 +4,7 @@ import type { PlacedPods } from '../place/placed-pods.ts';
 import { isMovable, isOfDaemonSet } from '../pod-class.ts';
 import type { NoScaleUp } from '../refusal.ts';
 
-/** Pods of one class without a Node. `oldest`: when the first was created; `first`: the first name in alphabetical order. */
+/** Pending Pods with equal scheduling needs. `oldest`: creation time of the oldest; `first`: the alphabetically first Pod name. */
 export type PendingClass = { readonly index: number; readonly pods: number; readonly oldest: number; readonly first: string };
 
 export type PendingPods = {
@@ -13,9 +13,9 @@ export type PendingPods = {
   readonly waiting: readonly Waiting[];
 };
 
-/** Milliseconds to wait after the first new Pod, so that Pods created shortly after each other are handled together. */
+/** Milliseconds by which a scale-up is delayed after the first Pod becomes pending, so that it also covers Pods created just after. */
 const settles = 2000;
-/** Milliseconds to wait after the first new Pod that requests devices, because devices appear some time after their Node. */
+/** Milliseconds by which a scale-up is delayed for pending Pods that request GPUs, because GPUs appear some time after their Node. */
 const settlesWithDevices = 30_000;
 
 /** Returns the Pods for which Nodes may be added now, and why the other Pods must wait. */
@@ -75,7 +75,7 @@ function firstOf(rows: readonly PodRow[], namespace: string): { readonly oldest:
   return { oldest, first: `${namespace}/${first}` };
 }
 
-/** Returns when new Pods have waited long enough to be handled together, in epoch milliseconds. */
+/** Returns when the delay ends during which the autoscaler collects new pending Pods for one scale-up, in epoch milliseconds. */
 function settledAt(found: readonly PendingClass[], classes: AutoscalerInput['classes']): number {
   const oldest = (among: readonly PendingClass[]) => Math.min(...among.map((each) => each.oldest));
   const withDevices = found.filter(({ index }) =>

@@ -33,7 +33,7 @@ function whyMore(scaleUp: ScaleUp | undefined, group: string): string {
   return `${chosen.pods === 1 ? '1 Pod has' : `${chosen.pods} Pods have`} no Node${others === 0 ? '' : `; ${group} is the best of ${others + 1} node groups`}`;
 }
 
-/** Codes of reasons that only postpone or limit a scale-down. They do not mean that Pods need the Node. */
+/** Reasons for keeping a Node that only postpone or limit its removal. The Node is still unneeded. */
 const stillUnneeded: readonly string[] = ['Unneeded', 'Delay', 'NextTurn', 'MinSize', 'Limit'];
 
 /** Takes Machines out of a requested scale-down if a newer decision of the autoscaler needs their Nodes again. */

@@ -15,7 +15,7 @@ export type AutoscalerView = {
   readonly groups: readonly GroupStatus[];
   readonly waiting: readonly WaitingPods[];
   readonly nodes: readonly NodeStatus[];
-  /** `refused` is the reason why the cluster does not accept the autoscaler's change now. */
+  /** The autoscaler's replica changes. `refused` says why the cluster does not accept a change now. */
   readonly changes: readonly (GroupChange & { readonly refused?: string })[];
   /** For a scale-up: all options with the scores of the expanders. */
   readonly options: readonly ScaleUpOption[];
@@ -32,7 +32,7 @@ export type GroupStatus = {
   readonly backedOff?: { readonly until: number; readonly failedAt: number; readonly message: string };
 };
 
-/** Equal Pods that have no Node. */
+/** Pending Pods with equal scheduling needs, as users see them. */
 export type WaitingPods = {
   /** Name of one of the waiting Pods: "NAMESPACE/NAME". */
   readonly pod: string;

@@ -14,7 +14,7 @@ export class DomainCounter {
   readonly #pods: number[] = [];
   readonly #knownBy: ('Node' | 'Pod' | undefined)[] = [];
   #known = 0;
-  /** Caches the topology domain with the fewest Pods, and the second-lowest Pod count. Computed again after each change. */
+  /** Caches the topology domain with the fewest Pods, and the second-lowest Pod count. Any change of a count invalidates the cache. */
   #lowest: { readonly domain: number; readonly pods: number; readonly next: number } | undefined;
 
   constructor(key: number, classes: ReadonlySet<number>, countsOn?: (node: NodeOfKind) => boolean) {

@@ -47,7 +47,7 @@ export class NodeKinds {
   }
 }
 
-/** Returns whether Pods of a class require specific Nodes, directly or through their volumes. */
+/** Returns whether Pods of a class select Nodes by name or host name, directly or through their volumes. */
 export function isPinned(podClass: PodClass, claims: Readonly<Record<string, VolumeClaim>>): boolean {
   if (keysAskedFor(podClass).includes(HOSTNAME) || podClass.nodeAffinity?.some(({ fields = [] }) => fields.length > 0) === true) {
     return true;

@@ -50,10 +50,7 @@ export function standingOf(node: NodeFacts, input: AutoscalerInput): Standing {
   return isYoung ? 'starting' : 'unready';
 }
 
-/**
- * Returns an outage if so many Nodes are unready that the network between them has probably failed, not the Nodes; else
- * undefined.
- */
+/** Returns a reason to stop autoscaling if too many Nodes are unready, because then the network has probably failed, not the Nodes. */
 export function findOutage(input: AutoscalerInput): Stop | undefined {
   const { settings, nodes } = input;
   const unready = nodes.filter((node) => standingOf(node, input) === 'unready').length;

@@ -72,8 +72,8 @@ export function exampleOf({ name, capacity }: NodeGroup, input: AutoscalerInput)
 }
 
 /**
- * Returns the template to remember for the time when the group has no Nodes. Leaves out labels, taints and resources from
- * the manifest, because these may change until then.
+ * Returns the Node template that the autoscaler stores to scale a group up from zero. It omits the manifest's labels, taints and resources,
+ * because the manifest may change in the meantime.
  */
 export function rememberNode({ node, pods }: Example, { manifest, labels, taints }: NodeGroup, settings: AutoscalerSettings): NodeTemplate {
   const said = new Set([...ownLabels, ...Object.keys(manifest.labels), ...Object.keys(labels)]);

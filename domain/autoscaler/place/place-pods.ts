@@ -160,7 +160,7 @@ function split(pool: Pool, place: number, nodes: number): Slot {
   return part;
 }
 
-/** Returns whether all Pods of a class must be on the same Node. The first Pod chooses it. */
+/** Returns whether Pod affinity forces all Pods of a class onto one Node: the Node on which the first of them is placed. */
 function isForOneNode({ nodeRules }: Shape): boolean {
   return nodeRules.some(({ kind }) => kind === 'together');
 }

@@ -27,7 +27,7 @@ export type Shape = {
   /** Indexes of the resources that one Pod requests. `amounts` has the requested amounts in the same order. */
   readonly resources: readonly number[];
   readonly amounts: readonly number[];
-  /** True if the Pods require specific Nodes. Whether they fit then cannot be cached for Nodes with the same labels and taints. */
+  /** True if the Pods select Nodes by name or host name. Each Node must then be checked on its own, without the cache `fits`. */
   readonly isPinned: boolean;
   /** Caches whether the Pods may run on each kind of Node. Nodes of one kind have the same taints and relevant labels. */
   readonly fits: (boolean | undefined)[];

@@ -28,13 +28,13 @@ export type Slot = {
   readonly pods: Map<number, number>;
   /** Whether the simulation may place Pods on these Nodes. For existing Nodes only `setOpen` may change it. */
   isOpen: boolean;
-  /** False for planned Nodes on which no Pod has been placed, so that they need not be created. */
+  /** False for new Nodes on which the scale-up simulation has placed no Pod. Such Nodes need not be created. */
   isUsed: boolean;
-  /** Cache of free resources that covers this Node and the ones next to it in the pool. Only existing Nodes have one. */
+  /** Cache of the free resources of a run of neighbouring Nodes that includes this Node. Undefined for Nodes that do not exist yet. */
   chunk?: Chunk;
 };
 
-/** Nodes that are in the same domain for every topology key that Pods use, except the host name. */
+/** Nodes that share all topology domains that Pods refer to, such as zone and region. The host name is not considered. */
 export type Pool = { readonly domains: readonly number[]; readonly slots: Slot[] };
 
 /** An entry of the undo log: Pods that were placed on a slot of identical Nodes. `nodes`: the slot's number of Nodes at that time. */
@@ -62,7 +62,7 @@ export class Snapshot {
   readonly #domains: readonly Map<string, number>[];
   readonly #log: Placed[] = [];
   readonly #starts = new Map<number, Start>();
-  /** Earlier start positions of the search for a Node with room, so that `undo` can restore them. `at`: length of the undo log then. */
+  /** Undo log of the positions at which the search for a Node with room starts. `at`: length of the placement log at that time. */
   readonly #earlierStarts: { readonly at: number; readonly index: number; readonly start: Start }[] = [];
 
   /** @param others Pod classes in addition to `input.classes`, such as those of DaemonSets; their indexes follow those of the input */
@@ -163,8 +163,8 @@ export class Snapshot {
   }
 
   /**
-   * Returns where the search for a Node with room for a class of Pods starts. Earlier Nodes are skipped, because they have refused such a
-   * Pod and only get fuller until `undo`.
+   * Returns the position at which to start searching for a Node with room for a class of Pods. The Nodes before it have refused such a Pod,
+   * and cannot gain room until `undo` is called.
    */
   startFor(index: number): Start {
     return this.#starts.get(index) ?? beginning;
@@ -273,9 +273,8 @@ export class Snapshot {
 }
 
 /**
- * Gives Pods that are being deleted, or whose Node is being removed, a copy of their Pod class in `classes`, so that spread constraints can
- * ignore them.
- * @returns the index of each copy by the index of its original
+ * Adds separate Pod classes for Pods that are being deleted or whose Node is being removed, so that spread constraints can ignore them.
+ * @returns the index of each new class by the index of the class that it copies
  */
 function separateLeaving(input: AutoscalerInput, onNodes: PlacedPods['onNodes'], classes: PodClass[]): ReadonlyMap<number, number> {
   const twins = new Map<number, number>();

@@ -72,15 +72,15 @@ const controllerGroups: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the API group of a controller that only shares its kind with one of Kubernetes, such as OpenKruise's
- * StatefulSet or Volcano's Job.
+ * Returns the API group of a Pod's controller unless the controller is built into Kubernetes. This tells OpenKruise's StatefulSet or
+ * Volcano's Job from the built-in kinds of the same name.
  */
 function foreignGroup({ kind, apiVersion }: { readonly kind: string; readonly apiVersion?: string }): { readonly group?: string } {
   const group = apiVersion?.includes('/') === true ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
   return apiVersion === undefined || group === controllerGroups[kind] ? {} : { group };
 }
 
-/** Parses a Pod annotation that must be one of `words`. A valid value is the first element of the result, an invalid one the second. */
+/** Parses a Pod annotation whose allowed values are `words`. Returns `[value, undefined]` if it is valid, else `[undefined, text]`. */
 function readWord<Word extends string>(
   text: string | undefined,
   words: readonly Word[],

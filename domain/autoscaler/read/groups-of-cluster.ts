@@ -23,7 +23,7 @@ export type Installation = {
   /** Hosts of the inventory, if Machines are hosts. */
   readonly hosts?: readonly HostEntry[];
   readonly pools?: readonly PoolState[];
-  /** Architecture of all Machines, as in the labels of Nodes. */
+  /** CPU architecture of all Machines, as in the Node label kubernetes.io/arch. */
   readonly architecture?: string;
 };
 

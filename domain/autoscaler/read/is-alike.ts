@@ -103,7 +103,6 @@ function areEach<T>(a: readonly T[] | undefined, b: readonly T[] | undefined, is
   return true;
 }
 
-/** Returns whether both maps have the same keys with the same values. */
 function haveSame(a: Values | undefined, b: Values | undefined): boolean {
   if (a === b) return true;
   if (a === undefined || b === undefined) return false;

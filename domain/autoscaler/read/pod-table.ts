@@ -7,7 +7,7 @@ import type { PodClass } from '../pod-class.ts';
 import { SplitMap } from './split-map.ts';
 
 type Known = { readonly podClass: PodClass; readonly example: KubernetesPod; readonly owner: string; readonly key: string; pods: number };
-/** `node`: name of the Pod's Node; "" if it has none. */
+/** The fields that the autoscaler keeps of each Pod. `node` is the name of the Pod's Node, or "" if it has none. */
 type Row = {
   readonly name: string;
   readonly known: Known;
@@ -25,7 +25,7 @@ export class PodTable {
   readonly #byOwner = new Map<string, Known[]>();
   readonly #byKey = new Map<string, Known>();
 
-  /** Adds a Pod that is not in the table. */
+  /** Adds a new Pod to the table without checking for a duplicate. Use `set` if the table may have the Pod already. */
   add(pod: KubernetesPod): void {
     const node = nodeOf(pod);
     if (node === undefined) return;
@@ -41,11 +41,11 @@ export class PodTable {
     });
   }
 
-  /** Adds a Pod or replaces its row. */
+  /** Adds a Pod to the table, or replaces the stored Pod with the same UID. */
   set(pod: KubernetesPod): void {
     const before = this.#rows.take(pod.metadata.uid);
     this.add(pod);
-    // Releases the Pod's old class last. If no other Pod has that class, it would otherwise be dropped and computed again.
+    // Releases the Pod's old class only after the add. Otherwise a class with only this Pod would be dropped and computed again.
     if (before !== undefined) this.#release(before.known);
   }
 

@@ -69,7 +69,7 @@ function readBound(
   { metadata: { labels = {} }, spec = {} }: KubernetesVolume,
 ): VolumeClaim {
   if (deletionTimestamp !== undefined) return { state: 'Unbound' };
-  // The label of a volume in several zones contains all of them: "a__b".
+  // The zone label of a multi-zone volume lists its zones separated by two underscores: "a__b".
   const zones = ZONE_LABELS.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key].split('__')] as const]));
   return {
     state: 'Bound',
@@ -87,7 +87,7 @@ function readUnbound(
   storageClass: KubernetesStorageClass | undefined,
   free: readonly KubernetesVolume[],
 ): VolumeClaim {
-  // If an unbound claim names a volume, that volume was lost.
+  // An unbound PersistentVolumeClaim with a `volumeName` has lost that volume, so no Pod can use the claim.
   const isUnusable = spec.volumeName !== undefined || metadata.deletionTimestamp !== undefined;
   if (isUnusable || storageClass?.volumeBindingMode !== 'WaitForFirstConsumer') return { state: 'Unbound' };
   if (storageClass.provisioner === byHand) return readFree(free.filter((volume) => suits(volume, spec)));
@@ -101,7 +101,7 @@ function readUnbound(
   };
 }
 
-/** Reads a claim that can only get an existing volume, so that its Pod must run where such a volume is. */
+/** Returns the Node constraints of a PersistentVolumeClaim without dynamic provisioning: its Pod must run where a free volume is. */
 function readFree(volumes: readonly KubernetesVolume[]): VolumeClaim {
   if (volumes.length === 0) return { state: 'Unbound' };
   const terms = volumes.map(({ spec = {} }) => readNodeSelector(spec.nodeAffinity?.required));

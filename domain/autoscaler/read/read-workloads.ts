@@ -8,8 +8,7 @@ export function podsOf(workload: WorkloadManifest): ExtraPods {
   const { name, namespace = 'default' } = metadata;
   const template = templateOf(workload);
   const { labels = {}, annotations = {} } = template.metadata ?? {};
-  // The simulated Pod's owner gets the workload's name. A real ReplicaSet has another name, but the autoscaler only needs an owner to
-  // exist.
+  // The simulated Pod's owner is named after the workload. A real ReplicaSet has another name, but the autoscaler ignores the difference.
   const ownerReferences = kind === 'Pod' ? [] : [{ kind: makers[kind] ?? kind, name, uid: '', controller: true }];
   const { spec } = template;
   return {

@@ -5,7 +5,7 @@ import { expandPattern } from './host-pattern.ts';
 import type { HostField, HostList, ListProblem, Written, WrittenHost } from './listed-host.ts';
 import { readHost } from './read-host.ts';
 
-/** Variables of Ansible by the field that they set. Later ones override earlier ones, as in Ansible's SSH plugin. */
+/** Maps Ansible variables to the host fields that they set. Later entries override earlier ones, as in Ansible's SSH plugin. */
 const fields: Readonly<Record<string, HostField>> = {
   ansible_host: 'address',
   ansible_ssh_host: 'address',
@@ -41,7 +41,7 @@ export function readAnsibleHosts({ statements, problems: before }: AnsibleText):
       });
     }
     const labels = above.flatMap(({ name: group }) => (group === everybody || group === 'ungrouped' ? [] : [`group.${group}=true`]));
-    // If the inventory only lists an address, the host gets no name.
+    // An inventory entry that is an IP address is not used as the host's name.
     const alias = /^[\d.]+$|:/.test(name) ? {} : { name: { text: name, line } };
     const { host, problems: wrong } = readHost(
       { address: { text: name, line }, ...toFields(variables), ...alias, labels: { text: labels.join(';'), line } },

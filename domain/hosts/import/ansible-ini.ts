@@ -19,7 +19,7 @@ export function readAnsibleIni(text: string): AnsibleText {
       else statements.push({ kind: 'group', group: section.group });
       continue;
     }
-    // Lines below an invalid heading are skipped, because their meaning is unknown.
+    // Skips the lines below an invalid section heading of the Ansible inventory, because their meaning is unknown.
     if (section === undefined) continue;
     const read = readLine(section, content, line);
     if ('expected' in read) problems.push({ line, ...read });

@@ -8,7 +8,7 @@ export type AnsibleStatement =
   | { readonly kind: 'host'; readonly group: string; readonly pattern: string; readonly variables: Variables; readonly line: number }
   | { readonly kind: 'child'; readonly group: string; readonly child: string; readonly line: number }
   | { readonly kind: 'variables'; readonly group: string; readonly variables: Variables }
-  /** Declares a group, which may be empty. */
+  /** Declares an Ansible group, which may have no hosts. */
   | { readonly kind: 'group'; readonly group: string };
 
 export type AnsibleText = { readonly statements: readonly AnsibleStatement[]; readonly problems: readonly ListProblem[] };

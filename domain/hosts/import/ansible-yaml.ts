@@ -4,7 +4,7 @@ import { findLookalikeInLine } from '../../../api/validation/lookalikes.ts';
 import type { AnsibleStatement, AnsibleText, Variables } from './ansible-statement.ts';
 import type { ListProblem } from './listed-host.ts';
 
-/** Largest depth of groups. Deeper ones are a mistake, or an alias that contains itself. */
+/** Maximum nesting depth of Ansible groups. Deeper nesting is a mistake, or a YAML alias that contains itself. */
 const deepest = 30;
 
 type Entry = { readonly key: string; readonly value: unknown; readonly line: number };
@@ -31,7 +31,7 @@ const META = '_meta';
 export function readAnsibleYaml(text: string): AnsibleText {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, merge: true, prettyErrors: false, logLevel: 'silent' });
-  // Characters that only look like ASCII are reported, because YAML silently reads them as part of a name.
+  // Reports Unicode characters that look like ASCII ones, because YAML would silently read them as part of a name.
   const lookalikes = text.split('\n').flatMap((line, index): readonly ListProblem[] => {
     const found = /^\s*#/.test(line) ? undefined : findLookalikeInLine(line);
     return found === undefined ? [] : [{ line: index + 1, message: found.wrong.message, expected: found.wrong.expected }];

@@ -3,7 +3,7 @@ import { findNearest } from '../../../api/validation/suggestions.ts';
 import type { HostField, HostList, ListProblem, WrittenHost } from './listed-host.ts';
 import { readHost } from './read-host.ts';
 
-/** Column names that users write, in lower case and without spaces, dots, dashes and underscores. */
+/** Maps the accepted CSV column names to host fields. The names are in lower case, without spaces, dots, dashes and underscores. */
 const columns: Readonly<Record<string, HostField>> = {
   address: 'address',
   ip: 'address',

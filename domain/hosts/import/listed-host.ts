@@ -1,13 +1,13 @@
 import type { HostPower, PackageRepository } from '../../../api/host-pool.ts';
 
-/** Fields of a host that a list can contain. */
+/** Fields of a host that an imported CSV file or Ansible inventory can set. */
 export type HostField = 'address' | 'port' | 'user' | 'name' | 'pool' | 'failureDomain' | 'labels' | 'keyFile' | 'hostKey';
 
 /** A value as the user wrote it, and its line in the file. */
 export type Written = { readonly text: string; readonly line: number };
 export type WrittenHost = Readonly<Partial<Record<HostField, Written>>>;
 
-/** A host as a list describes it. For a known host, missing fields keep their values; for a new host, defaults apply. */
+/** A host from an imported CSV file or Ansible inventory. Omitted fields keep their stored values, or get defaults if the host is new. */
 export type ListedHost = {
   readonly address: string;
   readonly port?: number;
@@ -30,7 +30,7 @@ export type ListProblem = {
   /** How the user can correct the line. */ readonly expected: string;
 };
 
-/** The hosts of a list in its order, or all problems of the list. */
+/** Result of parsing a CSV file or an Ansible inventory: its hosts in file order, or all of its problems. */
 export type HostList =
   | {
       readonly hosts: readonly (ListedHost & { readonly line: number })[];

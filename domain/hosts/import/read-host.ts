@@ -7,7 +7,7 @@ import { checkObjectName } from '../../../api/validation/names.ts';
 import type { Check, Wrong } from '../../../api/validation/wrong.ts';
 import type { HostField, ListedHost, ListProblem, Written, WrittenHost } from './listed-host.ts';
 
-/** Names of fields in messages, where they differ from those in the code. */
+/** Display names of host fields for error messages. Fields without an entry are shown by their name in the code. */
 const fieldNames: Readonly<Partial<Record<HostField, string>>> = {
   failureDomain: 'failure domain',
   keyFile: 'key file',
@@ -70,7 +70,7 @@ function toObjectName(text: string): string {
 }
 
 function readPort(text: string): number | { readonly wrong: Wrong } {
-  // Accepts a decimal part of zeros, because spreadsheets write whole numbers that way.
+  // Accepts a port such as "22.0" or "22,0", because spreadsheets export whole numbers that way.
   const port = /^\d{1,5}([.,]0+)?$/.test(text) ? Number.parseInt(text, 10) : 0;
   return port > 0 && port < 65_536
     ? port

@@ -1,6 +1,6 @@
 import type { HostPort } from '../../pod-class.ts';
 
-/** Returns the first port that both Pods want to use. A port without an address is used on all addresses. */
+/** Returns the first host port on which two Pods conflict. A host port without an IP address binds all addresses. */
 export function findPortConflict(wanted: readonly HostPort[] = [], taken: readonly HostPort[] = []): HostPort | undefined {
   return wanted.find(({ port, protocol, ip }) =>
     taken.some(
