@@ -13,7 +13,7 @@ const heartbeatMs = 2000;
 const maxMessage = 4000;
 const tellMs = 2000;
 
-/** The workflows that a cluster's workflow runs as steps. `satisfies` checks that the bundle has each of them. */
+/** Workflow types of steps. `satisfies` checks at compile time that the workflow bundle exports each of them. */
 const steps: readonly string[] = Object.values(stepWorkflowTypes) satisfies (keyof typeof workflows)[];
 
 /**

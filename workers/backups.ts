@@ -15,7 +15,6 @@ import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contract
 import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
 
-/** Creates the destination, catalog, keys and schedules of backups. */
 export async function composeBackups(config: DestinationConfig, client: Client, store: Store, box: SecretBox) {
   const destination = await createDestination(config);
   const schedules = createBackupSchedules({

@@ -11,7 +11,7 @@ const workflowsPath = fileURLToPath(new URL('../workflows/all.ts', import.meta.u
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Returns the workflows' code. Packages contain a finished bundle; a checkout bundles its sources. */
+/** Returns the workflow bundle for the worker: the prebuilt one in a release package, else one built from the checkout's sources. */
 export async function findWorkflows(logger: Logger): Promise<WorkflowBundleOption> {
   const codePath = join(root, 'workflow-bundle.js');
   return existsSync(codePath) ? { codePath } : { code: await bundleWorkflows(logger) };
@@ -37,10 +37,7 @@ export async function bundleWorkflows(logger: Logger): Promise<string> {
 
 const sourceMap = z.object({ sources: z.array(z.string()) });
 
-/**
- * Lists the bundle's modules that belong to Slipway, from its source map. Changes of other packages show in the lock
- * file.
- */
+/** Lists Slipway's own modules in the workflow bundle, from its source map. The lock file covers changes of dependencies. */
 function modulesOf(code: string): readonly string[] {
   const encoded = /\/\/# sourceMappingURL=data:application\/json;[^,]*,(\S+)\s*$/.exec(code)?.[1];
   if (encoded === undefined) throw new Error("the workflows' bundle has no source map");

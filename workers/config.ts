@@ -57,7 +57,6 @@ export type WorkerConfig = {
   readonly host: string;
   /** Identity of the Docker engine that this host had before, if the user has confirmed that it is gone. */
   readonly replacedEngine?: string;
-  /** Destination of backups. */
   readonly backups: DestinationConfig;
   readonly identity: string;
   /** File in which a running simulator writes its address. */
@@ -74,7 +73,7 @@ export type WorkerConfig = {
 
 /** Reads the worker's configuration from the environment. Throws an error that lists all problems. */
 export function readWorkerConfig(env: NodeJS.ProcessEnv): WorkerConfig {
-  // An empty variable counts as not set.
+  // Treats an empty environment variable as unset.
   const parsed = schema.safeParse(Object.fromEntries(Object.entries(env).filter(([, value]) => value !== '')));
   if (!parsed.success) throw new Error(`the worker's environment variables are invalid:\n${z.prettifyError(parsed.error)}`);
   const { SLIPWAY_STORE, SLIPWAY_HOST, SLIPWAY_METRICS_ADDRESS, SLIPWAY_SIMULATOR, SLIPWAY_WEB_UI: webUi, SLIPWAY_BACKUPS } = parsed.data;

@@ -87,7 +87,7 @@ export async function composeActivities({ config, client }: { readonly config: W
   const records = createClusterRecords(store);
   const secrets = createClusterSecrets({ store, box });
   const credentials = createCredentials({ secrets, now });
-  // Notes the Docker engine's address when connecting, because the user may switch to another Docker context later.
+  // Records the Docker engine's address at connection time, because the user may switch to another Docker context later.
   const [docker, engine] = [connectEngine(), describeEndpoint(dockerEndpoint())];
   const apiClients = createApiClients({ credentials, now });
   const hosts = createHostAccess({ store, box, docker });
@@ -206,7 +206,9 @@ export async function composeActivities({ config, client }: { readonly config: W
     watch,
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
-    /** Cleans hosts that answer again, and orders and removes machines of provisioners, until the signal aborts. */
+    /**
+     * Background loop: cleans SSH hosts that answer again, and orders and removes machines through provisioners, until the signal aborts.
+     */
     tendHosts: async (signal: AbortSignal) => {
       await Promise.all([
         tendHosts({ ...hosts, forgetNode, signal, warn }),
@@ -272,7 +274,7 @@ type AutoscalerDependencies = Omit<Parameters<typeof createAutoscaler>[0], 'carr
   readonly host: string;
 };
 
-/** Creates the autoscaler of this host's clusters, which carries out its decisions by workflows. */
+/** Creates the autoscaler for this provider host's clusters. It starts a workflow to carry out each decision. */
 function composeAutoscaler({ client, ...deps }: AutoscalerDependencies): Autoscaler {
   return createAutoscaler({
     ...deps,

@@ -5,7 +5,7 @@ import { runWorkerProcess } from './worker-process.ts';
 try {
   await runWorkerProcess(process.env, composeActivities);
 } catch (error) {
-  // Node would print the source line of an uncaught error, and a line of the bundle has tens of kilobytes.
+  // Prints the error itself, because Node would print an uncaught error's source line, which has tens of kilobytes in the bundle.
   process.stderr.write(`the worker has ended: ${scrub(error instanceof Error ? (error.stack ?? error.message) : String(error))}\n`);
   process.exit(1);
 }

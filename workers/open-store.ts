@@ -7,7 +7,7 @@ type Closable = { readonly close: () => Promise<void> };
 
 export type OpenStore = Store &
   Closable & {
-    /** When `slipway store copy` made this store, in epoch milliseconds; undefined if it is no copy. */
+    /** When `slipway store copy` created this store, in epoch milliseconds. Undefined if the store is not a copy. */
     readonly copiedAt: number | undefined;
   };
 

@@ -4,7 +4,7 @@ import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contract
 import { readersWorkflowId, readWorkflowId, type ReaderSinks } from '../workflows/contracts/reads.ts';
 import { startUnlisted } from '../workflows/contracts/search-attributes.ts';
 
-/** Starts the workflow that receives the queries of read-only users, unless it runs (ADR 30). */
+/** Starts the workflow that receives the queries of read-only users, unless it is already running (ADR 30). */
 export async function acceptReaders(client: WorkflowClient): Promise<void> {
   await startUnlisted((typedSearchAttributes) =>
     client.start(workflowTypes.acceptReaders, {
@@ -22,8 +22,8 @@ export function readerSinks(client: WorkflowClient): InjectedSinks<ReaderSinks> 
   return {
     readers: {
       start: {
-        // The sink must also run during replay, because Temporal's SDK may count a query as one. Queries are not in the history, so none
-        // runs twice.
+        // Runs the sink during replay too, because Temporal's SDK may treat a query as a replay. Queries are not in the history, so the
+        // sink never runs twice for one.
         callDuringReplay: true,
         async fn(_workflow, read) {
           await startUnlisted((typedSearchAttributes) =>

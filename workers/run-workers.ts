@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Worker } from '@temporalio/worker';
 
-/** `lookMs`: how often to check for a failed worker. `stopMs`: how long the others may then take to stop. */
+/** `lookMs`: interval between checks for a failed Temporal worker. `stopMs`: how long the other workers may then take to stop. */
 const usualTimes = { lookMs: 2_000, stopMs: 10_000 };
 
 type Runnable = Pick<Worker, 'run' | 'getState' | 'shutdown'> & { readonly options: { readonly taskQueue: string } };

@@ -12,7 +12,7 @@ const LINGER_MS = 90_000;
 type Options = ReturnType<typeof loadTemporalConfig>['connectionOptions'];
 type Pair = { readonly options: Options; readonly client: Connection; readonly native: NativeConnection };
 
-/** Opens a worker process's connections to Temporal, as Temporal's configuration says. */
+/** Opens the worker process's connections to Temporal with the configured address and credentials. */
 export async function connectTemporal() {
   const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
   let current = await connectPair(connectionOptions);

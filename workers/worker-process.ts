@@ -52,9 +52,9 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     namespace,
     identity: config.identity,
     dataConverter,
-    // Gives activities enough time to stop at a shutdown. Commands on Machines continue without the worker.
+    // Time for running activities to stop when the worker shuts down. Commands on Machines continue without the worker.
     shutdownGraceTime: '5 seconds',
-    // Cancellations arrive with heartbeats. The default throttle would delay them by up to eight seconds.
+    // Sends heartbeats every second, because cancellations arrive with them and the default throttle would add up to eight seconds.
     maxHeartbeatThrottleInterval: '1 second',
     defaultHeartbeatThrottleInterval: '1 second',
     interceptors: { activity: [(context) => ({ inbound: new ActivityGuard(context) })] },
@@ -82,7 +82,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const stopped = new AbortController();
   const { signal } = stopped;
   const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, signal);
-  // Stopping also aborts the health checks' workflow queries, which would otherwise wait for workers that have just stopped.
+  // Aborts the health checks' workflow queries at shutdown, because they would otherwise wait for workers that have just stopped.
   const watching = client.withAbortSignal(signal, () =>
     keepWatching(watch, { signal, failed: warnOf('control planes could not be watched') }),
   );

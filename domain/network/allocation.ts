@@ -71,7 +71,7 @@ export function nextAddresses(request: {
     .map((address) => formatIpv4(address));
 }
 
-/** Returns the ports of 127.0.0.1 on which SSH and API servers may be published, in the order to try. `seed` decides where to begin. */
+/** Returns the ports of 127.0.0.1 on which SSH and API servers may be published, in the order to try. `seed` picks the first port. */
 export function listPortCandidates(seed: string): readonly number[] {
   const size = hostPortRange.last - hostPortRange.first + 1;
   const start = hash(seed) % size;

@@ -19,9 +19,7 @@ export type ClusterAllocation = {
    * provides it.
    */
   readonly loadBalancer?: NonNullable<DesiredEndpoint['loadBalancer']> & {
-    /**
-     * Virtual IP address of the load balancer's hosts, if a cloud forwards `loadBalancerAddress` to it; undefined: the two are the same.
-     */
+    /** Set if `loadBalancerAddress` is a cloud's address that forwards to the load balancer: the virtual IP address that it forwards to. */
     readonly virtualAddress?: string;
   };
   /**

@@ -1,6 +1,6 @@
 import { emptySlot, haproxyBackendName, haproxySlots, type HaproxyBackend, type SlotAssignment } from './haproxy-config.ts';
 
-/** State of one server in the running HAProxy. `drained`: HAProxy checks it, but sends no new connections. */
+/** State of one backend server in the running HAProxy. A `drained` server is still health-checked, but gets no new connections. */
 export type SlotState = {
   readonly slot: string;
   readonly address: string;

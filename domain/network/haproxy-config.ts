@@ -123,10 +123,9 @@ function head({ frontendPort, paths = haproxyPaths, askedLocally = false }: Hapr
     '  balance leastconn',
     '  option httpchk GET /readyz',
     '  http-check expect status 200',
-    // No certificate check here, because clients verify the API server's certificate themselves. This only checks
-    // whether the API server is ready.
-    // A busy API server that answers checks late stays in use: marking it down ends all its watches, and their return
-    // makes it busier. One that refuses connections is marked down by the next failed check.
+    // The health check only tests readiness and skips TLS verification, because clients verify the API server's certificate themselves. A
+    // busy API server that answers checks late stays in use: marking it down would end all its watches, and the reconnecting clients would
+    // make it busier. An API server that refuses connections is marked down by the next failed check.
     '  default-server check check-ssl verify none inter 1s fall 5 rise 1 on-marked-down shutdown-sessions',
     '  default-server observe layer4 error-limit 1 on-error sudden-death',
   ];

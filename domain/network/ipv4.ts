@@ -28,7 +28,6 @@ export function parseIpv4Network(cidr: string): Ipv4Network {
   return { base: Math.floor(parseIpv4(address) / size) * size, prefix, size };
 }
 
-/** Returns whether two networks have an address in common. */
 export function networksOverlap(a: Ipv4Network, b: Ipv4Network): boolean {
   return a.base < b.base + b.size && b.base < a.base + a.size;
 }

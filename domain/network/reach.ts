@@ -17,16 +17,15 @@ export type SshReach = { readonly sshPort: number; readonly ssh?: OwnSsh };
  */
 type OwnSsh = { readonly host: string; readonly user: string; readonly hostKey?: string };
 
-/** Returns only the SSH fields of a Machine. */
 export function sshReach({ sshPort, ssh }: SshReach): SshReach {
   return ssh === undefined ? { sshPort } : { sshPort, ssh };
 }
 
-/** Location of a new Machine. `address` is set if it runs on a host; otherwise it gets the next address of the cluster's subnet. */
+/** Where a new Machine runs. `address` is set for an SSH host; other Machines get the next free address of the cluster's subnet. */
 export type MachinePlace = SshReach & { readonly address?: string; readonly ordered?: OrderedPlace };
 /** Set for a Machine whose host a provisioner has made: the pool, and the labels for its Node. */
 export type OrderedPlace = { readonly pool: string; readonly labels: Readonly<Record<string, string>> };
-/** Locations of new Machines, by the name of the Machine. */
+/** SSH endpoint and, on a host, IP address of each new Machine, by Machine name. */
 export type MachinePlaces = Readonly<Record<string, MachinePlace>>;
 
 export function sshAddress({ sshPort, ssh }: SshReach): HostAndPort & OwnSsh {

@@ -12,8 +12,8 @@ export type NamedNode = NodeState & {
 };
 
 /**
- * Finds labels, taints and extended resources of Nodes that differ from the manifest because they were changed outside of Slipway.
- * Annotations are not compared, because they are only used internally.
+ * Finds labels, taints and extended resources of Nodes that differ from the manifest because they were changed outside of Slipway. Does not
+ * compare annotations, which Slipway uses only for its own bookkeeping.
  */
 export function findNodeDrift(desired: DesiredCluster, machines: readonly Machine[], nodes: readonly NamedNode[]): readonly Drift[] {
   return machines

@@ -41,8 +41,8 @@ export function nodeMetadata(desired: DesiredCluster, machine: Machine): NodeMet
 }
 
 /**
- * Returns the taints that Slipway keeps on a Machine's Node: those with propagation Always and those of conditions.
- * Taints with another propagation are set only when the Node registers.
+ * Returns the taints that Slipway keeps on a Machine's Node: the manifest's taints with propagation Always, and those that a
+ * RemediationPolicy sets for Node conditions. Taints with another propagation are set only when the Node registers.
  */
 export function nodeTaints(desired: DesiredCluster, machine: Machine): readonly Taint[] {
   const taints = findOwner(desired, machine)?.taints ?? [];

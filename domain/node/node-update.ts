@@ -18,7 +18,7 @@ export type NodeState<T extends NodeTaint = NodeTaint> = NodeMetadata & { readon
 export type NodeUpdate<T extends NodeTaint = NodeTaint> = {
   readonly labels: Readonly<Record<string, string | null>>;
   readonly annotations: Readonly<Record<string, string | null>>;
-  /** The complete new list of taints. Undefined: unchanged. */
+  /** The Node's complete new list of taints. Undefined: its taints stay unchanged. */
   readonly taints?: readonly (T | Taint)[];
 };
 
@@ -29,9 +29,8 @@ const tracked = {
 } as const;
 
 /**
- * Compares a Node with what its Machine wants, according to Cluster API's rules. Missing or different values are set.
- * Values that the Machine has set earlier, according to the Node's annotations, and no longer wants are removed. All
- * others belong to users or other programs and stay. Undefined: nothing has to change.
+ * Returns the changes that give a Node its Machine's labels, annotations and taints by Cluster API's rules; undefined if there are none.
+ * Removes only values that the Node's annotations list as set by Slipway, so that those of users and other programs stay.
  */
 export function decideNodeUpdate<T extends NodeTaint>(node: NodeState<T>, wanted: WantedNode): NodeUpdate<T> | undefined {
   const labels = changeOf(node.labels, wanted.labels, broughtBefore(node, tracked.labels));
@@ -61,7 +60,7 @@ function changedTaints<T extends NodeTaint>(node: NodeState<T>, wanted: readonly
   const before = broughtBefore(node, tracked.taints);
   const isWanted = (taint: NodeTaint): boolean =>
     wanted.some((own) => nameOf(own) === nameOf(taint) && (own.value ?? '') === (taint.value ?? ''));
-  // A taint with another value is replaced, because a Node has only one taint for each key and effect.
+  // Replaces a taint that has the wanted key and effect but another value, because a Node has only one taint for each key and effect.
   const isOurs = (taint: NodeTaint): boolean => before.includes(nameOf(taint)) || wanted.some((own) => nameOf(own) === nameOf(taint));
   const kept = node.taints.filter((taint) => isWanted(taint) || !isOurs(taint));
   const missing = wanted.filter((own) => !kept.some((taint) => nameOf(taint) === nameOf(own)));

@@ -43,7 +43,7 @@ export function withoutMissing(
   };
 }
 
-/** The Node on which node-problem-detector runs. On a host, its name differs from the host name. */
+/** The Node on which node-problem-detector runs. On an SSH host, the Node's name differs from the host name. */
 export type DetectorNode = { readonly name: string; readonly hasOwnKernel: boolean };
 
 /** Command that prints "none" on a machine with a kernel of its own, else the kind of its container. */

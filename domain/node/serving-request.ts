@@ -17,8 +17,8 @@ export type ServingMachine = Pick<Machine, 'name' | 'address'>;
 const servingUsages: readonly string[] = ['digital signature', 'key encipherment', 'server auth'];
 
 /**
- * Decides whether a kubelet gets a serving certificate. A Node reports its own addresses, so only the name and address in the Machine's
- * record count. Other requests stay pending, and an administrator may approve them.
+ * Decides whether to approve a kubelet's request for a serving certificate. Allows only the name and address in the Machine's record,
+ * because a Node could report any address. Other requests stay pending, and an administrator may approve them.
  */
 export function decideServingRequest(
   { username, groups, usages, subject, names }: ServingRequest,

@@ -18,8 +18,8 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 
 /**
- * Steps that have to follow the agreed order, because they remove something or change the cluster permanently. Joins
- * and replacements may run between them.
+ * Steps that must run in the order that the user confirmed, because they remove something or change the cluster permanently. Joins and
+ * replacements may run between them.
  */
 const ordered: readonly StepKind[] = [
   'UploadConfig',
@@ -54,8 +54,7 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
     const left = (plan.lanes[lane] ?? []).filter(({ kind }) => ordered.includes(kind));
     const now = agreedStep(projected);
     const isSame = plan.scaled === true || rule === 'asked' ? isSameReplacement : isSameStep;
-    // A Machine whose removal was requested may go before its position in the plan. Its entry is then removed from the
-    // plan.
+    // A removal that a user requested may run out of order, so it can match any remaining entry of the confirmed plan.
     const found = left.findIndex((each) => isSame(each, now));
     // After a scale, the confirmed plan may list more replacements than are needed, so entries that repeat the last step may be skipped.
     const isNext = found === 0 || (plan.scaled === true && left.slice(0, found).every((each) => isSame(each, plan.begun?.[lane])));
@@ -122,15 +121,18 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   const asIfKept = { ...state, machines: state.machines.map((each) => (each.name === machine.name ? kept : each)) };
   const outdated = machine.role === 'control-plane' ? outdatedControlPlanes(asIfKept) : outdatedWorkers(asIfKept, deployment);
   const like = comesBack(state, machine);
-  // The removal is not checked against the confirmed plan if the Machine is up to date, or if its replacement will be outdated too. In the
-  // second case, the plan's entry is kept for the removal of that replacement.
+  // Two removals are not part of the confirmed plan: that of an up-to-date Machine, and that of a Machine whose replacement will be
+  // outdated too. In the second case, the plan's entry is kept for the later removal of the replacement.
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
   // The plan upgrades this Machine in place, so a removal of it can only come from a scale-down or a remediation.
   if (planUpgrade(state, machine) !== undefined) return 'free';
   return deletion !== undefined || isHeld(state, machine, deployment) || like === 'for good' ? 'asked' : 'ordered';
 }
 
-/** True if the removal of another Machine with the same owner was postponed. This step then takes its place in the confirmed plan. */
+/**
+ * True if the removal of another Machine of the same owner was taken back. The given step may then reuse that removal's entry in the
+ * confirmed plan.
+ */
 function isOwed({ machines }: ClusterState, { machine: name }: PlannedStep): boolean {
   const leaving = machines.find((machine) => machine.name === name);
   return machines.some(({ takenBack, role, owner }) => takenBack === true && role === leaving?.role && owner === leaving.owner);
@@ -196,10 +198,7 @@ function isSameStep(a: AgreedStep | undefined, b: AgreedStep | undefined): boole
   return a?.kind === b?.kind && a?.change === b?.change;
 }
 
-/**
- * Compares two steps without their numbers of voters, because a scale of the control plane since the confirmation has
- * changed them.
- */
+/** Compares two steps of a confirmed plan, ignoring their counts of etcd voters, which a later scale of the control plane changes. */
 function isSameReplacement(a: AgreedStep | undefined, b: AgreedStep | undefined): boolean {
   return a?.kind === b?.kind && withoutVoters(a) === withoutVoters(b);
 }

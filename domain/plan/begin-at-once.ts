@@ -23,8 +23,9 @@ export function withinRoom(state: ClusterState, plan: ClusterStepPlan): ClusterS
 }
 
 /**
- * Selects the planned steps that start now, within the limit on concurrent steps on workers. Joins come before new Machines, so that few
- * Machines are half finished. The other steps start later in batches, because every start saves the whole cluster's record to the store.
+ * Selects the planned steps that start now, within the limit on concurrent steps on worker Machines. Prefers joins to the creation of
+ * Machines, so that few Machines are half finished. The rest starts later in batches, because every start saves the whole cluster's record
+ * to the store.
  */
 export function beginAtOnce(state: ClusterState, start: readonly PlannedStep[]): readonly PlannedStep[] {
   const room = roomOnWorkers(state);

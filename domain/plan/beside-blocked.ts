@@ -30,8 +30,8 @@ const allowReplacements: readonly OperationVerb[] = ['apply', 'scale', 'replace'
 export const noSafeStepError = 'NoSafeStep';
 
 /**
- * Returns up to how many replicas an owner gets replacement Machines while the operation is Blocked. Undefined: none of its Machines is
- * created or removed until a person resumes the operation.
+ * Returns the number of replicas up to which Slipway still replaces an owner's Machines while the operation is Blocked. Undefined: it
+ * creates and removes none of them until a person resumes the operation.
  */
 function replicasToRestore(state: ClusterState, operation: Operation, { role, name }: Owner): number | undefined {
   if (operation.phase !== 'Blocked' || !allowReplacements.includes(operation.verb)) return undefined;
@@ -52,8 +52,8 @@ function isStuck(state: ClusterState, operation: Operation, { name }: Machine): 
 }
 
 /**
- * Returns `desired` with the replicas up to which new Machines may be created now. A control plane or MachineDeployment gets 0 unless the
- * operation that changes it is in `phase`.
+ * Returns the desired specification with each owner's replicas limited to the number for which Machines may be created now. The limit is 0
+ * unless the operation that changes the owner is in `phase`.
  */
 export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'): DesiredCluster {
   return mapOwners(heedSpareHosts(state), (wanted, owner) => {
@@ -96,7 +96,7 @@ function wantedBefore({ previous, desired }: ClusterState): DesiredCluster {
   return previous ?? desired;
 }
 
-/** Returns the Blocked steps, without those of a patch and of Machines that no longer exist. */
+/** Returns the Blocked steps, except PatchMachine steps and steps whose Machine no longer exists. */
 function blockedSteps(state: ClusterState, operation: Operation): readonly Step[] {
   return state.steps.filter(({ kind, state: stands, machine, operation: of }) => {
     if (kind === 'PatchMachine') return false;

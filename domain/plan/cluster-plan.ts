@@ -26,13 +26,13 @@ export type ClusterPlan = {
   readonly waits?: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
   /** Points at which a person will have to approve before the rollout continues. */
   readonly gates?: readonly string[];
-  /** Order of the steps that `apply` keeps to if a person confirms the plan. */
+  /** Order of steps that `apply` must follow once the user has confirmed this plan. */
   readonly order?: PlanOrder;
   /** Problems of the cluster that do not depend on this change. Undefined: none. */
   readonly warnings?: readonly string[];
   /** Machines that were stopped or removed outside of Slipway. Reported if the manifest asks for no change. */
   readonly drift?: readonly Drift[];
-  /** Revision of the cluster that the plan is based on. Undefined for a new cluster. */
+  /** Revision of the cluster's specification that the plan is based on. Undefined for a new cluster. */
   readonly revision?: number;
   readonly refusal?: 'Conflict' | 'ChangeNotSupported' | 'NotFound' | 'Invalid';
 };

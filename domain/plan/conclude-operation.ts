@@ -52,7 +52,7 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   if (phase === 'Undoing') return end('Undone');
   if (phase !== 'Running') return state;
   if (verb === 'delete' || verb === 'patch') return end('Succeeded');
-  // The operation must not succeed while Machines are missing. That can happen if a command arrived after the plan was made.
+  // An operation must not succeed while its owners lack Machines, as they may if a command arrived after the plan was made.
   if (ownersIn(state.desired).some((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner))) return state;
   return succeed(end('Succeeded', forgetDrift(state)), operation, plan);
 }
@@ -90,8 +90,7 @@ function withReplicasOf(previous: DesiredCluster, desired: DesiredCluster): Desi
 
 /**
  * Returns the specification that a later abort of a paused or unapproved rollout restores: the previous one, with the current
- * MachineDeployments and replicas. MachineDeployments created since get the old version, because their kubelets would otherwise be newer
- * than the control plane.
+ * MachineDeployments and replicas. New MachineDeployments get the previous control plane's version, because no kubelet may be newer.
  */
 function withPoolsOf({ controlPlane, machineDeployments }: DesiredCluster, previous: DesiredCluster): DesiredCluster {
   const { version } = previous.controlPlane;

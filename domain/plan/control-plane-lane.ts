@@ -60,7 +60,7 @@ function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | 
   const isGrowing =
     machines.every(isStaying) && machines.length <= replicas && rollout.outdated.size === 0 && rollout.upgrades === undefined;
   if (isGrowing && !mustLookFirst(operation)) return joinNewControlPlanes(state, operation);
-  // A Machine that has joined and only waits for its Node changes no membership, so nothing else has to wait for it.
+  // A Machine that has joined and only waits for its Node no longer changes etcd's membership, so no other step waits for it.
   const upload = planUploadConfig(state, rollout);
   const isSettled = isGrowing && machines.every(hasJoined) && upload === undefined;
   const heldUp = [...(rollout.heldUp === undefined ? [] : [rollout.heldUp]), ...(rollout.stuck === undefined ? versionHeldUp(state) : [])];
@@ -71,12 +71,11 @@ function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | 
   const lost = planLostMachines(state);
   if (lost.length > 0) return { start: lost, waiting };
   const surge = busy.some(isStaying) ? undefined : planSurge(state, rollout);
-  // While another Machine joins or is removed, the next Machine is only created and prepared.
+  // While a control-plane Machine joins or is removed, the next one may be created and prepared, but may not join.
   const isToPrepare = readyToBootstrap(state, 'control-plane').some((machine) => mustPrepare(state, machine));
   if (busy.length > 0 && surge === undefined && !isToPrepare) return { start: [], waiting };
   if (busy.length > 0 && upload !== undefined) return { start: [], waiting };
-  // The backup and the upload of the configuration end before any Machine joins. The first new Machine is created
-  // meanwhile.
+  // The backup and the upload of kubeadm's configuration must end before a control plane joins. The first new Machine is created meanwhile.
   const first = [busy.length === 0 ? (planBackup(state, operation, rollout) ?? upload) : undefined].filter((step) => step !== undefined);
   if (first.length > 0 && surge === undefined) return { start: first, waiting };
   if (facts === undefined) return { start: first, waiting, needsFacts: true };
@@ -106,7 +105,7 @@ function whyFirst({ recovery }: ClusterState, busy = ''): string {
     : `${busy} goes first: one membership change at a time`;
 }
 
-/** Returns why the control plane waits: workers that would become too old for its next version are replaced first. */
+/** Returns why the control plane cannot move to its next Kubernetes version yet, such as workers that would become too old for it. */
 function versionHeldUp(state: ClusterState): LanePlan['waiting'] {
   const { held, reasons } = nextVersion(state);
   return held ? [{ subject: state.desired.controlPlane.name, role: 'control-plane', reasons }] : [];
@@ -206,7 +205,7 @@ function takeStep(state: ClusterState, next: QuorumStep, facts: PlanFacts): Lane
     case 'join':
       return { start: [{ kind: 'JoinControlPlane', machine: next.machine, reasons: next.reasons }], waiting: [] };
     case 'removeMachine':
-      // The Machine's etcd member may vote already while its join waits for the Node.
+      // Waits for a running join before removing its Machine. The join may still be waiting for the Node after the etcd member votes.
       if (isStepRunning(state, { name: next.machine }, ['InitControlPlane', 'JoinControlPlane'])) {
         return { start: [], waiting: [{ subject: next.machine, reasons: ['the Machine will be removed once its join has ended'] }] };
       }
@@ -226,7 +225,7 @@ function prepareStep(step: FreeStep): readonly PlannedStep[] {
   return step.action === 'prepare' ? [{ kind: 'PrepareControlPlane', machine: step.machine, reasons: step.reasons }] : [];
 }
 
-/** Removes a Machine whose join has not started. No quorum check is needed, but a running step on it ends first. */
+/** Plans the removal of a control-plane Machine whose join has not started, once no step runs on it. It needs no quorum check. */
 function discard(state: ClusterState, step: FreeStep): readonly PlannedStep[] {
   if (step.action !== 'discard') return [];
   const isBusy = isStepRunning(state, { name: step.machine }, ['ProvisionMachine', 'PrepareControlPlane']);
@@ -234,7 +233,7 @@ function discard(state: ClusterState, step: FreeStep): readonly PlannedStep[] {
 }
 
 /**
- * Plans the upgrade in place of the next control-plane Machine, if etcd and the other Machines can do without it.
+ * Plans the in-place upgrade of the next control-plane Machine, if the cluster can tolerate the restart of its etcd member and API server.
  * @param upgrades upgrades that are left, in their order
  */
 function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, upgrades: readonly PlannedStep[]): LanePlan {

@@ -31,8 +31,8 @@ const infrastructure = ({ infrastructureReady }: ClusterState): boolean => infra
 const apiServer = isInitialized;
 
 /**
- * The life of a cluster, in order. The planner asks every stage on each pass, because each Machine is at another point
- * of it. A cluster that is scaled, upgraded or remediated goes through the same stages.
+ * The stages of a cluster's life, in order; scaling, upgrades and remediations use the same ones. The planner evaluates every stage on each
+ * pass, because different Machines are at different stages.
  */
 const life: readonly Stage[] = [
   { plan: createInfrastructure },
@@ -80,8 +80,8 @@ function stopOldControlPlane(state: ClusterState): readonly LanePlan[] {
 }
 
 /**
- * Creates Machines in parallel, and before they may join. New control-plane Machines wait only while etcd has a problem
- * that a person must solve, not for conditions that pass by themselves.
+ * Plans the creation of missing Machines, in parallel and even before they may join. New control-plane Machines wait only while etcd has a
+ * problem that a person must solve.
  */
 export function createMachines(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
   const owner = ownerOfControlPlane(state.desired);
@@ -114,7 +114,7 @@ function startFirstControlPlane(state: ClusterState, operation: Operation): read
   return [{ ...lane, owner: ownerOfControlPlane(state.desired) }];
 }
 
-/** Plans the wait for Nodes that have joined and have not been Ready yet. */
+/** Plans a step that waits for the Node of each Machine that has joined but has not been Ready yet. */
 function finishNodes(state: ClusterState): readonly LanePlan[] {
   // During a recovery, the Node of a worker can be read only after the API server answers again.
   const joined = state.machines.filter(
@@ -134,8 +134,8 @@ function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
   if (own !== undefined) return own.kind;
   const initializer = state.steps.find((step) => step.kind === 'InitControlPlane');
   if (initializer !== undefined) return initializer.machine === machine.name ? 'InitControlPlane' : 'JoinControlPlane';
-  // The InitControlPlane step belongs to an earlier operation and is no longer in the state. If no other control plane
-  // has joined, this Machine is the one that created the cluster.
+  // The state no longer has the InitControlPlane step, because it belongs to an earlier operation. If no other control plane has joined,
+  // this Machine must have run kubeadm init.
   const isAlone = joinedControlPlanes(state.machines).every(({ name }) => name === machine.name);
   return isAlone ? 'InitControlPlane' : 'JoinControlPlane';
 }

@@ -48,7 +48,7 @@ export function nameMissingMachines(request: {
     const peers = machinesOf(existing, owner);
     const missing =
       countMissing(owner, peers) + (surge.find((extra) => extra.owner === owner.name && extra.role === owner.role)?.count ?? 0);
-    // Returns early, because most calls find nothing missing, and hashing the templates takes long.
+    // Returns before hashing the templates, which is slow, because usually no Machine is missing.
     if (missing === 0) return [];
     const templates = wantedTemplates({ desired, machines: existing });
     const template = (owner.role === 'control-plane' ? undefined : templates.workers.get(owner.name)) ?? templates.controlPlane;

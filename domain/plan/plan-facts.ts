@@ -53,8 +53,8 @@ export type PlanFacts = {
 };
 
 /**
- * Lists Machines as running that were created while the cluster's infrastructure was being read. Otherwise the planner would take them for
- * Machines that no longer exist.
+ * Adds Machines that were created while the cluster's infrastructure was being read to that observation, as running. Otherwise the planner
+ * would conclude that they no longer exist.
  */
 export function withNewcomers(facts: PlanFacts, lookedFor: readonly Machine[], now: readonly Machine[]): PlanFacts {
   const { infrastructure } = facts;
@@ -147,13 +147,13 @@ function changeInFlight(state: ClusterState, machine: Machine): readonly ChangeI
     .map(({ kind }) => kind);
   if (kinds.includes('RemoveMachine')) return [{ machine: machine.name, change: 'remove' }];
   const isJoining = kinds.some((kind) => controlPlaneBootstraps.includes(kind));
-  // From phase Joined on the etcd member votes, and the rest of the step changes no membership.
+  // A join counts as a membership change only in phase Bootstrapping. From phase Joined on, the Machine's etcd member already votes.
   return isJoining && machine.phase === 'Bootstrapping' ? [{ machine: machine.name, change: 'add' }] : [];
 }
 
 /**
- * True if the control plane must be examined before a change. Not needed for `create` and `adopt`, whose joins check
- * etcd themselves.
+ * True if the planner must read the control plane's health before changing it. Not needed for `create` and `adopt`, whose joins check etcd
+ * themselves.
  */
 export function mustLookFirst({ verb }: Pick<Operation, 'verb'>): boolean {
   return verb !== 'create' && verb !== 'adopt';

@@ -148,9 +148,8 @@ function planDelete(state: ClusterState, operation: Operation): StepPlan {
 }
 
 /**
- * Handles an operation that restarts or replaces one Machine while another operation changes the owner. The other
- * operation does the work, and this one finishes when the Machine is healthy or replaced. Undefined: the operation is
- * not of this kind.
+ * Plans an operation that restarts or replaces one Machine while a second operation changes that Machine's owner. The second operation runs
+ * the steps; the first only waits until the Machine is healthy or replaced. Undefined: there is no such pair.
  */
 function planReplacement(state: ClusterState, operation: Operation): StepPlan | undefined {
   if (isRestartOver(state, operation)) return finished('the restarted Machine is healthy again');
@@ -179,8 +178,8 @@ function isRestartOver(state: ClusterState, operation: Operation): boolean {
 }
 
 function waitForAnother(state: ClusterState, machine: string, owner: Owner, other: Operation): readonly Wait[] {
-  // The other operation is a finished Machine restart, and must end first. If both operations ended together, neither would remove a
-  // surplus Machine.
+  // Lets an operation whose Machine restart has succeeded end first. If both operations ended together, neither would remove a surplus
+  // Machine.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
     return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
   }

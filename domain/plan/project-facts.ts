@@ -51,9 +51,7 @@ export function projectFacts(facts: PlanFacts, states: { readonly before: Cluste
   };
 }
 
-/**
- * Makes a remaining voter the leader if the leader was removed. The real cluster moves or elects the leader as well.
- */
+/** If the simulated steps removed etcd's leader, makes a remaining voter the leader, as the real etcd would. */
 function withLeader(observed: Observed<readonly EtcdMember[]>): Observed<readonly EtcdMember[]> {
   if (!observed.known || observed.value.some(({ leader }) => leader === true)) return observed;
   const heir = observed.value.find((member) => !member.learner && member.healthy);

@@ -69,11 +69,12 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);
 }
 
-/** Returns the time at which a projected step ends. It matters only where the planner compares it with other times. */
+/** Returns the end time of a simulated step. It is 0 unless the planner compares it with other times. */
 function endOf(kind: StepKind, facts: PlanFacts): number {
-  // A simulated uncordon gets the latest possible time, because the planner ignores one that ended before the removal was cancelled.
+  // A simulated uncordon gets the latest possible end time, because the planner ignores an uncordon that ended before the Machine's removal
+  // was taken back.
   if (kind === 'UncordonNode') return Number.MAX_SAFE_INTEGER;
-  // An upgrade in place needs a real time, because the expiry of the Machine's renewed certificates is calculated from it.
+  // A simulated in-place upgrade needs a real end time, because the expiry of the Machine's renewed certificates is calculated from it.
   return kind === 'UpgradeMachine' ? facts.nodes.at : 0;
 }
 
@@ -94,8 +95,7 @@ function waitingOf({ identity }: ClusterState, { action, waiting, reasons }: Ste
 /** Names new Machines "demo-cp-(new 1)" and so on, because their real names are not known yet. */
 function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = []): ClusterState {
   let uid = 0;
-  // `nameSuffix` reads the first ten digits of a UUID, so they must differ. Otherwise no second free name could be
-  // found.
+  // Varies the first ten digits of each fake UUID, because `nameSuffix` reads only those and would otherwise repeat a Machine name.
   const newUid = (): string =>
     String((uid += 1))
       .padStart(10, '0')

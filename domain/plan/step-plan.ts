@@ -75,12 +75,12 @@ export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan 
   return { action: 'wait', start: [], waiting, reasons: [reason] };
 }
 
-/** Operations that replace Machines and therefore wait for a held rollout. Other operations finish without it. */
+/** Operations that roll out Machines, and so must wait while a rollout is paused or unapproved. Other operations finish regardless. */
 const rollingOut: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
 
 /**
- * True if the operation may finish although it has waits, because they are all for rollouts that are not its own work: rollouts that wait
- * for a person, or that another operation will carry out.
+ * True if the operation may finish because it waits only for rollouts that are not its own work: rollouts that wait for a person, or that
+ * another operation will carry out.
  */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
@@ -90,8 +90,8 @@ function isLeftToOthers(state: ClusterState, operation: Operation, waiting: read
 
 function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: name, role, turn }: Wait): boolean {
   if (turn !== true || role === undefined) return false;
-  // If no operation changes the control plane, its rollout is held. The operation that resumes it also continues the
-  // pools that wait for it.
+  // If no operation changes the control plane, the control plane's rollout is on hold. The operation that later resumes it also rolls out
+  // the waiting MachineDeployments.
   if (operationOfOwner(state, ownerOfControlPlane(state.desired)) === undefined) return true;
   return unfinishedOperations(state).some(
     (operation) => operation.id !== current && isRollingOut(operation) && touchesOwner(operation.scope, { role, name }),
@@ -99,8 +99,8 @@ function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: na
 }
 
 /**
- * True if the operation carries out a rollout. A `replace` does if its scope is wider than single Machines, because it has then taken the
- * place of a stopped rollout.
+ * True if the operation carries out a rollout. That includes a `replace` whose scope is wider than single Machines, because it has
+ * superseded a stopped rollout.
  */
 function isRollingOut({ verb, scope }: Operation): boolean {
   return rollingOut.includes(verb) || (verb === 'replace' && scope?.every(({ machine }) => machine !== undefined) !== true);

@@ -21,7 +21,7 @@ export function planWorkerLanes(state: ClusterState, operation: Operation, facts
     ...state.desired.machineDeployments.map(({ name }) => name),
     ...state.machines.filter(({ role }) => role === 'worker').map(({ owner }) => owner),
   ]);
-  // During a recovery the API server does not answer, so no Node can be drained or checked.
+  // Plans no worker removals during a recovery, because no API server answers to drain or check their Nodes.
   if (isRecovering(state)) return [planJoins(state)];
   return [
     planJoins(state),

@@ -112,10 +112,11 @@ function recordFact(state: ClusterState, step: Step): ClusterState {
   if (step.kind === 'RestoreControlPlane') return recordServing(state, step);
   if (step.kind === 'EnsureInfrastructure') return { ...state, infrastructureReady: true };
   if (step.kind === 'UncordonNode') return recordUncordoned(state, step.machine);
-  // The add-ons count as installed only if the manifest has not changed them while the step ran. Steps that an older release began have no
-  // hash and always count.
+  // The add-ons count as installed only if the manifest has not changed them while the step ran. A step started by an older release has no
+  // hash of the add-ons to compare, so its result is accepted.
   if (step.kind === 'InstallAddons') return { ...state, addonsReady: [undefined, addonsHash(state.desired)].includes(step.brings) };
-  // The Machine is forgotten only now that its etcd member, Node and infrastructure are gone, so that its address is not reused earlier.
+  // Drops the Machine from the state only after its etcd member, Node and infrastructure are gone, so that its address is not reused too
+  // early.
   if (step.kind === 'RemoveMachine') return { ...state, machines: state.machines.filter(({ name }) => name !== step.machine) };
   return recordPublished(state, step);
 }

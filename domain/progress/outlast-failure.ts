@@ -20,10 +20,8 @@ export const passingErrors: readonly string[] = [
 ];
 
 /**
- * Whether a phase of a step waits for a lost connection to return.
- * `full`: it waits.
- * `whileItRuns`: it waits unless the Machine is stopped or gone, in which case the step creates the Machine again.
- * `none`: it does not wait, because the step has an alternative.
+ * Whether a step's phase waits for a lost connection to return. `full`: it waits. `whileItRuns`: it waits only while the Machine runs; the
+ * step recreates a Machine that is stopped or gone. `none`: it fails at once, because the step has a fallback.
  */
 export type Patience = 'full' | 'whileItRuns' | 'none';
 

@@ -24,9 +24,8 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
     kind: planned.kind,
     ...defined({ machine: planned.machine, member: planned.member, brings: planned.brings, runsIn: planned.runsIn }),
     operation: operation.id,
-    // The generation must be higher than all earlier ones, because Machines refuse an older one. After an adoption or
-    // in a later operation the earlier steps may be unknown. The state's version is high enough then, because each
-    // start has increased it.
+    // A Machine refuses commands of an older generation, so the new one must exceed all earlier ones. After an adoption or in a later
+    // operation the state may lack the earlier steps; its version is then high enough, because every start of a step increases it.
     generation: Math.max(...earlier.map(({ generation }) => generation + 1), state.operationCount > 1 ? state.version : 1),
     reasons: planned.reasons,
     state: 'Running',

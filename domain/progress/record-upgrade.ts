@@ -33,7 +33,7 @@ export function recordUpgradeEnded(
       const { etcd: _before, ...upgraded } = unmarked;
       return { ...upgraded, version: upgrading.version, template: upgrading.template, upgradedAt: now };
     }
-    // A terminated step reports no phases, so kubeadm may have run in it.
+    // A terminated upgrade step reports no phases, so assume that it has run kubeadm.
     const mayHaveRun = phases.length === 0 || phases.some(({ name }) => name === upgradePartNames.node);
     if (mayHaveRun || upgrading.again === true) return machine;
     // If the uncordon failed, `takenBack` makes the planner start an UncordonNode step.

@@ -36,7 +36,10 @@ function isPatchWanted(state: ClusterState, { machine }: Step): boolean {
   return patch?.phase === 'Running' && machinesToPatch(state, patch).some(({ name }) => name === machine);
 }
 
-/** True if a removal waits with a time limit that the manifest has changed since. The planner starts it again with the new one. */
+/**
+ * True if a Machine's removal waits for Pods or volumes with a timeout that the manifest has changed since. The planner then restarts the
+ * removal with the new timeout.
+ */
 function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): boolean {
   if (longWait === undefined) return false;
   const machine = state.machines.find((each) => each.name === name);
@@ -56,8 +59,8 @@ function upgradesInVain(state: ClusterState, { kind, machine: name }: Step): boo
 const toBecomeNode: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'PrepareControlPlane', 'JoinControlPlane'];
 
 /**
- * True if the step's Machine is to be removed and the step is a restart, or a join that the Machine's remediation has given
- * up. Other joins are allowed to end.
+ * True if the step is pointless because its Machine is to be removed: a restart, or a join that a remediation has given up on. Other joins
+ * may finish.
  */
 function isInVain(state: ClusterState, { kind, machine = '' }: Step): boolean {
   const isStopped = kind === 'RestartMachine' || (toBecomeNode.includes(kind) && isGivenUp(state, machine));

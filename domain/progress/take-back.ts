@@ -29,10 +29,7 @@ export function rememberWhereFrom(machines: readonly Machine[], name: string | u
   });
 }
 
-/**
- * Makes a Machine's removal final if its step ended early but after more than cordon, drain and checks, or reported no phases. The Machine
- * can then no longer return to service.
- */
+/** Makes a Machine's removal irreversible if its step stopped after going beyond cordon, drain and checks, or reported no phases. */
 export function forgetIfTooFar(machines: readonly Machine[], step: Step, { phases }: StepReport): readonly Machine[] {
   const isHarmless = phases.length > 0 && phases.every(({ name }) => harmless.includes(name));
   if (step.kind !== 'RemoveMachine' || isHarmless) return machines;
@@ -59,8 +56,8 @@ export function sortRemovals(state: ClusterState, { scope }: Pick<Operation, 'sc
 }
 
 /**
- * Takes removals back. The Machines count towards the replicas again at once, and an UncordonNode step makes their
- * Nodes schedulable. Removals that have gone too far continue.
+ * Returns Machines in Deleting to service, unless their removal is already irreversible. They count towards the replicas again at once, and
+ * an UncordonNode step makes their Nodes schedulable.
  */
 export function takeBack(
   machines: readonly Machine[],
@@ -102,7 +99,7 @@ export function keepMachine(state: ClusterState, name: string, now: number): Clu
  * Node first, so the step may run again in the next operation.
  */
 export function planUncordons(state: ClusterState): readonly PlannedStep[] {
-  // During a recovery no API server answers.
+  // Plans no uncordons during a recovery, because no API server answers.
   if (isRecovering(state)) return [];
   const isDone = ({ name, phaseSince }: Machine): boolean =>
     state.steps.some(
@@ -122,7 +119,8 @@ export function isBeingUncordoned(state: ClusterState, { kind, machine }: Planne
 }
 
 /**
- * Clears a Machine's marks `takenBack` and `madeInVain` when an operation ends. They affect which Machine is removed first only until then.
+ * Clears a Machine's flags `takenBack` and `madeInVain` when an operation ends, because they rank Machines for removal only during that
+ * operation.
  */
 export function settleAborted(machine: Machine): Machine {
   const { takenBack, madeInVain, ...rest } = machine;

@@ -27,8 +27,8 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   /** True if the Machine does not have the desired version or template. */
   readonly outdated?: boolean;
   /**
-   * True for a Machine of the older minor version while the rollout is held. Once the last of them is removed, the
-   * control plane cannot return to that version.
+   * True for a Machine of the older Kubernetes minor version while the rollout is held. Once the last such Machine is removed, the control
+   * plane cannot return to that version.
    */
   readonly wayBack?: boolean;
   /**
@@ -45,7 +45,7 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   readonly conditions: readonly Condition[];
 };
 
-/** A change of etcd's membership that a running step is making. A restart of an API server is not one. */
+/** A change of etcd's membership that a running step is making. Restarts of an API server do not count. */
 export type ChangeInFlight = { readonly machine: string; readonly change: 'add' | 'remove' };
 
 /** Input of all quorum checks, as one plain JSON value: the control-plane Machines, etcd's members and running membership changes. */
@@ -78,8 +78,8 @@ export function componentOf(machine: ControlPlaneMachine, type: ComponentConditi
 }
 
 /**
- * True if all components of the Machine are healthy. Its controllers use its own API server, which uses its own etcd
- * member.
+ * True if all control-plane components of the Machine are healthy. All are needed, because its controllers use the local API server, which
+ * uses the local etcd member.
  */
 export function isOperational(machine: ControlPlaneMachine): boolean {
   return machine.gone !== true && componentConditions.every((type) => componentOf(machine, type).status === 'True');

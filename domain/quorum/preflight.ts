@@ -69,7 +69,7 @@ function checksFor(view: ControlPlaneView, request: PreflightRequest): readonly 
 function scaleUpChecks(view: ControlPlaneView, machine: ControlPlaneMachine | undefined, isMissed: boolean): readonly Condition[] {
   const joined = view.machines.filter((other) => hasJoined(other) && other.name !== machine?.name);
   const settled = joined.filter(({ phase }) => phase === 'Running');
-  // The joining Machine's own member may be listed already, but not started.
+  // etcd may already list the joining Machine's own member as not started, so the checks leave that member out.
   const isOwn = (member: EtcdMember): boolean => machine !== undefined && isMemberOf(member, machine);
   return [
     certificatesAvailable(view),
@@ -107,7 +107,7 @@ function scaleDownChecks(view: ControlPlaneView, machine: ControlPlaneMachine): 
 }
 
 function upgradeChecks(view: ControlPlaneView, machine: ControlPlaneMachine): readonly Condition[] {
-  // An upgrade that has stopped halfway may be the reason why its own Machine is unhealthy.
+  // Ignores the health of the Machine to upgrade if its last upgrade stopped halfway, because that may be why it is unhealthy.
   const needed = view.machines.filter((other) => hasJoined(other) && (other.name !== machine.name || other.halfUpgraded !== true));
   return [
     noMachineDeleting(view),
@@ -126,7 +126,7 @@ function remediationChecks(view: ControlPlaneView, machine: ControlPlaneMachine)
   ];
 }
 
-/** Checks that etcd's member list is known and that etcd has its majority. If both hold, also runs the checks in `more`. */
+/** Checks that etcd's member list is known and that etcd has its majority. Only if both hold, runs the caller's further checks. */
 function etcdChecks(view: ControlPlaneView, more: (members: readonly EtcdMember[]) => readonly Condition[]): readonly Condition[] {
   const known = etcdMembersKnown(view);
   if (!view.etcd.known || known.status !== 'True') return [known];

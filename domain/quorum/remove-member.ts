@@ -30,9 +30,8 @@ export type MemberRemoval =
   | { readonly action: 'refuse'; readonly reasons: readonly string[] };
 
 /**
- * Decides whether a Machine's member may be removed now. `expected` has the IDs of the members from when the removal
- * was planned. If the current list differs, the removal is refused, because the plan is outdated or the membership is
- * also changed outside of Slipway.
+ * Decides whether a Machine's etcd member may be removed now. Refuses if the member IDs differ from `expected`, the list from when the
+ * removal was planned: either the plan is outdated, or the membership was changed outside of Slipway.
  */
 export function decideMemberRemoval(
   members: readonly EtcdMember[],

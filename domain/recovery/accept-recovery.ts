@@ -14,7 +14,7 @@ type ChangeRequest = { readonly actor: string; readonly reason?: string; readonl
 /** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
 export type Restorable = Recovery['backup'] & {
   readonly desired: DesiredCluster;
-  /** True if no Node had been Ready when the backup was taken. The network add-on may then be missing in it. */
+  /** True if no Node had been Ready when the backup was taken. The etcd snapshot may then lack the network add-on. */
   readonly beforeAddons?: true;
 };
 
@@ -32,7 +32,7 @@ export function acceptRecovery(state: ClusterState, restorable: Restorable, chan
     desired,
     revision: state.revision + 1,
     published: wantedPublished(desired, { version: kubernetesVersion }),
-    // The snapshot contains the add-ons, unless it was taken before they were installed.
+    // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     machines: state.machines.map((machine) => (lost.includes(machine.name) ? putOut(machine, changeRequest) : machine)),
     recovery: { backup: { id, createdAt, kubernetesVersion }, acceptedAt: changeRequest.now, lost },

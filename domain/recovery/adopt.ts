@@ -46,7 +46,7 @@ export function adoptedState(
     phase: 'Provisioning',
     ...defined({ allocation: found.allocation }),
     infrastructureReady: found.infrastructurePresent,
-    // The network add-on is applied again. This changes nothing if it exists.
+    // Makes the adopted cluster apply the network add-on again, which is harmless if it is installed.
     addonsReady: false,
     machines: found.machines.map((machine) => ({ ...withoutReturn(machine), phase: observedPhase(found, machine) })),
     operations: [],
@@ -67,7 +67,7 @@ function observedPhase(found: AdoptableCluster, machine: Machine): MachinePhase 
   if (found.nodes.includes(machine.name)) return 'Running';
   if (mayHaveJoined(machine)) return machine.phase;
   if (!found.provisioned.includes(machine.name)) return 'Pending';
-  // The Machine may have become the cluster's first control plane meanwhile. It keeps its phase, so that no other
-  // Machine initializes the cluster again.
+  // A Bootstrapping Machine may have finished kubeadm init meanwhile. It keeps its phase, so that no other Machine initializes the cluster
+  // again.
   return machine.phase === 'Bootstrapping' ? 'Bootstrapping' : 'Provisioned';
 }

@@ -17,15 +17,15 @@ export type CheckedSource = {
   readonly source: {
     /** Address of the API of the cluster in the backup, for example "https://172.30.4.2:6443". */
     readonly endpoint: string;
-    /** Address at which its provider host reached the API, for example "127.0.0.1:22000". */
+    /** Address at which the provider host reached the backed-up cluster's API, for example "127.0.0.1:22000". */
     readonly hostAddress: string;
-    /** PEM certificate of the authority that signed its API server's certificate. */
+    /** PEM certificate of the authority that signed the backed-up cluster's API server certificate. */
     readonly caCertificate: string;
     /** State of the backed-up cluster's workflow in this installation; 'unknown' if there is no such workflow. */
     readonly standing: 'unknown' | 'managed' | 'recovering';
   };
   /** Provider host for the new cluster. */
   readonly host: string;
-  /** Why the name of the new cluster is not available. Undefined: it is. */
+  /** Why the name of the new cluster is not available. Undefined: the name is free. */
   readonly taken?: string;
 };

@@ -7,7 +7,7 @@ import type { Sayings } from '../state/standing.ts';
 import { hasJoined, type Machine, type MachineRole } from '../state/machine.ts';
 import { withoutReturn } from '../progress/take-back.ts';
 
-/** A Machine as found in its infrastructure. */
+/** A Machine as its provider lists it, without the help of the store. */
 export type FoundMachine = SshReach &
   Pick<Machine, 'name' | 'uid' | 'owner' | 'version' | 'address' | 'failureDomain'> & { readonly role: MachineRole };
 
@@ -32,8 +32,8 @@ export type LostCluster = {
 };
 
 /**
- * Added to the record's version when a lost cluster is recovered. Commands on Machines are numbered by this version,
- * and numbers used after the backup must not be used again.
+ * Added to the state's version when a lost cluster is recovered. Commands on Machines are numbered by that version, and the jump skips the
+ * numbers that were used after the backup.
  */
 export const versionsAhead = 100_000;
 

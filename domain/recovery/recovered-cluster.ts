@@ -16,12 +16,12 @@ import type { CommandedSchedule, PatchSchedule } from '../state/schedules.ts';
  */
 export function recoveredCluster(request: {
   readonly placement: ClusterPlacement;
-  /** `desired` is the specification of the new cluster, with references to secrets in its own store. */
+  /** The backup to restore. Its `desired` is the new cluster's specification, with references to secrets in the new cluster's store. */
   readonly restorable: Restorable;
   readonly from: RecoverySource;
   /**
-   * Schedules that CLI commands had set on the backed-up cluster. Other settings made by commands are not taken over, because they concern
-   * that cluster's Machines.
+   * Schedules that CLI commands had set on the backed-up cluster. The new cluster inherits no other settings made by commands, because
+   * those concern the old cluster's Machines.
    */
   readonly backupSchedule?: CommandedSchedule;
   readonly patchSchedule?: PatchSchedule;
@@ -34,7 +34,7 @@ export function recoveredCluster(request: {
     ...newCluster({ placement, desired, now: changeRequest.now }),
     ...defined({ backupSchedule }),
     ...(patchSchedule === undefined ? {} : { patchSchedule: { ...patchSchedule, nextAt: findNextTime(patchSchedule, changeRequest.now) } }),
-    // The snapshot contains the add-ons, unless it was taken before they were installed.
+    // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     recovery: { backup: { id, createdAt, kubernetesVersion }, from, acceptedAt: changeRequest.now, lost: [], stopped: true },
   };

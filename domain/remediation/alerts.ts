@@ -15,9 +15,8 @@ const lagMs = 60_000;
 const sayNotReady: readonly Signal[] = ['alert/KubeNodeNotReady', 'alert/KubeNodeUnreachable'];
 
 /**
- * Returns the alerts that Slipway acts on. An alert that began before its Machine was remediated or returned to service
- * is ignored, because it may continue for minutes after its cause has ended. This does not apply to alerts whose rule
- * asks for more than a restart.
+ * Returns the alerts that Slipway acts on. Ignores an alert that began before its Machine returned to service, because alerts may fire for
+ * minutes after their cause has ended. Likewise ignores one from before a remediation ended, unless its rule asks for more than a restart.
  */
 export function currentAlerts(
   state: Pick<ClusterState, 'alerts' | 'machines' | 'desired' | 'remediations' | 'health'>,

@@ -71,7 +71,7 @@ export function decideRemediation(
   const hold = findHold(state, { machine, signal: signal.signal, rung, asked }, now);
   const reasons = [signal.message, ...(first.restart === undefined ? [] : [describeRestart(first.restart)])];
   if (hold === undefined) return { action: rung, signal, reasons };
-  // The Machine is stopped again after a restart and cannot be replaced now. Starting it once more does no harm.
+  // Starts a Machine that has stopped again after a restart, because its replacement has to wait and another start does no harm.
   const isOffAgain = signal.signal === 'MachineStopped' && first.restart !== undefined && first.restart.notHelped === undefined;
   return isOffAgain ? { action: 'restart', signal, reasons } : { action: 'wait', ...hold };
 }
@@ -134,7 +134,7 @@ function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
   };
 }
 
-/** Returns the Machine's last restart, if it is so recent that another one would not help. */
+/** Returns the Machine's last restart if it is recent enough that a new failure calls for a replacement instead. */
 function lastRestart(own: readonly Remediation[], now: number): Restart | undefined {
   return own.flatMap(({ tried }) => tried.filter(({ rung, endedAt = 0 }) => rung === 'restart' && endedAt > now - againMs)).at(-1);
 }
@@ -176,7 +176,7 @@ export function mayRemediate(state: ClusterState): boolean {
 /** Operations that concern the whole cluster. No remediations start while one of them is running. */
 const wholeCluster: readonly string[] = ['create', 'adopt', 'recover', 'delete'];
 
-/** True if an unhealthy Machine stays so until a person acts. */
+/** True if Slipway will not remediate this unhealthy Machine until a person acts. */
 export function needsPerson(state: ClusterState, name: string, now: number): boolean {
   if (state.paused !== undefined) return true;
   const machine = state.machines.find((each) => each.name === name);

@@ -106,7 +106,7 @@ function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): Hold 
  * replacement of the first votes, because etcd needs all others until then.
  */
 function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted): Hold | undefined {
-  // A dead etcd member must be removed before another can join. Waiting for other joins would therefore never end.
+  // The remediation of a dead control plane does not wait for other joins, because no etcd member can join until the dead one is removed.
   const isDown = isGone(signal) || (rung !== 'restart' && (signal === 'MachineStopped' || signal === 'APIServerDown'));
   if (machine.role !== 'control-plane' || isDown) return undefined;
   const controlPlanes = state.machines.filter(({ role }) => role === 'control-plane');
@@ -166,8 +166,8 @@ function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted):
 }
 
 /**
- * Returns the number of Machines that count against the limit on unhealthy Machines. For a restart, which removes no Machine, those that
- * are joining or being removed do not count, unless the limit comes from a manifest.
+ * Returns the number of Machines that count against a limit on unhealthy Machines. A restart removes no Machine, so for a restart the
+ * built-in limit ignores Machines that are joining or being removed.
  */
 function countAgainst({ isFromManifest, sick, unhealthy }: UnhealthyLimit, rung: RemediationAction): number {
   return rung === 'restart' && !isFromManifest ? sick : unhealthy;
@@ -223,8 +223,9 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
 }
 
 /**
- * Returns the running remediations of other Machines of the same control plane or MachineDeployment. For a Machine that has never been
- * Ready, leaves out remediations whose Machine is already removed: these wait for their replacement to be Ready, so both would deadlock.
+ * Returns the running remediations of other Machines of the same control plane or MachineDeployment. If this Machine has never been Ready,
+ * leaves out remediations whose Machine is already removed: they may be waiting for this Machine as their replacement, which would
+ * deadlock.
  */
 function remediationsBeside(state: ClusterState, machine: Machine): readonly Remediation[] {
   const isThere = (other: string): boolean => state.machines.some((each) => each.name === other);
@@ -234,7 +235,7 @@ function remediationsBeside(state: ClusterState, machine: Machine): readonly Rem
   );
 }
 
-/** Holds another replacement if several successive replacements have failed. */
+/** Delays or stops the replacement of a Machine if several replacements in a row have failed before it. */
 function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number): Hold | undefined {
   if (rung === 'restart') return undefined;
   const owner = ownerOf(machine);

@@ -47,7 +47,7 @@ function forgetOldest(state: ClusterState): ClusterState {
   return { ...state, remediations: all.filter((each) => isUnderWay(each) || kept.has(each)) };
 }
 
-/** Ends a remediation as Recovered, and removes its Machine's signals. If they still hold, the health watch reports them again. */
+/** Ends a remediation as Recovered and clears its Machine's health signals. The health watch reports any that persist again. */
 export function recordRecovered(state: ClusterState, remediation: Remediation, now: number): ClusterState {
   return endRemediation(forgetSignals(state, remediation.machine), remediation, { outcome: 'Recovered', now });
 }

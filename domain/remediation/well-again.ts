@@ -16,9 +16,9 @@ const ofReadiness: readonly Signal[] = [
 ];
 
 /**
- * Returns the remediation that is replacing this Machine, if Slipway would cancel it once the Machine is healthy again. Slipway does not
- * cancel it if a person asked for it, if the removal is past the drain, or if the Node was deleted and has lost its labels and taints. Once
- * the drain has begun, the remediation must also be about readiness, because the drain itself may clear other signals.
+ * Returns the remediation that is replacing this Machine, if Slipway would cancel it once the Machine is healthy again. Slipway never
+ * cancels a replacement that a person asked for, that is past the drain, or whose Node was deleted with its labels and taints. During the
+ * drain it cancels only those caused by a Node that was not Ready, because the drain itself may clear other health signals.
  */
 export function revocableReplacement(state: ClusterState, name: string): Remediation | undefined {
   const remediation = remediationOf(state, name);
@@ -38,7 +38,7 @@ export function staysIfReady(state: ClusterState, name: string): boolean {
   return remediation !== undefined && isForReadiness(remediation);
 }
 
-/** True if a Machine no longer needs its replacement, because the health watch has seen it healthy since that was decided. */
+/** True if a Machine no longer needs to be replaced, because the health watch has seen it healthy since the replacement was decided. */
 export function isWellAgain(state: ClusterState, name: string): boolean {
   const decidedAt = revocableReplacement(state, name)?.tried.at(-1)?.at;
   if (decidedAt === undefined || currentAlerts(state).some(({ machine }) => machine === name)) return false;

@@ -71,8 +71,8 @@ export function planBackup(
 export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: ControlPlaneRollout): PlannedStep | undefined {
   if (state.published === undefined && outdatedControlPlanes(state).size === 0) return undefined;
   const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
-  // A running upload may write a kubeadm configuration that is outdated by now. Planning another upload keeps Machines from joining until
-  // the running one has ended.
+  // A running UploadConfig step may be writing a kubeadm configuration that is outdated by now. Planning a second upload keeps Machines
+  // from joining until the first has ended.
   const isUnderWay = runningSteps(state).some(({ kind }) => kind === 'UploadConfig');
   if (publishedBefore(state).config === config && !isUnderWay) return undefined;
   if (heldUp !== undefined && controlPlanesOf(state.machines).every(hasJoined)) return undefined;
@@ -133,8 +133,8 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
   if ((before.secretsKey ?? '0') !== secretsKey) {
     steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['running API servers can load another key'] });
   }
-  // A running join of another operation gives its Node the labels and taints from when it started. Nodes are therefore
-  // updated only after that join.
+  // Updates Nodes only after other operations' running joins have ended, because a join gives its Node the labels and taints from when it
+  // started.
   const joining = runningSteps(state).filter((step) => joins.includes(step.kind) && step.operation !== operation?.id);
   if (steps.length === 0 || joining.length === 0) return { start: steps, waiting: [] };
   const machines = joining.map(({ machine }) => machine).join(', ');
@@ -143,8 +143,8 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
 }
 
 /**
- * Returns how many control-plane Machines to keep for now: one more than `replicas` while a new Machine joins, one less
- * if maxSurge is 0 and a place has to become free, else `replicas`.
+ * Returns how many control-plane Machines to keep for now: `replicas` + 1 while a replacement joins, `replicas` - 1 if maxSurge is 0 and an
+ * old Machine must go first, else `replicas`.
  */
 export function targetReplicas(state: ClusterState, { outdated }: ControlPlaneRollout): number {
   const { replicas, rollout } = state.desired.controlPlane;
@@ -156,8 +156,8 @@ export function targetReplicas(state: ClusterState, { outdated }: ControlPlaneRo
 }
 
 /**
- * With maxSurge 0, returns true if one Machine has to go before the next is created. A Machine in Deleting keeps its
- * place until it is gone.
+ * For maxSurge 0: true if an old control-plane Machine must be removed before a new one is created. A Machine in Deleting counts until it
+ * is gone.
  */
 function mustMakeRoom(machines: readonly Machine[], replicas: number, outdated: Outdated): boolean {
   if (!machines.every(isStaying)) return machines.length >= replicas;

@@ -26,10 +26,7 @@ function mayBegin(state: ClusterState, owner: Owner): boolean {
   return state.phase === 'Provisioned' && state.paused === undefined && operationOfOwner(state, owner) === undefined;
 }
 
-/**
- * Starts the replacement of Machines if its date has passed. The actor is Slipway, because the manifest set the date
- * and no person asks now.
- */
+/** Starts a rollout if rollout.after or a certificate deadline has passed. Its actor is Slipway, because no person issued a command. */
 export function beginDue(state: ClusterState, now: number): ClusterState {
   const due = nextDue(state, now);
   if (due === undefined || due.at > now) return state;

@@ -1,7 +1,7 @@
 import { selectWorkerVictims, type DeletePolicy, type WorkerMachine } from '../scale/select-worker-victims.ts';
 import type { VictimDecision } from '../scale/failure-domains.ts';
 
-/** A worker Machine as a rolling update sees it. Machines in Deleting are not described this way; PoolGoal only counts them. */
+/** A worker Machine as input for a rolling update. Machines in Deleting are left out; `PoolGoal` has only their number. */
 export type PoolMachine = WorkerMachine & {
   readonly outdated: boolean;
   /** True if the Machine's Node has been Ready for minReadySeconds. False if that is not known. */

@@ -31,7 +31,7 @@ export function gateReasons(state: ClusterState, gate: ApprovalGate): readonly s
   return isApproved ? [] : [`waits for approval: slipway approve cluster/${state.identity.name} --gate ${gate} --reason …`];
 }
 
-/** Returns the hold-ups of the owners whose rollout waits for approval at this gate. */
+/** Returns the recorded waits of the control planes and MachineDeployments whose rollout needs approval at this gate. */
 export function waitingAt(state: ClusterState, gate: ApprovalGate): readonly HoldUp[] {
   const wanted = gateReasons(state, gate);
   return (state.holdUps ?? []).filter(({ reasons }) => reasons.some((reason) => wanted.includes(reason)));

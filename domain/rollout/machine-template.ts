@@ -29,7 +29,8 @@ export const controlPlaneTemplate = remember((controlPlane: DesiredControlPlane,
     bootstrap,
     safeguards,
   } = controlPlane;
-  // RSA-2048 was once the default and was not stored. A manifest that names it must not replace Machines.
+  // Leaves RSA-2048 out of the hash, because older releases used it as the default without storing it. Otherwise, naming it in a manifest
+  // would replace Machines.
   const clusterConfiguration = { ...others, encryptionAlgorithm: encryptionAlgorithm === 'RSA-2048' ? undefined : encryptionAlgorithm };
   return {
     version,
@@ -38,8 +39,8 @@ export const controlPlaneTemplate = remember((controlPlane: DesiredControlPlane,
 });
 
 /**
- * Returns the template of intermediate Machines with the default etcd version. They join before Machines with a newer
- * etcd.
+ * Returns the template of intermediate control-plane Machines, which bring etcd to a safe patch release before a newer etcd joins. They run
+ * the default etcd of their Kubernetes version.
  */
 export const olderEtcdTemplate = remember((controlPlane: DesiredControlPlane, version: string): MachineTemplate => {
   return { ...controlPlaneTemplate(withoutEtcdTag(controlPlane), version), olderEtcd: true };

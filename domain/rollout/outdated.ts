@@ -27,7 +27,7 @@ function templateReasons(machine: Machine, { template, infrastructure }: Outdate
   if (machine.version !== template.version) return [`version ${machine.version} → ${template.version}`];
   if (machine.upgrading !== undefined) return [`its upgrade to ${machine.upgrading.version} has begun`];
   if (machine.template === undefined) {
-    // The record is from a version without template hashes, so only the infrastructure can be compared.
+    // Older Slipway versions recorded no template hash for a Machine, so only its infrastructure can be compared.
     return canonicalHash(machine.infrastructure) === canonicalHash(infrastructure) ? [] : ['its infrastructure template has changed'];
   }
   return machine.template === template.hash ? [] : [`template ${machine.template} → ${template.hash}`];

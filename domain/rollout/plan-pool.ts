@@ -21,7 +21,6 @@ import { laterReasons, turnReasons, type Outdated } from './rollout-turn.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
 
 type Pool = {
-  /** Operation that the rollout belongs to. */
   readonly operation: Operation;
   readonly deployment: DesiredMachineDeployment;
   /** Machines of the pool that are not being removed. */

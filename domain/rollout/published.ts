@@ -6,9 +6,7 @@ import type { MachineTemplate } from './machine-template.ts';
 import type { Published } from '../state/published-hashes.ts';
 import { remember } from '../state/once.ts';
 
-/**
- * Returns the hashes of the kubeadm configuration and add-ons that the cluster should have for the next control-plane Machines' version.
- */
+/** Returns the hashes of the kubeadm configuration and add-ons that the cluster needs for control-plane Machines of the given version. */
 export function wantedPublished(
   desired: DesiredCluster,
   { version, olderEtcd }: Pick<MachineTemplate, 'version' | 'olderEtcd'>,
@@ -30,7 +28,7 @@ const publishedOf = remember(({ controlPlane, machineDeployments, remediation }:
   };
 });
 
-/** Returns a hash of what the step InstallAddons applies and a manifest may change later. */
+/** Returns a hash of the settings that the InstallAddons step applies and that a later manifest may change. */
 export function addonsHash({ resourceSets, controlPlane }: DesiredCluster): string {
   return canonicalHash({ resourceSets, networkPolicies: controlPlane.safeguards?.networkPolicies });
 }

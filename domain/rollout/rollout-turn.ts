@@ -12,7 +12,7 @@ import { oldestServing, wantedTemplates, type WantedTemplates } from './wanted-t
 import { isOlder } from '../version/oldest-version.ts';
 import { ownerOfControlPlane, machinesOf } from '../state/owner.ts';
 
-/** Machines of one owner that have to be replaced. Maps their names to the reasons. */
+/** Reasons for replacement, by name, for the outdated Machines of one control plane or MachineDeployment. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
 
 export function outdatedControlPlanes(state: ClusterState): Outdated {
@@ -66,8 +66,8 @@ export function etcdReasons({ etcd }: Machine, { olderEtcd }: MachineTemplate): 
 export function turnReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
   if (goesBesidePaused(state, deployment)) return [];
   const { version, olderEtcd } = wantedTemplates(state).controlPlane;
-  // Workers also wait between two steps of the control plane's upgrade, and while its last old Machine is being removed, although no
-  // control-plane Machine looks outdated then. Otherwise they would get an intermediate version and be replaced twice.
+  // Workers also wait between two minor versions of the control plane's upgrade, and while its last old Machine is being removed, although
+  // no control-plane Machine looks outdated then. Otherwise they would get an intermediate version and be replaced twice.
   const isOnTheWay = olderEtcd === true || (oldestServing(state.machines) ?? version) !== version;
   return isOnTheWay || outdatedControlPlanes(state).size > 0 ? [controlPlaneFirst(state)] : [];
 }

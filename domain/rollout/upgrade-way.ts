@@ -43,7 +43,7 @@ export function planUpgrade(state: ClusterState, machine: Machine): PlannedStep 
   return way?.action === 'upgrade' ? { kind: 'UpgradeMachine', machine: machine.name, upgrade: way.to, reasons: way.reasons } : undefined;
 }
 
-/** Returns why a replacement is not an option for this Machine. Undefined: it is one. */
+/** Returns why this Machine has to be upgraded in place instead of replaced. Undefined: nothing requires that. */
 function whyInPlace({ desired, rollouts }: ClusterState, machine: Machine): string | undefined {
   if (whyIrreplaceable(desired, machine) !== undefined) {
     return hasGeneratedName(machine) ? "its address is the cluster's endpoint" : undefined;
@@ -107,8 +107,8 @@ export function needsHostCount(state: ClusterState, owner: Owner): boolean {
 }
 
 /**
- * Records which owners are upgraded in place. This is decided once for a rollout, because the rollout itself takes and
- * frees hosts, and the plan must stay true.
+ * Records which control planes and MachineDeployments are upgraded in place. Decides only once per rollout, because the rollout itself
+ * takes and frees hosts, and a later decision could contradict the plan.
  */
 export function recordUpgradeWays(state: ClusterState, free: Observed<FreeHosts> | undefined): ClusterState {
   if (free?.known !== true) return state;
@@ -117,15 +117,15 @@ export function recordUpgradeWays(state: ClusterState, free: Observed<FreeHosts>
     const count = free.value[describeOwner(owner)];
     return count === undefined ? [] : [{ owner, spare: count + surplusBeside(state, owner) }];
   });
-  // The manifest may have changed while the hosts were counted.
+  // Records nothing if an owner's free hosts were not counted, which happens if the manifest changed during the count.
   if (owners.length === 0 || counted.length < owners.length) return state;
   const inPlace = counted.filter(({ spare }) => spare <= 0).map(({ owner }) => describeOwner(owner));
   return bump({ ...state, rollouts: { ...state.rollouts, ways: { rollout: rolloutId(state.desired), inPlace } } });
 }
 
 /**
- * Returns how many hosts become free once all owners that draw on the same hosts as `owner` have their desired replicas. Negative: they
- * need that many more.
+ * Returns how many hosts become free once `owner` and the owners that share its hosts have their desired replicas. Negative: they need that
+ * many more.
  */
 function surplusBeside({ desired, machines }: ClusterState, owner: Owner): number {
   const rivals = ownersIn(desired).filter((other) => hostsOf(desired, other) === hostsOf(desired, owner));

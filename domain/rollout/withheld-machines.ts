@@ -20,7 +20,7 @@ export function withheldMachines(
   { verb }: Pick<Operation, 'verb'>,
   { isBlind }: { readonly isBlind: boolean },
 ): ReadonlySet<string> {
-  // A cluster that is being created has no outdated Machines and needs no facts.
+  // A create holds back no Machines, because a new cluster has no outdated ones.
   if (verb === 'create') return new Set();
   const { outdated } = controlPlaneRollout(state);
   const joined = joinedControlPlanes(state.machines);

@@ -17,7 +17,7 @@ export type ControlPlaneGoal = {
   readonly failureDomains: readonly string[];
 };
 
-/** A control-plane step that does not change etcd's membership and may therefore run beside other steps. */
+/** A step on a control-plane Machine that does not change etcd's membership and may therefore run in parallel with other steps. */
 export type FreeStep =
   /** Runs the part of a join that does not change etcd's membership. */
   | { readonly action: 'prepare'; readonly machine: string; readonly reasons: readonly string[] }

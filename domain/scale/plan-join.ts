@@ -30,8 +30,8 @@ export function planJoin(view: ControlPlaneView, sorted: Sorted, replicas: numbe
 }
 
 /**
- * True for a broken Machine that is to be removed. It keeps its vote until the new Machine has joined, so its health
- * must not stop that join.
+ * True for a broken control-plane Machine that is to be removed. Its etcd member stays until the replacement has joined, so its bad health
+ * must not block that join.
  */
 function isToBeReplaced(machine: ControlPlaneMachine): boolean {
   return machine.deletion !== undefined && isBroken(machine);

@@ -84,9 +84,8 @@ export function isBroken(machine: ControlPlaneMachine): boolean {
 }
 
 /**
- * Plans the removal of a learner that blocks the removal of a voter. No voter may be removed beside a learner, and
- * while that voter is lost the learner cannot be promoted. Its Machine joins again later. Undefined: there is no
- * learner.
+ * Plans the removal of an etcd learner that blocks the removal of a lost voter: no voter may be removed while there is a learner, and the
+ * learner cannot be promoted while that voter is down. The learner's Machine joins again later. Undefined: there is no learner.
  */
 export function removeLearner(members: readonly EtcdMember[], first: string): QuorumStep | undefined {
   const learner = members.find((member) => member.learner);

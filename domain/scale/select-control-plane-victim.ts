@@ -48,8 +48,8 @@ export function selectControlPlaneVictim(
 }
 
 /**
- * Keeps the last Machine of the older minor version while the rollout is held. Its removal would make a return to that
- * version impossible, and a scale must not decide that.
+ * Excludes the last Machine of the older minor version from removal while the rollout is held, because a scale-down must not make a return
+ * to that version impossible.
  */
 function withoutLastWayBack(candidates: readonly ControlPlaneMachine[]): readonly ControlPlaneMachine[] {
   const [last, ...others] = candidates.filter(({ wayBack }) => wayBack === true);

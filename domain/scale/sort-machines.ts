@@ -16,7 +16,7 @@ export type Sorted = {
    * outdated before they joined.
    */
   readonly leaving: readonly ControlPlaneMachine[];
-  /** Machines that count towards the replicas. */
+  /** Control-plane Machines that stay and count towards the replicas. */
   readonly staying: readonly ControlPlaneMachine[];
   /** Machines beyond the desired number, with the reason why each was selected. */
   readonly surplus: readonly VictimDecision<ControlPlaneMachine>[];
@@ -30,7 +30,8 @@ export function sortMachines(view: ControlPlaneView, goal: ControlPlaneGoal): So
   const leaving = live.filter(isLeaving).toSorted(byAge);
   const candidates = live.filter((machine) => !isLeaving(machine));
   const count = candidates.length - (goal.target ?? goal.replicas);
-  // If there are enough outdated Machines, the surplus is chosen among them only. A new Machine that is not healthy yet must stay.
+  // Picks surplus Machines only among the outdated ones if there are enough, so that a new Machine is not removed for not being healthy
+  // yet.
   const outdated = candidates.filter((machine) => machine.outdated === true);
   const surplus = selectControlPlaneVictims(view, {
     candidates: outdated.length >= count ? outdated : candidates,
@@ -43,8 +44,8 @@ export function sortMachines(view: ControlPlaneView, goal: ControlPlaneGoal): So
 }
 
 /**
- * Sorts Machines by their turn to join. One with an etcd member comes first, because its learner blocks all others.
- * Then follow Machines whose join has started, prepared Machines, and the oldest.
+ * Sorts control-plane Machines in the order in which they join: one with an etcd member first, because its learner blocks all others; then
+ * those whose join has started; then prepared ones; then the rest. Ties go to the oldest.
  */
 function inTurn(view: ControlPlaneView, staying: readonly ControlPlaneMachine[]): readonly ControlPlaneMachine[] {
   const rank = (machine: ControlPlaneMachine): number =>

@@ -40,7 +40,7 @@ export function isAvailable(
   return phase === 'Running' && upgrading === undefined && node !== undefined && isReadyLongEnough(node, since.pool, since.seenAt);
 }
 
-/** The pool with its minReadySeconds. Undefined for a control plane, which has no such setting. */
+/** A MachineDeployment's minReadySeconds. Undefined for a control plane, which has no such setting. */
 type Pool = Pick<DesiredMachineDeployment, 'minReadySeconds'> | undefined;
 
 /** True if the Node had been Ready for minReadySeconds at `seenAt` (epoch milliseconds). */

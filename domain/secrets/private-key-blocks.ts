@@ -4,7 +4,7 @@ const REMOVED = '[removed: private key]';
 const BEGIN = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----/;
 const END = /-----END [A-Z0-9 ]*PRIVATE KEY-----/;
 
-/** Match the body of a key that is written on one line, with escaped line ends. */
+/** Patterns for the base64 body of a private key that is written on one line, with escaped line ends. */
 const BODY_BEFORE = /(?<![A-Za-z0-9+/= ])(?:\\+[nr]|[A-Za-z0-9+/= ])+$/;
 const BODY_AFTER = /^(?:\\+[nr]|[A-Za-z0-9+/= ])+/;
 
@@ -46,7 +46,7 @@ export function createPrivateKeyFilter(): (line: string) => string | undefined {
       return `${before}${REMOVED}${filter(after) ?? ''}`;
     }
     const rest = after.replace(BODY_AFTER, '');
-    // If other text follows the key's characters, as in JSON with escaped line ends, the block was truncated and ends here.
+    // If other text follows the base64 on this line, as in JSON with escaped line ends, the private key was truncated and ends there.
     inside = rest === '';
     return `${before}${REMOVED}${rest}`;
   };
@@ -60,7 +60,7 @@ export function removePrivateKeys(text: string): string {
   const kept: string[] = [];
   for (const line of text.split('\n')) {
     if (END.test(line) && !BEGIN.test(line)) {
-      // The BEGIN line is missing, so the base64 lines before this one are the key's body and are removed too.
+      // This END line of a private key has no BEGIN line, so the preceding base64 lines are the key's body and are removed too.
       while (kept.length > 0 && /^\s*[A-Za-z0-9+/=]+\s*$/.test(kept.at(-1) ?? '')) {
         kept.pop();
       }

@@ -32,15 +32,15 @@ const NAMED_NUMBER = new RegExp(String.raw`("${SECRET_NAME}"\s*:\s*)(?!null|true
 /** Matches a secret's name followed by its value. A name alone does not match, so "token is expired" stays readable. */
 const NAMED_VALUE = new RegExp(
   [
-    // The quotes may be escaped, as in JSON that is nested in JSON.
+    // Matches a secret's name and separator. Their quotes may be escaped, as in JSON that is nested in JSON.
     String.raw`((?:--|${BEGIN})${SECRET_NAME}(?:\\*["'])?(?:\s*[:=]\s*(?:\\*["'])?|\s+(?=[a-f0-9]{32})))`,
-    // The value ends before an escape sequence, so that valid JSON stays valid.
+    // Matches a secret's value, up to the first escape sequence, so that valid JSON stays valid.
     String.raw`(?![[{]|(?:null|true|false)\b)(?:[^\s"'\\,;}\]]|(?:\\\\)+(?![\\"'])|\\(?![\\"'/bfnrtu]))+`,
   ].join(''),
   'gi',
 );
 
-/** Rules for longer secrets come first, because a rule for shorter ones would remove only a part of them. */
+/** Patterns of secrets to redact. Those for longer secrets come first, because a pattern for shorter ones would redact only a part. */
 const RULES: readonly Rule[] = [
   // Base64 of "-----BEGIN" (a PEM block) and of '{"' (a JSON web token) always begins with these characters.
   { pattern: /LS0tLS1CRUdJT[A-Za-z0-9+/=]*/g, replacement: removed('base64 PEM') },

@@ -1,8 +1,8 @@
 import type { Condition } from './conditions.ts';
 
 /**
- * Says that a cluster has no recent backup. `since`: epoch milliseconds from which a recovery would be impossible, or would lose more data
- * than the backup schedule allows.
+ * Record that a cluster has no recent backup. `since` (epoch milliseconds): from then on a recovery would be impossible, or would lose more
+ * data than the backup schedule allows.
  */
 export type BackupStale = { readonly since: number; readonly reasons: readonly string[] };
 

@@ -21,7 +21,7 @@ export function existingMachines({ machines, breakfix = [] }: WithTickets): read
   return breakfix.length === 0 ? machines : [...machines, ...breakfix.map(({ machine }) => machine)];
 }
 
-/** Returns why a Machine is in breakfix, with a warning if a cloud charges for it. */
+/** Returns why a Machine is in breakfix. If a provisioner made its host, adds that the host still costs money. */
 export function explainTicket({ machine: { ordered }, reason }: BreakfixTicket): string {
   return ordered === undefined ? reason : `${reason}; its machine of pool ${ordered.pool} keeps running, and still costs`;
 }

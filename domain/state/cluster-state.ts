@@ -57,7 +57,7 @@ export type ClusterState = {
   readonly storms?: readonly { readonly owner: Owner; readonly endedAt: number }[];
   /** Machines that were set aside as they were, for a person to examine (breakfix). `machines` does not contain them. */
   readonly breakfix?: readonly BreakfixTicket[];
-  /** Set if the newest good backup is too old, as of the last scheduled attempt. */
+  /** Set if the newest good backup was too old when the last scheduled backup ended. */
   readonly backupStale?: BackupStale;
   readonly backupSchedule?: CommandedSchedule;
   readonly patchSchedule?: PatchSchedule;
@@ -92,7 +92,7 @@ export type ClusterState = {
   /** True once the network add-on was applied. */
   readonly addonsReady: boolean;
   readonly machines: readonly Machine[];
-  /** Oldest first: all unfinished operations and the newest finished ones. */
+  /** The cluster's operations, oldest first: all unfinished ones and the newest finished ones. */
   readonly operations: readonly Operation[];
   readonly operationCount: number;
   /** Running steps, the steps of the newest operation, and ended steps that are not in the journal yet. */
@@ -107,7 +107,10 @@ export function currentOperation({ operations }: Pick<ClusterState, 'operations'
   return operations.findLast(isOpen) ?? operations.at(-1);
 }
 
-/** Like `currentOperation`, but leaves out patches, which a command that changes the specification never continues. */
+/**
+ * Returns the newest open operation, else the newest of all. Ignores host patches, because a change of the specification never continues
+ * one.
+ */
 export function currentChange({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
   return currentOperation({ operations: operations.filter(({ verb }) => verb !== 'patch') });
 }

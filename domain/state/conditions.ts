@@ -1,5 +1,5 @@
 import { defined } from '../../api/defined.ts';
-/** A condition in Kubernetes' form. Unknown means neither True nor False. */
+/** A status condition in Kubernetes' form. */
 export type Condition = {
   readonly type: string;
   readonly status: 'True' | 'False' | 'Unknown';

@@ -65,15 +65,15 @@ export type ControlPlaneHealth = {
 };
 
 /**
- * Milliseconds after an outage of the API server during which unknown conditions are ignored. A kubelet only reconnects
- * after its old connection has timed out, and its Node looks unresponsive until then.
+ * Grace period in milliseconds after an outage of the API server, during which Node conditions with status Unknown are ignored. A kubelet
+ * reconnects only after its old connection has timed out, and its Node looks unresponsive until then.
  */
 export const kubeletsReturnMs = 75_000;
 
 /** Value of `unseen` (why Nodes cannot be checked) while the API server answers again, but kubelets have not had time to report. */
 export const kubeletsReport = 'kubelets get time to report after an outage of the API server';
 
-/** True if `unseen` says that the API server does not answer requests for Nodes. */
+/** True if the health report says that the API server does not answer requests for Nodes. */
 export function isApiSilent({ unseen }: Pick<HealthReport, 'unseen'>): boolean {
   return unseen !== undefined && unseen !== kubeletsReport;
 }

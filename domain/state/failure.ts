@@ -1,6 +1,6 @@
 import type { Evidence } from './evidence.ts';
 
-/** Regular work of the cluster workflow, apart from the steps of its operations. */
+/** A background task of the cluster workflow: work that is not a step of an operation. */
 export type Chore = 'plan' | 'find steps' | 'keep the backup schedule';
 
 /**

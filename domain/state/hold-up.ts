@@ -14,7 +14,7 @@ export type HoldUp = {
   readonly recheck?: true;
   /** Since when the change has been waiting for these same reasons (epoch milliseconds, workflow time). */
   readonly since: number;
-  /** All checks of the preflight that has failed. `since` of each is when it began to give its current result. */
+  /** All checks of the failed preflight, each with the time since which it has given its current result. */
   readonly checks?: readonly Condition[];
 };
 

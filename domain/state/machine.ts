@@ -67,8 +67,8 @@ export type Machine = SshReach & {
   /** True if the current operation stopped the Machine's removal and returned it to service. It is then the last choice for removal. */
   readonly takenBack?: true;
   /**
-   * True if the operation that created the Machine was aborted, or the Machine that it replaces has recovered. Among
-   * healthy Machines it is selected first for removal.
+   * True if the Machine is no longer needed: the operation that created it was aborted, or the Machine that it was to replace has
+   * recovered. Among healthy Machines it is removed first.
    */
   readonly madeInVain?: true;
   /** True from the start of the Machine's patch until Slipway has uncordoned its Node. */
@@ -77,7 +77,7 @@ export type Machine = SshReach & {
   readonly patchEndedAt?: number;
 };
 
-/** Version and template hash that an upgrade in place gives a Machine. `again`: kubeadm may have run in an earlier step. */
+/** Version and template hash that an in-place upgrade gives a Machine. `again`: an earlier attempt may already have run kubeadm. */
 export type MachineUpgrade = { readonly version: string; readonly template: string; readonly again?: true };
 
 /** Who asked to remove a Machine, and when (epoch milliseconds, workflow time). */
@@ -85,11 +85,11 @@ export type MachineDeletion = {
   readonly actor: string;
   readonly at: number;
   readonly reason?: string;
-  /** True: the infrastructure is kept unchanged, so that a person can examine it. */
+  /** True if the removal keeps the Machine's infrastructure unchanged, so that a person can examine it. */
   readonly keep?: true;
   /**
-   * Written by older versions if the removal was requested while another operation was Blocked. An abort of that
-   * operation does not take the removal back.
+   * True if the removal was requested while another operation was Blocked; aborting that operation does not undo the removal. Only older
+   * Slipway versions set this.
    */
   readonly beside?: true;
 };

@@ -16,7 +16,7 @@ export function mustBeRecorded(state: ClusterState, recorded: ClusterState | und
   const running = runningSteps(state);
   if (recorded === undefined || running.length === 0 || running.some(({ kind }) => patient.includes(kind))) return true;
   const known = new Set(runningSteps(recorded).map(({ id, generation }) => `${id} ${generation}`));
-  // Only steps with a workflow of their own count, because only they send a generation number to a Machine.
+  // Only the start of a child workflow forces a save, because only steps in child workflows send a generation number to a Machine.
   const hasBegun = running.some(({ id, generation, runsIn }) => runsIn === undefined && !known.has(`${id} ${generation}`));
   return hasBegun || !hasSameMachines(state, recorded) || saidOf(state) !== saidOf(recorded);
 }

@@ -32,9 +32,9 @@ export type Notice = {
   /** Identifies the notice together with `kind`: an operation's ID, or the name of a control plane or Machine. */
   readonly subject: string;
   readonly operation?: Pick<Operation, 'id' | 'verb' | 'actor'>;
-  /** When the notice became true (epoch milliseconds, workflow time). */
+  /** When the cause of the notice began (epoch milliseconds, workflow time). */
   readonly since: number;
-  /** Reasons of the notice, one line each. */
+  /** Details of the problem that the notice reports, one line each. */
   readonly reasons: readonly string[];
   /** Commands that help, the most useful first. Undefined in notices of older versions. */
   readonly next?: readonly string[];

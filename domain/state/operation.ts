@@ -57,8 +57,8 @@ export type OperationPhase =
   | 'Succeeded';
 
 /**
- * A step of an agreed plan. `change` says what the step changes, for example "v1.33.13/4f0c… → none, voters 4 → 3", or
- * is empty if the kind says enough.
+ * A step of a plan that the user confirmed. `change` says what the step changes, for example "v1.33.13/4f0c… → none, voters 4 → 3". It is
+ * empty if `kind` alone describes the step.
  */
 export type AgreedStep = { readonly kind: StepKind; readonly change: string };
 
@@ -102,7 +102,7 @@ export type Operation = {
    * changes.
    */
   readonly changes?: readonly string[];
-  /** The rest of the plan that a person has seen and confirmed. */
+  /** The steps of the user-confirmed plan that have not started yet. */
   readonly plan?: AgreedPlan;
   /**
    * Owners whose rollout found no free host for a new Machine, for example "machinedeployment/demo-md-0". They remove

@@ -6,12 +6,12 @@ import { includesOwner, touchesOwner } from './scope.ts';
 import { plannedId, runningSteps, type PlannedStep } from './plan-parts.ts';
 import type { Step } from './step.ts';
 
-/** Returns the operations whose goal is not reached yet. Leaves out a patch, because it changes no owner. */
+/** Returns the operations whose goal is not reached yet. Leaves out host patches, which change no control plane or MachineDeployment. */
 export function unfinishedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
   return operations.filter((operation) => isUnfinished(operation) && operation.verb !== 'patch');
 }
 
-/** Returns the operations that the planner asks for steps: the unfinished ones, including a patch. */
+/** Returns the operations that the planner plans steps for: all unfinished ones, including a host patch. */
 export function plannedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
   return operations.filter(isUnfinished);
 }
@@ -38,7 +38,7 @@ export function lastChange({ operations, createdAt }: Pick<ClusterState, 'operat
 
 const blockedSteps = once((steps: readonly Step[]) => steps.filter((step) => step.state === 'Blocked'));
 
-/** Returns the owner that a step works for. Steps for the whole cluster count as the control plane's. */
+/** Returns the control plane or MachineDeployment that a step belongs to. Steps for the whole cluster belong to the control plane. */
 export function ownerOfStep(
   { machines, desired }: Pick<ClusterState, 'machines' | 'desired'>,
   { machine: name }: Pick<Step, 'machine'>,

@@ -29,8 +29,8 @@ export function isBeingPatched(state: ClusterState, machine: Machine): boolean {
 }
 
 /**
- * Returns the Machines whose patch ended without uncordoning the Node, because the API server was away or the step was
- * terminated. Empty while the API server is still away.
+ * Returns the Machines whose host patch left the Node cordoned, because the API server was unreachable or the step was terminated. Empty
+ * while the API server is still unreachable.
  */
 export function leftCordoned(state: ClusterState): readonly Machine[] {
   if (state.health?.unseen !== undefined || state.health?.quorumLost !== undefined) return [];

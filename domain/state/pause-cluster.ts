@@ -20,8 +20,8 @@ export function pausedConditions({ identity, paused }: ClusterState): readonly C
 }
 
 /**
- * Returns the cluster's pause if it holds up this operation. A recovery that was requested while the cluster was already paused continues,
- * because its user wants the cluster back. A later pause holds up the recovery too.
+ * Returns the cluster's pause if it applies to this operation. A recovery requested during the pause ignores it, because the user wants the
+ * cluster back. A pause that begins after the recovery does apply.
  */
 export function pauseThatHolds({ paused }: ClusterState, operation: Operation | undefined): Pause | undefined {
   return paused !== undefined && operation?.verb === 'recover' && paused.at <= operation.startedAt ? undefined : paused;

@@ -28,7 +28,7 @@ export type PlannedSurge = {
   readonly role: MachineRole;
   readonly count: number;
   readonly reasons: readonly string[];
-  /** True if the Machine is created early, before it may join. If no host is free now, its creation waits until it may join. */
+  /** True if the surge Machine is created before it may join, to save time. If no host is free now, it is created only when it may join. */
   readonly ahead?: true;
 };
 
@@ -62,8 +62,8 @@ export function controlPlaneWait({ desired }: ClusterState, { reasons, checks = 
 }
 
 /**
- * Next steps of one lane, the sequence of steps for one control plane or MachineDeployment. A lane waits for another one only
- * for a reason that it names.
+ * Next steps of one lane: the sequence of steps for one control plane or MachineDeployment. Lanes run independently, unless one lists a
+ * wait for another.
  */
 export type LanePlan = {
   /** Control plane or MachineDeployment of this plan's Machines. Undefined if the plan belongs to no single owner and only starts steps. */

@@ -1,7 +1,4 @@
-/**
- * A recovery of the control plane from a backup. Kept after the API server answers again, until the recovery is
- * complete.
- */
+/** A recovery of the control plane from a backup. The state keeps it until the whole recovery is complete, not just the restore. */
 export type Recovery = {
   readonly backup: {
     readonly id: string;
@@ -23,24 +20,24 @@ export type Recovery = {
 };
 
 /**
- * Keys of a cluster that is created from another one's backup. `kept`: the keys of the other cluster, which it
- * replaces. `own`: new keys, so that credentials of one cluster do not open the other.
+ * Keys of a cluster that is created from a backup of another. `kept`: it replaces the backed-up cluster and keeps its keys. `own`: it gets
+ * new keys, so that neither cluster accepts the other's credentials.
  */
 export type RecoveryKeys = 'kept' | 'own';
 
 export type RecoverySource = {
   readonly cluster: { readonly name: string; readonly uid: string };
   /**
-   * API endpoint of the other cluster, for example "https://172.30.4.2:6443". Objects in the snapshot that contain this
-   * address have to reach the new API server through it.
+   * API endpoint of the backed-up cluster, for example "https://172.30.4.2:6443". Objects in the snapshot that contain this address have to
+   * reach the new API server through it.
    */
   readonly endpoint: string;
   readonly keys: RecoveryKeys;
 };
 
 /**
- * Returns the recovery while the API server does not answer with restored data. Until then, Slipway runs only steps
- * that restore it.
+ * Returns the cluster's recovery as long as the API server does not serve the restored data yet. Until then, Slipway runs only the steps of
+ * the restore.
  */
 export function pendingRecovery({ recovery }: { readonly recovery?: Recovery }): Recovery | undefined {
   return recovery?.restored === true ? undefined : recovery;

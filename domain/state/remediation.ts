@@ -40,7 +40,7 @@ export type Remediation = {
   readonly message: string;
   /** When the health signal was first seen (epoch milliseconds). */
   readonly since: number;
-  /** Counts the remediations in a row: 1 for the first, and one more each time the replacement Machine has to be remediated too. */
+  /** Position in a series of remediations: 1 for the first, and one more each time the replacement Machine has to be remediated too. */
   readonly attempt: number;
   readonly tried: readonly RemediationAttempt[];
   /** True if a person asked for the remediation. It then runs even if many other Machines are unhealthy. */

@@ -1,15 +1,18 @@
 import { ownerOfControlPlane, isSameOwner, describeOwner, type Owner } from './owner.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 
-/** An owner of Machines, or one Machine of it. The add-ons and the endpoint belong to the control plane. */
+/**
+ * Part of an operation's scope: a control plane or MachineDeployment, or one of its Machines. The control plane includes the add-ons and
+ * the endpoint.
+ */
 export type ScopePart = Owner & { readonly machine?: string };
 
 /** What an operation changes. Undefined: the whole cluster. */
 export type Scope = readonly ScopePart[] | undefined;
 
 /**
- * True if `outer` lists every owner and Machine that `inner` lists. An owner does not include its single Machines here, so that a scale
- * does not supersede the replacement of one Machine.
+ * True if scope `outer` lists every owner and Machine that `inner` lists. Listing an owner does not cover an entry for one of its Machines,
+ * so that a scale does not supersede the replacement of that Machine.
  */
 export function includesScope(outer: Scope, inner: Scope): boolean {
   if (outer === undefined) return true;

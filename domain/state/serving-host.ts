@@ -15,7 +15,7 @@ export function servingHost({ host, desired }: { readonly host: string; readonly
 /** Milliseconds since its last poll after which a worker counts as gone. A poll lasts up to a minute. */
 const pollerGoneMs = 75_000;
 
-/** True if a worker that Temporal lists for a task queue has polled lately. It may have died since. */
+/** True if a worker that Temporal lists for a task queue has polled it recently. That does not prove that the worker is still alive. */
 export function hasPolledLately(poller: { readonly lastAccessTime?: { readonly seconds?: unknown } | null }, now: number): boolean {
   return now - Number(poller.lastAccessTime?.seconds ?? 0) * 1000 < pollerGoneMs;
 }

@@ -122,7 +122,7 @@ export type Step = {
   readonly runsIn?: 'cluster';
   /** ID of the operation that the step belongs to. */
   readonly operation: string;
-  /** Increases each time the same step starts again. At least the operation's number. */
+  /** Number of this run of the step. It increases each time the step starts again, and is at least the operation's number. */
   readonly generation: number;
   readonly reasons: readonly string[];
   readonly state: 'Running' | 'Done' | 'Blocked' | 'Cancelled';
@@ -154,7 +154,7 @@ export type StepReport = {
   readonly attempts?: number;
 };
 
-/** Answer of a running step to a query. */
+/** A running step's progress, as its workflow returns it to a query. */
 export type StepView = {
   readonly stepId: string;
   readonly phases: readonly PhaseRecord[];

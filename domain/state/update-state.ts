@@ -20,7 +20,7 @@ export function changeMachine(state: ClusterState, name: string | undefined, cha
   return { ...state, machines: state.machines.map((machine) => (machine.name === name ? change(machine) : machine)) };
 }
 
-/** Blocks an operation. The first evidence is kept, because later failures are often a consequence of it. */
+/** Sets an operation to Blocked. An already Blocked operation keeps its first evidence, because later failures often follow from it. */
 export function blockOperation(state: ClusterState, id: string, evidence: Evidence): ClusterState {
   const operation = state.operations.find((candidate) => candidate.id === id);
   if (operation === undefined || (operation.phase !== 'Running' && operation.phase !== 'Undoing')) return state;

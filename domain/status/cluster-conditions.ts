@@ -18,8 +18,8 @@ export type OwnerConditions = {
   readonly ready: number;
   readonly conditions: readonly Condition[];
   /**
-   * The failed preflight checks that delay a change of this control plane or MachineDeployment, which may itself be healthy. Empty: no
-   * change is delayed.
+   * Failed preflight checks that delay a change of this control plane or MachineDeployment, even if it is healthy. Empty: nothing is
+   * delayed.
    */
   readonly preflight: readonly Condition[];
   readonly machines: readonly MachineConditions[];
@@ -74,7 +74,7 @@ function machinesReady(machines: readonly MachineConditions[], counts: { readonl
   const message = `${ready} of ${desired} Machines are Ready`;
   const unknown = summaries.filter(({ status }) => status === 'Unknown');
   if (ready >= desired) return condition('MachinesReady', 'True', { reason: 'Ready', since: newest(summaries) });
-  // MachinesReady is Unknown, not False, if the Machines of unknown status would make up the desired number.
+  // Reports MachinesReady as Unknown instead of False if enough Machines would be Ready when counting those of unknown status.
   if (ready + unknown.length >= desired) {
     return condition('MachinesReady', 'Unknown', { reason: 'NotObserved', message: `${message}, ${unknown.length} Unknown` });
   }

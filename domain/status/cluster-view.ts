@@ -43,7 +43,7 @@ export function viewCluster(state: ClusterState) {
     endpoint: allocation === undefined ? null : apiAddress(allocation),
     controlPlane: viewReplicas(state, 'control-plane', desired.controlPlane),
     machineDeployments: desired.machineDeployments.map((deployment) => viewReplicas(state, 'worker', deployment)),
-    /** A Blocked operation if there is one, else the newest open one, else the newest of all. */
+    /** The operation to show for the cluster: a Blocked one if there is any, else the newest open one, else the newest of all. */
     operation: operation === undefined ? null : viewOperation(identity.name, operation),
     operations: operations.filter(isOpen).map((each) => viewOperation(identity.name, each)),
     rollout: rolloutOf(state),

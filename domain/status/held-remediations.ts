@@ -62,7 +62,8 @@ function heldSick(state: ClusterState, now: number): readonly Held[] {
   const seenSince = Map.groupBy(signalsOf(state), ({ machine }) => machine);
   return state.machines.flatMap((machine) => {
     if (!sick.has(machine.name) || !isRemediable(machine)) return [];
-    // Also skips a Machine whose host is being patched: its Node is expected to be down, and the patch reports it if it stays down.
+    // Skips a Machine that is being remediated or patched. During a patch its Node is expected to be down, and the patch itself reports a
+    // Node that stays down.
     if (runningRemediation(state, machine.name) !== undefined || isBeingPatched(state, machine)) return [];
     const signals = seenSince.get(machine.name) ?? [];
     const since = Math.min(now, ...signals.map((signal) => signal.since));
@@ -113,7 +114,7 @@ function holdOf(state: ClusterState, machine: Machine, decision: RemediationDeci
     const { reasons, waitsFor, person, until } = decision;
     return [{ why: reasons.map(withoutCommand), waitsFor, ...defined({ person, until }) }];
   }
-  // The cluster workflow replaces a Machine only if it would accept the command `replace` now, so that command's refusal explains the wait.
+  // A remediation replaces a Machine only if the `replace` command would be accepted now, so a trial run of it explains the wait.
   const replacement = decision.action === 'restart' ? undefined : replace(state, { machine: machine.name, actor: 'somebody' }, 0);
   return replacement?.action === 'refuse' ? [{ why: replacement.reasons.map(withoutCommand) }] : [];
 }

@@ -35,7 +35,7 @@ export function nextForLost(seen: Seen): readonly NextCommand[] {
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
   if (phase === 'Deleting' || open?.verb === 'recover') return [];
   if (isMajorityLost(seen)) return [{ subject: owner.name, command: nextWithoutMajority(seen) }];
-  // Suggests replacing lost control-plane Machines only if no operation is open, or if a wait on the control plane holds the operation up.
+  // Suggests replacing lost control-plane Machines only if no operation is open, or if the control plane's next change has to wait.
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];
   return lostControlPlanes(seen)
     .filter(({ name, deletion }) => deletion === undefined && replace(state, { machine: name, actor: 'somebody' }, 0).action !== 'refuse')

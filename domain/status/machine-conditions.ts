@@ -54,8 +54,8 @@ function nodeReady(machine: Machine, { nodes }: ClusterObservation): Condition {
 }
 
 /**
- * Returns whether the Machine's API server answers at /readyz. The load balancer checks this every second. Without a
- * load balancer of Slipway's, the kubelet does.
+ * Returns the condition APIServerReady: whether the Machine's API server answers at /readyz. Slipway's load balancer checks this every
+ * second; in clusters without it, the kubelet does.
  */
 function apiServerReady(machine: Machine, { backends }: ClusterObservation): Condition {
   const type = 'APIServerReady';

@@ -9,8 +9,8 @@ export type Down = {
 };
 
 /**
- * Returns Machines that have joined but do not run, by name. Uses the current state of all Machines if it is given, else the reports of the
- * health watch. The phase cannot tell, because it never moves back.
+ * Returns joined Machines that do not run, by name: from `infrastructure` if it is known, else from the health watch's reports. A Machine's
+ * phase does not show this, because it stays Running.
  */
 export function machinesDown(state: ClusterState, infrastructure?: ClusterObservation['machines']): ReadonlyMap<string, Down> {
   const told = new Map(lostMachines(state).map((machine): [string, Down] => [machine.name, machine]));

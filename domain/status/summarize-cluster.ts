@@ -5,10 +5,10 @@ import { runningSteps } from '../state/plan-parts.ts';
 import { viewCluster, viewMachines, viewOperation, type ClusterView, type MachineView, type OperationView } from './cluster-view.ts';
 import { viewBreakfix, viewRemediation, type BreakfixView, type RemediationView } from './remediation-view.ts';
 
-/** Number of remediations in a summary. The history has all of them. */
+/** Maximum number of remediations in a cluster's summary. The history lists all of them. */
 const shown = 20;
 
-/** What `slipway get` shows of a cluster. It also serves to find owners and Machines by name. */
+/** What `slipway get` shows of a cluster. The CLI also uses it to look up owners and Machines by name. */
 export type ClusterSummary = {
   readonly cluster: ClusterView;
   readonly machines: readonly MachineView[];
@@ -33,7 +33,7 @@ export function summarizeCluster(state: ClusterState): ClusterSummary {
   };
 }
 
-/** True if nothing changes in the cluster by itself: no step runs, and no operation is open except Blocked ones. */
+/** True if the cluster is at rest: no step runs, and all open operations are Blocked. */
 export function isAtRest(state: ClusterState): boolean {
   return runningSteps(state).length === 0 && state.operations.every((operation) => !isOpen(operation) || operation.phase === 'Blocked');
 }

@@ -40,7 +40,7 @@ export type Waiting = {
   readonly operation?: Pick<Operation, 'id' | 'verb' | 'actor'>;
   /** What is waiting, for example "the remediation of Machine demo-md-0-x2f9k". */
   readonly what: string;
-  /** Reasons, one line each. */
+  /** Why the work cannot continue, one reason per line. */
   readonly why: readonly string[];
   /** When the wait began (epoch milliseconds). Undefined: not known. */
   readonly since?: number;
@@ -53,8 +53,8 @@ export type Waiting = {
   /** Commands that Slipway accepts in this state, the most useful first. */
   readonly next: readonly string[];
   /**
-   * Epoch milliseconds from which a notice is sent. Undefined: no notice, because the wait ends by itself or a person
-   * chose it.
+   * When Slipway sends a notice about this wait (epoch milliseconds). Undefined: never, because the wait ends by itself or a person chose
+   * it.
    */
   readonly tellAt?: number;
 };

@@ -95,7 +95,7 @@ function lookAtApiServer({ machines, health }: ClusterState): readonly string[] 
     : [`slipway describe machine ${running.name}   (shows the state of the Machine and its API server)`];
 }
 
-/** True if so many control planes need a person that etcd cannot get its majority back without one. */
+/** True if etcd cannot regain its majority automatically, because too many lost control planes need a person to restore them. */
 function isLostForGood(state: ClusterState, now: number): boolean {
   const joined = joinedControlPlanes(state.machines);
   const lost = lostMachines(state).filter(({ name }) => joined.some((machine) => machine.name === name) && needsPerson(state, name, now));
@@ -123,10 +123,7 @@ function stoppedHosts(state: ClusterState, operation: Operation): readonly strin
   return [`No other host is patched meanwhile, also not by schedule. Hosts left in this patch: ${left}`];
 }
 
-/**
- * True if a Blocked operation stays Blocked. A create with --on-failure=undo or retain continues by itself a moment
- * later.
- */
+/** True if a Blocked operation needs a person's decision. A create with --on-failure=undo or retain usually continues by itself. */
 function waitsForPerson({ steps }: ClusterState, { verb, onFailure }: Operation): boolean {
   return verb !== 'create' || onFailure === 'block' || steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked');
 }
@@ -156,7 +153,7 @@ function failureWaits(state: ClusterState): readonly Waiting[] {
   ];
 }
 
-/** Returns a wait for drift that Slipway cannot correct yet, because an operation on the control plane is not running and has not ended. */
+/** Returns a wait for drift that Slipway cannot correct yet, because a stopped operation on the control plane has to end first. */
 function driftWaits(state: ClusterState): readonly Waiting[] {
   const owner: Owner = { role: 'control-plane', name: state.desired.controlPlane.name };
   const operation = operationOfOwner(state, owner);

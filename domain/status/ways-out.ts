@@ -112,7 +112,10 @@ export function nextForCancelled(state: ClusterState, operation: Operation): rea
   return [...(goOn.length > 0 ? goOn : [apply]), ...(isAbortAccepted(state, operation) ? [abort] : [])];
 }
 
-/** Returns the CLI commands that started a stopped operation, because running them again resumes it. Empty: only `slipway apply` does. */
+/**
+ * Returns the CLI commands that started a stopped operation, because running them again resumes it. Empty if only `slipway apply` resumes
+ * it.
+ */
 function commandsToGoOn(state: ClusterState, { verb, scope = [] }: Operation): readonly string[] {
   const cluster = state.identity.name;
   switch (verb) {

@@ -40,7 +40,7 @@ function decideControlPlane({ desired, machines, ...request }: ClusterVersions):
   const versions = controlPlanesOf(machines);
   const [oldest, newest] = [oldestVersion(versions) ?? wanted, newestVersion(versions) ?? wanted];
   const unknown = unknownReason(wanted, known);
-  // If no Machine changes its version, it does not matter that this version can no longer be built.
+  // Refuses an unknown Kubernetes version only if a Machine would have to get it. A cluster may keep a version that can no longer be built.
   if (unknown !== undefined && (versions.length === 0 || oldest !== wanted || newest !== wanted)) {
     return { action: 'refuse', hops: [], reasons: [unknown] };
   }

@@ -46,7 +46,7 @@ export function controlPlaneVersion({ desired, machines, known }: VersionFacts):
   const { hops, reasons, action } = decideVersionChange({ current: oldest, wanted, known: knownFor(infrastructure, known), undo: true });
   const next = action === 'keep' ? wanted : hops[0];
   if (next === undefined) return { version: oldest, reasons, held: true };
-  // A started upgrade continues. Holding it now would downgrade the Machines that have the next version already.
+  // Skips the kubelet skew check once a control plane has the next version, because holding the upgrade now would downgrade that Machine.
   const hasBegun = controlPlanes.some(({ version }) => minorsBetween(readVersion(version), readVersion(next)) === 0);
   const against = hasBegun ? [] : kubeletReasons(machines, next);
   if (against.length > 0) return { version: oldest, reasons: against, held: true };

@@ -2,7 +2,7 @@ import { kubernetesMinors } from '../../api/kubernetes-releases.mjs';
 import { condition, type Condition } from '../state/conditions.ts';
 import { readVersion } from './minors.ts';
 
-/** An etcd member with its version. Undefined `version`: not known. */
+/** An etcd member and its version, if known. */
 export type MemberVersion = { readonly id: string; readonly name: string; readonly version?: string };
 
 /**
@@ -23,7 +23,7 @@ type Target = { readonly version: string; readonly imageTag?: string | undefined
  */
 const safePatch: Readonly<Record<number, number>> = { 5: 26, 6: 11 };
 
-/** First Kubernetes minor version whose kubeadm runs etcd 3.5. Later ones do too, up to those that api/kubernetes-releases.mjs lists. */
+/** First Kubernetes minor version whose kubeadm runs etcd 3.5. Used for versions too old for api/kubernetes-releases.mjs. */
 const firstWith35 = 22;
 
 /**
@@ -99,7 +99,7 @@ export function isTooOldFor(version: string, comes: number): boolean {
   return release.minor < comes && (release.minor < comes - 1 || isTooOld(version));
 }
 
-/** True if a member of this version has to be replaced before one of the next etcd minor version joins. */
+/** True if an etcd member of this version must be replaced before a member of the next etcd minor version joins. */
 export function isTooOld(version: string): boolean {
   const release = parseEtcd(version);
   if (release === undefined || release.minor < 5) return true;

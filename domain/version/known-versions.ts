@@ -18,7 +18,7 @@ export function knownFor(infrastructure: Pick<MachineInfrastructure, 'inMemory' 
   return abilitiesOf(infrastructure).versions === 'built' && infrastructure.customImage === undefined ? known : 'any';
 }
 
-/** True if Machines of this version are possible. Whether an image exists is checked by the provider. */
+/** True if Slipway supports Machines of this Kubernetes version. The provider checks separately whether an image exists. */
 export function isKnown(version: string, known: KnownVersions): boolean {
   const parsed = parseVersion(version);
   if (parsed === undefined || known === 'any') return parsed !== undefined;
@@ -42,7 +42,7 @@ function releaseIn({ major, minor }: Pick<KubernetesVersion, 'major' | 'minor'>,
     .at(0)?.text;
 }
 
-/** Returns why a version is refused, or undefined if it is known. */
+/** Returns why Slipway does not support this Kubernetes version, or undefined if it does. */
 export function unknownReason(version: string, known: KnownVersions): string | undefined {
   if (isKnown(version, known)) return undefined;
   if (known === 'any') return `${JSON.stringify(version)} is not a Kubernetes version`;

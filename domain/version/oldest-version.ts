@@ -3,12 +3,10 @@ import { readVersion } from './minors.ts';
 
 type Versioned = { readonly version: string };
 
-/** Returns the oldest version in the list. Undefined: the list is empty. */
 export function oldestVersion(list: readonly Versioned[]): string | undefined {
   return sorted(list)[0];
 }
 
-/** Returns the newest version in the list. Undefined: the list is empty. */
 export function newestVersion(list: readonly Versioned[]): string | undefined {
   return sorted(list).at(-1);
 }
@@ -17,7 +15,6 @@ function sorted(list: readonly Versioned[]): readonly string[] {
   return [...new Set(list.map(({ version }) => version))].toSorted((a, b) => compareVersions(readVersion(a), readVersion(b)));
 }
 
-/** True if version `a` is older than `b`. */
 export function isOlder(a: string, b: string): boolean {
   // Equal version strings are not parsed, which saves time: most versions in a cluster are equal, and a plan compares them often.
   return a !== b && compareVersions(readVersion(a), readVersion(b)) < 0;

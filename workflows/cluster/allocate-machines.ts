@@ -50,7 +50,8 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
     }
     const evidence = allocationEvidence(error, state);
     const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
-    // If the provisioner cannot deliver a host, the rollout waits. Removing an old Machine first would not bring a host, and may lose one.
+    // If the provisioner cannot deliver a host, the rollout waits instead of removing an old Machine first. The removal would not
+    // provide a host for the new Machine, and the cluster might lose the old host.
     if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && isFailure(error, 'NotProvisionedError'))) {
       return waitsOf(missing, evidence);
     }
@@ -83,7 +84,7 @@ export async function allocateFor(
   await allocateMachines(inbox, replicasToName(as(inbox.current()), 'Running'), surge);
 }
 
-/** Sets these operations to Blocked, except those that the cluster's deletion has superseded meanwhile. */
+/** Sets the given operations to Blocked, except those that a deletion of the cluster has superseded meanwhile. */
 function blockAll(state: ClusterState, operations: readonly Operation[], evidence: Evidence): ClusterState {
   return operations.reduce((before, { id }) => blockOperation(before, id, evidence), state);
 }

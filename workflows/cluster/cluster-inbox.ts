@@ -8,8 +8,8 @@ import type { ClusterWorkflowInput } from '../contracts/contracts.ts';
 import { ClusterSignals } from './signals.ts';
 
 /**
- * Holds the cluster's state; all changes go through this class. It validates, records and answers a command immediately and leaves the work
- * to the main loop, because Temporal allows only ten updates in progress.
+ * Holds the cluster's state; all changes go through this class. It validates, records and answers each command immediately and leaves the
+ * work to the main loop, because Temporal allows only ten updates in progress per workflow.
  */
 export class ClusterInbox {
   #state: ClusterState | undefined;
@@ -54,7 +54,7 @@ export class ClusterInbox {
     return answer;
   }
 
-  /** Handles a cancel from Temporal's Web UI: cancels all open operations. A cluster without any stays unchanged. */
+  /** Handles a workflow cancellation from Temporal's Web UI by cancelling the cluster's open operations, if there are any. */
   cancelFromOutside(): void {
     if (this.#state !== undefined) this.#state = cancelAll(this.#state);
   }

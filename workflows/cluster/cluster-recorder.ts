@@ -75,8 +75,8 @@ function blockUnrecorded(
 }
 
 /**
- * Returns the store's activities. They must not be local activities: if a worker dies, Temporal repeats the workflow
- * task at a later time, and the same version could then have another content than the store received.
+ * Returns the proxy for the store's activities. They must not be local activities: after a worker's death Temporal would repeat the
+ * workflow task at a later time, and could save different content under a version that the store already has.
  */
 function storeWith(summary: string) {
   return proxyActivities<ReturnType<typeof createRecordActivities>>({ ...persistent, summary });

@@ -103,8 +103,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
         ),
       );
     }
-    // Takes no signal if the main loop's last pass started a step inside this workflow, because that pass awaited nothing. Whether a signal
-    // has arrived by now depends on timing, so it is left for the next pass, to keep replays deterministic (ADR 12).
+    // Leaves queued signals for the next pass of the main loop if the last pass started a step inside this workflow. That pass awaited
+    // nothing, so whether a signal has arrived by now depends on timing, and a replay could differ (ADR 12).
     const isChanged = inbox.current().version !== untilDue.seen;
     const report = shortSteps.hasJustStarted() ? undefined : inbox.signals.takeNext();
     if (!isChanged && report !== undefined && isForLater(inbox.current(), report)) {

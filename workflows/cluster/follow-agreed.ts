@@ -78,7 +78,7 @@ async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | u
   if (unknown.length > 0) return { action: 'lookAgain', reasons: unknown };
   const state = inbox.current();
   const now = currentOperation(state, id);
-  // A newer command has superseded the operation meanwhile, so its plan does not have to be checked.
+  // Skips the check of the confirmed plan if the operation is no longer Running, for example because a newer command superseded it.
   if (now?.phase !== 'Running') return go;
   const paused = pauseThatHolds(state, now);
   if (paused !== undefined) return { action: 'lookAgain', reasons: [describePause(paused)] };

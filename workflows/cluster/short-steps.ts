@@ -41,8 +41,8 @@ export class ShortSteps {
     this.#running.set(stepId, { scope, progress });
     this.#hasStarted = true;
     let tell = (report: StepReport): void => this.#signals.report(report);
-    // Reserves the report's position in the signal queue one microtask after the step ends, with the same delay as for a child workflow.
-    // Two steps that end together then report in the order in which they ended.
+    // Reserves the report's position in the signal queue one microtask after the step ends, which is the delay that a child workflow's
+    // result has. Steps that end in the same workflow task then report in the order in which they ended.
     const ended = (): void => void Promise.resolve().then(() => (tell = this.#signals.reserve()));
     const surroundings = {
       progress,
@@ -78,7 +78,7 @@ export class ShortSteps {
     return this.#running.size > 0;
   }
 
-  /** Cancels a step. Its report follows when its activity has stopped. */
+  /** Cancels a step that runs inside the cluster workflow. The step reports once its activity has stopped. */
   cancel(stepId: string): void {
     this.#running.get(stepId)?.scope.cancel();
   }

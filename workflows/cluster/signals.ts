@@ -38,7 +38,7 @@ export class ClusterSignals {
     };
   }
 
-  /** Handles a step's report: its result, or that its Machine has joined. */
+  /** Queues a step's report: its result, or a milestone such as the join of its Machine. */
   report(report: StepReport): void {
     this.#hear((state, now) => applyReport(state, report, now), report);
   }
@@ -62,8 +62,8 @@ export class ClusterSignals {
   }
 
   /**
-   * Returns the state with all waiting signals applied. The next run of the workflow starts with it. Queries and
-   * commands use only the signals that were already handled.
+   * Returns the cluster state with all queued signals applied, as input for the run after a continue-as-new. Queries and commands see only
+   * the signals that the main loop has already handled.
    */
   informed(): ClusterState {
     return this.#waiting.reduce((state, { change }) => change?.(state) ?? state, this.#holder.current());

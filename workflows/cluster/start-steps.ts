@@ -108,12 +108,12 @@ function blockedFromOutside(at: string, error: string, what: string): StepOutcom
   return { kind: 'blocked', evidence: { at, error, message, attempts: 1 } };
 }
 
-/** Cancels running steps. Each reports when it has stopped. */
+/** Cancels running steps. Each step reports to the cluster workflow once it has stopped. */
 export async function cancelSteps(inbox: ClusterInbox, running: readonly Step[], shortSteps: ShortSteps): Promise<void> {
   for (const { id } of running) shortSteps.cancel(id);
   const children = running.filter(({ runsIn }) => runsIn === undefined);
   const stopping = await Promise.all(children.map((step) => askToStop(step.id)));
-  // If a step's workflow could not be cancelled, it has ended. Looks up its result, because a terminated step never reports.
+  // A step's workflow that could not be cancelled has already ended. Looks up its result, because a terminated step never reports.
   if (stopping.includes(false)) await reconcileSteps(inbox, children);
 }
 
@@ -123,7 +123,7 @@ export async function cancelSteps(inbox: ClusterInbox, running: readonly Step[],
  */
 export async function reconcileSteps(inbox: ClusterInbox, running: readonly Step[]): Promise<void> {
   if (running.length === 0) return;
-  // Signals the steps before it looks them up: a step that misses the signal has ended, so the look-up finds its result.
+  // Signals the steps first and looks up results second, so that no result is lost: a step that misses the signal has already ended.
   await Promise.all(running.map((step) => askToTell(step.id)));
   const found = await lookUpSteps(running.map((step) => ({ stepId: step.id, generation: step.generation })));
   for (const report of found) inbox.signals.report(report);

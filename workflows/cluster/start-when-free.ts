@@ -53,7 +53,7 @@ export async function startWhenFree(
   return undefined;
 }
 
-/** Cancels a step. Returns false if it does not run. */
+/** Cancels a step's workflow. Returns false if that workflow is not running. */
 export async function askToStop(id: string): Promise<boolean> {
   return reaches(id, (step) => step.cancel());
 }

@@ -21,7 +21,7 @@ export type BackupInput = {
   readonly origin: BackupOrigin;
   readonly actor: string;
   readonly reason?: string;
-  /** Which older backups to keep after this one is complete. Only set by schedules. */
+  /** Retention rule for older backups, applied once this backup is complete. Only set for scheduled backups. */
   readonly keep?: BackupRetention;
 };
 
@@ -35,8 +35,8 @@ export function backupScheduleId(cluster: string): string {
 }
 
 /**
- * Input of `recoverLostCluster`, for a cluster without a workflow. `backup` is the answer of `checkBackup`. `changes`
- * lists the losses that the user has confirmed.
+ * Input of `recoverLostCluster`, for a cluster without a workflow. `backup` is the result of `checkBackup`. `changes` lists the data losses
+ * that the user has confirmed.
  */
 export type RecoverLostInput = {
   readonly name: string;
@@ -48,7 +48,10 @@ export type RecoverLostInput = {
 };
 export type RecoverLostResult = { readonly operationId: string };
 
-/** Input of `recoverOntoNew`. `checked` is the answer of `checkSource`. `changes` lists what the user has confirmed. */
+/**
+ * Input of `recoverOntoNew`, which creates a cluster from another's backup. `checked` is the result of `checkSource`. `changes` lists the
+ * consequences that the user has confirmed.
+ */
 export type RecoverOntoInput = {
   readonly name: string;
   readonly checked: CheckedSource;

@@ -13,9 +13,9 @@ import { anyHost } from '../../domain/state/serving-host.ts';
 /** Names of queues, workflow types and inputs that workflows and workers share. */
 
 /**
- * Generation of the workflow code. It increases with every change after which Temporal could not replay older
- * histories. Each generation has its own task queues, so workers get no tasks of an older one. They take over its
- * clusters from the recorded state (docs/adr/0014-taken-over-not-replayed.md).
+ * Generation of the workflow code. It increases with every change after which Temporal could not replay older histories. Each generation
+ * has its own task queues, so a worker never gets tasks of an older generation. Instead it restarts that generation's clusters from their
+ * recorded state (docs/adr/0014-taken-over-not-replayed.md).
  */
 export const workflowGeneration = 14;
 
@@ -35,8 +35,8 @@ export function makingTaskQueue(host: string): string {
 }
 
 /**
- * Returns the queue for activities that only wait. It is separate, so that they do not take slots from others. The name
- * must not change, because monitoring of workers refers to it.
+ * Returns the task queue for activities that only wait, so that they take no slots from activities that do work. Its name must not change,
+ * because the monitoring of workers refers to it.
  */
 export function waitingTaskQueue(host: string): string {
   return host === anyHost ? controlTaskQueue : `slipway-host-${host}`;
@@ -86,7 +86,7 @@ export type StepInput = {
    * Set for the step JoinControlPlane if the step PrepareControlPlane has already run the join phases that do not change etcd's members.
    */
   readonly prepared?: true;
-  /** Names of the Machines from which the step's Machine gets images of add-ons when it is created. */
+  /** Names of the Machines from which the step's new Machine copies the container images of the add-ons. */
   readonly imagesFrom?: readonly string[];
   /** Set while a control plane is being restored from a backup. */
   readonly recovery?: Recovery;

@@ -7,7 +7,6 @@ import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.t
 
 /** Inputs and results of the short workflows that the CLI starts to read something or to have something issued. */
 
-/** Result of `describeInstallation`. */
 export type InstallationDescription = Described;
 
 /**

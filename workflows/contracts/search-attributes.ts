@@ -13,8 +13,8 @@ export const clusterHealthyKey = defineSearchAttributeKey('ClusterHealthy', Sear
 export const clusterBlockedKey = defineSearchAttributeKey('ClusterBlocked', SearchAttributeType.BOOL);
 
 /**
- * Marks requests that only read. Temporal leaves a workflow with this built-in attribute out of every list whose filter
- * does not name the attribute (ADR 26).
+ * Search attribute that hides read-only requests from workflow lists. Temporal leaves a workflow with this built-in attribute out of every
+ * list whose filter does not name it (ADR 26).
  */
 export const requestsDivision = {
   key: defineSearchAttributeKey('TemporalNamespaceDivision', SearchAttributeType.KEYWORD),

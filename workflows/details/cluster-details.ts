@@ -115,7 +115,7 @@ function describeWaiting(state: ClusterState, waiting: readonly Waiting[]): stri
   return paragraphs('### Waiting', lines.join('\n'), andMore(held.length));
 }
 
-/** Lists the Machines. If there are too many, those that are not Running take precedence. */
+/** Lists the Machines for the Web UI. If not all fit, those that are not Running are shown first. */
 function describeMachines(machines: readonly Machine[]): string | undefined {
   if (machines.length === 0) return undefined;
   const shown = machines.toSorted((a, b) => Number(a.phase === 'Running') - Number(b.phase === 'Running')).slice(0, shownRows);

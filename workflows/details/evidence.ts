@@ -5,8 +5,8 @@ import type { Evidence } from '../../domain/state/evidence.ts';
 export type FailureDetails = { readonly attempt: number };
 
 /**
- * Converts an error to the failure description that users see. Uses the innermost cause with a message, which contains no secrets, because
- * they were removed where it was thrown.
+ * Converts an error to the failure description that users see, using the innermost cause that has a message. Secrets were already removed
+ * from that message where the error was thrown.
  */
 export function toEvidence(error: unknown, where: string | { readonly step: string; readonly phase?: string }): Evidence {
   const place =
@@ -32,7 +32,7 @@ function attemptOf(details: unknown): number {
   return known && typeof details.attempt === 'number' ? details.attempt : 1;
 }
 
-/** Returns what an activity was waiting for. Heartbeats contain the activity's Progress. */
+/** Returns what an activity was waiting for, read from the details of its last heartbeat. */
 function waitingForOf(details: unknown): string | undefined {
   if (typeof details !== 'object' || details === null) return undefined;
   const { phase, waitingFor }: { phase?: unknown; waitingFor?: unknown } = details;

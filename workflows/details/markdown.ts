@@ -38,14 +38,12 @@ export function clock(at: number): string {
 }
 
 /**
- * Formats epoch milliseconds as date and time, for example "2026-11-21 11:37:45Z". Ages would be wrong, because the
- * text is read later.
+ * Formats epoch milliseconds as date and time, for example "2026-11-21 11:37:45Z". A relative age would go stale before the text is read.
  */
 export function moment(at: number): string {
   return `${new Date(at).toISOString().slice(0, 10)} ${clock(at)}`;
 }
 
-/** Joins texts as paragraphs and leaves out undefined ones. */
 export function paragraphs(...parts: readonly (string | undefined)[]): string {
   return parts.filter((part) => part !== undefined && part !== '').join('\n\n');
 }

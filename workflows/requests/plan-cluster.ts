@@ -43,7 +43,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
 const nothing = { changes: [], steps: [], waiting: [] } as const;
 
 async function decideAsAsked(input: PlanInput, state: ClusterState | undefined): Promise<Decision> {
-  // Sets the plan's clock to the current time, from which limits on the age of Machines are calculated.
+  // The preview decides with the current time, because limits on the age of Machines depend on it.
   const now = Date.now();
   // A preview uses a placeholder for the user's name, because another person may execute the plan.
   const actor = 'somebody';

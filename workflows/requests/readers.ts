@@ -28,8 +28,8 @@ export async function answerReader({ type, input }: Read): Promise<unknown> {
 }
 
 /**
- * Requests that contain network addresses. The addresses are replaced by the cluster's recorded ones, so that a read-only user cannot
- * choose where a worker connects.
+ * Read-only requests whose input contains network addresses. These wrappers substitute the cluster's recorded addresses, so that a
+ * read-only user cannot choose where a worker connects.
  */
 const withOwnAddresses = {
   async observeCluster(request: Parameters<typeof requests.observeCluster>[0]) {

@@ -13,8 +13,8 @@ import { waitingTaskQueue } from '../contracts/contracts.ts';
 import { onHost, type HostActivities } from '../contracts/host-activities.ts';
 
 /**
- * Short workflows with which the CLI reads or requests something, because it can talk only to Temporal. Most are the
- * proxy of one activity, and have that activity's name, input and result (ADR 26).
+ * Short workflows through which the CLI reads or requests something, because it can talk only to Temporal. Most wrap a single activity and
+ * have its name, input and result (ADR 26).
  */
 
 type Requests = ReturnType<typeof createBackupRequestActivities> &

@@ -9,10 +9,13 @@ const { findOlderWorkflows, takeOverCluster, repeatWorkflow, endWorkflow } =
 
 type OlderWorkflow = Awaited<ReturnType<typeof findOlderWorkflows>>[number];
 
-/** Number of workflows that are taken over at the same time. Each needs a few reads and writes in Temporal. */
+/** Number of an older Slipway version's workflows that are taken over in parallel. Each needs a few reads and writes in Temporal. */
 const sideBySide = 20;
 
-/** Types of workflows that a take-over starts again, because nothing else would. Each skips the work that is already done. */
+/**
+ * Workflow types that a new Slipway version restarts after ending an older version's run, because nothing else would restart them. Each
+ * skips the work that is already done.
+ */
 const repeated: readonly string[] = [workflowTypes.backup, workflowTypes.recoverLost, workflowTypes.recoverOnto, 'tellPeople'];
 
 /**

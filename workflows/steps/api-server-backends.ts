@@ -4,8 +4,8 @@ import type { StepInput } from '../contracts/contracts.ts';
 import { clusterScope } from './step-context.ts';
 
 /**
- * Returns the API servers for HAProxy while a Machine joins: all that have joined, and this one. Control planes join
- * one at a time, so no other step changes the list meanwhile.
+ * Returns the API servers for HAProxy while a Machine joins: those of all joined Machines and of the joining one. Control planes join one
+ * at a time, so no other step changes the list meanwhile.
  */
 export function apiServerBackends(input: StepInput, joining: Machine) {
   return backends(input, (machine) => machine.name === joining.name || hasJoined(machine));

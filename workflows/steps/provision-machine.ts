@@ -40,7 +40,10 @@ export async function provision(input: StepInput, run: StepRun): Promise<void> {
   if (task.machine.role === 'worker') await fetchAddonImages(input, run);
 }
 
-/** Copies the images of kube-proxy and CoreDNS to a new Machine, which runs the old version of both until they are upgraded. */
+/**
+ * Copies the images of kube-proxy and CoreDNS to a new Machine, because it runs the cluster's old versions of both until the add-ons are
+ * upgraded.
+ */
 export async function fetchAddonImages(input: StepInput, { skippable }: StepRun): Promise<void> {
   const from = input.machines.filter(({ name }) => input.imagesFrom?.includes(name) === true);
   if (from.length === 0) return;

@@ -25,8 +25,8 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
     if (await hasRecovered(input, run)) return recovered;
     const isEmpty = await emptyNode(input, run);
     if (await hasRecovered(input, run)) return recovered;
-    // Skips etcd if the removal was planned without a member list. The Machine is then no etcd member: kubeadm never ran on it, or it
-    // predates a recovery.
+    // Skips the etcd phases if the removal was planned without a member list. Such a Machine is not an etcd member: kubeadm never ran on
+    // it, or it predates a recovery.
     if (task.machine.role === 'control-plane' && input.expectedMembers !== undefined) {
       const holdUps = await preflightAgain(input, run);
       if (holdUps.length > 0) return { putOff: holdUps };
@@ -148,7 +148,7 @@ export async function uncordonNode(input: StepInput): Promise<StepReport> {
   });
 }
 
-/** Removes an etcd member that belongs to no Machine. A failed join has left it, or a person has added it. */
+/** Removes an etcd member that belongs to no Machine, such as one left by a failed join or added by hand. */
 export async function removeEtcdMember(input: StepInput): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {
     const { member: memberId = '', machines, expectedMembers: expected = [] } = input;

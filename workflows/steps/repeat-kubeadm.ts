@@ -5,7 +5,7 @@ import { isMachineDown } from './outlast-failures.ts';
 /** Maximum number of kubeadm runs. kubeadm is not atomic, so a failed run starts again from the beginning. */
 const attempts = 3;
 
-/** One of several kubeadm runs. `suffix` marks the phases of repeated runs in timings. */
+/** One attempt to run kubeadm. `suffix` is appended to the phase names of retries, to tell them apart in timings. */
 export type Attempt = { readonly attempt: number; readonly generation: number; readonly suffix: string };
 
 /** A failed run of kubeadm. `down` is the error if the Machine is stopped or gone, and undefined if kubeadm itself has failed. */
@@ -36,8 +36,8 @@ export async function repeatKubeadm(
 }
 
 /**
- * Adds the first error to the last one if they differ. The later attempts may only have failed because of what the
- * first one left behind.
+ * Adds the first kubeadm attempt's error to the last one's if they differ, because later attempts may have failed only on what the first
+ * left behind.
  */
 function withFirst(last: unknown, first: unknown): unknown {
   const [now, before] = [last, first].map((error) =>
@@ -53,7 +53,6 @@ function withoutNumbers(text: string): string {
   return text.replaceAll(/\d+/g, '');
 }
 
-/** True if an activity failed with an error of the class named `type`. */
 export function isFailure(error: unknown, type: string): boolean {
   return error instanceof ActivityFailure && error.cause instanceof ApplicationFailure && error.cause.type === type;
 }

@@ -18,8 +18,8 @@ const afterServicesMs = 45_000;
 const afterBootMs = 150_000;
 
 /**
- * Remediates a Machine with the least effort: restarts its services, and then the machine itself. If that does not help,
- * this is a normal result and not a failure, and the cluster workflow tries the next action.
+ * Remediates a Machine by restarting its services and, if needed, the whole machine. The step succeeds even if the Machine stays unhealthy;
+ * the cluster workflow then tries the next remediation action.
  */
 export async function restartMachine(input: StepInput): Promise<StepReport> {
   return runStep(input, async (run) => {

@@ -4,7 +4,9 @@ import type { StepInput } from '../contracts/contracts.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
-/** Encrypts all Secrets with the manifest's key. No API server writes with that key before all can read with it. */
+/**
+ * Re-encrypts all Secrets with the key that the manifest names. API servers write with the new key only once all of them can read with it.
+ */
 export async function rotateSecretsKey(input: StepInput): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {
     const { controlPlane, network } = input.desired;

@@ -52,7 +52,7 @@ async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgra
   return [];
 }
 
-/** Checks etcd and the other control planes again, because the drain may have taken hours. */
+/** Checks the health of etcd and the other control planes again before the upgrade, because the drain may have taken hours. */
 async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
   const { view, machine } = await lookAtControlPlane(input, run);
   if (machine === undefined) throw malformed(input, 'names no control-plane Machine');
@@ -97,7 +97,7 @@ async function waitMinReady(input: StepInput, run: StepRun): Promise<void> {
   try {
     if (seconds > 0) await run.phase('minReadySeconds', () => sleep(seconds * 1000));
   } catch (error) {
-    // The upgrade is complete, so a cancel only ends the wait.
+    // Ignores a cancel during the wait for minReadySeconds, because the upgrade is already complete.
     if (!isCancellation(error)) throw error;
   }
 }

@@ -6,7 +6,7 @@ import { flagsByHand } from './flags-by-hand.ts';
 import { ownKubeletSettings } from './kubelet-settings.ts';
 import type { NodeGroup } from './worker-groups.ts';
 
-/** Something that the cluster has and that new Machines created by Slipway would lack, with advice. */
+/** A feature of a cluster to adopt that Machines created by Slipway would lack, with advice for the user. */
 export type Difference = { readonly message: string; readonly next: string };
 
 /** Matches folders that static Pods may mount without harm to an adoption: every Machine has them, or creates them when needed. */

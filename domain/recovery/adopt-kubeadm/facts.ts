@@ -9,7 +9,7 @@ export type KubeadmFacts = {
   readonly hosts: readonly KubeadmHost[];
   /** The cluster's configuration, Nodes and etcd members, as read on a control-plane host. Undefined: no control plane answered. */
   readonly cluster?: KubeadmCluster;
-  /** Why no control plane answered. Undefined: one did, or none of the hosts is a control plane. */
+  /** Why no control plane answered. Undefined if a control plane answered, or if none of the hosts is a control plane. */
   readonly unanswered?: string;
   /** True if this installation reaches the API servers at the cluster's endpoint. */
   readonly isReached?: boolean;
@@ -19,7 +19,7 @@ export type KubeadmHost = {
   /** Name of the host in the inventory. */
   readonly name: string;
   readonly claim?: Pick<HostClaim, 'cluster' | 'machine'>;
-  /** `failure`: why the host could not be examined. */
+  /** What Slipway read from the host, or `failure` with the reason why it could not be examined. */
   readonly seen: SeenHost | { readonly failure: Pick<HostFinding, 'message' | 'next'> };
 };
 
@@ -98,5 +98,4 @@ export type KubeadmNode = {
   readonly clusterApi?: string;
 };
 
-/** A DaemonSet or Deployment with its container images. */
 export type Workload = { readonly kind: string; readonly namespace: string; readonly name: string; readonly images: readonly string[] };

@@ -70,7 +70,7 @@ export function toArguments(args: Fields): readonly Fields[] {
   return Object.entries(args).map(([name, value]) => ({ name, value }));
 }
 
-/** Converts a validity period to days. Undefined: kubeadm's default. */
+/** Converts a certificate validity period of kubeadm's configuration to days. Undefined: it is kubeadm's default. */
 function toDays(period: unknown): number | undefined {
   const days = typeof period === 'string' ? (parseDuration(period) ?? 0) / dayMs : 0;
   return days === 0 || days === 365 ? undefined : days;

@@ -80,7 +80,7 @@ function toFlag(name: string, value: unknown): string {
 
 const unset: readonly unknown[] = [undefined, null, '', 0, '0', '0s'];
 
-/** True for empty values, which Go writes for settings that are not set. */
+/** True for the empty values that Go writes into a KubeletConfiguration for unset fields. */
 function saysNothing(value: unknown): boolean {
   if (isMap(value)) return Object.values(value).every(saysNothing);
   return Array.isArray(value) ? value.length === 0 : unset.includes(value);

@@ -12,8 +12,8 @@ export type Obstacle = { readonly message: string; readonly next: string };
 
 export type Installation = {
   /**
-   * Kubernetes versions that Machines can be created with here, for example "v1.34.4". Other patch releases of these
-   * minor versions can be built.
+   * Kubernetes versions that this installation can create Machines with, for example "v1.34.4". Other patch releases of these minor
+   * versions can be built.
    */
   readonly versions: readonly string[];
   /** UID of the cluster for which an interrupted adoption has claimed hosts. Undefined: there was none. */

@@ -13,7 +13,7 @@ export type NodeGroup = {
   readonly single: readonly string[];
 };
 
-/** True for labels of Kubernetes itself, which it sets for each Node. */
+/** True for label keys in the domains kubernetes.io and k8s.io, which Kubernetes itself sets for each Node. */
 const isOfKubernetes = (key: string): boolean => /(^|\.)(kubernetes\.io|k8s\.io)$/.test(key.split('/')[0] ?? '') && key.includes('/');
 /** Kubelet flags that kubeadm sets for each machine separately. */
 const machineFlags = [
