@@ -46,10 +46,7 @@ export async function withRegistry(
   }
 }
 
-/**
- * Builds and pushes a substitute for each image of the conformance suite that has a stage in ./Dockerfile. The tests that run here need no
- * others.
- */
+/** Builds and pushes a substitute for each conformance image that has a stage in ./Dockerfile. The selected tests need no others. */
 async function pushStandIns(suite: string, registry: string): Promise<void> {
   const dockerfile = await readFile(new URL('Dockerfile', import.meta.url), 'utf8');
   await writeFile(join(suite, 'Dockerfile'), dockerfile);

@@ -65,7 +65,7 @@ describe.each(releases)('Kubernetes %s', (release) => {
   ] as const)('kubeadm %s has the phases that Slipway uses', (verb, phases) => {
     const help = run(release, `kubeadm ${verb} --help`);
     const isShown = (phase: string): boolean => new RegExp(`^ *(${phase}|/${phase.split('/')[1]}) `, 'm').test(help);
-    // kubeadm accepts these two phases, but does not list them.
+    // kubeadm accepts the phases check-etcd and kubelet-wait-bootstrap, but its help does not list them.
     const listed = phases.filter((phase) => phase !== 'check-etcd' && phase !== 'kubelet-wait-bootstrap');
     const dropped = listed.filter((phase) => findDropped(release, ({ joinPhases: gone }) => gone, phase) !== undefined);
     expect(listed.filter((phase) => !isShown(phase))).toEqual(dropped);
@@ -86,7 +86,7 @@ describe.each(releases)('Kubernetes %s', (release) => {
 describe.each(releases.slice(1).map((release, index) => [releases[index] ?? '', release] as const))(
   'from Kubernetes %s to %s',
   (before, release) => {
-    test.each(['kubelet'])('%s has dropped exactly the flags that Slipway lists as dropped', (program) => {
+    test.each(['kubelet'])('a new minor version of %s has dropped exactly the flags that Slipway lists as dropped', (program) => {
       const after = new Set(flagsOf(release, program));
       const dropped = kubernetesMinors[release.replace(/\.\d+$/, '')]?.dropped.flags?.[program] ?? [];
       expect(flagsOf(before, program).filter((flag) => !after.has(flag))).toEqual(dropped);

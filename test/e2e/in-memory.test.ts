@@ -149,7 +149,7 @@ test('after slipway down and slipway up, the cluster has the same Machines and c
   const [server, worker] = [requireProcess(installation.home, 'temporal'), requireProcess(installation.home, 'worker')];
   await installation.succeed(['down']);
   expect([isRunning(server), isRunning(worker)]).toEqual([false, false]);
-  // Without this Temporal address, the command would use the default port, on which another installation may listen.
+  // Passes the stopped Temporal server's address, because the CLI would otherwise use the default port, where another server may listen.
   const asked = await installation.run(['get', 'clusters'], { env: { TEMPORAL_ADDRESS: server.address } });
   expect([asked.code, asked.stderr]).toEqual([20, expect.stringContaining(server.address)]);
   expect(JSON.parse((await installation.run(['status', '-o', 'json'])).stdout)).toMatchObject({ healthy: false });

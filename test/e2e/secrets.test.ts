@@ -117,7 +117,7 @@ test('no secret of a manifest and no key of a cluster is ever stored or printed 
     source('pending activities', await pending.stop()),
   ];
 
-  // The secrets did reach the machines. Otherwise their absence elsewhere would prove nothing.
+  // Checks that the secrets reached the machines, because otherwise their absence from logs and histories would prove nothing.
   expect(await readInside(workerMachine, 'cat /etc/e2e/token /etc/e2e/from /etc/e2e/encoded /etc/e2e/after')).toMatch(/^(canary\w+){4}$/);
   expect(await readInside(controlPlane, 'getent shadow e2e-operator')).toMatch(/^e2e-operator:!\$6\$canary/);
   const used = [

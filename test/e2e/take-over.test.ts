@@ -54,7 +54,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
     expect(told).not.toContain('was not taken over');
   });
 
-  test('an idle cluster keeps its replicas, backups and backup schedule, and can be scaled', async () => {
+  test('after an upgrade of Slipway, an idle cluster keeps its replicas, backups and backup schedule, and can be scaled', async () => {
     expect(await machines('rested')).toHaveLength(7);
     expect(await succeed('backup', 'verify', 'cluster/rested')).toContain('all checksums correct');
     expect(await succeed('backup', 'schedule', 'cluster/rested')).toContain(schedule);
@@ -66,7 +66,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
     expect(await machines('rested')).toHaveLength(8);
   });
 
-  test('pauses set under the older release keep their actor and reason, and can be ended', async () => {
+  test('pauses set under an older release of Slipway keep their actor and reason, and can be ended', async () => {
     const described = await succeed('describe', 'cluster', 'held');
     expect(described).toMatch(/all new steps of the cluster.*\n +paused by root@vm: audit week/);
     expect(described).toMatch(/its rollout is paused by root@vm: (shop opens at nine|audit week)/);
@@ -74,13 +74,13 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
     expect(await succeed('describe', 'cluster', 'held')).not.toMatch(/all new steps of the cluster/);
   });
 
-  test('a Blocked operation can be aborted', async () => {
+  test('an operation that became Blocked under an older release of Slipway can be aborted', async () => {
     expect(await succeed('get', 'operations', '--cluster', 'blocked')).toMatch(/blocked-scale-\d .* Blocked/);
     await succeed('resume', 'cluster/blocked', '--abort', '--yes');
     expect(await machines('blocked')).toHaveLength(machinesBeforeBlocked);
   });
 
-  test('an upgrade that waits for approval can be completed', async () => {
+  test('after an upgrade of Slipway, a Kubernetes upgrade that waits for approval can be completed', async () => {
     for (const gate of ['control-plane', 'after-canary']) {
       // Retries `slipway approve`, because an approval gate can be approved only once the rollout waits for it.
       const approve = async () => (await installation.run(['approve', 'cluster/halfway', '--gate', gate, '--reason', 'looked at'])).code;
@@ -92,7 +92,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
   });
 
   test.each(clusters.filter((name) => name === 'mended'))(
-    'a Machine set aside for manual repair and a restarted Machine are still listed, and the one set aside can be retired',
+    'after an upgrade of Slipway, a restarted Machine and one set aside for manual repair are still listed, and the latter can be retired',
     async () => {
       expect(await succeed('get', 'breakfix')).toMatch(/mended-\S+ .*KernelDeadlock/);
       expect(await succeed('get', 'remediations')).toContain('mended-');
@@ -102,7 +102,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
     },
   );
 
-  test('the history of operations before the take-over is kept', async () => {
+  test('an upgrade of Slipway keeps the history of earlier operations', async () => {
     expect(await succeed('history', 'cluster', 'rested')).toContain('rested-scale-2');
   });
 

@@ -95,7 +95,7 @@ test('an adopted cluster has the same description and Machines as before, and CL
   expect([more.code, more.stdout]).toEqual([1, expect.stringContaining('replicas')]);
   for (const { name } of machines) expect(await installation.succeed(['ssh', name, '--', 'hostname'])).toBe(`${name}\n`);
   expect((await getCluster(installation, cluster)).uid).toBe(uid);
-  // `slipway ssh` has changed the Machines' fingerprint, which proves that the fingerprint detects logins.
+  // The test's snapshot of the Machines differs after `slipway ssh`, which proves that such snapshots detect logins.
   const { sound, before } = created();
   expect((await takeFingerprint(cluster, machines, sound.kubectl)).machines).not.toEqual(before.machines);
 });

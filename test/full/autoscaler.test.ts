@@ -21,7 +21,7 @@ const sizes = (min: number, max: number) => ({
   'cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size': String(min),
   'cluster.x-k8s.io/cluster-api-autoscaler-node-group-max-size': String(max),
 });
-/** Capacity of a new Node, for groups that have none yet. */
+/** Annotations that tell the autoscaler the capacity of a new Node, for node groups that have no Node yet. */
 const capacity = { 'capacity.cluster-autoscaler.kubernetes.io/cpu': '2', 'capacity.cluster-autoscaler.kubernetes.io/memory': '8Gi' };
 
 /**

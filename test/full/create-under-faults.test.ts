@@ -41,7 +41,7 @@ test('a create completes although the Temporal server is killed and SSH connecti
   note(`${controlPlane} exists: kill -9 of Temporal's server`);
   await killProcess(requireProcess(installation.home, 'temporal'));
   await installation.up();
-  // `slipway` takes a while to start, and the create must still be running when it prints something.
+  // Starts `slipway watch` early, because the CLI is slow to start and must print its first line while the create is still running.
   const watching = installation.start(['watch', 'cluster', cluster]);
 
   await until('kubeadm init', async () => (await listKubeadmRuns(controlPlane))[0]);
@@ -143,7 +143,7 @@ test('delete removes all resources of the cluster, and none of other clusters', 
   const foreign = await describeForeignObjects(storeId);
   expect(foreign).toHaveLength(4);
   const made = await listIds(`dev.slipway.installation=${storeId}`);
-  // The Docker objects are two Machines with a volume each, the load balancer and the network.
+  // The cluster has six Docker objects: two Machines with a volume each, the load balancer and the network.
   expect(made).toHaveLength(2 + 2 + 1 + 1);
 
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);

@@ -24,7 +24,7 @@ let parameters: object;
 let program: ReturnType<typeof askProvisioner>;
 let shared: ProvisionerAnswer<'PrepareRequest'>['shared'];
 
-/** Returns the texts that a query selects from the answer of EC2. */
+/** Runs an `aws ec2` command, and returns the strings that the JMESPath `query` selects from its output. */
 async function ec2(call: string, query: string): Promise<readonly string[]> {
   const { stdout } = await promisify(execFile)('aws', ['ec2', ...call.split(' '), '--query', query], { env });
   return z.array(z.string()).parse(JSON.parse(stdout));
@@ -78,7 +78,7 @@ test('the EC2 provisioner creates one instance for a repeated CreateRequest, in 
 
 test("the EC2 provisioner answers NoCapacity or QuotaExceeded if EC2 lacks capacity or quota, and fails with EC2's message on other errors", async () => {
   let code = '';
-  // moto has no limits, so this server answers RunInstances itself and passes the other requests on.
+  // moto enforces no quotas, so this proxy answers RunInstances with an error and forwards the other requests to moto.
   const server = createServer((request, response) => {
     void text(request).then(async (body) => {
       if (body.includes('Action=RunInstances')) {

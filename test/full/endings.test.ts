@@ -20,7 +20,7 @@ function writeGated(cluster: string, preKubeadmCommands?: readonly string[]): Pr
   return writeManifest(installed(), { cluster, workers: 0, spec });
 }
 
-/** Checks that the installation's only cluster has left nothing. */
+/** Checks that deleting the installation's only cluster has left no Docker object, secret, claim or open workflow. */
 async function expectNothingLeft(cluster: string, uid: string): Promise<void> {
   const installation = installed();
   await expectGone(installation, cluster);

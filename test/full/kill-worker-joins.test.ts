@@ -14,7 +14,7 @@ const installed = useInstallation('kill-worker-joins');
 const inJoins = { signal: 'SIGKILL', inWorkflow: '/join' } as const;
 const kills: readonly Interruption[] = [
   { ...inJoins, type: 'waitForHealthyMembers', place: 'after', afterMs: 0 },
-  // etcd has a learner at about this time, so a kill now could do the most damage.
+  // Kills the worker at about the time when the new etcd member is a learner, the riskiest moment of a join.
   { ...inJoins, type: 'runKubeadm', place: 'during', afterMs: 400 + (seed % 2000) },
   { ...inJoins, type: 'setBackends', place: 'before', afterMs: 0 },
   { ...inJoins, type: 'waitForNode', place: 'during', afterMs: 200 },
@@ -34,7 +34,7 @@ test('control planes join although the Temporal worker is killed in every activi
   expect(reached.map(({ type }) => type).toSorted()).toEqual(activityTypes(joins));
   const { machines } = await expectSound(installation, cluster);
   const starts = await Promise.all(machines.map(({ name }) => countUnitStarts(name, 'slipway-kubeadm-')));
-  // A join consists of three commands: preparation, etcd member and API server.
+  // kubeadm runs once on the first control plane, and three times on each joining one: to prepare it, add etcd and start the API server.
   expect(starts.toSorted((a, b) => a - b)).toEqual([1, 3, 3]);
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   await expectGone(installation, cluster);

@@ -18,7 +18,7 @@ import { seed } from '../how-many.ts';
 
 const installed = useInstallation('kill-worker');
 
-/** Types of activities in every create. */
+/** Types of the activities that every cluster create runs. */
 const inEveryCreate = [
   'admitCluster',
   'allocateNewCluster',
@@ -78,7 +78,7 @@ test('a Temporal worker that resumes its work after the cluster was deleted crea
   await expectGone(installation, cluster);
 });
 
-/** Waits until the store no longer changes, because the end of a delete is still being recorded. @returns the final list */
+/** Polls `list` until its result stops changing, because the worker may still be writing a delete to the store. Returns the last result. */
 async function untilAtRest(list: () => Promise<readonly string[]>): Promise<readonly string[]> {
   let before = await list();
   return until(
@@ -92,7 +92,7 @@ async function untilAtRest(list: () => Promise<readonly string[]>): Promise<read
   );
 }
 
-/** Ends the running worker, so that the next one is the only one. */
+/** Kills the running Temporal worker, so that the worker that the test starts next gets all tasks. */
 async function endWorker({ home }: Installation): Promise<void> {
   const worker = runningRecord(home, 'worker');
   if (worker !== undefined) await killProcess(worker);

@@ -20,7 +20,7 @@ import { seed } from '../how-many.ts';
 const MINUTE = 60_000;
 const installed = useInstallation('recover-full');
 let cluster = '';
-/** Uses the kubeconfig from before the recovery. */
+/** kubectl with the kubeconfig from before the recovery, which must keep working afterwards. */
 let kubectl: Kubectl;
 let port = 0;
 let backup = '';
@@ -132,7 +132,7 @@ test('a recovery completes although the Temporal worker is killed between and du
   );
   expect(reached).toHaveLength(kills.length);
   expect(nodes).toHaveLength(6);
-  // The backup has two workers. The third one was added after the backup, and is replaced or removed depending on the manifest.
+  // Only the two workers that are in the backup stay. The third was added after the backup, so the recovery does not keep it.
   const stayed = (await workers()).filter((name) => before.includes(name));
   expect(stayed).toHaveLength(2);
   await expectRecovered(lost, stayed);

@@ -185,7 +185,7 @@ test("while a cluster still answers, its backup can be restored only as a clone,
   ] as const) {
     expect(await enter(cluster, as)).toBe('unauthorized');
   }
-  // The original cluster is unchanged.
+  // Creating the clone has not changed the original cluster.
   await expectSound(installation, old);
   expect(await kubectl('get', 'configmap', 'too-late', '-o', 'jsonpath={.data.word}')).toBe('gone');
   await installation.succeed(['delete', 'cluster', clone, '--yes']);

@@ -22,7 +22,7 @@ const remediation = z.object({
 });
 type Remediation = z.output<typeof remediation>;
 
-/** Longer than the time after which Slipway remediates a silent Node. */
+/** How long the test freezes the API's load balancer. It exceeds the time after which Slipway remediates a silent Node. */
 const cutMs = 600_000;
 
 const tell = (what: string, { since, endedAt, tried }: Remediation): void =>
@@ -71,7 +71,7 @@ test('in a cluster of 3 control planes and 2 workers, each failed machine is rep
   expect(heard).toMatchObject({ signal: 'Ready=Unknown', phase: 'Recovered', tried: [{ rung: 'restart' }] });
   tell('a kubelet was stopped', heard);
 
-  // etcd runs without the kubelet, so the Machine must not be replaced.
+  // Stops the kubelet on etcd's leader. etcd keeps running without it, so Slipway must restart the Machine instead of replacing it.
   const leading = machines.findLast(({ role }) => role === 'control-plane')?.name ?? '';
   await moveEtcdLeader(controlPlane, leading);
   await exec(leading, 'systemctl stop kubelet');

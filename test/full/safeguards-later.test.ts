@@ -64,7 +64,7 @@ test('three API servers begin to encrypt Secrets, and each reads what the others
   const before = await names();
   const ended = new AbortController();
   const applied = apply(await manifest({ controlPlanes: 3, spec: limited }, { secretsKey: 1 })).finally(() => ended.abort());
-  // HAProxy gives each connection to another API server, and a list fails if one Secret cannot be decrypted.
+  // HAProxy spreads these requests over the API servers. Listing Secrets fails if a server cannot decrypt one that another has written.
   for (let count = 0; !ended.signal.aborted; count += 1) {
     await kubectl('create', 'secret', 'generic', `meanwhile-${count}`, '--from-literal=word=open-sesame');
     expect(await kubectl('get', 'secrets', '-o', 'name')).toContain('secret/word');

@@ -104,25 +104,25 @@ beforeAll(async () => {
 });
 
 describe('a new cluster', () => {
-  test('reaches each kubelet with a verified certificate as soon as it is created', async () => {
+  test('a new cluster reaches each kubelet with a verified certificate as soon as it is created', async () => {
     for (const node of [controlPlane, shared, pool]) expect(await admin('get', '--raw', `/api/v1/nodes/${node}/proxy/healthz`)).toBe('ok');
     expect(await admin('-n', 'kube-system', 'logs', `etcd-${controlPlane}`)).not.toBe('');
   });
 
-  test('stores Secrets encrypted, and audits them without their content', async () => {
+  test('a new cluster stores Secrets encrypted, and audits them without their content', async () => {
     expect(await storedSecret()).toMatch(/^k8s:enc:secretbox:v1:key-1:/);
     const log = await readInside(controlPlane, `grep '"name":"word"' /var/log/kubernetes/audit/audit.log`);
     expect(log).toContain('"verb":"create"');
     expect(log).not.toContain(Buffer.from('open-sesame').toString('base64'));
   });
 
-  test('admits a Pod with hostNetwork only in kube-system', async () => {
+  test('a new cluster admits a Pod with hostNetwork only in kube-system', async () => {
     const onHost = { spec: { hostNetwork: true, nodeSelector: { never: 'scheduled' } } };
     await expect(create(admin, pod('default', 'on-host', onHost))).rejects.toThrow(/violates PodSecurity "baseline/);
     expect(await create(admin, pod('kube-system', 'on-host', onHost))).toContain('created');
   });
 
-  test("fails only kube-bench's checks that docs/security.md explains", async () => {
+  test("a new cluster fails only kube-bench's checks that docs/security.md explains", async () => {
     const folder = await buildKubeBench();
     const check = z.object({ test_number: z.string(), status: z.string() });
     const report = z.object({ Controls: z.array(z.object({ tests: z.array(z.object({ results: z.array(check) })) })) });
@@ -144,7 +144,7 @@ describe('a new cluster', () => {
     expect([...failed]).toEqual([...page.matchAll(/^\| (\d+\.\d+\.\d+) /gm)].map(([, number]) => number));
   });
 
-  test("approves a kubelet's later certificate signing request for its own address, and leaves a request for another address pending", async () => {
+  test("a new cluster approves a kubelet's later certificate signing request for its own address, and leaves a request for another address pending", async () => {
     const request = async (name: string, address: string): Promise<void> => {
       const subject = `-subj /O=system:nodes/CN=system:node:${shared} -addext subjectAltName=DNS:${shared},IP:${address}`;
       const pem = await readInside(
@@ -163,7 +163,7 @@ describe('a new cluster', () => {
 });
 
 describe('Nodes', () => {
-  test('run kube-network-policies in less than 30 MiB of anonymous memory', async () => {
+  test('Nodes run kube-network-policies in less than 30 MiB of anonymous memory', async () => {
     const read = 'cd /proc/$(pgrep -x netpol) && cat task/*/schedstat | awk "{ sum += \\$1 } END { print sum / 1e6 }"';
     const script = `${read} && sleep 30 && ${read} && awk '/^(RssAnon|VmRSS)/ { print $2 / 1024 }' status`;
     const [before = 0, after = 0, resident = 0, own = 0] = (await readInside(shared, script)).split('\n').map(Number);
@@ -174,7 +174,7 @@ describe('Nodes', () => {
     expect(own).toBeLessThan(30);
   });
 
-  test("have Slipway's default kubelet limits, unless the manifest overrides them", async () => {
+  test("Nodes have Slipway's default kubelet limits, unless the manifest overrides them", async () => {
     expect(JSON.parse(await admin('get', '--raw', `/api/v1/nodes/${shared}/proxy/configz`))).toMatchObject({
       kubeletconfig: {
         podPidsLimit: 4096,
@@ -185,7 +185,7 @@ describe('Nodes', () => {
     });
   });
 
-  test("limit a Pod's bandwidth", async () => {
+  test("Nodes limit a Pod's bandwidth", async () => {
     await create(admin, pod('default', 'slow', { annotations: { 'kubernetes.io/ingress-bandwidth': '1M' } }));
     const { node, url } = await running('default', 'slow');
     // Sending 1 MB at 1 Mbit/s takes eight seconds, or seven with the allowed burst. A busy machine can only make it slower.
@@ -195,7 +195,7 @@ describe('Nodes', () => {
     expect(seconds).toBeGreaterThan(6);
   });
 
-  test('keep extended resources through a restart of the kubelet and a replacement', async () => {
+  test('Nodes keep extended resources through a restart of the kubelet and a replacement', async () => {
     expect(await capacities()).toEqual({ [pool]: '2' });
     await readInside(pool, 'systemctl restart kubelet');
     const registered = "journalctl -o cat _PID=$(systemctl show -P MainPID kubelet) | grep 'Successfully registered node'";
@@ -206,7 +206,7 @@ describe('Nodes', () => {
     expect(await capacities()).toEqual({ [pool]: '2' });
   });
 
-  test('are added by the autoscaler for Pods that ask for an extended resource, and no more than these Pods need', async () => {
+  test('Nodes are added by the autoscaler for Pods that ask for an extended resource, and no more than these Pods need', async () => {
     const asking = (amount: number) => ({ container: { resources: { limits: { [licence]: amount } } } });
     for (const [name, amount] of Object.entries({ greedy: 3, one: 1, other: 1 })) await create(admin, pod('default', name, asking(amount)));
     const nodes = [
@@ -225,7 +225,7 @@ describe('two tenants that are added to the running cluster', () => {
   let red: Kubectl;
   let blue: Kubectl;
 
-  test('cause no Machine to be replaced, and their admins can create Pods', async () => {
+  test('two tenants that are added to a running cluster cause no Machine to be replaced, and their admins can create Pods', async () => {
     const installation = installed();
     const before = await getMachines(installation, cluster);
     await appendFile(manifest, await installation.succeed(['generate', 'tenant', 'red', '--cluster', cluster, '--pool']));
@@ -239,7 +239,7 @@ describe('two tenants that are added to the running cluster', () => {
     await create(blue, pod('blue', 'web'));
   });
 
-  test('run their Pods on their own Nodes only', async () => {
+  test('tenants run their Pods on their own Nodes only', async () => {
     expect([(await running('red', 'web')).node, (await running('red', 'client')).node, (await running('blue', 'web')).node]).toEqual([
       pool,
       pool,
@@ -250,7 +250,7 @@ describe('two tenants that are added to the running cluster', () => {
     await expect(create(red, pod('red', 'guest', { spec: { nodeSelector: { [POOL_KEY]: 'blue' } } }))).rejects.toThrow(/conflicts/);
   });
 
-  test("can neither read nor create objects in each other's Namespace", async () => {
+  test("tenants can neither read nor create objects in each other's Namespace", async () => {
     await red('-n', 'red', 'create', 'secret', 'generic', 'own');
     await expect(blue('-n', 'red', 'get', 'secret', 'own')).rejects.toThrow(/Forbidden/);
     await expect(red('-n', 'blue', 'logs', 'web')).rejects.toThrow(/Forbidden/);
@@ -261,14 +261,14 @@ describe('two tenants that are added to the running cluster', () => {
     );
   });
 
-  test('reach their own Pods and DNS, and no Pod of the other tenant', async () => {
+  test('tenants reach their own Pods and DNS, and no Pod of the other tenant', async () => {
     const [redWeb, blueWeb, outside] = await Promise.all([running('red', 'web'), running('blue', 'web'), running('default', 'slow')]);
     await red('-n', 'red', 'label', 'pod', 'web', 'app=web');
     await red('-n', 'red', 'expose', 'pod', 'web', '--port=8080');
     expect(await until('the Service', () => fetchFrom(red, ['red', 'client'], 'http://web:8080/'), soon)).toContain('"hostname":"web"');
     await expect(fetchFrom(red, ['red', 'client'], blueWeb.url)).rejects.toThrow(/deadline exceeded/);
     await expect(fetchFrom(blue, ['blue', 'web'], redWeb.url)).rejects.toThrow(/deadline exceeded/);
-    // These two Pods share a Node, and only one of them has a policy.
+    // Traffic is also blocked between a tenant's Pod and a Pod on the same Node that has no NetworkPolicy.
     await expect(fetchFrom(blue, ['blue', 'web'], outside.url)).rejects.toThrow(/deadline exceeded/);
     await expect(fetchFrom(admin, ['default', 'slow'], blueWeb.url)).rejects.toThrow(/deadline exceeded/);
     const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'divert', namespace: 'blue' } };
@@ -277,7 +277,7 @@ describe('two tenants that are added to the running cluster', () => {
     ).rejects.toThrow(/externalIPs/);
   });
 
-  test('cannot take more than their quota, or a priority that evicts others', async () => {
+  test('tenants cannot take more than their quota, or a priority that evicts others', async () => {
     expect(await blue('-n', 'blue', 'get', 'pod', 'web', '-o', 'jsonpath={.spec.containers[0].resources.limits.memory}')).toBe('512Mi');
     await expect(create(blue, pod('blue', 'big', { container: { resources: { limits: { cpu: 1 } } } }))).rejects.toThrow(/exceeded quota/);
     await expect(create(blue, pod('blue', 'first', { spec: { priorityClassName: 'system-node-critical' } }))).rejects.toThrow(
@@ -285,7 +285,7 @@ describe('two tenants that are added to the running cluster', () => {
     );
   });
 
-  test('cannot lift their own quota or policies', async () => {
+  test('tenants cannot lift their own quota or policies', async () => {
     for (const kind of ['resourcequota', 'limitrange']) {
       await expect(blue('-n', 'blue', 'delete', kind, 'tenant')).rejects.toThrow(/Forbidden/);
     }
@@ -304,7 +304,7 @@ describe('two tenants that are added to the running cluster', () => {
     expect(await create(admin, open)).toContain('created');
   });
 
-  test('have their NetworkPolicy and ResourceQuota restored after an administrator has deleted or changed them with kubectl', async () => {
+  test('tenants have their NetworkPolicy and ResourceQuota restored after an administrator has deleted or changed them with kubectl', async () => {
     const pods = () => admin('-n', 'blue', 'get', 'resourcequota', 'tenant', '-o', 'jsonpath={.spec.hard.pods}');
     const before = await pods();
     await admin('-n', 'red', 'delete', 'networkpolicy', 'tenant');
@@ -318,14 +318,14 @@ describe('two tenants that are added to the running cluster', () => {
 });
 
 describe('the key that encrypts Secrets in etcd', () => {
-  test('is rotated without a new Machine', async () => {
+  test('the key that encrypts Secrets in etcd is rotated without a new Machine', async () => {
     const safeguards = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterSafeguards', metadata: { name: cluster } };
     await appendFile(manifest, `---\n${stringify({ ...safeguards, spec: { clusterName: cluster, secretsKey: 2 } })}`);
     await installed().succeed(['apply', '-f', manifest, '--yes']);
     expect(await storedSecret()).toMatch(/^k8s:enc:secretbox:v1:key-2:/);
   });
 
-  test('comes back from a backup after the cluster and its keys were deleted', async () => {
+  test('the key that encrypts Secrets in etcd comes back from a backup after the cluster and its keys were deleted', async () => {
     const installation = installed();
     const backup = (await installation.succeed(['backup', 'create', `cluster/${cluster}`])).trim();
     await installation.succeed(['delete', 'cluster', cluster, '--yes']);

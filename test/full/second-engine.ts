@@ -13,9 +13,9 @@ import { until } from '../e2e/harness/until.ts';
 
 export type SecondEngine = {
   readonly docker: Docker;
-  /** Value for DOCKER_HOST. */
+  /** Address of the second Docker engine, as a value for DOCKER_HOST. */
   readonly address: string;
-  /** Beginning of a command line that runs a program in the engine's network. */
+  /** Command prefix that runs a program in the second Docker engine's network namespace. */
   readonly enter: readonly string[];
   readonly remove: () => Promise<void>;
 };

@@ -107,7 +107,7 @@ test("two provider hosts can each see and change the other's clusters, and only 
   expect(await onA(`describe cluster ${two}`)).toEqual(saying(0, 'provider host b is away'));
   expect(await onA(`scale md/${two}-md-0 --replicas 2`)).toEqual(saying(21, 'provider host b is away'));
   expect(await onA('status')).toEqual(saying(1, /host\/b +no +1 Docker cluster; away/));
-  // Only host a runs, so it reads the backup that host b has written, with the key from the store.
+  // Host b is offline, so host a verifies the backup that host b has written, with the key from the shared store.
   expect(await onA(`backup verify cluster/${two}`)).toEqual(succeeds);
   await expect.poll(watching.story).toContain('waits: provider host b is away');
 

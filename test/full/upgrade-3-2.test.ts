@@ -69,7 +69,7 @@ test('a cluster of 3 control planes and 2 workers is upgraded without a failed r
   expect((await getNodes(kubectl)).map(({ status }) => status.nodeInfo.kubeletVersion)).toEqual(Array(5).fill(to));
   await expectNewAddons(kubectl, machines[0]?.name ?? '');
 
-  // The clients have sent requests during the whole upgrade.
+  // Checks that each client has sent enough requests for the failure counts below to mean something.
   expect(Math.min(asked.requests, askedByName.requests, written.acknowledged)).toBeGreaterThan(500);
   expect(written.lost).toHaveLength(budget.lostWrites);
   expect(asked.failed.length).toBeLessThanOrEqual(budget.failedRequests);

@@ -13,7 +13,7 @@ import { untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
 
-/** The version of the oldest clusters that Slipway's releases have created. */
+/** Kubernetes version of the oldest clusters that a release of Slipway has created. */
 const from = knownReleases.find((release) => release.startsWith('v1.34.')) ?? '';
 const onTheWay = knownReleases.slice(knownReleases.indexOf(from));
 const installed = useInstallation('all-minors');

@@ -50,7 +50,7 @@ const anyNode = fc.record({
   mostVolumes: fc.constantFrom(undefined, 1, 2),
 });
 
-/** Nodes of one to three kinds, as in node groups. */
+/** Generates Nodes from one to three templates, so that several are alike, as in node groups. */
 const anyNodes = fc
   .record({ kinds: fc.array(anyNode, { minLength: 1, maxLength: 3 }), places: fc.array(fc.nat(2), { minLength: 2, maxLength: 6 }) })
   .map(({ kinds, places }) => places.flatMap((place) => kinds[place % kinds.length] ?? []));
@@ -108,7 +108,7 @@ export const anyQuestion: fc.Arbitrary<Question> = fc
   })
   .map(({ pod, nodes, running, kinds, madeByHand }) => {
     const own = kinds.map((kind): Mount => ({ namespace: pod.metadata.namespace, pod: 'asked', kind }));
-    // Volumes of other Pods only matter to a Pod that has volumes itself.
+    // Generates volumes for the running Pods only if the Pod to schedule has volumes, because otherwise they cannot affect it.
     const others = running.map(({ pod: other, kind }, index): readonly Mount[] =>
       kind === null || kinds.length === 0 ? [] : [{ namespace: other.metadata.namespace, pod: `p-${index}`, kind }],
     );

@@ -41,7 +41,7 @@ const touchesMachines = [
 const touched = (world: FakeWorld) => world.calls.filter((call) => touchesMachines.includes(call.activity));
 
 describe('adopting a cluster again after its workflow was lost', () => {
-  test('brings a cluster back under management and touches no Machine', async () => {
+  test('adopting a cluster whose workflow was lost brings it back under management and touches no Machine', async () => {
     await using world = await startWithCluster('lost', 1, 1);
     world.adoptable = await loseCluster(world, 'lost');
     expect(await adopt('lost')).toEqual({ identity: world.adoptable.identity, machines: 2 });
@@ -52,7 +52,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
     expect((await apply(desiredCluster('lost', 1, 1))).result).toBe('unchanged');
   });
 
-  test('touches no Machine while the API server does not answer', async () => {
+  test('adopting a cluster touches no Machine while the API server does not answer', async () => {
     await using world = await startWithCluster('dark', 1, 1);
     world.adoptable = { ...(await loseCluster(world, 'dark')), nodes: [] };
     await adopt('dark');
@@ -60,7 +60,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
     expect(touched(world)).toEqual([]);
   });
 
-  test('finishes a create that the loss of the workflow has interrupted', async () => {
+  test('adopting a cluster finishes a create that the loss of the workflow has interrupted', async () => {
     await using world = await startWithCluster('half', 1, 1);
     const found = await loseCluster(world, 'half');
     const machines = found.machines.map(
@@ -73,7 +73,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
     expect(countCalls(world, 'ensureMachine')).toBe(0);
   });
 
-  test('is refused for a cluster that is still managed, or unknown to the store', async () => {
+  test('adopting a cluster is refused for a cluster that is still managed, or unknown to the store', async () => {
     await using world = await startWithCluster('kept', 1, 1);
     const found = await loseCluster(world, 'kept');
     await expect(adopt('kept')).rejects.toMatchObject({ cause: { cause: { type: 'ClusterNotFoundError' } } });

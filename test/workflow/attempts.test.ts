@@ -11,7 +11,7 @@ const attemptsOf = (world: FakeWorld, action: string): readonly (number | undefi
   world.recorded.journal.filter((entry) => entry.action === action).map(({ attempts }) => attempts);
 
 describe('the journal records the attempts of a step', () => {
-  test("a step's entry has as many attempts as the worker reports for its activity", async () => {
+  test("a step's journal entry has as many attempts as the Temporal worker reports for its activity", async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     await apply(desiredCluster('patient', 1, 0));
@@ -27,7 +27,7 @@ describe('the journal records the attempts of a step', () => {
     await expect.poll(() => attemptsOf(world, 'ProvisionMachine')).toEqual([4]);
   });
 
-  test('with a real worker, an activity that failed twice counts three attempts, and a step without failures counts one', async () => {
+  test('with a real Temporal worker, the journal counts three attempts for an activity that failed twice, and one for a step without failures', async () => {
     const world = createFakeWorld();
     world.failing.set('waitForSsh', ({ attempt }) => (attempt < 3 ? new Error('connection refused') : undefined));
     const interceptors = {

@@ -74,7 +74,7 @@ test('a lost control plane is replaced although a join has stopped and left its 
   if (lost === undefined) throw new Error('a cluster has Machines');
   await world.call('deleteMachine', { cluster: uid, machine: lost.name, uid: lost.uid });
   await send(name, 'replace', { machine: lost.name, reason: 'it is gone' });
-  // Replacing the Machine is the newest operation on the Blocked MachineDeployment, so it also finishes that rollout.
+  // The replace is now the newest operation on the Blocked MachineDeployment, so it also finishes that MachineDeployment's rollout.
   const state = await untilEnded(name);
   expect(operationOf(state)).toMatchObject({ verb: 'replace', phase: 'Succeeded' });
   expect(state.machines).toHaveLength(5);

@@ -14,7 +14,7 @@ const lack = (message: string) => () => ApplicationFailure.create({ type: 'NoHos
 describe.each(everyPassToo)('a permanent failure of a step (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
-  test('blocks the operation with its error report, and another apply resumes it', async () => {
+  test('a permanent failure of a step blocks the operation with its error report, and another apply resumes it', async () => {
     await using world = await startWorld();
     world.failing.set('runKubeadm', kubeadmFailure);
     const name = `blocked${suffix}`;
@@ -34,7 +34,7 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
     expect(operationOf(state).phase).toBe('Succeeded');
   });
 
-  test('with on-failure undo, removes the cluster and closes its workflow', async () => {
+  test("with on-failure undo, a step's permanent failure removes the cluster and closes its workflow", async () => {
     await using world = await startWorld();
     world.failing.set('runKubeadm', kubeadmFailure);
     const name = `undone${suffix}`;
@@ -47,7 +47,7 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
     });
   });
 
-  test('with on-failure retain, leaves the cluster as it is, and another apply resumes the create', async () => {
+  test("with on-failure retain, a step's permanent failure leaves the cluster as it is, and another apply resumes the create", async () => {
     await using world = await startWorld();
     world.failing.set('runKubeadm', kubeadmFailure);
     const name = `retained${suffix}`;
@@ -60,7 +60,7 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
     expect(operationOf(await untilEnded(name)).phase).toBe('Succeeded');
   });
 
-  test('does not prevent a delete of the cluster', async () => {
+  test('a permanent failure of a step does not prevent a delete of the cluster', async () => {
     await using world = await startWorld();
     world.failing.set('ensureNetwork', kubeadmFailure);
     const name = `given-up${suffix}`;
@@ -70,7 +70,7 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
     expect(await handleOf(name).result()).toEqual({ outcome: 'deleted' });
   });
 
-  test('can be ended by cancelling the Blocked operation', async () => {
+  test("an operation that a step's permanent failure has Blocked can be cancelled", async () => {
     await using world = await startWorld();
     world.failing.set('ensureNetwork', kubeadmFailure);
     const name = `abandoned${suffix}`;
@@ -148,7 +148,7 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     expect(state.steps).toEqual([]);
   });
 
-  test('a Machine without a host gives the reason, and continues when a host is free', async () => {
+  test('a Machine for which no host is free shows why it waits, and continues when a host is free', async () => {
     await using world = await startWorld();
     world.failing.set('claimPlaces', lack('of 2 hosts 2 are in use'));
     await apply(desiredCluster('hostless', 1, 1));
@@ -170,7 +170,7 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     expect([operationOf(grown).phase, grown.machines.length]).toEqual(['Succeeded', 3]);
   });
 
-  test('an operation keeps Running while its hosts are ordered, and a rollout removes nothing while none is delivered', async () => {
+  test('an operation stays Running while a provisioner creates its hosts, and a rollout removes nothing until a host is delivered', async () => {
     await using world = await startWorld(createFakeWorld({ control: { findBackupSource } }));
     const name = 'ordering';
     const untilHeld = async (type: string) => {
@@ -219,7 +219,7 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     expect(state.machines.filter(({ name: kept }) => machines.some((old) => old.name === kept))).toEqual([]);
   });
 
-  test('an activity whose worker stopped answering is named with its timeout', async () => {
+  test('the error for an activity whose Temporal worker stopped answering names the activity and its timeout', async () => {
     await using world = await startWorld();
     // Only the activity's last attempt stops heartbeating, because each silent attempt costs the test a whole heartbeat timeout.
     world.failing.set('waitForApiServer', ({ attempt }) => (attempt < 4 ? new Error('connection refused') : undefined));

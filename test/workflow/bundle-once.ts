@@ -8,7 +8,7 @@ import { bundleWorkflows } from '../../workers/bundle-workflows.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Path of the bundle with all workflows. */
+    /** Path of the Temporal workflow bundle that all test files share. */
     readonly workflowBundle: string;
     /** Seed for all random choices in the fault matrix. */
     readonly faultMatrixSeed: string;

@@ -8,7 +8,7 @@ const cancel = (name: string, operationId: string) => send(name, 'cancel', { ope
 describe.each([false, true])('cancelling a create (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
-  test('leaves the existing resources, and another apply continues from there', async () => {
+  test('cancelling a create leaves the existing resources, and another apply continues from there', async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     const name = `stopped${suffix}`;
@@ -23,7 +23,7 @@ describe.each([false, true])('cancelling a create (continue-as-new after every r
     expect(operationOf(await untilEnded(name)).phase).toBe('Succeeded');
   });
 
-  test('with on-failure undo, removes what the create has made', async () => {
+  test('cancelling a create with on-failure undo removes what the create has made', async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     const name = `taken-back${suffix}`;
@@ -35,7 +35,7 @@ describe.each([false, true])('cancelling a create (continue-as-new after every r
 });
 
 describe('cancel is refused', () => {
-  test('for an unknown operation, an ended one and a delete', async () => {
+  test('cancel is refused for an unknown operation, an ended one and a delete', async () => {
     await using world = await startWorld();
     const { operationId } = await apply(desiredCluster('sure', 1, 0));
     await expect(cancel('sure', 'sure-create-9')).rejects.toMatchObject(refusedAs('NotFound', 'sure-create-9'));

@@ -58,7 +58,7 @@ export function workerOptions(env: TestWorkflowEnvironment): Omit<WorkerOptions,
 export async function withWorkers<T>(env: TestWorkflowEnvironment, world: FakeWorld, work: () => Promise<T>): Promise<T> {
   const common = {
     ...workerOptions(env),
-    // Cancellations arrive with heartbeats. The real worker limits these to one per second.
+    // Frequent heartbeats make tests faster, because activities learn of a cancellation only then. The real worker sends one a second.
     maxHeartbeatThrottleInterval: '300 milliseconds',
     defaultHeartbeatThrottleInterval: '300 milliseconds',
   } as const;
@@ -124,7 +124,7 @@ export async function untilState(
   for (;;) {
     await first?.();
     const askedAt = Date.now();
-    // Skips the costly query while the state in the workflow's memory is not `done`. Only a queried state ends the wait.
+    // Reads the state from the workflow's memory first, because queries are slow. Once that state satisfies `done`, a query confirms it.
     const peeked = peekState(name);
     const state = peeked === undefined || done(peeked) ? await clusterHandle(env, name).query(clusterQuery).catch(ignoreLate) : peeked;
     if (state !== undefined && state !== peeked && done(state)) return state;

@@ -51,7 +51,7 @@ describe("applying a manifest to a cluster's workflow", () => {
 });
 
 describe('a cluster workflow that has accepted no command', () => {
-  test('has no state, and closes by itself', async () => {
+  test('a cluster workflow that has accepted no command has no state, and closes by itself', async () => {
     await using _world = await startWorld();
     const handle = await env().client.workflow.start('clusterWorkflow', {
       workflowId: 'cluster/nobody',

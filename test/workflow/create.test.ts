@@ -75,7 +75,7 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
     },
     // The Machine's etcd member already votes and stays, so only this stage is repeated and the next Machine may join.
     { stage: 'serve', repaired: ['serve', 'serve'] },
-    // The Node may already exist and be Ready, and kubeadm would refuse to join with its name.
+    // The failed join may have left a Ready Node, which must be deleted because kubeadm refuses to join under its name.
     { stage: 'join', repaired: ['join', 'resetMachine', 'deleteNode', 'writeBootstrapData', 'join'] },
   ])(
     'if kubeadm join fails once in its stage "$stage", Slipway cleans up as far as needed and runs the stage again',

@@ -9,7 +9,7 @@ const remove = (name: string) => send(name, 'delete', {});
 describe.each(everyPassToo)('deleting a cluster (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
-  test('during a create, stops its steps, then removes record, infrastructure and secrets in this order', async () => {
+  test("a delete during a create stops the create's steps, then removes record, infrastructure and secrets in this order", async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     const name = `gone${suffix}`;
@@ -22,7 +22,7 @@ describe.each(everyPassToo)('deleting a cluster (continue-as-new after every rec
     expect(Math.max(...positions(world, 'waitForSsh'))).toBeLessThan(Math.min(...positions(world, 'markClusterDeleted')));
   });
 
-  test('during a create, continues even if a step fails instead of being cancelled', async () => {
+  test('a delete during a create continues even if a step fails instead of being cancelled', async () => {
     await using world = await startWorld();
     world.hanging.add('waitForSsh');
     const name = `torn${suffix}`;
@@ -39,7 +39,7 @@ describe.each(everyPassToo)('deleting a cluster (continue-as-new after every rec
     expect(await handleOf(name).result()).toEqual({ outcome: 'deleted' });
   });
 
-  test('requested twice, removes the cluster once', async () => {
+  test('a delete that is requested twice removes the cluster once', async () => {
     const name = `twice${suffix}`;
     await using world = await startWithCluster(name, 1, 0, { continueAsNewEveryPass });
     world.hanging.add('deleteInfrastructure');
@@ -56,7 +56,7 @@ describe.each(everyPassToo)('deleting a cluster (continue-as-new after every rec
     expect(countCalls(world, 'markClusterDeleted')).toBe(1);
   });
 
-  test('that fails is Blocked, and continues when it is requested again', async () => {
+  test('a delete that fails is Blocked, and continues when it is requested again', async () => {
     const name = `stuck${suffix}`;
     await using world = await startWithCluster(name, 1, 0, { continueAsNewEveryPass });
     world.failing.set('deleteInfrastructure', kubeadmFailure);

@@ -49,7 +49,7 @@ test('an idle cluster is listed without a query to its workflow, and never with 
     await untilResting('quiet');
     await untilResting('other');
   });
-  // No worker runs now, so no query could be answered.
+  // No Temporal worker runs now, so these look-ups succeed only if they do not query the clusters' workflows.
   expect((await findClusters(sessionOf(env()), () => true)).map(({ cluster }) => cluster.name)).toEqual(['other', 'quiet']);
   expect(await findViews(sessionOf(env()), { kind: 'machine', names: [], cluster: undefined })).toHaveLength(5);
   expect(await findOwnerCluster(sessionOf(env()), poolOf('quiet'), undefined)).toBe('quiet');

@@ -6,7 +6,7 @@ import { namespaceOf, startTemporal } from './temporal.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** The server that all test files share, each with a namespace of its own. */
+    /** Addresses of the Temporal dev server that all test files share. Each file has its own namespace. */
     readonly temporal: { readonly address: string; readonly webUi: string };
   }
 }

@@ -4,7 +4,7 @@ import { Worker, type WorkerOptions } from '@temporalio/worker';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 
-/** The only file of the tests that uses internals of Temporal's worker. All of it saves CPU time, and none of it decides a test. */
+/** Only this test file uses internals of Temporal's worker. It does so to save CPU time, and no test result depends on them. */
 
 type Workflow = {
   /** Called when the worker evicts the workflow from its cache. */

@@ -145,7 +145,7 @@ test('a Machine that is removed on command is replaced', async () => {
 });
 
 describe("while a change of etcd's members would be unsafe", () => {
-  test('nothing is removed while a member is unhealthy, and the scale continues when it has recovered', async () => {
+  test('no control plane is removed while an etcd member is unhealthy, and the scale continues when the member has recovered', async () => {
     const name = 'unsafe';
     await using world = await startWithCluster(name, 3, 0);
     world.facts = (machines) => ({ ...healthyFacts(machines), etcd: { known: false, reason: 'no answer', at: 0 } });
@@ -162,7 +162,7 @@ describe("while a change of etcd's members would be unsafe", () => {
     expect(freed.holdUps).toBeUndefined();
   });
 
-  test('a control plane keeps its API server and member if the others become unhealthy during its drain', async () => {
+  test('a control plane keeps its API server and etcd member if the other members become unhealthy during its drain', async () => {
     const name = 'drained';
     await using world = await startWithCluster(name, 3, 0);
     world.hanging.add('drainNode');
@@ -186,7 +186,7 @@ describe("while a change of etcd's members would be unsafe", () => {
     expect(held.holdUps).toMatchObject([{ reasons: expect.arrayContaining([expect.stringContaining('APIServerPodHealthy')]) }]);
     const putOff = held.steps.find(({ kind }) => kind === 'RemoveMachine');
     expect(putOff).toMatchObject({ state: 'Cancelled', evidence: expect.stringContaining('postponed: ') });
-    // The Machine whose removal was put off may be the only working control plane, so it stays in service meanwhile.
+    // The Machine whose removal was postponed may be the only working control plane, so it stays in service meanwhile.
     expect(held.machines.find((machine) => machine.name === putOff?.machine)?.phase).toBe('Running');
     await expect
       .poll(() => world.calls.some(({ activity, machine }) => activity === 'uncordonNode' && machine === putOff?.machine))
@@ -198,7 +198,7 @@ describe("while a change of etcd's members would be unsafe", () => {
     expect(namesOf(await until(name, isAtRest('scale')), 'control-plane')).toHaveLength(1);
   });
 
-  test('without a majority nothing is removed, and the reason is shown', async () => {
+  test('without an etcd majority no control plane is removed, and the reason is shown', async () => {
     const name = 'lost';
     await using world = await startWithCluster(name, 3, 0);
     world.facts = (machines) => {
@@ -266,7 +266,7 @@ test('a stuck drain causes a notification, and ends by --skip or by a drain time
   const [first] = (await told(1)).notices ?? [];
   expect(first).toMatchObject({ kind: 'Draining', reasons: [budget] });
 
-  // The second scale supersedes the operation that started the first removal.
+  // Scaling again supersedes the first scale operation, whose Machine removal is still running.
   await scale(name, poolOf(name), 1);
   await told(2);
   const running = [{ step: `cluster/${name}/machine/${first?.subject}/remove`, phase: 'drain' }];
@@ -320,7 +320,7 @@ test('a wait for a Node that never becomes Ready can be skipped', async () => {
 });
 
 describe('a removal that is Blocked', () => {
-  test.each(['retry', 'skip', 'abort'] as const)('is unblocked by resuming with --%s', async (how) => {
+  test.each(['retry', 'skip', 'abort'] as const)("a Machine's Blocked removal is unblocked by resume --%s", async (how) => {
     const name = `stuck-${how}`;
     await using world = await startWithCluster(name, 1, 2);
     world.failing.set('drainNode', impossible);
@@ -340,7 +340,7 @@ describe('a removal that is Blocked', () => {
     expect(decided).toMatchObject([{ how, actor: 'tester', reason: 'looked at it' }]);
   });
 
-  test('is completed despite an abort if deleting the machine has begun, and a new Machine replaces the removed one', async () => {
+  test("a Machine's Blocked removal is completed despite an abort if deleting the machine has begun, and a new Machine replaces the removed one", async () => {
     const name = 'too-far';
     await using world = await startWithCluster(name, 1, 2);
     world.failing.set('deleteMachine', () => ApplicationFailure.nonRetryable('the engine refuses'));
@@ -358,7 +358,7 @@ describe('a removal that is Blocked', () => {
     expect(countCalls(world, 'uncordonNode')).toBe(0);
   });
 
-  test('is cancelled by an abort if the control plane still has its load balancer backend', async () => {
+  test("a Machine's Blocked removal is cancelled by an abort if the control plane still has its load balancer backend", async () => {
     const name = 'cp-back';
     await using world = await startWithCluster(name, 3, 0);
     const before = world.created;

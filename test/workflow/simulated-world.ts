@@ -47,7 +47,7 @@ export type SimulatedWorld = {
   readonly apply: (desired: DesiredCluster) => Promise<CommandAccepted>;
   /** Applies a manifest, and returns the state after its operation. */
   readonly create: (desired: DesiredCluster) => Promise<ClusterState>;
-  /** Calls the simulator, for calls whose answer needs no type. */
+  /** Calls an operation of the simulator, and returns its answer without validating it. */
   readonly call: <O extends Operation>(operation: O, request: RequestOf<O>) => Promise<unknown>;
   /** Makes an operation of the simulator fail or hang until `heal`. A second fault of one operation replaces the first. */
   readonly fail: (uid: string, operation: string, message: string, machine?: string) => Promise<unknown>;
@@ -72,8 +72,8 @@ const simulatedCluster = z.looseObject({
 });
 
 /**
- * Starts a simulator with a store and the worker's own activities. With `beside`, it has an empty store of its own but shares the simulator
- * and backups of that other fixture.
+ * Starts a simulator, a store and the real activities. With `beside`, it reuses that fixture's simulator and backups, and only the store is
+ * new.
  */
 export async function createSimulatedWorld(
   env: TestWorkflowEnvironment,

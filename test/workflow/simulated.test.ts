@@ -48,7 +48,7 @@ test("a learner that never catches up blocks the create with kubeadm's error, an
   await world.hang(uid, 'kubeadm/etcd-promote');
   await send('sim-slow', 'pause', { paused: false });
   const state = await until('sim-slow', (seen) => operationOf(seen).phase === 'Blocked');
-  // The Machine that was ready first has initialized the cluster.
+  // Looks up which Machine ran kubeadm init, because that is whichever control plane was ready first.
   const first = state.steps.find(({ kind }) => kind === 'InitControlPlane')?.machine;
   expect(operationOf(state).evidence?.message).toContain('error execution phase etcd-promote: timed out');
   const { etcd } = await world.read(uid);

@@ -14,8 +14,8 @@ import type { InputOf, ResultOf, WorkflowType } from '../../cli/temporal/run-wor
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 
 /**
- * Creates a namespace of Temporal's dev server for one test file, and at the end replays the workflows that ran in it.
- * With `isShared`, workflows of one test continue in the next.
+ * Creates a Temporal namespace for one test file, and replays its workflows after the last test. With `isShared`, workflows keep running
+ * from one test to the next.
  */
 export function useTemporal({ isShared = false }: { readonly isShared?: boolean } = {}) {
   let env: TestWorkflowEnvironment | undefined;
@@ -59,7 +59,7 @@ export function runRequest<Type extends WorkflowType>(
   });
 }
 
-/** Returns a session of the CLI with the test's server and namespace. */
+/** Returns the Temporal session that CLI code needs, connected to the test's server and namespace. */
 export function sessionOf({ address, connection, client }: TestWorkflowEnvironment): TemporalSession {
   const { namespace } = client.options;
   return {

@@ -23,7 +23,7 @@ const placeholder = 'name-of-the-cluster';
 
 type Start = { readonly world?: FakeWorld; readonly continueAsNewEveryPass?: boolean };
 
-/** Gives a test file a namespace, as `useTemporal` does, and the means to create, change and watch clusters in it. */
+/** Creates a Temporal namespace for a test file, and returns helpers that create, change and watch clusters in it. */
 export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
   const { env, ask } = useTemporal(options);
   const handleOf = (name: string) => clusterHandle(env(), name);
@@ -32,7 +32,7 @@ export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
   const untilEnded = (name: string, operationId?: string) =>
     until(name, operationId === undefined ? operationEnded : hasEnded(operationId));
   const apply = (desired: DesiredCluster, how?: Parameters<typeof applyCluster>[2]) => applyCluster(env(), desired, how);
-  /** Applies a manifest over fake activities, and returns the state after its operation. */
+  /** Applies a manifest to a cluster whose activities are fake, and returns the cluster's state after the operation has ended. */
   const create = async (...what: Parameters<typeof apply>) => untilEnded(what[0].name, (await apply(...what)).operationId);
   const startWorld = (world = createFakeWorld()) => keepWorking(world, (work) => withWorkers(env(), world, work));
 

@@ -1,6 +1,6 @@
 import { inject } from 'vitest';
 
-/** The same bundle as the worker's, made once for all tests (bundle-once.ts). */
+/** Returns the workflow bundle that bundle-once.ts builds once for all tests, in the same way as for the real worker. */
 export function workflowBundle(): { readonly codePath: string } {
   return { codePath: inject('workflowBundle') };
 }

@@ -16,14 +16,14 @@ const object = (bytes = 1000) => Readable.from([randomBytes(bytes)]);
 describe('backups in a directory', () => {
   describeDestination(async () => createDirectoryDestination({ path: join(root, 'contract'), create: true }));
 
-  test('are readable only by their owner', async () => {
+  test('backups in a directory are readable only by their owner', async () => {
     const path = join(root, 'private');
     await createDirectoryDestination({ path, create: true }).put('demo/uid/1', object(), quiet);
     const modes = [path, join(path, 'demo'), join(path, 'demo/uid/1')].map((part) => (statSync(part).mode & 0o777).toString(8));
     expect(modes).toEqual(['700', '700', '600']);
   });
 
-  test('cause an error if the directory has disappeared, instead of creating it again', async () => {
+  test('using a backup directory that has disappeared causes an error, instead of creating the directory again', async () => {
     const path = join(root, 'mounted');
     mkdirSync(path);
     const destination = createDirectoryDestination({ path, create: false });
@@ -39,7 +39,7 @@ describe('backups in a directory', () => {
     expect(readdirSync(root)).not.toContain('mounted');
   });
 
-  test('are listed without unfinished files, and old unfinished files are removed', async () => {
+  test('listing a backup directory leaves out unfinished files, and old unfinished files are removed', async () => {
     const path = join(root, 'abandoned');
     const destination = createDirectoryDestination({ path, create: true });
     await destination.put('demo/uid/1', object(), quiet);
@@ -51,7 +51,7 @@ describe('backups in a directory', () => {
     expect((await destination.list('', signal)).map(({ key }) => key)).toEqual(['demo/uid/1']);
   });
 
-  test('fail on a full disk without leaving a partial file, and the previous backup stays', async () => {
+  test('a backup to a full disk fails without leaving a partial file, and the previous backup stays', async () => {
     const path = mountSmallDisk();
     const destination = createDirectoryDestination({ path, create: false });
     await destination.put('demo/uid/1', object(300_000), quiet);
@@ -65,7 +65,7 @@ describe('backups in a directory', () => {
     expect(readdirSync(join(path, '.incomplete'))).toEqual([]);
   });
 
-  test('can be read from a read-only file system, and writing there fails with the reason', async () => {
+  test('backups can be read from a read-only file system, and writing one there fails with the reason', async () => {
     const path = mountSmallDisk('ro');
     const destination = createDirectoryDestination({ path, create: false });
     await expect(destination.put('demo/uid/1', object(), quiet)).rejects.toMatchObject({ name: 'BackupCredentialsError' });

@@ -12,7 +12,7 @@ export type MotoServer = {
   /** Address of the server: "http://127.0.0.1:PORT". */
   readonly endpoint: string;
   readonly createBucket: (bucket: string) => Promise<void>;
-  /** Creates a key with all rights for S3. After the first call, the server refuses requests without a valid key. */
+  /** Creates an AWS access key with full S3 rights. After the first call, moto refuses requests without a valid key. */
   readonly createAccessKey: () => Promise<{ readonly accessKeyId: string; readonly secretAccessKey: string }>;
   /** Runs `work` while moto checks no request signatures, because moto finds them only in headers and not in URLs. */
   readonly withoutSignatures: (work: () => Promise<void>) => Promise<void>;

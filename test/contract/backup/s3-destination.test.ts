@@ -41,7 +41,7 @@ afterAll(async () => {
 describe('backups in S3', () => {
   describeDestination(async () => destination('backups'));
 
-  test('an object can be downloaded for an hour with its URL', async () => {
+  test('a backup in S3 can be downloaded for an hour with its URL', async () => {
     const content = randomBytes(5000);
     await destination('backups').put('url/a/1', Readable.from([content]), quiet);
     const location = await destination('backups').locate('url/a/1');
@@ -52,7 +52,7 @@ describe('backups in S3', () => {
     expect(url).toContain('X-Amz-Expires=3600');
   });
 
-  test('wrong, unknown and missing credentials each cause their own error', async () => {
+  test('wrong, unknown and missing S3 credentials each cause their own error', async () => {
     const wrong = [
       { ...key, secretAccessKey: `${key.secretAccessKey.slice(1)}x` },
       { accessKeyId: 'AKIAUNKNOWN000000000', secretAccessKey: key.secretAccessKey },
@@ -69,7 +69,7 @@ describe('backups in S3', () => {
     expect(await destination('backups').list('wrong/', signal)).toEqual([]);
   });
 
-  test('a bucket that has disappeared causes an error, and is not created again', async () => {
+  test('an S3 bucket for backups that has disappeared causes an error, and is not created again', async () => {
     await server.createBucket('vanishing');
     const vanishing = destination('vanishing');
     await vanishing.put('here/a/1', object(), quiet);
@@ -86,12 +86,12 @@ describe('backups in S3', () => {
     }
   });
 
-  test('a server that does not answer is reported as unreachable', async () => {
+  test('an S3 server that does not answer is reported as unreachable', async () => {
     const nobody = createS3Destination({ kind: 's3', bucket: 'backups', prefix: '', region: 'us-east-1', endpoint: 'http://127.0.0.1:9' });
     await expect(nobody.list('a/', signal)).rejects.toMatchObject({ name: 'BackupDestinationUnreachableError' });
   });
 
-  test('unfinished uploads are never listed, and removed when they are old', async () => {
+  test('unfinished uploads of backups to S3 are never listed, and removed when they are old', async () => {
     await client().send(new CreateMultipartUploadCommand({ Bucket: 'backups', Key: 'some/place/abandoned/a/1' }));
     expect(await destination('backups').list('abandoned/', signal)).toEqual([]);
     expect(await destination('backups').removeAbandoned(Date.now() - 60 * 60_000 * 24 * 365 * 20, signal)).toBe(0);

@@ -10,7 +10,7 @@ export function describeAddresses(create: () => Promise<ContractWorld>): void {
     beforeAll(async () => void (world = await create()));
     afterAll(() => world.remove());
 
-    test('repeated requests return the same addresses and ports, and no two Machines share them', async () => {
+    test('repeated requests to a provider return the same addresses and ports, and no two Machines share them', async () => {
       const { addresses, cluster, allocation, desired, signal } = world;
       const { podCIDR, serviceCIDR, apiServerPort } = desired.network;
       expect(
@@ -34,7 +34,7 @@ export function describeAddresses(create: () => Promise<ContractWorld>): void {
       expect(await addresses.claimPlaces({ cluster, names: ['a', 'b', 'd'] })).toEqual({ ...places, d });
     });
 
-    test("claims of addresses can be restored from the cluster's record, and a conflicting claim is refused", async () => {
+    test("a provider's claims of addresses can be restored from the cluster's record, and a conflicting claim is refused", async () => {
       const { addresses, cluster, scope, allocation, signal } = world;
       const places = await addresses.claimPlaces({ cluster, names: ['a', 'b'] });
       for (let time = 0; time < 2; time += 1) await addresses.restoreClaims({ ...scope, places }, signal);
@@ -44,7 +44,7 @@ export function describeAddresses(create: () => Promise<ContractWorld>): void {
       ).rejects.toBeInstanceOf(Error);
     });
 
-    test("ensuring the cluster's network twice succeeds", async () => {
+    test("asking a provider twice to create a cluster's network succeeds", async () => {
       const { addresses, scope, signal } = world;
       for (let time = 0; time < 2; time += 1) await expect(addresses.ensureNetwork(scope, signal)).resolves.toBeUndefined();
     });

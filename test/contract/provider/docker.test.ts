@@ -7,10 +7,7 @@ import { describeAddresses } from './addresses.contract.ts';
 import { describeEndpoint } from './endpoint.contract.ts';
 import { describeMachines } from './machines.contract.ts';
 
-/**
- * Runs the suites that test/integration/simulator/seams.test.ts runs for the simulator. test/full/seams.test.ts has
- * the others.
- */
+/** Runs the providers' contract tests against Docker. test/full/seams.test.ts runs the remaining contract tests with real Machines. */
 describe('the Docker provider', () => {
   describeAddresses(createDockerWorld);
   describeEndpoint(createDockerWorld);
@@ -21,7 +18,7 @@ describe('the Docker provider', () => {
     beforeAll(async () => void (world = await createDockerWorld()));
     afterAll(() => world.remove());
 
-    test('has no backends while it is stopped, and the same backends as before when it runs again', async () => {
+    test('a stopped load balancer has no backends, and has the same backends as before when it runs again', async () => {
       const { endpoint, scope, apiServerPort, name, signal } = world;
       const machine = await name('a', 'control-plane');
       await endpoint.ensure({ ...scope, apiServerPort }, signal);

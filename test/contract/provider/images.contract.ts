@@ -17,7 +17,7 @@ export function describeImages(
     beforeAll(async () => void (world = await create()));
     afterAll(() => world.remove());
 
-    test('the images for the manifest are available', async () => {
+    test('a provider confirms that the container images of a manifest are available', async () => {
       const { version, infrastructure } = world.desired.controlPlane;
       await expect(world.images.check({ version, infrastructure })).resolves.toBeUndefined();
     });

@@ -17,7 +17,7 @@ export function describeMachines(create: () => Promise<ContractWorld>): void {
     const reference = () => ({ ...world.scope, machine: machine.name, machineUid: machine.uid });
     const list = () => world.machines.list(world.cluster, world.signal);
 
-    test('provisioning a Machine twice creates it once, and the list has all its properties', async () => {
+    test('provisioning a Machine twice creates it once, and the provider lists it with all its properties', async () => {
       await world.provision(machine);
       await world.provision(machine);
       const { name, uid, role, owner, version, address } = machine;
@@ -26,7 +26,7 @@ export function describeMachines(create: () => Promise<ContractWorld>): void {
       ]);
     });
 
-    test('a Machine with the same name and another UID is refused, and the first one stays', async () => {
+    test("a provider refuses a Machine with an existing Machine's name and another UID, and keeps the existing one", async () => {
       await expect(world.provision({ ...machine, uid: randomUUID() })).rejects.toMatchObject({ name: 'OwnedByAnotherError' });
       await world.machines.delete({ ...reference(), machineUid: randomUUID() }, world.signal);
       expect(await list()).toMatchObject([{ machineUid: machine.uid, state: 'running' }]);

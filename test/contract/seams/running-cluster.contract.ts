@@ -106,7 +106,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect((await world.run(first, 'init', 11_002)).exitCode).toBe(failed.exitCode);
     });
 
-    test('after a reset and with bootstrap data, init succeeds; a later attempt returns the same result, and a delayed earlier attempt is refused', async () => {
+    test('kubeadm init succeeds after a reset and with bootstrap data; a later attempt returns the same result, and a delayed earlier attempt is refused', async () => {
       for (let time = 0; time < 2; time += 1) expect(await reset(first, 10)).toMatchObject({ exitCode: 0 });
       await world.writeBootstrapData(first, 'init');
       expect(await world.run(first, 'init', 12_001)).toMatchObject({ exitCode: 0 });
@@ -180,7 +180,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
   });
 
   describe("managing etcd's members", () => {
-    test("the first control plane is the only voter, healthy and leading, with its Machine's name and address", async () => {
+    test("the first control plane is the only etcd voter, healthy and leading, with its Machine's name and address", async () => {
       const member = {
         id: expect.stringMatching(/^[0-9a-f]{1,16}$/),
         name: first.name,
@@ -192,7 +192,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await observe()).toEqual([{ ...member, leader: true, version: releaseOf(first.version).etcd.slice(1) }]);
     });
 
-    test('removing an unknown member succeeds, and removing the last one is refused', async () => {
+    test('removing an unknown etcd member succeeds, and removing the last one is refused', async () => {
       await world.members.remove(world.target(first), 'abc', world.signal);
       const [last] = await observe();
       await expect(world.members.remove(world.target(first), last?.id ?? '', world.signal)).rejects.toMatchObject({ name: 'EtcdctlError' });
@@ -214,7 +214,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       await expect.poll(up).toEqual(['up', 'up']);
     });
 
-    test('the leadership can be moved, and moving it to the current leader changes nothing', async () => {
+    test("etcd's leadership can be moved, and moving it to the current leader changes nothing", async () => {
       const other = (await observe()).find(({ leader }) => leader === false);
       for (let time = 0; time < 2; time += 1) await world.members.moveLeader(world.target(first), other?.id ?? '', world.signal);
       expect((await observe()).find(({ leader }) => leader === true)?.id).toBe(other?.id);
@@ -230,7 +230,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       await expect.poll(async () => (await observe().catch(() => [])).filter(({ healthy }) => healthy).length).toBe(2);
     });
 
-    test('a member can be removed, and the others still work', async () => {
+    test('an etcd member can be removed, and the other members still work', async () => {
       await world.serve(first);
       const gone = (await observe()).find(({ name }) => name === second.name);
       await expect
@@ -259,7 +259,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
   describe('taking etcd snapshots', () => {
     const id = '20261121-144055-x7k2p9';
 
-    test('a snapshot is taken once, has the reported size and hash, and can be read twice', async () => {
+    test('an etcd snapshot is taken once, has the reported size and hash, and can be read twice', async () => {
       const taken = await take(id, 1);
       expect(taken.etcd).toMatchObject({ machine: first.name, hash: expect.stringMatching(/^[0-9a-f]{8}$/) });
       await world.workload.apply(world.access, [configMap('after')], world.signal);
@@ -268,12 +268,12 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
         const [snapshot, files] = [await read(id, 'etcd-snapshot.db'), await read(id, 'control-plane-files.tar')];
         expect([snapshot.length, sha256(snapshot)]).toEqual([taken.etcd.bytes, taken.etcd.sha256]);
         expect([files.length, sha256(files)]).toEqual([taken.files.bytes, taken.files.sha256]);
-        // etcd appends this hash to a snapshot that is complete.
+        // A complete etcd snapshot ends with the SHA-256 of its preceding bytes.
         expect(sha256(snapshot.subarray(0, -32))).toBe(snapshot.subarray(-32).toString('hex'));
       }
     });
 
-    test('a snapshot can be discarded twice, and is gone afterwards', async () => {
+    test('an etcd snapshot can be discarded twice, and is gone afterwards', async () => {
       for (let time = 0; time < 2; time += 1) await world.snapshots.discard(world.target(first), { id }, world.signal);
       await expect(read(id, 'etcd-snapshot.db')).rejects.toMatchObject({ name: 'SnapshotFailedError' });
     });
@@ -302,7 +302,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
         world.bootstrapper.hasBegun(world.target(worker), { stage: 'join', generation }, world.signal);
       expect(await hasBegun(14_001)).toBe(false);
       await world.join(worker, 'join-worker', ['join'], 14_001);
-      // The join has succeeded, so a retry runs neither kubeadm join again nor the writing of its files.
+      // The join has succeeded, so a retry neither runs kubeadm join nor writes its bootstrap files again.
       expect([await hasBegun(14_002), await hasBegun(15_001)]).toEqual([true, true]);
       await world.untilReady(worker);
       await world.workload.apply(
@@ -415,7 +415,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       });
     });
 
-    test('another Machine restores the cluster from the snapshot, with one etcd member and the Nodes that the snapshot has', async () => {
+    test('another Machine restores the cluster from an etcd snapshot, with one etcd member and the Nodes that the snapshot has', async () => {
       await world.serve(third);
       await world.writeBootstrapData(third, 'init');
       for (const generation of [1001, 1002]) {
@@ -431,7 +431,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect((await world.readNode(first.name)).labels).toMatchObject({ 'example.com/written': 'before' });
     });
 
-    test('the Node and static Pods of the lost Machine can be deleted twice', async () => {
+    test('the Node and static Pods of a Machine that was lost before a recovery can be deleted twice', async () => {
       for (let time = 0; time < 2; time += 1) {
         await world.maintenance.deleteNode(world.access, first.name, world.signal);
         await removeStaticPodsOfLostNodes(world);
@@ -441,7 +441,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect((await world.workload.listNodes(world.access, world.signal)).map(({ name }) => name)).not.toContain(first.name);
     });
 
-    test('finds a running cluster by its certificate authority, and does not confuse it with another', async () => {
+    test('Slipway finds a running cluster by its certificate authority, and does not confuse it with another', async () => {
       const where = await world.whereabouts();
       await expect.poll(() => world.workload.isServing(where, world.signal)).toBe(true);
       const { certificatePem } = await createCertificateAuthority({ commonName: 'kubernetes', now: Date.now() });

@@ -64,12 +64,12 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       const carry = () =>
         images.carry({ ...scope, from: reference(old), to: reference(next), repositories: ['kube-proxy', 'coredns'] }, signal);
       const addons = [`registry.k8s.io/coredns/coredns:${releaseOf(older).coredns}`, `registry.k8s.io/kube-proxy:${older}`];
-      // A simulated Machine needs no images.
+      // Simulated Machines have no container images, so none are copied to them.
       expect((await carry()).toSorted()).toEqual(desired.controlPlane.infrastructure.inMemory === undefined ? addons : []);
       expect(await carry()).toEqual([]);
     });
 
-    test('the new control plane joins the old one with a newer etcd', async () => {
+    test('a control plane of the next minor version, with a newer etcd, joins the old control plane', async () => {
       await world.join(next, 'join-control-plane', ['prepare', 'etcd']);
       await world.serve(old, next);
       await world.join(next, 'join-control-plane', ['serve']);
@@ -77,7 +77,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       expect(await memberVersions()).toEqual({ [old.name]: etcdOf(older), [next.name]: etcdOf(newer) });
     });
 
-    test('a worker of the older version can still join', async () => {
+    test('during an upgrade, a worker of the older Kubernetes version can still join', async () => {
       await world.join(worker, 'join-worker', ['join']);
       expect(await world.untilReady(worker)).toMatchObject({ kubeletVersion: older });
     });
@@ -115,7 +115,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       expect(await kubeProxy()).toEqual([{ name: 'kube-proxy', wanted: 2, updated: 2, available: 2, old: 0 }]);
     });
 
-    test("the new control plane's certificates are valid for only a year", async () => {
+    test('the certificates of the control plane that an upgrade has added are valid for only a year', async () => {
       const left = (await world.bootstrapper.certificatesExpireAt(world.target(next), world.signal)) - Date.now();
       expect(left / 86_400_000).toBeGreaterThan(364);
       expect(left / 86_400_000).toBeLessThan(366);

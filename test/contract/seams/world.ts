@@ -41,9 +41,9 @@ type Backend = {
   /** Path of the file with the simulator's address and credentials. Real clusters do not use it. */
   readonly simulatorAccess: string;
   readonly powerOff: (cluster: ClusterIdentity, machine: Machine) => Promise<void>;
-  /** A provider that is not part of the product. If set, its Machines make up the cluster. */
+  /** Creates a test-only provider. If set, the cluster's Machines come from that provider. */
   readonly third?: (isDeleted: (uid: string) => Promise<boolean>, hosts: HostAccess) => Infrastructure;
-  /** Adds hosts to the inventory. */
+  /** Adds the SSH hosts that the test's cluster needs to the host inventory. */
   readonly hosts?: (access: HostAccess) => Promise<void>;
   /** Endpoint of a cluster on SSH hosts. */
   readonly endpoint?: DesiredEndpoint;
@@ -116,11 +116,11 @@ export async function createContractWorld(backend: Backend) {
     desired,
     signal,
     target,
-    /** Runs a stage of kubeadm. */
+    /** Runs one stage of kubeadm, such as "init" or "join", on a Machine. */
     run,
     /** Writes a Machine's bootstrap data for the given role, as the worker's activity does. */
     writeBootstrapData: writeData,
-    /** Returns a Machine with a name, an address and a port, which does not exist yet. */
+    /** Reserves a name, an address and a port for a Machine, and returns its record. Does not create the Machine. */
     name: async (suffix: string, role: MachineRole): Promise<Machine> => {
       const name = `${cluster.name}-${suffix}`;
       const places = await outside.addresses.claimPlaces({ cluster, names: [name] });
@@ -184,7 +184,7 @@ export async function createContractWorld(backend: Backend) {
     readNode: async (node: string): Promise<NodeState> => {
       return (await outside.workload.readNodes(access, signal)).find(({ name }) => name === node) ?? expect.unreachable(`no Node ${node}`);
     },
-    /** Returns the cluster's UID, API addresses, CA and infrastructure, by which an installation without its store can find it. */
+    /** Returns the cluster's UID, API addresses, CA and infrastructure: what Slipway needs to find the cluster after losing its store. */
     whereabouts: async (): Promise<Whereabouts> => {
       const { infrastructure } = desired.controlPlane;
       const { ca } = await secrets.loadPki(cluster.uid);

@@ -9,7 +9,7 @@ export type ApiProbe = {
   readonly stop: () => Promise<void>;
 };
 
-/** Requests a cluster's API continuously, with a new connection each time, as people and controllers do. */
+/** Polls a cluster's API continuously, with a new connection for each request, to measure how long the API is unavailable. */
 export function probeApi(kubectl: Kubectl): ApiProbe {
   const abort = new AbortController();
   onTestFinished(() => abort.abort());

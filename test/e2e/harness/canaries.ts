@@ -9,7 +9,6 @@ export type Canaries = {
   readonly sentence: (name: string) => string;
   /** Creates a password hash as `mkpasswd` prints it. */
   readonly passwordHash: (name: string) => string;
-  /** Creates a private key in PEM format. */
   readonly privateKey: (name: string) => string;
   readonly needles: () => readonly Needle[];
 };

@@ -36,7 +36,7 @@ export async function createUnderKills(installation: Installation, size: Size, k
   // Expected number of kubeadm runs on each Machine: three for a joining control plane, one for the first control plane or a worker.
   const commands = machines.map(({ role }, index) => (role === 'control-plane' && index > 0 ? 3 : 1));
   expect(starts.toSorted((a, b) => a - b)).toEqual(commands.toSorted((a, b) => a - b));
-  // One port for the SSH server of each Machine, one for the API, and one subnet.
+  // The cluster claims one SSH port for each Machine, one port for the API, and one subnet.
   expect(await countClaims(installation)).toEqual({ ports: machines.length + 1, subnets: 1 });
   await deleteAlone(installation, cluster);
   return activityTypes(histories);

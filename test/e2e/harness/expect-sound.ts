@@ -20,7 +20,7 @@ export async function expectSound(installation: Installation, cluster: string): 
   expect(machines.map((machine) => machine.phase)).toEqual(machines.map(() => 'Running'));
   const names = machines.map(({ name }) => name);
 
-  // The objects of a cluster that was taken over keep the labels of the installation that created them.
+  // After a take-over, a cluster's Docker objects keep the labels of the Slipway installation that created them.
   const objects = await installationObjects(label);
   expect(objects.containers.filter((name) => name.startsWith(`${cluster}-`))).toEqual([...names, `${cluster}-lb`].toSorted());
   expect(objects.networks.filter((name) => name === `slipway-${cluster}`)).toHaveLength(1);
@@ -50,7 +50,7 @@ export async function expectSound(installation: Installation, cluster: string): 
   return { uid, machines, kubectl };
 }
 
-/** The kubeadm runs with which a cluster begins, or begins again after a recovery. */
+/** Names of the kubeadm runs that start a cluster: its init, or the restore during a recovery. */
 const firstRuns: readonly string[] = ['kubeadm-init', 'kubeadm-restore'];
 /** Matches the kubeadm runs of an upgrade that act on the whole cluster: the upload of its configuration, and the add-ons. */
 const forTheCluster = /^kubeadm-(upload-config|addons)-\d+$/;

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { haproxyImage } from '../../../node-image/versions.mjs';
 import { docker, listObjects, removeObjects } from './docker.ts';
 
-/** Docker label that names the test which created an object. The product does not know it. */
+/** Docker label that names the test which created an object. Slipway ignores this label. */
 const ownerLabel = 'slipway-e2e-bystander-of';
 
 /**

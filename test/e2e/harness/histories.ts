@@ -29,7 +29,7 @@ export async function dumpHistories(client: Client, workflowIdPrefix = ''): Prom
     const { workflowId, runId, type, status, memo, searchAttributes } = execution;
     if (!workflowId.startsWith(workflowIdPrefix)) continue;
     const history = await client.workflow.getHandle(workflowId, runId).fetchHistory();
-    // Depending on the SDK's version, the result is JSON text or a value.
+    // Depending on the Temporal SDK's version, historyToJSON returns JSON text or an object.
     const json: unknown = historyToJSON(history);
     dumps.push({
       workflowId,

@@ -40,7 +40,7 @@ export async function listEtcdMembers(machine: string) {
   return parseMembers(await etcdctl(machine, 'member list -w json'));
 }
 
-/** Returns the name of the leading member, which is that of its Machine. @throws if there is no leader */
+/** Returns the name of etcd's leader, which is also the name of its Machine. @throws if there is no leader */
 export async function findEtcdLeader(machine: string): Promise<string> {
   const lines = (await etcdctl(machine, 'endpoint status --cluster -w fields')).split('\n');
   const [leader = ''] = lines.flatMap((line) => /^"Leader" : (\d+)$/.exec(line)?.slice(1) ?? []).filter((id) => id !== '0');

@@ -16,7 +16,7 @@ export type Interruption = {
   readonly place: (typeof places)[number];
   /** Signal for the worker process. After SIGSTOP and SIGCONT it continues. */
   readonly signal: 'SIGKILL' | 'SIGSTOP';
-  /** For "during": milliseconds between the start of the effect and the interruption. */
+  /** For an interruption during an activity: milliseconds between the start of the activity's work and the signal. */
   readonly afterMs: number;
 };
 

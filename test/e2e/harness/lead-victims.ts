@@ -10,7 +10,7 @@ export async function leadVictims<T>(victims: readonly string[], via: string, re
   const [first = '', ...later] = victims;
   await lead(first);
   const removal = remove();
-  // This promise's rejection is handled below, where it is awaited. If the removal fails, the wait for members ends as well.
+  // Prevents an unhandled rejection. The removal is awaited below, and its failure also ends the wait for etcd members.
   removal.catch(() => undefined);
   const leading = (async () => {
     for (const [index, victim] of later.entries()) {

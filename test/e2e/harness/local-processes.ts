@@ -9,7 +9,7 @@ export function requireProcess(home: LocalHome, name: LocalProcessName): Process
   return record;
 }
 
-/** Kills exactly that process with SIGKILL, and returns when it is gone. */
+/** Kills the recorded process with SIGKILL, and waits until it is gone. */
 export async function killProcess(record: ProcessRecord): Promise<void> {
   if (!isRunning(record)) return;
   process.kill(record.pid, 'SIGKILL');

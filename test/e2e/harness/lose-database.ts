@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import type { Installation } from './installation.ts';
 import { killRecorded } from './local-processes.ts';
 
-/** Stops the installation and deletes Temporal's database with the files that SQLite keeps beside it. Returns their names. */
+/** Stops the installation, and deletes Temporal's SQLite database with its WAL files. Returns the names of the deleted files. */
 export async function loseDatabase(installation: Installation): Promise<readonly string[]> {
   await installation.succeed(['down']);
   // A server that is still running would write to the deleted file.

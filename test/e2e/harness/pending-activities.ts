@@ -2,7 +2,7 @@ import type { Client } from '@temporalio/client';
 
 export type PendingActivity = { readonly type: string; readonly attempt: number; readonly started: boolean };
 
-/** temporal.api.enums.v1.PendingActivityState */
+/** Value of STARTED in Temporal's enum temporal.api.enums.v1.PendingActivityState. */
 const STARTED = 2;
 
 /** Returns the pending activities of an open workflow, as Temporal's server reports them. */

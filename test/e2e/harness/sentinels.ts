@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Kubectl } from './kubectl.ts';
 
-/** Objects by which a test checks a recovery. They are of several kinds, because each kind has a prefix of its own in etcd. */
+/** Kubernetes objects that a recovery must bring back. They are of several kinds, because etcd stores each kind under its own prefix. */
 const kinds = [
   ['configmap', 'sentinel', '--from-literal=word=here'],
   ['secret', 'generic', 'sentinel', '--from-literal=word=here'],

@@ -63,7 +63,7 @@ const objects = [
   },
 ];
 
-/** Address of the Service in the cluster's DNS. */
+/** URL at which Pods reach the test's Service by its DNS name. */
 export const serviceUrl = `http://${app}.default.svc.cluster.local/`;
 
 /** Waits until both replicas are ready. @returns the Service's NodePort */

@@ -8,7 +8,7 @@ import { untilTrue } from './until.ts';
 
 const LIMIT_MS = 15 * 60_000;
 
-/** Runs a recovery, and prints the seconds until the API answers, until all members are new, and until it ends. */
+/** Runs a recovery, and prints how many seconds it takes until the API answers, until all control planes are replaced, and in total. */
 export async function timeRecovery<T>(
   request: {
     readonly what: string;

@@ -36,7 +36,7 @@ export async function getCluster(installation: Installation, cluster: string): P
   return clusterSchema.parse(JSON.parse(await installation.succeed(['get', 'cluster', cluster, '-o', 'json'])));
 }
 
-/** Returns the Machines, control planes first. */
+/** Returns a cluster's Machines from `slipway get machines`, control planes first. */
 export async function getMachines(installation: Installation, cluster: string): Promise<readonly MachineView[]> {
   const text = await installation.succeed(['get', 'machines', '--cluster', cluster, '-o', 'json']);
   return z

@@ -19,7 +19,7 @@ export async function walkKills(
   const reached: Reached[] = [];
   let worker = await startWorkerUnderTest(installation, kills);
   const done = work().then(() => 'done' as const);
-  // The promise of `work` is awaited below, after the end of each worker.
+  // Prevents an unhandled rejection. The loop below awaits the result of `work`.
   done.catch(() => undefined);
   for (;;) {
     const how = await Promise.race([done, worker.ended]);

@@ -15,10 +15,7 @@ const path = '/api/v1/namespaces/default/configmaps';
 export type SequenceWriter = {
   /** Returns how many writes the API server has acknowledged so far. */
   readonly acknowledged: () => number;
-  /**
-   * Returns the longest time without an acknowledgement in milliseconds, including the current wait, since the given
-   * time or since the beginning.
-   */
+  /** Returns the longest gap between acknowledged writes in milliseconds, including the current one. `since` limits it to later gaps. */
   readonly longestGapMs: (since?: number) => number;
   /** Stops writing. @returns the count of acknowledged writes, and the acknowledged numbers that the cluster has lost */
   readonly stop: () => Promise<{ readonly acknowledged: number; readonly lost: readonly number[] }>;

@@ -222,7 +222,7 @@ test('Prometheus loads the rules, and has data for every panel and every metric 
   const { panels } = z.object({ panels: z.array(panel) }).parse(JSON.parse(deploy('grafana-dashboard.json')));
   const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr.replace('$__rate_interval', '1m')));
   const names = new Set(deploy('prometheus-rules.yml').match(/\b(slipway|temporal|persistence)_\w+/g));
-  // Only a defect of Slipway makes a workflow task fail.
+  // This metric is expected to have no data, because a workflow task fails only if Slipway has a bug.
   expect(names.delete('temporal_workflow_task_execution_failed')).toBe(true);
   const withoutData = async () =>
     (await Promise.all([...queries, ...names].map(async (query) => ((await hasData(query)) ? [] : [query])))).flat();

@@ -39,7 +39,7 @@ export async function cloneInto(home: string, env: NodeJS.ProcessEnv): Promise<S
   return shellIn(join(home, 'clone'), { ...env, DOCKER_CONFIG: join(home, 'docker') });
 }
 
-/** Makes a stand-in for each image of the compose file that the engine lacks. It pulls none: `docker compose pull` before the test does. */
+/** Builds a substitute for each image of the compose file that Docker lacks. To test the real images, run `docker compose pull` first. */
 export async function makeStandIns(): Promise<void> {
   await removeStandIns();
   const present = new Set((await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []));

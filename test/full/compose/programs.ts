@@ -48,7 +48,7 @@ export async function buildTemporal(name: Name): Promise<string> {
   return bin;
 }
 
-/** Returns the folder of a module's source, which has its configuration and schemas. */
+/** Returns the source folder of one of Temporal's Go modules, which contains its configuration files and database schemas. */
 export async function sourceOf(name: Name): Promise<string> {
   const { module, version } = temporalModules[name];
   return z.object({ Dir: z.string() }).parse(JSON.parse(await runCommand('go', ['mod', 'download', '-json', `${module}@${version}`]))).Dir;

@@ -53,7 +53,7 @@ async function openWatch({ allocation }: TestCluster): Promise<TLSSocket> {
   return socket;
 }
 
-/** Polls the load balancer's backends until they have these states. */
+/** Polls the load balancer until each backend has its expected state. */
 async function untilBackends(at: Awaited<ReturnType<typeof withApiServers>>, states: Readonly<Record<string, BackendState['state']>>) {
   await expect
     .poll(

@@ -24,7 +24,7 @@ export type TestCluster = {
   readonly cluster: ClusterIdentity;
   readonly allocation: ClusterAllocation;
   readonly signal: AbortSignal;
-  /** Marks the cluster as deleted, as its record in the store does. */
+  /** Makes the provider see the cluster as deleted, as it would after a delete was recorded in the store. */
   readonly markDeleted: () => void;
   /** Returns the request for the cluster's next Machine, with a port reserved. */
   readonly wantMachine: (name: string) => Promise<MachineRequest>;

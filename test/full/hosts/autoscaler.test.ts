@@ -78,7 +78,7 @@ test('the autoscaler switches on the available hosts for unschedulable Pods, and
   expect(await Promise.all([first, ...others].map(isRunning))).toEqual([true, false, false]);
 
   const kubectl = await kubectlFor(installation, cluster);
-  // Each Pod fills a Node, and there is no host for the third one.
+  // Each Pod requests more than half of a Node's CPU, so it needs a Node of its own. No host is free for the third Pod.
   const container = {
     name: 'web',
     image: 'slipway.dev/probe:1',

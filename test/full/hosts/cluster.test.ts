@@ -16,7 +16,7 @@ import { startTestHosts, type TestHosts } from './test-hosts.ts';
 const [from, to] = [releaseBefore, newestRelease];
 const installed = useInstallation('hosts-full');
 let lent: TestHosts;
-/** Six hosts for Machines, and two for the endpoint. */
+/** Starts eight hosts: six for Machines, and two for the API endpoint's load balancer. */
 beforeAll(async () => {
   lent = await startTestHosts({ count: 8, label: 'cluster' });
   // HAProxy and keepalived are installed from the distribution's repository, which needs DNS.

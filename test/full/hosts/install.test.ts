@@ -68,7 +68,7 @@ const expectInstalled = async (): Promise<void> => {
 };
 
 describe('packages that a host lacks', () => {
-  test("are installed only from the package repository of the host's pool", async () => {
+  test("packages that a host lacks are installed only from the package repository of the host's pool", async () => {
     const ownSources = 'find /etc/apt -type f -exec sha256sum {} + | sort -k 2';
     const before = await inHost(ownSources);
     const otherKey = readSigningKey(await readFile(new URL('../../fixtures/packages-key.asc', import.meta.url), 'utf8')) ?? '';
@@ -78,7 +78,7 @@ describe('packages that a host lacks', () => {
     expect(await inHost(ownSources)).toBe(before);
   });
 
-  test('are installed completely once a disk that was full has space again', async () => {
+  test('packages that a host lacks are installed completely once a disk that was full has space again', async () => {
     const full = /its disk is full, installing .* did not finish: .*the next attempt continues from there/;
     // Fills the disk at each step of the installation: downloaded packages, installed packages, Slipway's programs and images.
     for (const [path, size] of [

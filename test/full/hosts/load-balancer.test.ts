@@ -14,7 +14,7 @@ const longestGap = 5_000;
 describe('a load balancer of two hosts', () => {
   let lent: TestHosts;
   let address = '';
-  /** The hosts of the load balancer. They are the last by name, because Machines get the first ones. */
+  /** Returns the load balancer's hosts. They are the last ones by name, because Slipway gives the first ones to Machines. */
   const carriers = (): readonly TestHost[] => lent.hosts.slice(2);
   beforeAll(async () => {
     lent = await startTestHosts({ count: 4, label: 'slipway-balance' });

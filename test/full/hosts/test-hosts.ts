@@ -18,7 +18,7 @@ export type TestHosts = {
   readonly hosts: readonly TestHost[];
   /** User with sudo rights without a password. */
   readonly user: string;
-  /** SSH key of that user on all hosts. */
+  /** SSH key with which the sudo user logs in to all test hosts. */
   readonly key: SshKey;
   readonly network: string;
   readonly remove: () => Promise<void>;

@@ -17,7 +17,7 @@ let cloud: Cloud;
 let guests: Awaited<ReturnType<typeof runGuests>>;
 beforeAll(async () => {
   cloud = await startCloud(folder, GUEST_NETWORK.floating);
-  // The worker inherits this PATH, and finds the client there.
+  // The Temporal worker inherits this PATH, and finds the `openstack` client there.
   process.env['PATH'] = cloud.env['PATH'];
   guests = await runGuests(cloud);
 });

@@ -44,7 +44,7 @@ type Kind = keyof typeof SCHEMAS;
 type Resources = { readonly [K in Kind]: z.output<(typeof SCHEMAS)[K]> };
 const schemas: { readonly [K in Kind]: z.ZodType<Resources[K]> } = SCHEMAS;
 
-/** Returns the project's resources of one kind. Asks the services themselves, not the client. */
+/** Returns the OpenStack project's resources of one kind. Calls the services' APIs directly, without the `openstack` client. */
 export async function listResources<K extends Kind>(cloud: Cloud, kind: K): Promise<readonly Resources[K][]> {
   const read = (answer: unknown) => z.array(schemas[kind]).parse(z.record(z.string(), z.unknown()).parse(answer)[kind]);
   const inNova: Partial<Record<Kind, string>> = {

@@ -20,7 +20,7 @@ const run = (script: string, timeoutMs = 20_000): Promise<CommandResult> =>
   runner.run(machine.target, script, { signal: new AbortController().signal, timeoutMs });
 
 describe('connecting over SSH to a machine that is starting', () => {
-  it('waits until SSH, systemd and containerd are ready', async () => {
+  it('connecting to a machine that is starting waits until SSH, systemd and containerd are ready', async () => {
     const waitedFor: string[] = [];
     await machine.waitUntilUp((what) => waitedFor.push(what));
     expect(waitedFor[0]).toBe(`sshd at 127.0.0.1:${machine.target.port}`);
@@ -28,7 +28,7 @@ describe('connecting over SSH to a machine that is starting', () => {
     expect((await run('systemctl is-active containerd')).stdout).toBe('active\n');
   });
 
-  it('times out with an error that names the service that is not ready', async () => {
+  it('waiting for a machine to start times out with an error that names the service that is not ready', async () => {
     await machine.look('systemctl stop containerd');
     const { waitForSsh } = await import('../../../activities/ssh/wait-for-ssh.ts');
     const { signal } = new AbortController();
@@ -39,7 +39,7 @@ describe('connecting over SSH to a machine that is starting', () => {
 });
 
 describe('a machine that stops responding', () => {
-  it('is noticed while an SSH command runs', async () => {
+  it('a machine that stops responding is noticed while an SSH command runs', async () => {
     await run('true');
     const running = run('touch /run/started; sleep 60', 60_000);
     running.catch(() => undefined);
@@ -55,7 +55,7 @@ describe('a machine that stops responding', () => {
     expect((await run('echo back')).stdout).toBe('back\n');
   });
 
-  it('is noticed even if only its SSH server has stopped', async () => {
+  it('a machine that stops responding is noticed even if only its SSH server has stopped', async () => {
     await run('true');
     await machine.look('pkill -STOP -x sshd');
     try {
@@ -71,7 +71,7 @@ describe('a machine that stops responding', () => {
 });
 
 describe('an SSH connection that drops at any moment', () => {
-  it('does not make a durable (reconnectable) command run twice', async () => {
+  it('an SSH connection that drops at any moment does not make a durable (reconnectable) command run twice', async () => {
     const trials = 12;
     let cuts = 0;
     for (let trial = 0; trial < trials; trial += 1) {
@@ -103,7 +103,7 @@ describe('an SSH connection that drops at any moment', () => {
     expect(cuts).toBeGreaterThan(trials / 4);
   });
 
-  it("causes an error if the command's result was lost", async () => {
+  it("a dropped SSH connection causes an error if the command's result was lost", async () => {
     const lost = run('touch /run/on-its-way; sleep 30', 60_000);
     lost.catch(() => undefined);
     await eventually(() => machine.look('cat /run/on-its-way'));
@@ -113,7 +113,7 @@ describe('an SSH connection that drops at any moment', () => {
 });
 
 describe('files on a machine', () => {
-  it('belong to root by default, and a full disk leaves the old files unchanged', async () => {
+  it('files written to a machine belong to root by default, and a full disk leaves the old files unchanged', async () => {
     const { signal } = new AbortController();
     const options = { signal, timeoutMs: 20_000 };
     await runner.writeFiles(

@@ -42,7 +42,7 @@ const running = (generation: number): Promise<void> =>
   });
 
 describe('a durable command, which runs on a Machine independently of its SSH connection', () => {
-  it('returns its result, and returns it again without a second execution', async () => {
+  it('a durable (reconnectable) SSH command returns its result, and returns it again without a second execution', async () => {
     const lines: string[] = [];
     const script = counting('echo one; echo two >&2; printf "%s" three');
     const first = await attempt({ script, lines });
@@ -53,7 +53,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(1);
   });
 
-  it('returns its stored failure when Temporal retries the activity, and runs again only when the workflow repeats the step', async () => {
+  it('a durable (reconnectable) SSH command returns its stored failure when Temporal retries the activity, and runs again only when the workflow repeats the step', async () => {
     const script = counting(`[ -e /root/${operation}.mended ] || { echo no >&2; exit 9; }`);
     await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9, stderr: 'no\n' });
     await expect(attempt({ script })).resolves.toMatchObject({ exitCode: 9 });
@@ -64,7 +64,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(2);
   });
 
-  it('runs again after a reset command has undone it, but still refuses a delayed attempt from before its first run', async () => {
+  it('a durable (reconnectable) SSH command runs again after a reset command has undone it, but still refuses a delayed attempt from before its first run', async () => {
     const script = counting('true');
     await attempt({ script, generation: 1001 });
     await attempt({ operation: `${operation}-reset`, script: 'true', undoes: [operation, 'never-run'] });
@@ -78,7 +78,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(2);
   });
 
-  it('refuses an attempt with a lower attempt number (generation) than the one recorded on the Machine', async () => {
+  it('a durable (reconnectable) SSH command refuses an attempt with a lower attempt number (generation) than the one recorded on the Machine', async () => {
     await attempt({ script: 'exit 1', generation: 3002 });
     const late = attempt({ script: counting('true'), generation: 3001 });
     await expect(late).rejects.toThrow(FencedAttemptError);
@@ -86,7 +86,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(0);
   });
 
-  it('runs once for several attempts at the same time', async () => {
+  it('a durable (reconnectable) SSH command runs once for several attempts at the same time', async () => {
     const runners = Array.from({ length: 6 }, () => machine.makeRunner());
     const script = counting('sleep 1; echo done');
     const results = await Promise.all(runners.map((by) => attempt({ by, script })));
@@ -95,7 +95,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     await Promise.all(runners.map((by) => by.close()));
   });
 
-  it('continues after its connection is cut, and the next attempt continues to follow it', async () => {
+  it('a durable (reconnectable) SSH command continues after its connection is cut, and the next attempt continues to follow it', async () => {
     const script = counting('for n in 1 2 3 4; do echo "line $n"; sleep 0.7; done');
     const lost = attempt({ script });
     lost.catch(() => undefined);
@@ -112,7 +112,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     await expect(attempt({ script })).rejects.toThrow(FencedAttemptError);
   });
 
-  it('continues after its attempt was aborted, which leaves no process behind', async () => {
+  it('a durable (reconnectable) SSH command continues after its attempt was aborted, which leaves no process behind', async () => {
     const controller = new AbortController();
     const script = counting('sleep 6; echo survived');
     const aborted = attempt({ script, signal: controller.signal });
@@ -127,7 +127,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     });
   });
 
-  it('is stopped with all its processes after its timeout', async () => {
+  it('a durable (reconnectable) SSH command is stopped with all its processes after its timeout', async () => {
     const script = counting('sleep 300 & echo before; sleep 301');
     const result = await attempt({ script, timeoutSeconds: 1 });
     expect(result).toMatchObject({ exitCode: 124, stdout: 'before\n' });
@@ -135,21 +135,21 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect((await machine.look('pgrep -fc "^sleep 30[01]$"; true')).trim()).toBe('0');
   });
 
-  it('fails if a person has stopped it', async () => {
+  it('a durable (reconnectable) SSH command fails if a person has stopped it', async () => {
     const stopped = attempt({ script: 'sleep 300' });
     await running(1001);
     await machine.look(`systemctl stop slipway-${operation}-1001.service`);
     await expect(stopped).resolves.toMatchObject({ exitCode: 143, stderr: 'slipway: killed by SIGTERM\n' });
   });
 
-  it('reports the signal that has killed it', async () => {
+  it('a durable (reconnectable) SSH command reports the signal that has killed it', async () => {
     const killed = attempt({ script: 'sleep 300' });
     await running(1001);
     await machine.look(`systemctl kill --signal=KILL slipway-${operation}-1001.service`);
     await expect(killed).resolves.toMatchObject({ exitCode: 137 });
   });
 
-  it('starts again if it has disappeared without an exit code', async () => {
+  it('a durable (reconnectable) SSH command starts again if it has disappeared without an exit code', async () => {
     const script = counting('sleep 2');
     const vanished = attempt({ script });
     vanished.catch(() => undefined);
@@ -161,7 +161,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(2);
   });
 
-  it('returns the last part of a long output without changing a byte', async () => {
+  it('a durable (reconnectable) SSH command returns the last part of a long output without changing a byte', async () => {
     const lines: string[] = [];
     const script = 'i=0; while [ $i -lt 20000 ]; do i=$((i+1)); echo "line $i äöü"; done; printf "\\377\\000x" >&2';
     const result = await attempt({ script, lines });
@@ -171,13 +171,13 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(lines).toContain('line 20000 äöü');
   });
 
-  it('removes secrets from its progress messages', async () => {
+  it('a durable (reconnectable) SSH command removes secrets from its progress messages', async () => {
     const lines: string[] = [];
     await attempt({ script: 'echo "token abcdef.0123456789abcdef"', lines });
     expect(lines).toEqual(['token [removed: bootstrap token]']);
   });
 
-  it('starts again after a crash of the machine', async () => {
+  it('a durable (reconnectable) SSH command starts again after a crash of the machine', async () => {
     const script = counting('[ "$(grep -c run </root/$OPERATION.count)" -gt 1 ] || sleep 300').replace('$OPERATION', operation);
     const cut = attempt({ script });
     cut.catch(() => undefined);

@@ -27,7 +27,7 @@ export type TestMachine = AsyncDisposable & {
   readonly waitUntilUp: (onProgress?: (waitingFor: string) => void) => Promise<void>;
 };
 
-/** Repeats `look` until it succeeds. */
+/** Retries the function `look` until it no longer throws, for at most ten minutes. */
 export const eventually = <T>(look: () => Promise<T>): Promise<T> => vi.waitFor(look, { timeout: 600_000, interval: 50 });
 
 export async function startMachine(): Promise<TestMachine> {

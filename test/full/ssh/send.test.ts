@@ -32,18 +32,18 @@ async function* pieces(count: number, onPiece: () => void = () => undefined): As
 }
 
 describe('a command with input over SSH', () => {
-  it('receives every byte in order', async () => {
+  it('an SSH command receives every byte of its input in order', async () => {
     const expected = createHash('sha256');
     for (let piece = 0; piece < 32; piece += 1) expected.update(megabyte);
     const { exitCode, stdout } = await send('sha256sum | cut -d" " -f1; echo end', pieces(32));
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: `${expected.digest('hex')}\nend\n` });
   });
 
-  it('can have empty input', async () => {
+  it('an SSH command can have empty input', async () => {
     expect(await send('wc -c', pieces(0))).toMatchObject({ exitCode: 0, stdout: '0\n' });
   });
 
-  it('is sent no more data than it reads', async () => {
+  it('an SSH command is sent no more data than it reads', async () => {
     let asked = 0;
     const sent = send(
       'head -c 1000000 >/dev/null; sleep 2; echo waited; cat >/dev/null',
@@ -55,12 +55,12 @@ describe('a command with input over SSH', () => {
     expect(asked).toBe(64);
   });
 
-  it('stops the sender if it ends early, and returns its output', async () => {
+  it('an SSH command that ends before it has read its input stops the sender, and returns its output', async () => {
     const { exitCode, stderr } = await send('head -c 10 >/dev/null; echo "no room" >&2; exit 3', pieces(64));
     expect({ exitCode, stderr }).toEqual({ exitCode: 3, stderr: 'no room\n' });
   });
 
-  it('fails with the error of its input stream, even if the command has accepted the incomplete input', async () => {
+  it('an SSH command fails with the error of its input stream, even if it has accepted the incomplete input', async () => {
     const broken = async function* (): AsyncGenerator<Uint8Array> {
       yield* pieces(2);
       throw new Error('the backup ends too early');

@@ -34,7 +34,7 @@ async function listed(open: OpenInventory) {
 }
 
 describe('adding a host to the inventory', () => {
-  test('checks the host, lists it as free for Machines, and stores its private key only encrypted', async () => {
+  test('adding a host to the inventory checks it, lists it as free for Machines, and stores its private key only encrypted', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     const added = await add(open, host, { name: 'web-1', labels: { rack: '7' }, failureDomain: 'north' });
     expect(added).toMatchObject({
@@ -55,7 +55,7 @@ describe('adding a host to the inventory', () => {
     expect(() => execFileSync('grep', ['-rlF', line, open.folder])).toThrow('Command failed');
   });
 
-  test('is refused without a host key or fingerprint, and the error names the fingerprint', async () => {
+  test('adding a host to the inventory is refused without a host key or fingerprint, and the error names the fingerprint', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     const { fingerprint } = parsePinnedHostKey(host.hostKey.publicKey);
     expect(await add(open, host, { trustOnFirstUse: false })).toMatchObject({
@@ -73,7 +73,7 @@ describe('adding a host to the inventory', () => {
     expect(await add(open, host, { trustOnFirstUse: false, hostKey: host.hostKey.publicKey.trim() })).toMatchObject({ updated: true });
   });
 
-  test('updates the given fields of a known host, if it still has the same host key', async () => {
+  test('adding a known host again updates the given fields, if it still has the same host key', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await add(open, host, { name: 'web-1', labels: { rack: '7' }, pool: 'racks' });
     expect(await add(open, host, { trustOnFirstUse: false, failureDomain: 'south' })).toMatchObject({
@@ -87,7 +87,7 @@ describe('adding a host to the inventory', () => {
     expect((await open.inventory.find('web-1')).host.port).toBe(host.port);
   });
 
-  test('is refused if Slipway cannot log in as root, and leaves earlier data unchanged', async () => {
+  test('adding a host to the inventory is refused if Slipway cannot log in as root, and leaves earlier data unchanged', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     const privateKey = createKeyPair().privateKey;
     expect(await add(open, host, { privateKey })).toMatchObject({
@@ -102,7 +102,7 @@ describe('adding a host to the inventory', () => {
     expect(await open.inventory.loadKey('127.0.0.1')).toBe(host.clientKey.privateKey);
   });
 
-  test('keeps a host that fails its check, but gives it to no Machine until a check passes', async () => {
+  test('the inventory keeps a new host that fails its check, but gives it to no Machine until a check passes', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await host.become({ 'system-id': 'fedora' });
     expect(await add(open, host, { name: 'web-1' })).toMatchObject({ host: { findings: [{ check: 'system', severity: 'failure' }] } });
@@ -112,13 +112,13 @@ describe('adding a host to the inventory', () => {
     expect(await listed(open)).toEqual([{ name: 'web-1', state: 'free' }]);
   });
 
-  test('leaves at most one free host if the same host is added under two names at once', async () => {
+  test('adding the same host under two names at once leaves at most one free host', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await Promise.all([add(open, host, { name: 'one' }), add(open, host, { name: 'two', address: 'localhost' })]);
     expect((await listed(open)).filter(({ state }) => state === 'free').length).toBeLessThan(2);
   });
 
-  test('refuses another address for a host that a cluster uses, but updates its labels', async () => {
+  test("adding a host again while a cluster uses it refuses another address, but updates the host's labels", async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await add(open, host, { name: 'web-1' });
     await open.inventory.claim('web-1', { cluster, machine: 'demo-md-0-x' });
@@ -134,7 +134,7 @@ describe('adding a host to the inventory', () => {
 const at = (address: string) => ({ hostKey: 'k', address, port: 22 });
 
 describe("a worker's host whose address has changed", () => {
-  test('is recognized by its host key when the old address does not answer, and its cluster uses the new one', async () => {
+  test("a worker's host whose address has changed is recognized by its host key when the old address does not answer, and its cluster uses the new one", async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     const worker = { cluster, machine: 'demo-md-0-x' };
     await add(open, host, { name: 'web-1', pool: 'racks' });
@@ -173,7 +173,7 @@ describe("a worker's host whose address has changed", () => {
     expect(await runner.run(target, 'true', { signal, timeoutMs: 10_000 })).toMatchObject({ exitCode: 0 });
   });
 
-  test('can return to an earlier address', async () => {
+  test("a worker's host whose address has changed can return to an earlier address", async () => {
     const { inventory } = await openInventory();
     const find = async (host: string) => (await inventory.findMoved('k', { host, port: 22 }))?.host;
     await inventory.noteAddress(at('a'));
@@ -204,7 +204,7 @@ test('a blocked port between two hosts is reported for the host that cannot be r
 });
 
 describe('a host in quarantine', () => {
-  test('is cleaned, and is free after a check has passed', async () => {
+  test('a host in quarantine is cleaned, and is free after a check has passed', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await add(open, host, { name: 'web-1' });
     await open.inventory.update('web-1', (before) => ({
@@ -225,7 +225,7 @@ describe('a host in quarantine', () => {
     expect(await listed(open)).toEqual([{ name: 'web-1', state: 'free' }]);
   });
 
-  test('stays in quarantine if it presents another SSH host key, and cleaning is refused for a host in use', async () => {
+  test('a host in quarantine stays in quarantine if it presents another SSH host key, and cleaning is refused for a host in use', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     await add(open, host, { name: 'web-1' });
     await open.inventory.claim('web-1', { cluster, machine: 'demo-md-0-x' });

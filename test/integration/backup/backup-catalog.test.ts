@@ -22,7 +22,7 @@ beforeEach(async () => {
 });
 
 describe('the catalog of backups', () => {
-  test('lists the backups of a cluster name, newest first, including those of earlier clusters with that name', async () => {
+  test('the backup catalog lists the backups of a cluster name, newest first, including those of earlier clusters with that name', async () => {
     await put('20261121-100000-aaaaaa', 1);
     await put('20261121-120000-aaaaaa', 3);
     await put('20261121-110000-aaaaaa', 2, { ...demo, uid: 'uid-before' });
@@ -36,7 +36,7 @@ describe('the catalog of backups', () => {
     });
   });
 
-  test('reports files that are not backups or have the wrong file name, and does not count them as backups', async () => {
+  test('the backup catalog reports files that are not backups or have the wrong file name, and does not count them as backups', async () => {
     const good = await put('20261121-100000-aaaaaa', 1);
     await copyFile(good, good.replace('100000', '110000'));
     await writeFile(good.replace('100000', '120000'), 'something else');
@@ -57,7 +57,7 @@ describe('the catalog of backups', () => {
     });
   });
 
-  test("finds a cluster's backups although the destination also holds copies, renamed files and other clusters' backups", async () => {
+  test("the backup catalog finds a cluster's backups although the destination also holds copies, renamed files and other clusters' backups", async () => {
     const good = await put('20261121-100000-aaaaaa', 1);
     for (const folderOfCopy of ['demo/a-copy', 'a-cluster/uid-demo']) {
       await mkdir(join(folder, folderOfCopy), { recursive: true });
@@ -68,7 +68,7 @@ describe('the catalog of backups', () => {
     expect(await ids()).toEqual(['20261121-100000-aaaaaa']);
   });
 
-  test('finds backups that were moved to another disk and replaced with symbolic links', async () => {
+  test('the backup catalog finds backups that were moved to another disk and replaced with symbolic links', async () => {
     await put('20261121-100000-aaaaaa', 1);
     const other = scratchOfTest();
     await rename(join(folder, 'demo/uid-demo'), join(other, 'uid-demo'));
@@ -77,7 +77,7 @@ describe('the catalog of backups', () => {
     expect(await ids()).toEqual(['20261121-100000-aaaaaa']);
   });
 
-  test('lists backups beside an unreadable one, and fails only if none can be read', async () => {
+  test('the backup catalog lists backups beside an unreadable one, and fails only if none can be read', async () => {
     await put('20261121-100000-aaaaaa', 1);
     await put('20261121-110000-aaaaaa', 2);
     const { destination } = opened;
@@ -96,7 +96,7 @@ describe('the catalog of backups', () => {
     await expect(refusing('demo').list({ name: 'demo' }, signal)).rejects.toMatchObject({ name: 'BackupCredentialsError' });
   });
 
-  test('finds a backup by its ID alone, in any cluster', async () => {
+  test('the backup catalog finds a backup by its ID alone, in any cluster', async () => {
     await put('20261121-100000-aaaaaa', 1);
     await put('20261121-110000-aaaaaa', 2, { ...demo, name: 'demo-2' });
     expect(await catalog.ownerOf('20261121-110000-aaaaaa', signal)).toBe('demo-2');
@@ -109,7 +109,7 @@ describe('the catalog of backups', () => {
   });
 
   test.for(['20261121-999999-aaaaaa', '', '..', '../uid-demo/20261121-100000-aaaaaa', 'uid-demo/20261121-100000-aaaaaa'])(
-    'finds no backup with the ID %j',
+    'the backup catalog finds no backup with the ID %j',
     async (id) => {
       await put('20261121-100000-aaaaaa', 1);
       await expect(catalog.find('demo', id, signal)).rejects.toMatchObject({ name: 'BackupNotFoundError' });

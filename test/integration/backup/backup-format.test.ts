@@ -30,15 +30,15 @@ const packWith = (parts: SampleParts, source: PartSource) =>
   packBackup({ ...describeSample(parts), recipient: key, sources: { ...sourcesOf(parts), 'etcd-snapshot.db': source } });
 
 describe('the format of backups', () => {
-  test.for([0, 1, 65_535, 65_536, 65_537, 200_000, 3_000_000])('restores a backup with a snapshot of %i bytes unchanged', async (bytes) => {
+  test.for([0, 1, 65_535, 65_536, 65_537, 200_000, 3_000_000])('a backup with %i bytes of snapshot reads back unchanged', async (bytes) => {
     const parts = sampleParts(bytes);
     const object = await sampleObject(key, parts);
-    // Vitest would compare the buffers byte by byte, which is slow.
+    // Compares with isDeepStrictEqual, because Vitest's toEqual is slow on large buffers.
     expect(isDeepStrictEqual(await readAll(object), parts)).toBe(true);
     expect(object.includes('in the clear nowhere')).toBe(false);
   });
 
-  test('leaves only the header unencrypted', async () => {
+  test('only the header of a backup file is unencrypted', async () => {
     const object = await sampleObject(key);
     const opened = await openBackup({ object: streamOf(object), where, keys: [key] });
     expect(opened.header).toMatchObject({
@@ -51,7 +51,7 @@ describe('the format of backups', () => {
     expect(object.includes('172.30.4.2')).toBe(false);
   });
 
-  test('also stores a cluster of SSH hosts, which has no network of its own', async () => {
+  test('a backup file can also hold a cluster of SSH hosts, which has no network of its own', async () => {
     const parts = sampleParts();
     const { header, manifest } = describeSample(parts);
     const allocation = { host: 'local', loadBalancerAddress: '192.0.2.1', apiServerHost: '192.0.2.1', apiServerHostPort: 6443 };
@@ -59,7 +59,7 @@ describe('the format of backups', () => {
     expect((await openBackup({ object: streamOf(await buffer(packed.body)), where, keys: [key] })).manifest.allocation).toEqual(allocation);
   });
 
-  test('refuses a backup with any changed byte', async () => {
+  test('a backup with any changed byte is refused', async () => {
     const parts = sampleParts(150_000);
     const object = await sampleObject(key, parts);
     await fc.assert(
@@ -74,7 +74,7 @@ describe('the format of backups', () => {
     );
   });
 
-  test('refuses a backup that was cut off anywhere, also between two chunks', async () => {
+  test('a backup that was cut off anywhere, also between two chunks, is refused', async () => {
     const object = await sampleObject(key, sampleParts(400_000));
     await fc.assert(
       fc.asyncProperty(fc.nat(object.length - 1), async (length) => {
@@ -91,7 +91,7 @@ describe('the format of backups', () => {
     await expect(readAll(randomBytes(50_000))).rejects.toMatchObject({ name: 'BackupDamagedError' });
   });
 
-  test('refuses a backup whose chunks were exchanged', async () => {
+  test('a backup whose encrypted chunks were swapped is refused', async () => {
     const { header, content } = split(await sampleObject(key, sampleParts(400_000)));
     const chunk = (index: number) => content.subarray(index * chunkBytes, (index + 1) * chunkBytes);
     const swapped = Buffer.concat([header, chunk(1), chunk(0), content.subarray(2 * chunkBytes)]);
@@ -101,12 +101,12 @@ describe('the format of backups', () => {
     });
   });
 
-  test('refuses the content of one backup under the header of another', async () => {
+  test('the content of one backup under the header of another is refused', async () => {
     const [one, other] = [await sampleObject(key), await sampleObject(key, sampleParts(), { createdAt: 1 })];
     await expect(readAll(Buffer.concat([split(other).header, split(one).content]))).rejects.toMatchObject({ name: 'BackupDamagedError' });
   });
 
-  test('refuses a backup that was encrypted for another key, and names both keys', async () => {
+  test('a backup that was encrypted for another key is refused, and the error names both keys', async () => {
     const object = await sampleObject(key);
     const stranger = createBackupKey(0);
     await expect(readAll(object, { keys: [stranger] })).rejects.toMatchObject({
@@ -119,7 +119,7 @@ describe('the format of backups', () => {
     await expect(readAll(object, { expected: { name: 'demo', uid: 'uid-demo', id: sampleId } })).resolves.toBeDefined();
   });
 
-  test('refuses a backup of a later format version, and names it', async () => {
+  test('a backup of a later format version is refused, and the error names the version', async () => {
     const object = await sampleObject(key);
     const later = Buffer.from(object);
     later.write('"formatVersion":9', object.indexOf('"formatVersion":1'));
@@ -137,7 +137,7 @@ describe('writing a backup', () => {
     ['cut off', (bytes, onChunk) => onChunk(bytes.subarray(1)), /of its 300000 bytes arrived/],
     ['too long', (bytes, onChunk) => onChunk(Buffer.concat([bytes, bytes])), /larger than its announced size of 300000 bytes/],
     ['altered in transit', (bytes, onChunk) => onChunk(Buffer.alloc(bytes.length)), /altered in transit/],
-  ])('fails without a complete file if the snapshot is %s', async ([, source, message]) => {
+  ])('writing a backup fails without a complete file if the snapshot is %s', async ([, source, message]) => {
     const parts = sampleParts();
     const packed = packWith(parts, (onChunk) => source(parts['etcd-snapshot.db'], onChunk));
     const [body, done] = await Promise.allSettled([buffer(packed.body), packed.done]);
@@ -145,7 +145,7 @@ describe('writing a backup', () => {
     expect(done).toMatchObject({ status: 'rejected', reason: { message: expect.stringMatching(message) } });
   });
 
-  test('stops reading its sources when the consumer stops, and slows them down for a slow consumer', async () => {
+  test('writing a backup stops reading its sources when the consumer stops, and slows them down for a slow consumer', async () => {
     const parts = sampleParts(60_000_000);
     let given = 0;
     const snapshot = parts['etcd-snapshot.db'];
@@ -165,7 +165,7 @@ describe('writing a backup', () => {
 describe('an exported backup key', () => {
   const exported = { kind: 'SlipwayBackupKeys', schemaVersion: 1, installation: 'test', keys: [key] };
 
-  test('can be imported again', () => {
+  test('an exported backup key can be imported again', () => {
     expect(parseExportedKeys(JSON.stringify(exported)).keys).toEqual([key]);
   });
 
@@ -175,7 +175,7 @@ describe('an exported backup key', () => {
     ['without any key', { ...exported, keys: [] }],
     ['a key pair with the wrong private key', { ...exported, keys: [{ ...key, privateKey: createBackupKey(0).privateKey }] }],
     ['without a valid private key', { ...exported, keys: [{ ...key, privateKey: 'none' }] }],
-  ])('is refused if its file is %s, and the error does not show the key', ([, content]) => {
+  ])('an exported backup key is refused if its file is %s, and the error does not show the key', ([, content]) => {
     const text = typeof content === 'string' ? content : JSON.stringify(content);
     expect(() => parseExportedKeys(text)).toThrow(
       expect.objectContaining({ name: 'BackupKeyFileError', message: expect.not.stringContaining('MC4CAQ') }),

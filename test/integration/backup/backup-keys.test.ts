@@ -56,7 +56,7 @@ const mine = createBackupKey(1);
 /** The key of another installation's backups. It is newer than this test's key, so new backups would use it if it were stored. */
 const anothers = createBackupKey(2);
 
-/** Creates a store without a key, and a backup sealed to the key `mine`. */
+/** Creates a store that has no backup key, and a backup encrypted with the key `mine`. */
 async function setUp() {
   const { activities, keys, box, put } = await openBackups();
   await put(mine, sampleId);
@@ -67,14 +67,14 @@ async function setUp() {
   return { keys, check };
 }
 
-test('a key that the user supplies and that decrypts the backup is stored, and encrypts later backups', async () => {
+test('a backup key that the user supplies and that decrypts the backup is stored, and encrypts later backups', async () => {
   const { keys, check } = await setUp();
   await expect(check(mine)).resolves.toMatchObject({ id: sampleId });
   expect(await keys.view()).toMatchObject([{ keyId: mine.keyId, isCurrent: true, exported: { actor: 'somebody' } }]);
   await expect(check()).resolves.toMatchObject({ id: sampleId });
 });
 
-test('a key that the user supplies and that does not decrypt the backup is named in the error and not stored', async () => {
+test('a backup key that the user supplies and that does not decrypt the backup is named in the error and not stored', async () => {
   const { keys, check } = await setUp();
   await expect(check(anothers)).rejects.toMatchObject({
     name: 'BackupKeyError',

@@ -9,7 +9,7 @@ const hour = 3_600_000;
 const schedule = { cron: '*/10 * * * *', maxAgeMs: hour, paused: false, since: now };
 
 describe('notifications about backups', () => {
-  test('report backups that are too old, missing or unreachable, but not a key that was never exported', () => {
+  test('notifications about backups report backups that are too old, missing or unreachable, but not a key that was never exported', () => {
     const stale = (facts: Parameters<typeof backupCondition>[1]) => staleOf(backupCondition('demo', facts, now + 3 * hour), now + 3 * hour);
     expect(stale({ count: 1, key, schedule, newest: { id: 'b', createdAt: now } })).toEqual({
       since: now + hour,
@@ -21,7 +21,7 @@ describe('notifications about backups', () => {
     expect(stale({ count: 1, key: { keyId: 'k' }, newest: { id: 'b', createdAt: now + 3 * hour } })).toBeUndefined();
   });
 
-  test('are sent once while a problem lasts, and again if the problem returns', () => {
+  test('notifications about backups are sent once while a problem lasts, and again if the problem returns', () => {
     const state = clusterWith([machine('cp-1', 'Running')]);
     const stale = recordBackupStale(state, { since: now, reasons: ['TooOld'] });
     expect(currentNotices(stale, now)).toEqual([

@@ -41,7 +41,7 @@ test('a backup that a verification has found damaged does not count as usable un
   expect(unreadable).toEqual([]);
   expect(await choose()).toMatchObject({ id: older, passedOver: [newest] });
 
-  // The damaged file has been replaced with an intact copy.
+  // Replaces the damaged backup file with an intact copy, so that the next verification succeeds.
   await writeFile(path, whole);
   await verify();
   expect(await observe()).toMatchObject({ count: 2, newest: { id: newest } });

@@ -6,7 +6,7 @@ test.for<readonly [string, object]>([
   ['s3://backups', { kind: 's3', bucket: 'backups', prefix: '' }],
   ['s3://backups/of/slipway/?region=eu-central-1', { kind: 's3', bucket: 'backups', prefix: 'of/slipway', region: 'eu-central-1' }],
   ['s3://backups?endpoint=http://127.0.0.1:9000', { kind: 's3', bucket: 'backups', prefix: '', endpoint: 'http://127.0.0.1:9000' }],
-])('accepts the backup destination %j', ([text, config]) => {
+])('the backup destination %j is accepted', ([text, config]) => {
   expect(parseDestination(text)).toEqual(config);
 });
 
@@ -19,7 +19,7 @@ test.for<readonly [string, string]>([
   ['s3://backups/a b', 'has a prefix with characters other than'],
   ['s3://backups?acl=public', 'has a parameter that is neither region nor endpoint'],
   ['s3://backups?endpoint=http://a:b@host', 'has an endpoint that is not an http or https URL'],
-])('refuses the backup destination %j without repeating it in the error', ([text, message]) => {
+])('the backup destination %j is refused, and the error does not repeat it', ([text, message]) => {
   expect(() => parseDestination(text)).toThrow(message);
   expect(() => parseDestination(text)).not.toThrow(text);
 });

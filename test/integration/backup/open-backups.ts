@@ -13,7 +13,7 @@ import { etcdSnapshot, sampleObject, streamOf, wholeParts } from './sample-backu
 
 export const demo = { installation: 'test', name: 'demo', uid: 'uid-demo' };
 
-/** Runs an activity as a worker does. */
+/** Runs `work` in a mock Temporal activity context. */
 export const run = <T>(work: () => Promise<T>): Promise<T> => new MockActivityEnvironment().run(work);
 
 const now = () => 1000;

@@ -8,7 +8,7 @@ const key = createBackupKey(0);
 const where = 'the backup';
 
 describe('reading a backup', () => {
-  test("returns the cluster's records from the backup, and passes its etcd snapshot on", async () => {
+  test("reading a backup returns the cluster's records, and passes its etcd snapshot on", async () => {
     const parts = wholeParts(etcdSnapshot(randomBytes(512 * 700)));
     const snapshot: Buffer[] = [];
     const read = await readBackup({
@@ -27,7 +27,7 @@ describe('reading a backup', () => {
     ['whose snapshot is empty', wholeParts(Buffer.alloc(0))],
     ['whose secrets are malformed', { ...wholeParts(etcdSnapshot(randomBytes(512))), 'secrets.json': Buffer.from('{}') }],
     ['whose revisions are malformed', { ...wholeParts(etcdSnapshot(randomBytes(512))), 'revisions.json': Buffer.from('{}') }],
-  ])('refuses a backup %s', async ([, parts]) => {
+  ])('a backup %s is refused', async ([, parts]) => {
     await expect(readBackup({ object: streamOf(await sampleObject(key, parts)), where, keys: [key] })).rejects.toMatchObject({
       name: 'BackupDamagedError',
     });

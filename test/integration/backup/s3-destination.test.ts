@@ -37,7 +37,7 @@ beforeEach(() => {
 afterEach(() => void vi.unstubAllEnvs());
 
 describe('an S3 server that accepts requests and never answers', () => {
-  test('makes a request time out', async () => {
+  test('a request times out if the S3 server accepts it and never answers', async () => {
     const { destination } = await serve(() => 'silence', { answerMs: 300 });
     await expect(destination.list('demo/', signal)).rejects.toMatchObject({
       name: 'BackupDestinationUnreachableError',
@@ -45,7 +45,7 @@ describe('an S3 server that accepts requests and never answers', () => {
     });
   });
 
-  test.for([1000, 20_000_000])('makes an upload of %i bytes time out', async (bytes) => {
+  test.for([1000, 20_000_000])('an upload of %i bytes times out if the S3 server accepts it and never answers', async (bytes) => {
     const { destination } = await serve(
       ({ method, query }) => {
         if (method === 'HEAD') return { status: query.size === 0 ? 404 : 200 };
@@ -60,7 +60,7 @@ describe('an S3 server that accepts requests and never answers', () => {
 });
 
 describe('an S3 server with a certificate of a private authority', () => {
-  test('is accepted with AWS_CA_BUNDLE, and otherwise the error suggests this variable', async () => {
+  test("an S3 server's certificate from a private authority is accepted with AWS_CA_BUNDLE, and otherwise the error suggests this variable", async () => {
     const certificate = await createCertificateAuthority({ commonName: 'localhost', now: Date.now() });
     const { endpoint } = await startS3Server(() => noObjects, certificate);
     const listTrusting = async (file?: string): Promise<unknown> => {
@@ -87,14 +87,14 @@ describe('an S3 server with a certificate of a private authority', () => {
 });
 
 describe('a bucket in another region', () => {
-  test.for([undefined, 'us-west-2'])('is reached in the region that S3 redirects to, if the configured region is %s', async (region) => {
+  test.for([undefined, 'us-west-2'])("requests follow S3's redirect to the bucket's region if the configured one is %s", async (region) => {
     const { destination, requests } = await serve(inFrankfurt, { region });
     expect(await destination.list('demo/', signal)).toEqual([]);
     expect(requests.map((request) => request.region)).toEqual([region ?? 'us-east-1', 'eu-central-1']);
     expect(await destination.locate('demo/a/1')).toMatchObject({ url: expect.stringContaining('eu-central-1') });
   });
 
-  test.for(['AWS_REGION', 'AWS_DEFAULT_REGION'])('is found with %s if the server names no region', async (variable) => {
+  test.for(['AWS_REGION', 'AWS_DEFAULT_REGION'])("a bucket's region is found with %s if the S3 server names none", async (variable) => {
     vi.stubEnv(variable, 'eu-central-1');
     const { destination, requests } = await serve(() => noObjects);
     expect(await destination.list('demo/', signal)).toEqual([]);

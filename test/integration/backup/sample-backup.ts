@@ -79,7 +79,7 @@ export function describeSample(parts: SampleParts, changes: Partial<Pick<BackupH
   return { header, manifest };
 }
 
-/** Sends bytes in pieces of that size, as a connection does. */
+/** Returns a source that delivers `bytes` in chunks of `size` bytes, like a network connection. */
 export const inPieces =
   (bytes: Buffer, size = 20_000): PartSource =>
   async (onChunk) => {

@@ -48,7 +48,7 @@ const add = async (host: LentHost, name: string, ...flags: readonly string[]): P
   addWithKey(host, await keyOf(host), '--name', name, ...flags);
 
 describe('slipway host add', () => {
-  test("first asks for the host's SSH fingerprint, and adds the host when it is given", async () => {
+  test("slipway host add first asks for the host's SSH fingerprint, and adds the host when it is given", async () => {
     const host = await lendHost();
     const { fingerprint } = parsePinnedHostKey(host.hostKey.publicKey);
     const refused = await add(host, 'web-1');
@@ -62,7 +62,7 @@ describe('slipway host add', () => {
     expect(await add(host, 'web-1')).toMatchObject({ code: 0, stderr: expect.stringContaining('is changed') });
   });
 
-  test('sends no private key in a form that Temporal could read', async () => {
+  test('slipway host add sends no private key in a form that Temporal could read', async () => {
     const host = await lendHost();
     await add(host, 'web-1', '--trust-on-first-use');
     const secret = host.clientKey.privateKey.split('\n').filter((line) => line.length > 40);
@@ -71,7 +71,7 @@ describe('slipway host add', () => {
     for (const line of secret) expect(session.payloads.join()).not.toContain(line);
   });
 
-  test('prints everything that is wrong with the host, and exits with 1', async () => {
+  test('slipway host add prints everything that is wrong with the host, and exits with 1', async () => {
     const host = await lendHost();
     await host.become({
       'system-id': 'fedora',
@@ -93,7 +93,7 @@ describe('slipway host add', () => {
     ['an invalid fingerprint', ['192.0.2.1', '--user', 'a', '--key-file', 'k', '--fingerprint', 'aa:bb'], 'is neither a fingerprint nor'],
     ['a missing key file', ['192.0.2.1', '--user', 'a', '--key-file', '/nowhere/key'], '/nowhere/key cannot be read'],
     ['a missing user', ['192.0.2.1', '--key-file', 'k'], "required option '--user <user>'"],
-  ])('refuses %s before anything is sent', async (_, args, message) => {
+  ])('slipway host add refuses %s before anything is sent', async (_, args, message) => {
     const { code, stderr } = await slipway('add', ...args);
     expect(stderr).toContain(message);
     expect(code).toBe(2);
@@ -113,7 +113,7 @@ describe('a private key file', () => {
     ['that holds the public key', encrypted.public, 'is a public key'],
     ['in an unsupported format', pkcs8.privateKey, 'is not a private key of OpenSSH'],
     ['that holds no key', 'canary4711\n', 'is not a private key of OpenSSH'],
-  ])('%s is refused with instructions, and its content is not shown', async (_, content, message) => {
+  ])('a private key file %s is refused with instructions, and its content is not shown', async (_, content, message) => {
     const path = join(folder, 'key');
     await writeFile(path, content, { mode: 0o600 });
     const { code, stderr } = await slipway('add', '192.0.2.1', '--user', 'admin', '--key-file', path);
@@ -123,7 +123,7 @@ describe('a private key file', () => {
     expect({ code, sent: session.payloads }).toEqual({ code: 2, sent: [] });
   });
 
-  test('causes a warning if other users can read it, and is accepted with Windows line ends', async () => {
+  test("a host's private key file causes a warning if other users can read it, and is accepted with Windows line ends", async () => {
     const host = await lendHost();
     const path = join(folder, 'key');
     await writeFile(path, `\uFEFF${host.clientKey.privateKey.replaceAll('\n', '\r\n')}`);
@@ -141,7 +141,7 @@ const importing = async (text: string, ...flags: readonly string[]): Promise<End
 };
 
 describe('slipway host import', () => {
-  test('adds all valid hosts with a line for each, and names the others', async () => {
+  test('slipway host import adds all valid hosts with a line for each, and names the others', async () => {
     const [one, two, three] = await Promise.all([lendHost(), lendHost(), lendHost()]);
     await two.become({ 'swap-kib': '1048576' });
     const rows = [
@@ -165,7 +165,7 @@ describe('slipway host import', () => {
     ]);
   });
 
-  test('adds the hosts of SSHHostPools with the keys in their Secrets', async () => {
+  test('slipway host import adds the hosts of SSHHostPools with the keys in their Secrets', async () => {
     const [one, two] = await Promise.all([lendHost(), lendHost()]);
     const { code, stderr } = await importing(
       poolManifest([
@@ -198,7 +198,7 @@ describe('slipway host import', () => {
       ['--user', 'a', '--key-file', '/nowhere/key'],
       ['hosts.csv:2  /nowhere/key cannot be read'],
     ],
-  ])('refuses the whole list of hosts, before anything is sent, if the list has %s', async (_, text, flags, messages) => {
+  ])('slipway host import refuses the whole list, before anything is sent, if the list has %s', async (_, text, flags, messages) => {
     const { code, stderr } = await importing(text, ...flags);
     for (const message of messages) expect(stderr).toContain(message);
     expect({ code, sent: session.payloads }).toEqual({ code: 10, sent: [] });
@@ -206,7 +206,7 @@ describe('slipway host import', () => {
 });
 
 describe('slipway host check', () => {
-  test('prints everything that is wrong, and exits with 1 if there is anything', async () => {
+  test('slipway host check prints everything that is wrong with a host, and exits with 1 if there is anything', async () => {
     const [one, two] = await Promise.all([lendHost(), lendHost()]);
     await add(one, 'one', '--trust-on-first-use');
     await add(two, 'two', '--trust-on-first-use');
@@ -226,7 +226,7 @@ describe('slipway host check', () => {
     });
   });
 
-  test('with --clean, removes what a Machine has left on the host, and what a foreign cluster has left only after a confirmation', async () => {
+  test('slipway host check --clean removes what a Machine has left on the host, and what a foreign cluster has left only after a confirmation', async () => {
     const host = await lendHost();
     await add(host, 'one', '--trust-on-first-use');
     await inventory.inventory.update('one', (before) => ({
@@ -246,7 +246,7 @@ describe('slipway host check', () => {
     expect(await host.cleaned()).toBe(2);
   });
 
-  test('requires the names of hosts or --all', async () => {
+  test('slipway host check requires the names of hosts or --all', async () => {
     expect(await slipway('check')).toMatchObject({ code: 2, stderr: expect.stringContaining('the names of hosts or --all') });
     expect(await slipway('check', 'one', '--all')).toMatchObject({ code: 2 });
     expect(await slipway('check', 'one')).toMatchObject({ code: 11, stderr: expect.stringContaining('the inventory has no host one') });
@@ -257,7 +257,7 @@ describe('taking a host out of use', () => {
   const machine = 'demo-md-0-aaaaa';
   const use = { cluster: { installation: 'i', name: 'demo', uid: 'uid-demo' }, machine };
 
-  test('cordons the host before its Machine is replaced on another host', async () => {
+  test('slipway host drain cordons the host before its Machine is replaced on another host', async () => {
     await add(await lendHost(), 'one', '--trust-on-first-use');
     await inventory.inventory.claim('one', use);
     const told: unknown[] = [];
@@ -278,7 +278,7 @@ describe('taking a host out of use', () => {
     });
   });
 
-  test('is refused for a host of a load balancer', async () => {
+  test('slipway host drain is refused for a host of a load balancer', async () => {
     await add(await lendHost(), 'one', '--trust-on-first-use');
     await inventory.inventory.claim('one', { cluster: use.cluster });
     expect(await slipway('drain', 'one', '--yes')).toMatchObject({
@@ -288,7 +288,7 @@ describe('taking a host out of use', () => {
     expect((await inventory.inventory.find('one')).host.cordoned).toBeUndefined();
   });
 
-  test('can cordon, uncordon and remove a free host', async () => {
+  test('the CLI can cordon, uncordon and remove a free host', async () => {
     await add(await lendHost(), 'one', '--trust-on-first-use');
     expect(await slipway('drain', 'one')).toMatchObject({ code: 0, stderr: 'host one is cordoned: it gets no new Machine\n' });
     expect((await slipway('list')).stdout).toMatch(/^one .* cordoned /m);

@@ -42,19 +42,19 @@ async function run(script: string): Promise<ProcessRecord> {
 }
 
 describe("Slipway's home folder", () => {
-  it('makes the path of the store absolute, because the worker runs in another folder, but keeps a URL', () => {
+  it('the CLI makes the path of the store absolute, because the worker runs in another folder, but keeps a URL', () => {
     expect(localHome({ SLIPWAY_HOME: '/h' }).store).toBe('/h/store');
     expect(localHome({ SLIPWAY_HOME: '/h', SLIPWAY_STORE: 'mine' }).store).toBe(join(process.cwd(), 'mine'));
     expect(localHome({ SLIPWAY_HOME: '/h', SLIPWAY_STORE: 'postgres://db/x' }).store).toBe('postgres://db/x');
   });
 
-  it('creates folders that only the user can read', () => {
+  it("the folders in Slipway's home folder are created so that only the user can read them", () => {
     expect(statSync(home.run).mode & 0o777).toBe(0o700);
   });
 });
 
 describe('a background process that the CLI has recorded', () => {
-  it('is found again, and stopped with SIGTERM', async () => {
+  it('a background process that the CLI has recorded is found again, and stopped with SIGTERM', async () => {
     const record = await run(
       'process.on("SIGTERM", () => { console.log("bye"); process.exit(0); }); console.log("up"); setInterval(() => {}, 1000)',
     );
@@ -68,7 +68,7 @@ describe('a background process that the CLI has recorded', () => {
     expect(readRecord(home, 'worker')).toBeUndefined();
   });
 
-  it('is killed if it has not ended in time', async () => {
+  it('a background process that the CLI has recorded is killed if it has not ended in time', async () => {
     const record = await run('process.on("SIGTERM", () => {}); console.log("up"); setInterval(() => {}, 1000)');
     writeRecord(home, record);
     await expect.poll(() => lastLogLines(record.log, 1), { timeout: 10_000 }).toBe('up');
@@ -76,7 +76,7 @@ describe('a background process that the CLI has recorded', () => {
     expect(isRunning(record)).toBe(false);
   });
 
-  it('is never confused with another process that has the same ID now', async () => {
+  it('a background process that the CLI has recorded is never confused with another process that has the same ID now', async () => {
     const record = await run('setInterval(() => {}, 1000)');
     writeRecord(home, { ...record, identity: `${record.identity}0` });
     expect(runningRecord(home, 'worker')).toBeUndefined();
@@ -85,7 +85,7 @@ describe('a background process that the CLI has recorded', () => {
   });
 
   it.each(['', '{', '{}', '{"name":"worker","pid":"1"}', '{"name":"temporal"}'])(
-    'counts as unknown if its record file has the invalid content %j',
+    'a background process counts as unknown if its record file has the invalid content %j',
     (content) => {
       writeFileSync(join(home.run, 'worker.json'), content);
       expect(readRecord(home, 'worker')).toBeUndefined();
@@ -94,12 +94,12 @@ describe('a background process that the CLI has recorded', () => {
 });
 
 describe('starting a background process', () => {
-  it('reports a process that ends early', async () => {
+  it('the exit status of a background process that ends early is reported', async () => {
     const child = await startProcess({ ...node('process.exit(3)'), env: process.env });
     await expect(child.exited).resolves.toBe('exit status 3');
   });
 
-  it('does not keep the CLI from exiting, even if the CLI fails before the background process answers', () => {
+  it('a background process does not keep the CLI from exiting, even if the CLI fails before that process answers', () => {
     const request = node('setTimeout(() => undefined, 60_000)');
     const program = new URL('../../../cli/local/start-process.ts', import.meta.url).href;
     const starter = `const { startProcess } = await import('${program}');
@@ -113,7 +113,7 @@ describe('starting a background process', () => {
     expect(processIdentity(child.pid)).toBe(child.identity);
   });
 
-  it('refuses a program that cannot be executed', async () => {
+  it('the CLI refuses to start a background program that cannot be executed', async () => {
     const request = { command: join(home.root, 'nothing'), args: [], env: process.env, cwd: home.root, log: join(home.logs, 'x') };
     await expect(startProcess(request)).rejects.toThrow(SetupError);
   });
@@ -160,7 +160,7 @@ describe("ports of Temporal's server", () => {
     },
   );
 
-  it('the chosen ports are stored for the next start', () => {
+  it("the ports chosen for Temporal's server are stored for the next start", () => {
     expect(rememberedPorts(home)).toBeUndefined();
     rememberPorts(home, { port: 7300, uiPort: 8300 });
     expect(rememberedPorts(home)).toEqual({ port: 7300, uiPort: 8300 });
@@ -172,7 +172,7 @@ describe("ports of Temporal's server", () => {
 });
 
 describe("the lock on Slipway's home folder", () => {
-  it('lets only one process work at a time', async () => {
+  it("the lock on Slipway's home folder lets only one process work at a time", async () => {
     const events: string[] = [];
     const work = async (name: string): Promise<void> => {
       await withHomeLock(home, async () => {
@@ -185,7 +185,7 @@ describe("the lock on Slipway's home folder", () => {
     expect(events.map((event) => event.slice(2))).toEqual(['in', 'out', 'in', 'out']);
   });
 
-  it('is taken over from a process that is gone', async () => {
+  it("the lock on Slipway's home folder is taken over from a process that is gone", async () => {
     writeFileSync(join(home.run, 'lock'), JSON.stringify({ pid: 999_999_999, identity: 'long ago' }));
     await expect(withHomeLock(home, async () => readFileSync(join(home.run, 'lock'), 'utf8'))).resolves.toContain(String(process.pid));
   });

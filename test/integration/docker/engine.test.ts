@@ -9,7 +9,7 @@ test.each([
   [{ code: 'EACCES' }, 'DockerPermissionError', /group "docker"/],
   [{ statusCode: 500 }, 'DockerRequestError', /it broke$/],
   [{ code: 'ECONNRESET' }, 'DockerRequestError', /it broke$/],
-])('translates the Docker error %j to %s', async (properties, name, message) => {
+])('the Docker error %j is translated to %s', async (properties, name, message) => {
   const listing = callEngine('list containers', undefined, () => Promise.reject(failure(properties)));
   await expect(listing).rejects.toMatchObject({ name, message: expect.stringMatching(/^cannot list containers: /) });
   await expect(listing).rejects.toThrow(message);
@@ -18,7 +18,7 @@ test.each([
 describe('a request to the Docker engine', () => {
   const { signal } = new AbortController();
 
-  test('returns undefined if the object does not exist, and throws other errors', async () => {
+  test('a request to the Docker engine returns undefined if the object does not exist, and throws other errors', async () => {
     expect(await findInEngine('look', signal, async () => Promise.reject(failure({ statusCode: 404 })))).toBeUndefined();
     const refused = await findInEngine('look', signal, async () => Promise.reject(failure({ statusCode: 409 }))).catch(
       (error: unknown) => error,
@@ -27,7 +27,7 @@ describe('a request to the Docker engine', () => {
     expect(hasStatus(refused, 404)).toBe(false);
   });
 
-  test('ends with the reason of its abort signal, even if the client does not support signals', async () => {
+  test('a request to the Docker engine ends with the reason of its abort signal, even if the client does not support signals', async () => {
     const controller = new AbortController();
     const waiting = callEngine('wait', controller.signal, () => new Promise(() => undefined));
     const reason = new Error('cancelled');
@@ -40,13 +40,13 @@ describe('a request to the Docker engine', () => {
 describe('repeating a Docker request until it is done', () => {
   const request = { what: 'remove cluster demo', timeoutMs: 60_000, signal: new AbortController().signal };
 
-  test('stops as soon as a round reports that the work is done', async () => {
+  test('repeating a Docker request stops as soon as a round reports that the work is done', async () => {
     let rounds = 0;
     await repeatUntil(request, async () => (rounds += 1) === 3);
     expect(rounds).toBe(3);
   });
 
-  test('fails after its timeout, and says what is not done', async () => {
+  test('repeating a Docker request fails after its timeout, and says what is not done', async () => {
     await expect(repeatUntil({ ...request, timeoutMs: 250 }, async () => false)).rejects.toThrow(
       /^remove cluster demo: not done after 0\.25 s/,
     );

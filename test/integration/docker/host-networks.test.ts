@@ -13,6 +13,6 @@ test("the host's routing table is read as a list of networks, without the defaul
   expect(parseRouteTable(table)).toEqual(['172.17.0.0/16', '10.0.0.0/8', '192.168.4.2/32']);
 });
 
-test.each(['', 'Iface\tDestination\n', 'header\nnonsense\n'])('finds no route in the routing table %j', (text) => {
+test.each(['', 'Iface\tDestination\n', 'header\nnonsense\n'])('no route is found in the routing table %j', (text) => {
   expect(parseRouteTable(text)).toEqual([]);
 });

@@ -11,7 +11,7 @@ test("a Machine can be read from its container's labels alone", () => {
   expect(readMachineLabels(labels)).toEqual({ machine, machineUid, role, owner, version, address, sshPort });
 });
 
-test("the labels contain the Machine's failure domain, if it has one", () => {
+test("a container's labels contain the Machine's failure domain, if it has one", () => {
   const placed = machineLabels(machineRequest({ failureDomain: 'rack-a' }));
   expect(placed).toMatchObject({ 'dev.slipway.failure-domain': 'rack-a' });
   expect(readMachineLabels(placed)).toMatchObject({ failureDomain: 'rack-a' });
@@ -41,7 +41,7 @@ function check(found: Readonly<Record<string, string>>, expected = labels): () =
 }
 
 describe('ownership of containers', () => {
-  test('depends only on the UIDs of installation, cluster and Machine', () => {
+  test('whether a container belongs to a Machine depends only on the UIDs of installation, cluster and Machine', () => {
     expect(check({ ...labels, 'dev.slipway.owner': 'other', extra: 'label' })).not.toThrow();
     expect(check({ ...labels, 'dev.slipway.machine-uid': 'other' }, clusterLabels(request.cluster))).not.toThrow();
   });

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { buildTarArchive } from '../../../activities/docker/tar-archive.ts';
 
-test('tar lists the entries of the archive with their modes, owners and sizes', async () => {
+test('tar lists the entries of an archive that Slipway has built with their modes, owners and sizes', async () => {
   const archive = await buildTarArchive([
     { path: '/root/.ssh', mode: 0o700 },
     { path: '/root/.ssh/authorized_keys', mode: 0o600, content: 'key\n' },

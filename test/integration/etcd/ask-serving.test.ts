@@ -14,7 +14,7 @@ function asking(answers: Readonly<Record<string, () => Promise<string>>>) {
 }
 
 describe('asking the first control-plane Machine that answers', () => {
-  test('returns the answer of the first Machine, and asks no other', async () => {
+  test('an etcd query returns the answer of the first control-plane Machine, and asks no other', async () => {
     const asked: string[] = [];
     const answer = await askFirstServing({ cluster, machines, signal: AbortSignal.timeout(1000) }, async ({ machine: name }) => {
       asked.push(name);
@@ -23,17 +23,17 @@ describe('asking the first control-plane Machine that answers', () => {
     expect([answer, asked]).toEqual(['cp-1', ['cp-1']]);
   });
 
-  test('asks the next Machine if one hangs', async () => {
+  test('an etcd query asks the next control-plane Machine if one hangs', async () => {
     expect(await asking({ 'cp-2': async () => 'two' })).toBe('two');
   });
 
-  test('asks the next Machine at once if one refuses', async () => {
-    // setImmediate fires before any timer, so the answer must arrive without a delay.
+  test('an etcd query asks the next control-plane Machine at once if one refuses', async () => {
+    // setImmediate fires before any timer, so this test fails if the code waits at all before it asks the next Machine.
     const nextTurn = new Promise((resolve) => setImmediate(resolve, 'too late'));
     expect(await Promise.race([asking({ 'cp-1': refuse, 'cp-2': async () => 'two' }), nextTurn])).toBe('two');
   });
 
-  test('fails with the errors of all Machines if none answers', async () => {
+  test('an etcd query fails with the errors of all control-plane Machines if none answers', async () => {
     await expect(asking({ 'cp-1': refuse, 'cp-2': refuse, 'cp-3': refuse })).rejects.toThrow(
       /answers for etcd. cp-1: gone.*cp-2: gone.*cp-3: gone/,
     );

@@ -37,7 +37,7 @@ function runnerOf(answers: Readonly<Record<string, Partial<CommandResult> & { re
 }
 
 describe('etcdctl on a Machine', () => {
-  test('member IDs keep all digits, and a member that has never started is unhealthy and has no name', async () => {
+  test("etcd's member IDs keep all digits, and a member that has never started is unhealthy and has no name", async () => {
     const { members } = runnerOf({ 'endpoint health': { stdout: health, exitCode: 1 } });
     expect(await members.list(via, signal)).toEqual([
       { id: '8e9e05c52164694d', name: 'cp-a', peerUrls: ['https://172.30.1.10:2380'], learner: false, healthy: true },
@@ -45,7 +45,7 @@ describe('etcdctl on a Machine', () => {
     ]);
   });
 
-  test('requests to all members run side by side and give up a dead one after two seconds', async () => {
+  test('requests to all etcd members run in parallel, and give up on a dead member after two seconds', async () => {
     const { members, scripts } = runnerOf({
       'endpoint health': { stdout: health, exitCode: 1 },
       'endpoint status': { stdout: '[]', exitCode: 1 },
@@ -58,25 +58,25 @@ describe('etcdctl on a Machine', () => {
     ]);
   });
 
-  test('a member that is already gone is not removed again', async () => {
+  test('an etcd member that is already gone is not removed again', async () => {
     const { members, scripts } = runnerOf();
     await members.remove(via, 'abc', signal);
     expect(scripts.some((script) => script.includes('member remove'))).toBe(false);
   });
 
-  test('removes a member by its ID', async () => {
+  test('an etcd member is removed by its ID', async () => {
     const { members, scripts } = runnerOf();
     await members.remove(via, '8e9e05c52164694d', signal);
     expect(scripts.at(-1)).toContain('member remove 8e9e05c52164694d');
   });
 
-  test.each(['', 'abc; reboot', '-h', 'F963', '12345678901234567'])('refuses %j as a member ID', async (id) => {
+  test.each(['', 'abc; reboot', '-h', 'F963', '12345678901234567'])("%j is refused as an etcd member's ID", async (id) => {
     const { members, scripts } = runnerOf();
     await expect(members.remove(via, id, signal)).rejects.toThrow(EtcdctlError);
     expect(scripts).toEqual([]);
   });
 
-  test('an error says what failed, on which Machine and why', async () => {
+  test('an error of etcdctl says what failed, on which Machine and why', async () => {
     const { members } = runnerOf({ 'member list': { stdout: '', exitCode: 1, stderr: 'Error: etcdserver: no leader\n' } });
     await expect(members.list(via, signal)).rejects.toThrow(
       'etcdctl member list -w json on Machine cp-a exited with 1: Error: etcdserver: no leader',
@@ -85,7 +85,7 @@ describe('etcdctl on a Machine', () => {
 });
 
 describe('observing the members before a change', () => {
-  test('returns leader, versions and alarms of the members', async () => {
+  test('observing etcd returns the leader, and the versions and alarms of the members', async () => {
     const { members } = runnerOf({ 'alarm list': { stdout: 'memberID:10276657743932975437 alarm:NOSPACE\n' } });
     const observed = await members.observe(via, signal);
     expect(observed).toMatchObject([
@@ -123,12 +123,12 @@ describe('observing the members before a change', () => {
   test.each([
     ['an outage of all members', ''],
     ['an election', '[{"Endpoint":"a","Status":{"header":{}}}]'],
-  ])('no member is marked as leader during %s', async (_name, stdout) => {
+  ])('no etcd member is marked as leader during %s', async (_name, stdout) => {
     const { members } = runnerOf({ 'endpoint status': { stdout } });
     expect((await members.observe(via, signal)).map(({ leader }) => leader)).toEqual([false, false]);
   });
 
-  test('the current leader hands the leadership over, and nothing happens if the other member already has it', async () => {
+  test('the current etcd leader hands the leadership over, and nothing happens if the target member already leads', async () => {
     const { members, scripts } = runnerOf();
     await members.moveLeader(via, '8e9e05c52164694d', signal);
     expect(scripts.some((script) => script.includes('move-leader'))).toBe(false);

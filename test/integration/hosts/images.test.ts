@@ -20,7 +20,7 @@ const own = (machine: string) => ({ machine, machineUid: machine });
 /** Content of a test image, larger than any buffer between the Docker engine and the Machine. */
 const saved = Buffer.alloc(5_000_000, 'layer');
 
-/** A script that replaces containerd's command: each image is a file named after it. */
+/** Returns a fake `ctr` script, which stores each container image as a file in `folder`. */
 const ctr = (folder: string): string => `cd '${folder}' || exit 1
 shift 3
 case $1 in

@@ -39,7 +39,7 @@ async function start(inventory: Inventory, name: string, nodeAddress: string, bl
 
 /** On Linux, each simulated host listens at an address of its own in 127.0.0.0/8. */
 describe.runIf(process.platform === 'linux')('the connectivity check between the hosts of a cluster', () => {
-  test('reports blocked connections, and leaves no test server running', async () => {
+  test('the connectivity check between hosts reports blocked connections, and leaves no test server running', async () => {
     const [{ inventory, runner }, { node, api, pods, ports }] = [await openInventory(), await findPorts()];
     const hosts = [
       await start(inventory, 'a', '127.0.0.2', [`127.0.0.3 ${api}`, `127.0.0.4 ${pods}`]),
@@ -65,7 +65,7 @@ describe.runIf(process.platform === 'linux')('the connectivity check between the
     for (const address of ['127.0.0.2', '127.0.0.3', '127.0.0.4']) expect(await isListening(address, node)).toBe(false);
   });
 
-  test('leaves no test server running if it is cancelled', async () => {
+  test('the connectivity check between hosts leaves no test server running if it is cancelled', async () => {
     const [{ inventory, runner }, { node, ports }] = [await openInventory(), await findPorts()];
     const hosts = [await start(inventory, 'a', '127.0.0.5'), await start(inventory, 'b', '127.0.0.6')];
     const giveUp = new AbortController();

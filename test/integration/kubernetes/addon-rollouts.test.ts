@@ -44,7 +44,7 @@ describe('the upgrade of kube-proxy', () => {
     ['has a Pod that is terminating', 'n1:3 n2:2- n3:2', 3, { wanted: 3, updated: 1, available: 1 }],
     ['has a Node without a Pod for a moment', 'n1:3 n3:2', 3, { wanted: 3, updated: 1, available: 1 }],
     ['is complete', 'n1:3 n2:3 n3:3', 3, { wanted: 3, updated: 3, available: 3 }],
-  ])('reports the progress of a rollout that %s', (_name, pods, observed, counts) => {
+  ])('progress is reported for a kube-proxy rollout that %s', (_name, pods, observed, counts) => {
     const nodes = ['n1', 'n2', 'n3'].map((name) => node(name));
     expect(daemonSetRollout(kubeProxy(3, observed), { pods: pods.split(' ').map(pod), nodes })).toMatchObject({
       name: 'kube-proxy',
@@ -52,7 +52,7 @@ describe('the upgrade of kube-proxy', () => {
     });
   });
 
-  test('waits for kube-proxy only on Nodes that are Ready', () => {
+  test('an upgrade waits for kube-proxy only on Nodes that are Ready', () => {
     const nodes = [node('n1'), node('n2', false), node('windows')];
     expect(daemonSetRollout(kubeProxy(2), { pods: [pod('n1:3'), pod('n2:2')], nodes })).toMatchObject({
       wanted: 1,
@@ -69,7 +69,7 @@ describe('the upgrade of CoreDNS', () => {
     ['has an old Pod left', 2, 3, 2, 2, ['coredns: 1 old Pod to end']],
     ['has a Pod that is starting', 2, 2, 2, 1, ['coredns 1/2 available']],
     ['is complete', 2, 2, 2, 2, []],
-  ])('reports the progress of a rollout that %s', (...row) => {
+  ])('progress is reported for a CoreDNS rollout that %s', (...row) => {
     const [, observedGeneration, replicas, updatedReplicas, availableReplicas, toCome] = row;
     const deployment: V1Deployment = {
       metadata: { name: 'coredns', generation: 2 },
@@ -98,7 +98,7 @@ const wait = async (seen: readonly (readonly AddonRollout[])[], patienceMs: numb
 };
 
 describe('waiting for the rollouts of kube-proxy and CoreDNS', () => {
-  test('reports the remaining Pods, and ends when there are none', async () => {
+  test('waiting for the rollouts of kube-proxy and CoreDNS reports the remaining Pods, and ends when there are none', async () => {
     expect(await wait([[rollout(0)], [rollout(1)], [rollout(2)], [rollout(3)]], 100)).toEqual([
       'kube-proxy 0/3 updated',
       'kube-proxy 1/3 updated',
@@ -107,7 +107,7 @@ describe('waiting for the rollouts of kube-proxy and CoreDNS', () => {
     expect(await wait([[]], 100)).toEqual([]);
   });
 
-  test('fails if there is no progress any more, and says what to do', async () => {
+  test('waiting for the rollouts of kube-proxy and CoreDNS fails if there is no progress any more, and says what to do', async () => {
     await expect(wait([[rollout(0)], [rollout(2)]], 50)).rejects.toMatchObject({
       name: 'AddonsNotReadyError',
       message: expect.stringMatching(/cluster demo .* kube-proxy 2\/3 updated, unchanged for .*kubectl .* Then retry, or skip/s),

@@ -68,7 +68,7 @@ test.each([
   [503, true],
   [429, true],
   [403, false],
-])('whether an API server that answers with status %i counts as busy is %s', async (code, isBusy) => {
+])('an API server that answers with status %i counts as busy: %s', async (code, isBusy) => {
   const { access, maintenance } = await serve((_request, response) => {
     response.statusCode = code;
     response.end(JSON.stringify({ kind: 'Status', message: 'etcdserver: leader changed' }));
@@ -120,7 +120,7 @@ const node = (status: string) => ({
   status: { conditions: [{ type: 'Ready', status, reason: 'Kubelet', message: 'says so' }] },
 });
 
-test('waits for a Node to be Ready, also if events arrive in pieces', async () => {
+test('the wait for a Node to be Ready works even if the watch events arrive in pieces', async () => {
   const events = [
     { type: 'ADDED', object: node('False') },
     { type: 'DELETED', object: node('True') },

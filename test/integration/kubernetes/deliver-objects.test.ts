@@ -66,7 +66,7 @@ test.each([
   ['YAML documents', `# first\n---\n${texts('A', 'B')}---\n`, ['A', 'B']],
   ['a JSON list', JSON.stringify(objectsOf('A', 'B')), ['A', 'B']],
   ['an empty text', '# nothing\n', []],
-])('reads the Kubernetes objects of a ClusterResourceSet from %s', (_what, text, kinds) => {
+])('the Kubernetes objects of a ClusterResourceSet are read from %s', (_what, text, kinds) => {
   expect(readObjects(text)?.map(({ kind }) => kind)).toEqual(kinds);
 });
 

@@ -12,7 +12,7 @@ const pod = (name: string, facts: Partial<DrainPod> = {}): DrainPod => ({
   ...facts,
 });
 
-test('deletes the Pods of lost Nodes, several at a time, except finished and static ones', async () => {
+test('Slipway deletes the Pods of lost Nodes, several at a time, except finished and static ones', async () => {
   const many = Array.from({ length: 20 }, (_, index) => pod(`web-${index}`));
   const pods: Readonly<Record<string, readonly DrainPod[]>> = {
     'cp-1': [pod('etcd-cp-1', { mirror: true }), pod('dns')],

@@ -86,7 +86,7 @@ test.each([
   ],
   ['ClusterRole', role, 'merge', 'PATCH /apis/rbac.authorization.k8s.io/v1/clusterroles/acme%3AReader?fieldManager=slipway'],
 ] satisfies readonly (readonly [string, string, Sending, string])[])(
-  'sends a %s to the API server exactly as it was read',
+  'a %s is sent to the API server exactly as it was read',
   async (_kind, manifest, how, request) => {
     const [object] = readObjects(manifest) ?? [];
     if (object === undefined) throw new Error('not read');

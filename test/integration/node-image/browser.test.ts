@@ -34,7 +34,7 @@ describe('choosing the browser for the Web UI tests', () => {
       { PATH: inFolder('chromium'), SLIPWAY_TEST_BROWSER: '/nowhere' },
       undefined,
     ],
-  ])('%s', (_, env, expected) => {
+  ])("the search for the Web UI tests' browser %s", (_, env, expected) => {
     expect(findBrowser(env, 'linux')).toBe(expected);
   });
 });
@@ -42,7 +42,7 @@ describe('choosing the browser for the Web UI tests', () => {
 describe('a missing browser', () => {
   const may: BrowserFacts = { root: true, debian: true, named: undefined };
 
-  test('can be installed by root on Debian', () => {
+  test('set-up can install a missing browser as root on Debian', () => {
     expect(() => requireInstallable(may)).not.toThrow();
   });
 
@@ -55,7 +55,7 @@ describe('a missing browser', () => {
       /install Chromium or Google Chrome/,
     ],
     ['a wrong path in SLIPWAY_TEST_BROWSER is reported', { named: '/nowhere' }, /SLIPWAY_TEST_BROWSER names \/nowhere/, /correct it/],
-  ])('%s', (_, facts, what, next) => {
+  ])('set-up cannot install a missing browser: %s', (_, facts, what, next) => {
     const expected = { code: 18, message: expect.stringMatching(what), next: expect.arrayContaining([expect.stringMatching(next)]) };
     expect(() => requireInstallable({ ...may, ...facts })).toThrow(expect.objectContaining(expected));
   });
@@ -69,7 +69,7 @@ describe('whether set-up looks for a browser', () => {
     [['--for-tests'], { SLIPWAY_TEST_FULL: '1' }, true],
     [['--only', 'tools', '--for-tests'], { SLIPWAY_TEST_FULL: '1' }, true],
     [['--only', 'browser'], {}, true],
-  ])('with the arguments %j and the variables %j, the answer is %s', (argv, env, expected) => {
+  ])('with the arguments %j and the variables %j, set-up looks for a browser: %s', (argv, env, expected) => {
     expect(parseSetupArguments(argv, env).only.has('browser')).toBe(expected);
   });
 });

@@ -24,7 +24,7 @@ describe('what set-up does about the Docker engine on the host', () => {
     ['starts an engine that is installed and stopped', { daemon: true }, 'start'],
     ['installs an engine as root on Debian', {}, 'install'],
     ['installs the client if only the daemon is installed', { daemon: true, engine: { state: 'no-client' } }, 'install'],
-  ])('%s', (_, facts, decision) => {
+  ])('set-up %s', (_, facts, decision) => {
     expect(decideEngine({ ...debianRoot, ...facts })).toBe(decision);
   });
 
@@ -42,7 +42,7 @@ describe('what set-up does about the Docker engine on the host', () => {
     ['Docker is not installed, and the host has no apt', { debian: false }, /has no apt/, /docs\.docker\.com/],
     ['an engine that is too old', { engine: { ...ready, version: '19.03.15' } }, /19\.03\.15 is too old/, /upgrade/],
     ['the engine runs Windows containers', { engine: { ...ready, os: 'windows' } }, /windows containers/, /Linux containers/],
-  ])('explains what to do, and changes nothing, in this case: %s', (_, facts, what, next) => {
+  ])('set-up explains what to do, and changes nothing, in this case: %s', (_, facts, what, next) => {
     const problem = problemOf(() => decideEngine({ ...debianRoot, ...facts }));
     expect(problem.code).toBe(exitCodes.docker);
     expect(problem.message).toMatch(what);

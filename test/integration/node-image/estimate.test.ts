@@ -11,13 +11,13 @@ test("set-up measures a host's speed on all its cores", async () => {
 });
 
 describe('estimated duration of set-up', () => {
-  test('on one core, is the sum of the CPU times of all builds', () => {
+  test('on one core, the estimated duration of set-up is the sum of the CPU times of all builds', () => {
     const builds = ['kubernetes', 'etcd', 'coredns'].map((name) => step(name, [], `${name}/build`));
     const cpu = builds.reduce((sum, { cost }) => sum + (costs[cost]?.cpu ?? 0), 0);
     expect(estimateSeconds(builds, 1)).toBe(cpu);
   });
 
-  test('with many cores, the longest sequence of steps determines the time', () => {
+  test('with many cores, the longest sequence of steps determines the estimated duration of set-up', () => {
     const chain = [
       step('kubernetes', [], 'kubernetes/build'),
       step('etcd', [], 'etcd/build'),
@@ -45,7 +45,7 @@ describe('estimated duration of set-up', () => {
         'with pip on PATH these would be downloaded, not built: temporal',
       ],
     ],
-  ])('an estimate of %d seconds is printed in words, with the work that it includes', (seconds, here, lines) => {
+  ])("set-up's estimate of %d seconds is printed in words, with the work that it includes", (seconds, here, lines) => {
     expect(describeEstimate(seconds, here)).toEqual(lines);
   });
 });

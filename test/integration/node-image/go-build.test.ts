@@ -24,7 +24,7 @@ describe('the Go module that pins a build', () => {
     },
   );
 
-  test('each library has the version that Kubernetes requires, and storage libraries the version that etcd requires', async () => {
+  test("each Go library in a machine image's build has the version that Kubernetes requires, and storage libraries the version that etcd requires", async () => {
     const requirements: Record<string, readonly { Path: string; Version: string }[]> = {
       [`k8s.io/kubernetes@${kubernetes}`]: [
         { Path: 'k8s.io/api', Version: 'v0.0.0' },
@@ -125,7 +125,7 @@ describe('versions in the output of programs', () => {
     ['v1.34.4-rc.1', 'v1.34.4', false],
     ['v1.34.4+k3s1', 'v1.34.4', false],
     ['temporal version 0.0.0-DEV (Server 1.29.1)', 'v1.5.1', false],
-  ])('whether the output %j names exactly version %s is %s', (answer, version, expected) => {
+  ])("a program's output %j counts as naming exactly version %s: %s", (answer, version, expected) => {
     expect(namesVersion(answer, version)).toBe(expected);
   });
 });

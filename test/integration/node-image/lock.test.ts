@@ -17,7 +17,7 @@ describe("the lock of set-up's cache", () => {
 
   const options = () => ({ path, waitMs: 10_000, onWait: () => undefined });
 
-  test('lets only one caller work at a time, and leaves no file behind', async () => {
+  test("the lock of set-up's cache lets only one caller work at a time, and leaves no file behind", async () => {
     let inside = 0;
     let most = 0;
     const work = async () => {
@@ -31,23 +31,23 @@ describe("the lock of set-up's cache", () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  test('is released after a failure', async () => {
+  test("the lock of set-up's cache is released after a failure", async () => {
     await expect(withLock(options(), () => Promise.reject(new Error('no')))).rejects.toThrow('no');
     expect(await withLock(options(), async () => 'yes')).toBe('yes');
   });
 
-  test('is taken over from a process that was killed', async () => {
+  test("the lock of set-up's cache is taken over from a process that was killed", async () => {
     const child = spawnSync(process.execPath, ['-e', '']);
     await writeFile(path, JSON.stringify({ pid: child.pid, startedAt: '1' }));
     expect(await withLock(options(), async () => 'mine')).toBe('mine');
   });
 
-  test.runIf(process.platform === 'linux')('is taken over from an earlier process with the same ID', async () => {
+  test.runIf(process.platform === 'linux')('set-up takes over a cache lock left by an earlier process with the same ID', async () => {
     await writeFile(path, JSON.stringify({ pid: process.pid, startedAt: '1' }));
     expect(await withLock(options(), async () => 'mine')).toBe('mine');
   });
 
-  test('of a running process makes others wait, and the error names that process', async () => {
+  test("a running process that holds the lock of set-up's cache makes others wait, and the error names that process", async () => {
     const waited: number[] = [];
     const outcome = withLock(options(), () => withLock({ path, waitMs: 0, onWait: (holder) => waited.push(holder) }, async () => 'never'));
     await expect(outcome).rejects.toMatchObject({

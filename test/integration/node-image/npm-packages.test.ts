@@ -26,7 +26,7 @@ describe("set-up's comparison of the installed npm packages with the lock file",
       { packages: { ...yaml, 'node_modules/binding-darwin': { version: '0.9.0', integrity: 'sha512-b' } } },
       false,
     ],
-  ])('%s', (_, installed, expected) => {
+  ])('the check of the installed npm packages against the lock file %s', (_, installed, expected) => {
     expect(isInstalled(locked, installed)).toBe(expected);
   });
 });

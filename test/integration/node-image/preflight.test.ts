@@ -14,7 +14,7 @@ describe('disk space for set-up', () => {
     expect(neededBytes(work)).toBe(bytes);
   });
 
-  test('one byte less than 15 GB is too little for a build, and the error names the folder', () => {
+  test("one byte less than 15 GB of disk space is too little for set-up's builds, and the error names the folder", () => {
     const disks = [
       { where: '/roomy', freeBytes: 80e9 },
       { where: '/full', freeBytes: 15e9 - 1 },
@@ -34,7 +34,7 @@ describe('supported systems', () => {
   test.each([
     ['linux', 'x64', '20.11.0'],
     ['darwin', 'arm64', '24.0.0'],
-  ])('%s %s with Node.js %s is supported', (platform, arch, node) => {
+  ])('running set-up on %s %s with Node.js %s is supported', (platform, arch, node) => {
     expect(() => checkSystem({ platform, arch, node })).not.toThrow();
   });
 
@@ -42,7 +42,7 @@ describe('supported systems', () => {
     ['win32', 'x64', '24.0.0', /win32-x64 is not supported.*linux-x64/],
     ['linux', 'riscv64', '24.0.0', /linux-riscv64 is not supported/],
     ['linux', 'x64', '18.20.0', /18\.20\.0 is too old/],
-  ])('%s %s with Node.js %s is refused', (platform, arch, node, what) => {
+  ])('running set-up on %s %s with Node.js %s is refused', (platform, arch, node, what) => {
     expect(() => checkSystem({ platform, arch, node })).toThrow(
       expect.objectContaining({ code: exitCodes.unsupportedSystem, message: expect.stringMatching(what) }),
     );
@@ -55,26 +55,26 @@ describe('error messages of set-up', () => {
     ['old Go', goProblem({ found: '1.19.8', minimum: '1.25.0', parts: ['kubernetes'], withPip: [] })],
     ['registry', registryProblem({ registry: 'the npm registry', evidence: 'E403' })],
     ['step', stepProblem({ step: 'etcd v3.6.5', evidence: 'exit status 1', log: '/c/logs/etcd.log' })],
-  ])('the message for the problem %j matches its golden file', async (name, problem) => {
+  ])("set-up's message for the problem %j matches its golden file", async (name, problem) => {
     const golden = `../../golden/node-image/problem-${name.replace(' ', '-')}.txt`;
     await expect(`${problem.render()}\n`).toMatchFileSnapshot(golden);
   });
 
-  test('each kind of failure has its own exit code', () => {
+  test('each kind of set-up failure has its own exit code', () => {
     const codes = Object.values(exitCodes);
     expect(new Set(codes).size).toBe(codes.length);
   });
 });
 
 describe('arguments of set-up', () => {
-  test('without arguments, prepares everything that Slipway needs in the pinned version', () => {
+  test('without arguments, set-up prepares everything that Slipway needs in the pinned version', () => {
     const wanted = parseSetupArguments([]);
     expect(wanted.otherVersions).toEqual([]);
     expect([...wanted.only]).toEqual(scopes.filter((scope) => scope !== 'postgresql' && scope !== 'browser'));
     expect(wanted).toMatchObject({ check: false, help: false, kubernetesVersion: versions.kubernetes });
   });
 
-  test('accepts the parts to prepare (--only) and a Kubernetes version', () => {
+  test('set-up accepts the parts to prepare (--only) and a Kubernetes version', () => {
     const argv = ['--check', '--only', 'image', '--only=tools', '--kubernetes-version', 'v1.33.13'];
     const wanted = parseSetupArguments(argv);
     expect([...wanted.only]).toEqual(['tools', 'image']);
@@ -87,7 +87,7 @@ describe('arguments of set-up', () => {
     [['--kubernetes-version', 'v1.2.3'], /known minors/],
     [['--force'], /--force/],
     [['image'], /image/],
-  ])('refuses the arguments %j', (argv, what) => {
+  ])('set-up refuses the arguments %j', (argv, what) => {
     expect(() => parseSetupArguments(argv)).toThrow(
       expect.objectContaining({ code: exitCodes.usage, message: expect.stringMatching(what) }),
     );

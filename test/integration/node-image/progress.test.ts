@@ -8,11 +8,11 @@ describe('progress of set-up', () => {
     [12_345, '12s'],
     [59_999, '1m00s'],
     [125_000, '2m05s'],
-  ])('formats %d ms as %s', (ms, text) => {
+  ])('set-up formats %d ms as %s', (ms, text) => {
     expect(seconds(ms)).toBe(text);
   });
 
-  test('prints two plain lines for each step without a terminal', async () => {
+  test('set-up prints two plain lines for each step without a terminal', async () => {
     let clock = 0;
     let written = '';
     const output = { write: (text: string) => (written += text) };
@@ -31,7 +31,7 @@ describe('progress of set-up', () => {
     ]);
   });
 
-  test('prints nothing about a waiting step while others print, without a terminal', async () => {
+  test('without a terminal, set-up prints nothing about a waiting step while other steps print', async () => {
     vi.useFakeTimers();
     let written = '';
     const output = { write: (text: string) => (written += text) };
@@ -64,7 +64,7 @@ describe('progress of set-up', () => {
     ]);
   });
 
-  test('shows running steps below finished ones on a terminal', async () => {
+  test('set-up shows running steps below finished ones on a terminal', async () => {
     let written = '';
     const output = { write: (text: string) => (written += text), isTTY: true, columns: 30 };
     const progress = new Progress({ total: 2, output, now: () => 0 });
@@ -77,7 +77,7 @@ describe('progress of set-up', () => {
     expect(written.endsWith('\u001b[1A\u001b[J[1/2] kubernetes, which takes long: done in 0.0s\n')).toBe(true);
   });
 
-  test('does not show a step as failed if it ended because of another one', async () => {
+  test('set-up does not show a step as failed if it ended because of another one', async () => {
     let written = '';
     const progress = new Progress({ total: 2, output: { write: (text: string) => (written += text) }, now: () => 0 });
     await expect(progress.step('a', () => Promise.reject(new Error('no')))).rejects.toThrow('no');

@@ -37,7 +37,7 @@ describe('downloads of official releases', () => {
     return downloadRelease({ file, into: folder, detail: quiet });
   };
 
-  test('a program with the right checksum is made executable', async () => {
+  test('a downloaded program with the right checksum is made executable', async () => {
     served.set('/kubectl', 'program');
     served.set('/kubectl.sha256', digest('program'));
     expect(await downloadKubectl()).toBe(true);
@@ -45,7 +45,7 @@ describe('downloads of official releases', () => {
     expect((await stat(join(folder, 'kubectl'))).mode & 0o777).toBe(0o755);
   });
 
-  test('only the requested programs are kept from an archive', async () => {
+  test('only the requested programs are kept from a downloaded archive', async () => {
     const pack = 'mkdir etcd-v1; echo yes >etcd-v1/etcd; echo no >etcd-v1/README; tar -czf a.tgz etcd-v1';
     execFileSync('sh', ['-c', pack], { cwd: folder });
     const archive = await readFile(join(folder, 'a.tgz'));
@@ -72,7 +72,7 @@ describe('downloads of official releases', () => {
     ['the file', { '/kubectl.sha256': digest('program') }],
     ['its checksum', { '/kubectl': 'program' }],
     ['its line among the checksums', { '/kubectl': 'program', '/kubectl.sha256': `${digest('x')}  other\n` }],
-  ])('if %s is not published, the next source is used', async (_, files) => {
+  ])('if %s is not published, set-up uses the next download source', async (_, files) => {
     for (const [path, content] of Object.entries(files)) served.set(path, content);
     expect(await downloadKubectl()).toBe(false);
     expect(await readdir(folder)).toEqual([]);

@@ -5,7 +5,7 @@ import { CommandError, runCommand, tryCommand } from '../../../node-image/setup/
 import { scratchOfTest } from '../../scratch.ts';
 
 describe('running programs', () => {
-  test('returns standard output, and logs both outputs line by line', async () => {
+  test('running a program for set-up returns its standard output, and logs both outputs line by line', async () => {
     const folder = scratchOfTest();
     const log = join(folder, 'logs', 'step.log');
     const lines: string[] = [];
@@ -16,7 +16,7 @@ describe('running programs', () => {
     expect(await readFile(log, 'utf8')).toContain('$ sh -c echo out; echo err >&2');
   });
 
-  test('the error of a failed program has its status and last lines', async () => {
+  test('the error of a program that fails in set-up has its exit status and last lines of output', async () => {
     const run = runCommand('sh', ['-c', 'for i in $(seq 1 50); do echo line $i; done; exit 3']);
     const error = await run.then(
       () => undefined,

@@ -7,7 +7,7 @@ describe('folders of set-up', () => {
   test.each([
     [cacheDir, 'SLIPWAY_CACHE', `${homedir()}/.cache/slipway`],
     [slipwayHome, 'SLIPWAY_HOME', `${homedir()}/.slipway`],
-  ])('%o uses its environment variable, or a default if that is empty', (folder, variable, fallback) => {
+  ])('the folder function %o uses its environment variable, or a default if that is empty', (folder, variable, fallback) => {
     expect(folder({ [variable]: '/elsewhere' })).toBe('/elsewhere');
     expect(folder({ [variable]: '' })).toBe(fallback);
     expect(folder({})).toBe(fallback);
@@ -16,7 +16,7 @@ describe('folders of set-up', () => {
   test.each([
     ['linux', 'x64', 'linux-amd64'],
     ['darwin', 'arm64', 'darwin-arm64'],
-  ])('%s %s is called %s in Go', (os, arch, expected) => {
+  ])('the platform %s %s is called %s in Go', (os, arch, expected) => {
     expect(platformOf(os, arch)).toBe(expected);
   });
 

@@ -17,7 +17,7 @@ describe('Kubernetes releases', () => {
     expect(releaseOf().kubernetes).toBe(versions.kubernetes);
   });
 
-  test('the table is sorted from old to new, with one release for each minor version', () => {
+  test('the table of Kubernetes releases is sorted from old to new, with one release for each minor version', () => {
     expect(knownReleases.map((release) => release.replace(/\.\d+$/, ''))).toEqual(supportedMinors());
     expect(knownReleases).toEqual(knownReleases.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true })));
     expect(versions.kubernetes).toBe(knownReleases.at(-1));
@@ -38,7 +38,7 @@ describe('Kubernetes releases', () => {
     }
   });
 
-  test.each(['1.34.4', 'v1.34', 'v1.34.4-rc.0', 'v2.0.0', '', 'v1.34.4\n'])('refuses %j as a Kubernetes version', (text) => {
+  test.each(['1.34.4', 'v1.34', 'v1.34.4-rc.0', 'v2.0.0', '', 'v1.34.4\n'])('%j is refused as a Kubernetes version', (text) => {
     expect(() => releaseOf(text)).toThrow(/must be a full release such as v1\.\d+\.\d+/);
   });
 
@@ -48,7 +48,7 @@ describe('Kubernetes releases', () => {
 });
 
 describe('parts of the machine images', () => {
-  test.each(knownReleases)('for Kubernetes %s, each program in a container image is provided by one of the parts', (version) => {
+  test.each(knownReleases)('for Kubernetes %s, set-up builds or downloads each program of the container images', (version) => {
     const release = releaseOf(version);
     const parts = new Map(machineParts({ release, arch: 'amd64', ...own }).map((part) => [part.name, part]));
     for (const { part, binary } of imageRecipes(release).flatMap(({ files }) => Object.values(files))) {
@@ -56,13 +56,13 @@ describe('parts of the machine images', () => {
     }
   });
 
-  test('each part can be built from a Go module or from this repository, without a download site', () => {
+  test('each part of a machine image can be built from a Go module or from this repository, without a download site', () => {
     for (const { name, programs, build, source } of allParts) {
       expect(build === undefined ? [source] : Object.keys(build.packages)).toEqual(build === undefined ? [name] : [...programs]);
     }
   });
 
-  test('each released file has a checksum, and together they contain all programs', () => {
+  test('each release file that set-up downloads has a checksum, and together the files contain all programs', () => {
     for (const { released, programs } of allParts.filter((part) => part.released.length > 0)) {
       expect(released.flatMap((file) => Object.keys(file.programs))).toEqual([...programs]);
       expect(released.map(({ url }) => new URL(url).protocol)).toEqual(released.map(() => 'https:'));
@@ -70,7 +70,7 @@ describe('parts of the machine images', () => {
     }
   });
 
-  test('the address of a release contains version, system and processor', () => {
+  test('the download URL of a release contains version, system and processor', () => {
     const [temporal, kubectl] = hostParts({ release: releaseOf('v1.33.13'), platform: 'darwin-arm64' });
     expect(kubectl?.released[0]?.url).toBe('https://dl.k8s.io/release/v1.33.13/bin/darwin/arm64/kubectl');
     expect(temporal?.released[0]?.url).toMatch(/\/v1\.5\.1\/temporal_cli_1\.5\.1_darwin_arm64\.tar\.gz$/);
@@ -78,7 +78,7 @@ describe('parts of the machine images', () => {
 });
 
 describe('the configuration of a container image', () => {
-  test("is equal for equal inputs, and has a placeholder for the layer's digest", () => {
+  test("the configuration of a container image is equal for equal inputs, and has a placeholder for the layer's digest", () => {
     for (const config of render()) {
       expect(config.architecture).toBe('arm64');
       expect(config.rootfs.diff_ids).toEqual(['@DIFF_ID@']);

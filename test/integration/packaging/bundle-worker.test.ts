@@ -20,7 +20,7 @@ test('the libraries for certificates and Kubernetes work when they are bundled i
 
   const to = await temporaryDirectory();
   await bundleWorker({ program: join(import.meta.dirname, 'list-nodes.ts'), to });
-  // With require, Node loads the bundle itself instead of Vitest.
+  // Uses require instead of import, so that Node loads the bundle directly and Vitest does not transform it.
   const { listNodes }: typeof program = createRequire(import.meta.url)(join(to, 'main.mjs'));
   expect(await listNodes(`https://127.0.0.1:${port}`, pki)).toMatchObject([
     { metadata: { name: 'one', creationTimestamp: new Date('2026-01-01') } },

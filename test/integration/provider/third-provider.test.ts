@@ -35,7 +35,7 @@ describe('a third-party provider, written for this test', () => {
   describeMachines(create);
   describeImages(create, { image: 'example.com/small:v1', carried: [] });
 
-  test('gives the addresses at which Slipway reaches its Machines and API server', async () => {
+  test('a third-party provider gives the addresses at which Slipway reaches its Machines and API server', async () => {
     const world = await create();
     const machine = await world.name('w-1', 'worker');
     expect(world.target(machine)).toMatchObject({ host: 'localhost', port: machine.sshPort, user: 'admin' });

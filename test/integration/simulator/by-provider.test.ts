@@ -4,7 +4,7 @@ import type { Provider } from '../../../activities/seams/provider.ts';
 import { createSimulatorProvider } from '../../../activities/simulator/provider.ts';
 import { allocation } from '../../unit/domain/support/clusters.ts';
 
-/** A provider that answers each call with its own name. */
+/** Returns a fake provider whose calls fail with an error that names the provider, so that tests see which one was called. */
 function named(name: string): Provider {
   const none = createSimulatorProvider({ accessFile: '/nonexistent', host: 'local' });
   const answer = async (): Promise<never> => Promise.reject(new Error(`asked ${name}`));

@@ -27,13 +27,13 @@ describe('adding a member to the simulated etcd', () => {
     { voters: 3, down: 2, refused: 'etcdserver: request timed out' },
     { voters: 5, down: 1, refused: 'etcdserver: unhealthy cluster' },
   ];
-  test.each(table)('with $voters voters, $down of them down, gives the error: $refused', ({ voters, down, refused }) => {
+  test.each(table)('adding a member to $voters etcd voters, $down of them down, gives the error: $refused', ({ voters, down, refused }) => {
     const drive = withDown(voters, down);
     const machine = drive.addMachine('new', 'control-plane');
     expect(refusal(addLearner(drive.cluster, machine))).toBe(refused);
   });
 
-  test('is refused until all voters have been connected for 5 s', () => {
+  test('adding a member to the simulated etcd is refused until all voters have been connected for 5 s', () => {
     const drive = runningCluster(3);
     const machine = drive.addMachine('new', 'control-plane');
     drive.ask('control/setPower', { machine: 'cp-2', on: false });
@@ -45,7 +45,7 @@ describe('adding a member to the simulated etcd', () => {
     expect(refusal(addLearner(drive.cluster, machine))).toBeUndefined();
   });
 
-  test('is refused while another member is a learner, or if another member has the same address', () => {
+  test('adding a member to the simulated etcd is refused while another member is a learner, or if another member has the same address', () => {
     const drive = runningCluster(1);
     const [a, b] = [drive.addMachine('a', 'control-plane'), drive.addMachine('b', 'control-plane')];
     const added = addLearner(drive.cluster, a);
@@ -67,7 +67,7 @@ describe('removing a member from the simulated etcd', () => {
     { voters: 5, down: 2, remove: 'cp-5', refused: undefined },
   ];
   test.each(table)(
-    'removing $remove with $voters voters, $down of them down, gives the error: $refused',
+    'removing the etcd member $remove from $voters voters, $down of them down, gives the error: $refused',
     ({ voters, down, remove, refused }) => {
       const drive = withDown(voters, down);
       const outcome = removeMember(drive.cluster, idOf(drive, remove));
@@ -76,7 +76,7 @@ describe('removing a member from the simulated etcd', () => {
     },
   );
 
-  test('stops its API server, and makes the others elect a new leader if necessary', () => {
+  test('removing a simulated etcd member stops its API server, and makes the others elect a new leader if necessary', () => {
     const drive = runningCluster(3);
     const leader = drive.cluster.machines.find(({ etcd }) => etcd?.memberId === drive.cluster.etcd.leader)?.name ?? '';
     const other = drive.cluster.machines.find(({ name }) => name !== leader)?.name ?? '';
@@ -110,7 +110,7 @@ test('the simulated etcd records every list of members with the number of connec
 });
 
 describe('an etcd learner', () => {
-  test("can be promoted when it has 90 % of the leader's log", () => {
+  test("a simulated etcd learner can be promoted when it has 90 % of the leader's log", () => {
     const drive = runningCluster(1);
     drive.addMachine('new', 'control-plane');
     drive.ask('control/setTimes', { machine: 'new', times: { etcd: 1000, catchUp: 10_000 } });
@@ -127,7 +127,7 @@ describe('an etcd learner', () => {
     expect(drive.member('new')).toMatchObject({ learner: false });
   });
 
-  test('that never starts is unhealthy, has no name, and can be removed', () => {
+  test('a simulated etcd learner that never starts is unhealthy, has no name, and can be removed', () => {
     const drive = runningCluster(3);
     drive.addMachine('new', 'control-plane');
     drive.ask('control/setTimes', { machine: 'new', times: { etcd: 1e9 } });
@@ -144,7 +144,7 @@ describe('an etcd learner', () => {
 });
 
 describe("etcd's leader and quorum", () => {
-  test('another member replaces a stopped leader within two election timeouts, and writes fail until then', () => {
+  test('in the simulated etcd, another member replaces a stopped leader within two election timeouts, and writes fail until then', () => {
     const drive = runningCluster(3);
     const leader = drive.cluster.machines.find(({ etcd }) => etcd?.memberId === drive.cluster.etcd.leader)?.name ?? '';
     drive.ask('control/setPower', { machine: leader, on: false });
@@ -154,7 +154,7 @@ describe("etcd's leader and quorum", () => {
     expect(drive.cluster.etcd.leader).not.toBe(idOf(drive, leader));
   });
 
-  test('without a majority nothing can be read or changed, and the data is back when the majority is', () => {
+  test('without a majority the simulated etcd allows no read and no change, and its data is back when the majority returns', () => {
     const drive = runningCluster(3);
     drive.ask('control/write', { key: 'a', value: '1' });
     for (const machine of ['cp-1', 'cp-2']) drive.ask('control/setPartitioned', { machine, partitioned: true });
@@ -167,7 +167,7 @@ describe("etcd's leader and quorum", () => {
     expect(drive.ask('listMembers', { machine: 'cp-1' })).toMatchObject({ name: 'EtcdctlError' });
   });
 
-  test('the leadership can be moved only to a connected voter', () => {
+  test("the simulated etcd's leadership can be moved only to a connected voter", () => {
     const drive = runningCluster(3);
     drive.ask('control/setPower', { machine: 'cp-3', on: false });
     drive.wait(3000);
@@ -176,7 +176,7 @@ describe("etcd's leader and quorum", () => {
     expect(moved.cluster.etcd.leader).toBe(idOf(drive, 'cp-2'));
   });
 
-  test('a member with a NOSPACE alarm refuses writes and still answers', () => {
+  test('a simulated etcd member with a NOSPACE alarm refuses writes and still answers', () => {
     const drive = runningCluster(1);
     drive.ask('control/setAlarm', { machine: 'cp-1', alarm: 'NOSPACE', active: true });
     expect(drive.ask('control/write', { key: 'a', value: '1' })).toMatchObject({

@@ -38,12 +38,12 @@ describe('the simulated eviction API, with PodDisruptionBudgets', () => {
     { what: 'a budget of zero unavailable Pods', objects: [budget('b', { maxUnavailable: 0 })], status: 429 },
     { what: "another app's budget", objects: [budget('b', { maxUnavailable: 0 }, 'other')], status: 201 },
     { what: 'two budgets', objects: [budget('a', { maxUnavailable: 3 }), budget('b', { maxUnavailable: 3 })], status: 500 },
-  ])('an eviction with $what is answered with $status', ({ objects, status }) => {
+  ])('a simulated eviction with $what is answered with $status', ({ objects, status }) => {
     const drive = withObjects(deployment('web', 3), ...objects);
     expect(evictFirst(drive)).toMatchObject({ status, ...(status === 429 ? { budget: 'b' } : {}) });
   });
 
-  test('a budget for one unavailable Pod allows the next eviction only when the replacement is running', () => {
+  test('a simulated PodDisruptionBudget for one unavailable Pod allows the next eviction only when the replacement is running', () => {
     const drive = withObjects(deployment('web', 3), budget('b', { maxUnavailable: 1 }));
     for (const node of ['w-1', 'w-2']) drive.ask('cordonNode', { node, unschedulable: true });
     expect(evictFirst(drive)).toMatchObject({ status: 201 });

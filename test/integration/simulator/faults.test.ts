@@ -4,7 +4,7 @@ import { chooseTiming } from '../../../simulator/rules/timing.ts';
 import { runningCluster } from './support/drive.ts';
 
 describe('a fault injected into the simulator', () => {
-  test('affects only the named operation and machine, and only as many times as requested', () => {
+  test('a fault injected into the simulator affects only the named operation and machine, and only as many times as requested', () => {
     const drive = runningCluster(1, 2);
     const effect = { kind: 'fail', message: 'on purpose' } as const;
     drive.ask('control/addFault', { id: 'f', operation: 'listMembers', machine: 'cp-1', effect, times: 2 });
@@ -18,7 +18,7 @@ describe('a fault injected into the simulator', () => {
     expect(drive.ask('listMembers', { machine: 'cp-1' })).toHaveLength(1);
   });
 
-  test('with times "always" lasts until faults are cleared', () => {
+  test('a simulator fault with times "always" lasts until faults are cleared', () => {
     const drive = runningCluster(1);
     drive.ask('control/addFault', { id: 'f', operation: 'apiReady', effect: { kind: 'fail' }, times: 'always' });
     for (let time = 0; time < 20; time += 1) expect(drive.ask('apiReady')).toMatchObject({ name: 'InjectedFaultError' });
@@ -33,7 +33,7 @@ describe('a fault injected into the simulator', () => {
     { effect: { kind: 'hang', after: true }, delivery: 'never', cordoned: true },
     { effect: { kind: 'late', milliseconds: 500 }, delivery: 'late', cordoned: true },
   ] as const)(
-    'of the form $effect makes the answer to a cordon call arrive $delivery (Node cordoned afterwards: $cordoned)',
+    'the simulator fault $effect makes the answer to a cordon call arrive $delivery (Node cordoned afterwards: $cordoned)',
     ({ effect, delivery, cordoned }) => {
       const drive = runningCluster(1, 1);
       drive.ask('control/addFault', { id: 'f', operation: 'cordonNode', effect, times: 1 });
@@ -51,7 +51,7 @@ function outcomes(seed: string): readonly boolean[] {
 }
 
 describe('random faults in the simulator', () => {
-  test('have the requested frequency, and are the same for the same seed', () => {
+  test('random faults in the simulator have the requested frequency, and are the same for the same seed', () => {
     const first = outcomes('seed-1');
     const share = first.filter((ok) => !ok).length / first.length;
     expect(share).toBeGreaterThan(0.2);

@@ -6,7 +6,7 @@ function seconds(startup: number, startupJitter = 0) {
 }
 
 describe('simulated kubeadm init', () => {
-  test('takes the simulated times that the manifest configures, plus the start-up times of etcd, HAProxy and the kubelet', () => {
+  test('simulated kubeadm init takes the simulated times that the manifest configures, plus the start-up times of etcd, HAProxy and the kubelet', () => {
     const drive = firstMachine('cp-1', { vm: seconds(2), etcd: seconds(3), apiServer: seconds(4), node: seconds(5) });
     expect(drive.ask('waitForSsh', { machine: 'cp-1', waitMs: 0 })).toMatchObject({ done: false });
     expect(drive.startKubeadm('cp-1', 'init')).toMatchObject({ name: 'SshUnreachableError' });
@@ -15,7 +15,7 @@ describe('simulated kubeadm init', () => {
     const { exitCode, took } = drive.bootstrap('cp-1', 'init');
     expect(exitCode).toBe(0);
     expect(took).toBeGreaterThanOrEqual(7000);
-    // HAProxy checks its servers once a second.
+    // The upper limit allows one more second, because HAProxy checks its backends once a second.
     expect(took).toBeLessThanOrEqual(8100);
     drive.addNetwork();
     expect(drive.ask('waitForNode', { node: 'cp-1', waitMs: 0 })).toMatchObject({ done: false });
@@ -23,7 +23,7 @@ describe('simulated kubeadm init', () => {
     expect(drive.ask('waitForNode', { node: 'cp-1', waitMs: 0 })).toMatchObject({ done: true, node: { ready: 'True' } });
   });
 
-  test('fails without bootstrap data, and succeeds with it after a reset', () => {
+  test('simulated kubeadm init fails without bootstrap data, and succeeds with it after a reset', () => {
     const drive = firstMachine();
     drive.look('cp-1', 'init', 11_001);
     expect(drive.look('cp-1', 'init', 11_002)).toMatchObject({ exitCode: 1, output: expect.stringContaining('kubeadm.yaml') });
@@ -34,7 +34,7 @@ describe('simulated kubeadm init', () => {
 });
 
 describe('simulated kubeadm join', () => {
-  test('of a control plane waits until the voters have been connected for 5 s', () => {
+  test('simulated kubeadm join of a control plane waits until the voters have been connected for 5 s', () => {
     const drive = runningCluster(1);
     for (const name of ['cp-2', 'cp-3']) drive.addMachine(name, 'control-plane');
     expect(drive.bootstrap('cp-2', 'join-control-plane').took).toBeLessThan(2000);
@@ -43,7 +43,7 @@ describe('simulated kubeadm join', () => {
     expect(took).toBeLessThanOrEqual(5100);
   });
 
-  test('of a worker needs an API server behind the load balancer', () => {
+  test('simulated kubeadm join of a worker needs an API server behind the load balancer', () => {
     const drive = runningCluster(1);
     drive.serveFrom([]);
     drive.addMachine('w-1', 'worker');
@@ -55,7 +55,7 @@ describe('simulated kubeadm join', () => {
     { phase: 'etcd-add', members: 1 },
     { phase: 'etcd-promote', members: 2 },
     { phase: 'control-plane', members: 2 },
-  ])('that fails in phase $phase leaves $members etcd members, and succeeds after removal and reset', ({ phase, members }) => {
+  ])('a join that fails in phase $phase leaves $members etcd members, and succeeds after removal and reset', ({ phase, members }) => {
     const drive = runningCluster(1);
     drive.addMachine('cp-2', 'control-plane');
     drive.ask('control/addFault', { id: 'f', operation: `kubeadm/${phase}`, effect: { kind: 'fail' }, times: 1 });
@@ -69,7 +69,7 @@ describe('simulated kubeadm join', () => {
     expect(drive.cluster.etcd.members.map(({ learner }) => learner)).toEqual([false, false]);
   });
 
-  test('gives up a learner that does not catch up, and leaves it behind', () => {
+  test('simulated kubeadm join gives up a learner that does not catch up, and leaves it behind', () => {
     const drive = runningCluster(1);
     drive.addMachine('cp-2', 'control-plane');
     drive.ask('control/setTimes', { machine: 'cp-2', times: { catchUp: 1e9 } });
@@ -77,7 +77,7 @@ describe('simulated kubeadm join', () => {
     expect(drive.member('cp-2')).toMatchObject({ learner: true });
   });
 
-  test('ends if its machine stops, which then needs a reset before the next join', () => {
+  test('simulated kubeadm join ends if its machine stops, which then needs a reset before the next join', () => {
     const drive = runningCluster(1);
     drive.addMachine('w-1', 'worker');
     drive.ask('control/addFault', { id: 'f', operation: 'kubeadm/kubelet', effect: { kind: 'hang' }, times: 1 });

@@ -5,7 +5,7 @@ import { makesNodesReady } from '../../../activities/simulator/pod-network.ts';
 import { NAMESPACE, NETWORK } from '../../unit/api/support/provided-documents.ts';
 import { runningCluster, firstMachine, type Drive } from './support/drive.ts';
 
-/** A cluster of one control plane without a network add-on. Its worker's Node needs 5 s to be Ready. */
+/** Returns a simulated cluster of one control plane and one worker, without a network add-on. The worker's Node needs 5 s to start. */
 function bareCluster(): Drive {
   const drive = firstMachine();
   drive.bootstrap('cp-1', 'init');

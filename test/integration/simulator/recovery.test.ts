@@ -5,7 +5,7 @@ import { runningCluster, type Drive } from './support/drive.ts';
 const id = '20261121-144055-x7k2p9';
 const write = (drive: Drive, key: string): unknown => drive.ask('control/write', { key, value: key });
 
-/** A cluster that has lost two of three control planes for good. The third one is stopped, and a new Machine has the snapshot. */
+/** Returns a simulated cluster in mid-recovery: two control planes are lost, the third is stopped, and a new Machine has the snapshot. */
 function lost(): Drive {
   const drive = runningCluster(3);
   write(drive, 'before');
@@ -21,7 +21,7 @@ function lost(): Drive {
 }
 
 describe('a simulated control plane that was stopped', () => {
-  test('does not answer, and does not start again with its Machine', () => {
+  test('a simulated control plane that a recovery has stopped does not answer, and does not start again with its Machine', () => {
     const drive = runningCluster(1);
     drive.ask('stopControlPlane', { machine: 'cp-1' });
     for (const on of [false, true]) drive.ask('control/setPower', { machine: 'cp-1', on });
@@ -30,7 +30,7 @@ describe('a simulated control plane that was stopped', () => {
     expect(drive.ask('stopControlPlane', { machine: 'cp-1' })).toBeNull();
   });
 
-  test('causes an error if its Machine cannot be reached', () => {
+  test('stopping a simulated control plane fails if its Machine cannot be reached', () => {
     const drive = runningCluster(1);
     drive.ask('control/setPower', { machine: 'cp-1', on: false });
     expect(drive.ask('stopControlPlane', { machine: 'cp-1' })).toMatchObject({ name: 'SshUnreachableError' });
@@ -38,7 +38,7 @@ describe('a simulated control plane that was stopped', () => {
 });
 
 describe('a simulated snapshot', () => {
-  test("restores the cluster's data of that time with one new member and a higher revision", () => {
+  test('restoring a simulated etcd snapshot brings back the data of that time, with one new member and a higher revision', () => {
     const drive = lost();
     const { revision } = drive.cluster.etcd;
     expect(drive.restore('cp-4', id)).toMatchObject({ exitCode: 0 });
@@ -50,14 +50,14 @@ describe('a simulated snapshot', () => {
     expect(write(drive, 'afterwards')).not.toHaveProperty('name');
   });
 
-  test('that was not copied to the Machine makes kubeadm fail', () => {
+  test('restoring a simulated etcd snapshot that was not copied to the Machine makes kubeadm fail', () => {
     expect(lost().restore('cp-4', '20261121-144055-aaaaaa')).toMatchObject({
       exitCode: 1,
       output: expect.stringContaining('etcd-snapshot.db'),
     });
   });
 
-  test('that is not from this etcd is refused', () => {
+  test('the simulator refuses a snapshot that is not from a simulated etcd', () => {
     const drive = lost();
     expect(drive.ask('deliverSnapshot', { machine: 'cp-4', id, snapshot: 'etcd' })).toMatchObject({ name: 'SnapshotFailedError' });
   });

@@ -12,11 +12,11 @@ import { scratchOfFile } from '../../scratch.ts';
 import { startSimulator } from '../../start-simulator.ts';
 import { unlessItHangs } from '../../workflow/simulator-calls.ts';
 
-/** test/contract/provider/docker.test.ts and test/full/seams.test.ts run the same suites with real machines. */
+/** Runs the contract tests against the simulator. docker.test.ts and test/full/seams.test.ts run them with real machines. */
 describe('simulated machines', () => {
   const simulatorAccess = join(scratchOfFile(), 'access.json');
-  // A Node still counts as Ready for about 40 s after a reset. With a faster clock, that would be shorter than one
-  // step on a busy host.
+  // The simulator runs 50 times as fast as real time. A Node stays Ready for about 40 s after a reset, and with a faster clock that period
+  // would end before one test step does on a busy host.
   beforeAll(() => startSimulator(simulatorAccess, 50));
 
   const create = async () => {

@@ -21,7 +21,7 @@ describe('versions of simulated Machines', () => {
     ['v1.33.13', '3.5.35'],
     ['v1.34.0', '3.6.5'],
     ['v1.40.1', '3.7.4'],
-  ])('Kubernetes %s has etcd %s, and tests can set another version', (kubernetes, etcd) => {
+  ])('simulated Kubernetes %s has etcd %s, and tests can set another version', (kubernetes, etcd) => {
     const drive = clusterOf(kubernetes);
     expect(etcdVersions(drive)).toMatchObject([{ version: etcd }]);
     drive.ask('control/setEtcdVersion', { machine: 'cp-1', version: '3.5.24' });
@@ -46,7 +46,7 @@ describe('versions of simulated Machines', () => {
     });
   });
 
-  test('a worker can join with a configuration that is at most one minor version newer than its kubeadm', () => {
+  test('a simulated worker can join with a configuration that is at most one minor version newer than its kubeadm', () => {
     const drive = clusterOf('v1.33.13');
     for (const [name, version, exitCode] of [
       ['w-1', 'v1.30.0', 0],
@@ -63,7 +63,7 @@ describe('versions of simulated Machines', () => {
     expect(drive.cluster.uploadedVersion).toBe('v1.33.13');
   });
 
-  test('the add-ons can be upgraded after the last old control plane is gone', () => {
+  test("a simulated cluster's add-ons can be upgraded after the last old control plane is gone", () => {
     const drive = clusterOf('v1.33.13');
     ended(drive, 'cp-1', 'upload-config', 'v1.34.4');
     drive.addMachine('cp-2', 'control-plane', {}, 'v1.34.4');

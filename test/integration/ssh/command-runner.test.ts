@@ -53,23 +53,23 @@ describe('running a command over SSH', () => {
     ['reads its empty standard input', 'wc -c', { exitCode: 0, stdout: '0\n' }],
     ['contains quotes and blanks', `printf '%s|' "a b" 'c"d' $(echo e f)`, { stdout: 'a b|c"d|e|f|' }],
     ['counts its arguments, of which it gets none', 'echo "$#"', { stdout: '0\n' }],
-  ])('returns the result of a script that %s', async (_, script, expected) => {
+  ])('SSH returns the result of a script that %s', async (_, script, expected) => {
     await expect(runner.run(server.target, script, options())).resolves.toMatchObject(expected);
   });
 
-  it('accepts a script that is longer than a command line argument can be', async () => {
+  it('running a command over SSH accepts a script that is longer than a command line argument can be', async () => {
     const script = `: ${'x'.repeat(300_000)}\necho done`;
     await expect(runner.run(server.target, script, options())).resolves.toMatchObject({ stdout: 'done\n' });
   });
 
-  it('shows neither script nor input in the process list', async () => {
+  it('running a command over SSH shows neither script nor input in the process list', async () => {
     const script = 'canary_script=1; read -r line; tr "\\0" " " </proc/$$/cmdline; tr "\\0" " " </proc/$PPID/cmdline';
     const { stdout } = await runner.run(server.target, script, options({ input: 'canary-input\n' }));
     expect(stdout).toContain('eval "$script"');
     expect(stdout).not.toContain('canary');
   });
 
-  it('passes every byte of its input on', async () => {
+  it('running a command over SSH passes every byte of its input on', async () => {
     const input = Buffer.concat([Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)), randomBytes(3_000_000)]);
     const path = join(folder, 'copy');
     const { exitCode } = await runner.run(server.target, `cat >${path}`, options({ input }));
@@ -77,7 +77,7 @@ describe('running a command over SSH', () => {
     expect(input.equals(await readFile(path))).toBe(true);
   });
 
-  it('keeps the last 64 KiB of each output', async () => {
+  it('running a command over SSH keeps the last 64 KiB of each output', async () => {
     const script = 'head -c 5000000 /dev/zero | tr "\\0" a; echo end; head -c 100000 /dev/zero | tr "\\0" b >&2';
     const { stdout, stderr } = await runner.run(server.target, script, options());
     expect(stdout).toHaveLength(65_536);
@@ -85,13 +85,13 @@ describe('running a command over SSH', () => {
     expect(stderr).toBe('b'.repeat(65_536));
   });
 
-  it('uses one connection for several commands at the same time', async () => {
+  it('running a command over SSH uses one connection for several commands at the same time', async () => {
     const results = await Promise.all(Array.from({ length: 20 }, (_, n) => runner.run(server.target, `echo ${n}`, options())));
     expect(results.map(({ stdout }) => Number(stdout))).toEqual(Array.from({ length: 20 }, (_, n) => n));
     expect(server.accepted()).toBe(1);
   });
 
-  it('leaves no listener and no session behind', async () => {
+  it('running a command over SSH leaves no listener and no session behind', async () => {
     const { signal } = new AbortController();
     await runner.run(server.target, 'true', options({ signal }));
     for (let n = 0; n < 15; n += 1) {
@@ -101,7 +101,7 @@ describe('running a command over SSH', () => {
     await eventually(() => expect(server.openSessions()).toBe(0));
   });
 
-  it('fails at once with the reason of its abort signal, and closes the session', async () => {
+  it('running a command over SSH fails at once with the reason of its abort signal, and closes the session', async () => {
     const controller = new AbortController();
     const reason = new Error('cancelled by a person');
     const running = runner.run(server.target, 'echo started; sleep 30', options({ signal: controller.signal }));
@@ -113,7 +113,7 @@ describe('running a command over SSH', () => {
     await expect(runner.run(server.target, 'true', options({ signal: controller.signal }))).rejects.toBe(reason);
   });
 
-  it('ends the command on the Machine after its timeout', async () => {
+  it('running a command over SSH ends the command on the Machine after its timeout', async () => {
     const path = join(folder, 'pid');
     // Opens the SSH connection first, because connecting alone may exceed the timeout on a busy machine.
     await runner.run(server.target, 'true', options());
@@ -124,13 +124,13 @@ describe('running a command over SSH', () => {
     await eventually(() => expect(() => process.kill(pid, 0)).toThrow('ESRCH'));
   });
 
-  it('refuses a script with a NUL character', async () => {
+  it('running a command over SSH refuses a script with a NUL character', async () => {
     await expect(runner.run(server.target, 'echo \0', options())).rejects.toThrow(RangeError);
   });
 });
 
 describe('the SSH connection', () => {
-  it('passes output on in the async context of its caller, not of the caller that has opened the connection', async () => {
+  it("an SSH connection passes output on in the async context of the command's caller, not of the caller that opened the connection", async () => {
     const asker = new AsyncLocalStorage<string>();
     await asker.run('first', () => runner.run(server.target, 'true', options()));
     const heard: (string | undefined)[] = [];
@@ -139,7 +139,7 @@ describe('the SSH connection', () => {
     expect({ heard, connections: server.accepted() }).toEqual({ heard: ['second'], connections: 1 });
   });
 
-  it('is refused if the host key has changed', async () => {
+  it('an SSH connection is refused if the host key has changed', async () => {
     runner = makeRunner({ hostKey: createKeyPair() });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(HostKeyChangedError);
@@ -149,13 +149,13 @@ describe('the SSH connection', () => {
     expect(warn.mock.calls[0]?.[0]).toMatchObject({ event: 'host-key-changed', machine: 'demo-cp-x2f9' });
   });
 
-  it('refuses a host key of another type', async () => {
+  it('an SSH connection refuses a host key of another type', async () => {
     server = await serverOfTest({ hostKey: createKeyPair('ecdsa') });
     runner = makeRunner({ hostKey: createKeyPair() });
     await expect(runner.run(server.target, 'true', options())).rejects.toThrow(HostKeyChangedError);
   });
 
-  it('fails with an error that says so if the server refuses the client key', async () => {
+  it('an SSH connection fails with an error that says so if the server refuses the client key', async () => {
     const clientKey = createKeyPair();
     runner = makeRunner({ clientKey });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
@@ -163,27 +163,27 @@ describe('the SSH connection', () => {
     expect(String(failure)).not.toContain(clientKey.privateKey.slice(50, 80));
   });
 
-  it('the error for an invalid client key does not show it', async () => {
+  it('the error for an invalid SSH client key does not show it', async () => {
     runner = makeRunner({ clientKey: { privateKey: 'canary-key', publicKey: '' } });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(SshAuthenticationError);
     expect(JSON.stringify(failure, Object.getOwnPropertyNames(failure))).not.toContain('canary-key');
   });
 
-  it('fails if nothing listens at the port', async () => {
+  it('an SSH connection fails if nothing listens at the port', async () => {
     await server.close();
     const running = runner.run(server.target, 'true', options());
     await expect(running).rejects.toThrow(SshUnreachableError);
     await expect(running).rejects.toThrow(`127.0.0.1:${server.target.port}`);
   });
 
-  it('fails if the other side closes it at once, as a proxy without a machine does', async () => {
+  it('an SSH connection fails if the other side closes it at once, as a proxy without a machine does', async () => {
     const port = await startTcpServer((socket) => socket.destroy());
     const running = runner.run({ ...server.target, port }, 'true', options());
     await expect(running).rejects.toThrow(SshUnreachableError);
   });
 
-  it('times out if the other side accepts it and never answers', async () => {
+  it('an SSH connection times out if the other side accepts it and never answers', async () => {
     const port = await startTcpServer(() => undefined);
     runner = makeRunner({ limits: { connectTimeoutMs: 200 } });
     const running = runner.run({ ...server.target, port }, 'true', options());
@@ -191,7 +191,7 @@ describe('the SSH connection', () => {
     await expect(running).rejects.toMatchObject({ outcome: 'unchanged' });
   });
 
-  it("respects the caller's timeout and abort signal while it connects", async () => {
+  it("an SSH connection respects the caller's timeout and abort signal while it connects", async () => {
     const port = await startTcpServer(() => undefined);
     const target = { ...server.target, port };
     await expect(runner.run(target, 'true', options({ timeoutMs: 100 }))).rejects.toThrow(SshTimeoutError);
@@ -202,7 +202,7 @@ describe('the SSH connection', () => {
     expect(getEventListeners(controller.signal, 'abort')).toHaveLength(0);
   });
 
-  it('notices if the other side stops answering during a command', async () => {
+  it('an SSH connection notices if the other side stops answering during a command', async () => {
     const proxy = await startProxy(server.target.port);
     runner = makeRunner({ limits: { keepaliveIntervalMs: 100, keepaliveCountMax: 2 } });
     const target = { ...server.target, port: proxy.port };
@@ -213,7 +213,7 @@ describe('the SSH connection', () => {
     await expect(running).rejects.toMatchObject({ outcome: 'unknown' });
   });
 
-  it('is opened again for the next command after it was lost', async () => {
+  it('an SSH connection is opened again for the next command after it was lost', async () => {
     const running = runner.run(server.target, `touch ${folder}/started; sleep 30`, options());
     await eventually(() => access(`${folder}/started`));
     server.dropConnections();
@@ -223,7 +223,7 @@ describe('the SSH connection', () => {
     expect(server.accepted()).toBe(2);
   });
 
-  it('fails with an error that says so if the Machine accepts no more sessions', async () => {
+  it('an SSH connection fails with an error that says so if the Machine accepts no more sessions', async () => {
     await runner.run(server.target, 'true', options());
     server.refuseSessions();
     const running = runner.run(server.target, 'true', options());
@@ -231,7 +231,7 @@ describe('the SSH connection', () => {
     await expect(running).rejects.toMatchObject({ outcome: 'unchanged' });
   });
 
-  it('is closed after it was unused for some time', async () => {
+  it('an SSH connection is closed after it was unused for some time', async () => {
     runner = makeRunner({ limits: { idleMs: 100 } });
     await runner.run(server.target, 'sleep 0.4', options());
     await runner.run(server.target, 'true', options());
@@ -243,7 +243,7 @@ describe('the SSH connection', () => {
     });
   });
 
-  it('is closed when the connections of its cluster are dropped, but not when those of another cluster are', async () => {
+  it('an SSH connection is closed when the connections of its cluster are dropped, but not when those of another cluster are', async () => {
     await runner.run(server.target, 'true', options());
     runner.forget('cluster-2');
     await runner.run(server.target, 'true', options());

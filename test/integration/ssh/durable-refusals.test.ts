@@ -27,7 +27,7 @@ const attempt = (generation: number, options = {}): Promise<CommandResult> =>
 const state = (path: string): string => join(folder, 'operations/kubeadm-init', path);
 
 describe('a durable (reconnectable) command on a broken Machine', () => {
-  it('reports why systemd has not started the unit, and tries to start it at the next attempt', async () => {
+  it('a durable (reconnectable) SSH command reports why systemd has not started the unit, and tries to start it at the next attempt', async () => {
     fakePrograms({ systemctl: 'echo inactive', 'systemd-run': 'echo "Failed to connect to bus: no such file" >&2; exit 1' }, folder);
     const first = attempt(1001);
     await expect(first).rejects.toThrow(DurableCommandRefusedError);
@@ -38,7 +38,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
     await expect(attempt(1001)).rejects.toThrow(FencedAttemptError);
   });
 
-  it('does not consider a unit gone because systemd does not answer', async () => {
+  it('a durable (reconnectable) SSH command does not consider a unit gone because systemd does not answer', async () => {
     fakePrograms({ systemctl: 'echo "Connection timed out" >&2; exit 1', 'systemd-run': `echo started >>${folder}/starts` }, folder);
     const first = attempt(1001, impatient);
     // The fake systemd-run succeeds, but the command never reports progress, so the attempt times out.
@@ -50,7 +50,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
     expect(await readFile(join(folder, 'starts'), 'utf8')).toBe('started\n');
   });
 
-  it('does not treat an unreadable record of the command as missing', async () => {
+  it('a durable (reconnectable) SSH command does not treat its unreadable record on the Machine as missing', async () => {
     fakePrograms({ systemctl: 'echo inactive', 'systemd-run': `echo started >>${folder}/starts` }, folder);
     await mkdir(state(''), { recursive: true });
     await writeFile(state('generation'), '');
@@ -65,7 +65,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
     await expect(readFile(join(folder, 'starts'))).rejects.toThrow('ENOENT');
   });
 
-  it("reports that the Machine's shell does not work", async () => {
+  it("a durable (reconnectable) SSH command reports that the Machine's shell does not work", async () => {
     fakePrograms({ flock: 'kill -KILL $PPID' }, folder);
     const failing = attempt(1001);
     await expect(failing).rejects.toThrow(SshConnectionLostError);

@@ -25,13 +25,13 @@ describe('parsing the systemd status of a remote command', () => {
     ['a failed unit whose process succeeded', ['failed', 'protocol', 'exited', '0'], 1, 'err\nslipway: ended by systemd: protocol\n'],
     ['a unit that never started a process', ['failed', 'resources', '', ''], 255, 'err\nslipway: could not be run: resources\n'],
   ] as const)(
-    'derives the exit code and error output from this outcome of the unit: %s',
+    "a remote command's exit code and error output are derived from this outcome of its systemd unit: %s",
     (_, [verdict, result, code, status], exitCode, stderr) => {
       expect(ended(verdict, result, code, status)).toEqual({ exitCode, stdout: 'out', stderr });
     },
   );
 
-  it('returns undefined for an incomplete record', () => {
+  it('parsing the systemd status of a remote command returns undefined for an incomplete record', () => {
     expect(parseDurableStatus('')).toBeUndefined();
     expect(parseDurableStatus('result=success')).toBeUndefined();
     expect(parseDurableStatus('vanished')?.verdict).toBe('vanished');

@@ -39,12 +39,12 @@ describe('SSH errors', () => {
     expect(all.map(([error]) => error.constructor.name).toSorted()).toEqual(classes.toSorted());
   });
 
-  it('a refused key names the user who logs in', () => {
+  it('the error for a refused SSH key names the user who logs in', () => {
     const { message } = new errors.SshAuthenticationError({ ...target, user: 'admin' }, 'no method is left');
     expect(message).toMatch(/refused the SSH key for admin .* ~admin\/\.ssh\/authorized_keys/);
   });
 
-  it("include the end of the command's output, with secrets removed", () => {
+  it("SSH errors include the end of the command's output, with secrets removed", () => {
     const error = new commandErrors.CommandFailedError({ target, what: 'kubeadm init', result, next: 'Retry.' });
     expect(error.message).toContain(
       'kubeadm init failed with exit code 3: --token [removed: bootstrap token]. Its last lines:\none\ntwo\n--token [removed: bootstrap token]\n',

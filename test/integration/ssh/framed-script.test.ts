@@ -14,12 +14,12 @@ function runFramed(command: string, stdin: Buffer): { status: number | null; std
 }
 
 describe('a script sent to a remote shell with its length in front', () => {
-  it('runs only when it is complete, with the rest of the stream as its input', () => {
+  it('a script sent to a remote shell runs only when it is complete, with the rest of the stream as its input', () => {
     const { command, stdin } = frameScript({ script: 'read -r a; read -r b; echo "$b $a"', input: 'one\ntwo\n' });
     expect(runFramed(command, stdin)).toMatchObject({ status: 0, stdout: 'two one\n', stderr: '' });
   });
 
-  it('never runs in part, wherever the connection is interrupted', () => {
+  it('a script sent to a remote shell never runs in part, wherever the connection is interrupted', () => {
     const stride = isFull ? 1 : 7;
     const script = `touch ${folder}/ran; cat >${folder}/copy; touch ${folder}/ran-to-the-end`;
     const { command, stdin } = frameScript({ script, input: 'the whole input' });
@@ -35,23 +35,23 @@ describe('a script sent to a remote shell with its length in front', () => {
     expect(existsSync(join(folder, 'ran-to-the-end'))).toBe(true);
   });
 
-  it('leaves no input in a file', () => {
+  it('a script sent to a remote shell leaves no input in a file', () => {
     const { command, stdin } = frameScript({ script: 'ls /run | grep -c slipway-input', input: 'secret' });
     expect(runFramed(command, stdin).stdout).toBe('0\n');
   });
 
-  it('does not change the umask', () => {
+  it('a script sent to a remote shell does not change the umask', () => {
     const { command, stdin } = frameScript({ script: 'umask', input: 'x' });
     expect(runFramed(`umask 027; ${command}`, stdin).stdout).toBe('0027\n');
   });
 
-  it('ends with its child processes after its time limit', () => {
+  it('a script sent to a remote shell ends with its child processes after its time limit', () => {
     const { command, stdin } = frameScript({ script: 'sleep 20 & sleep 20', limitSeconds: 0.3 });
     const { status } = runFramed(command, stdin);
     expect(status).toBe(124);
   });
 
-  it('counts bytes, not characters', () => {
+  it('the length in front of a script for a remote shell counts bytes, not characters', () => {
     const { command, stdin } = frameScript({ script: "printf '%s' 'äöü€😀'; cat", input: 'ßß' });
     expect(runFramed(command, stdin).stdout).toBe('äöü€😀ßß');
   });

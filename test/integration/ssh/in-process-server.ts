@@ -27,7 +27,6 @@ export type InProcessServer = {
   readonly clientKey: KeyPair;
   /** Returns the number of connections accepted so far. */
   readonly accepted: () => number;
-  /** Returns the number of open sessions. */
   readonly openSessions: () => number;
   /** Closes every connection at once, as a killed sshd does. */
   readonly dropConnections: () => void;
@@ -72,7 +71,7 @@ export async function startInProcessServer(options: ServerOptions = {}): Promise
     child.stderr.pipe(channel.stderr, { end: false });
     channel.on('close', () => {
       openSessions -= 1;
-      // As in sshd, the pipes are closed and the command gets no signal.
+      // When the channel closes, the server closes the command's pipes but sends it no signal, as sshd does.
       child.stdout.destroy();
       child.stderr.destroy();
       child.stdin.destroy();

@@ -5,7 +5,7 @@ import { lastLines } from '../../../activities/ssh/last-lines.ts';
 import { createLineSplitter } from '../../../activities/ssh/line-splitter.ts';
 import { createOutputTail } from '../../../activities/ssh/output-tail.ts';
 
-/** Cuts the bytes into pieces of these sizes, and one for the rest. */
+/** Splits a buffer into pieces of the given sizes, followed by one piece with the remaining bytes. */
 function cutUp(bytes: Buffer, [size, ...more]: readonly number[]): readonly Buffer[] {
   return size === undefined ? [bytes] : [bytes.subarray(0, size), ...cutUp(bytes.subarray(size), more)];
 }
@@ -14,7 +14,7 @@ const text = fc.string({ unit: fc.constantFrom('a', 'ü', '€', '😀', '\n', '
 const sizes = fc.array(fc.integer({ min: 0, max: 7 }));
 
 describe("keeping the tail of a command's output", () => {
-  it('returns the end of the output, in whole characters', () => {
+  it("the kept tail of a command's output consists of whole characters", () => {
     fc.assert(
       fc.property(text, sizes, fc.integer({ min: 4, max: 20 }), (whole, chunks, limit) => {
         const tail = createOutputTail(limit);
@@ -29,7 +29,7 @@ describe("keeping the tail of a command's output", () => {
     );
   });
 
-  it('uses a limited amount of memory', () => {
+  it("keeping the tail of a command's output uses a limited amount of memory", () => {
     const tail = createOutputTail(1000);
     for (let n = 0; n < 10_000; n += 1) {
       tail.append(Buffer.from(`line ${n}\n`));
@@ -40,7 +40,7 @@ describe("keeping the tail of a command's output", () => {
 });
 
 describe("splitting a command's output into lines", () => {
-  it('returns every line once, in pieces of any size', () => {
+  it("splitting a command's output into lines returns every line once, whatever the size of the arriving pieces", () => {
     fc.assert(
       fc.property(text, sizes, (whole, chunks) => {
         const lines: string[] = [];
@@ -53,7 +53,7 @@ describe("splitting a command's output into lines", () => {
     );
   });
 
-  it('returns a very long line in parts, without waiting for its line break', () => {
+  it("splitting a command's output returns a very long line in parts, without waiting for its line break", () => {
     const lines: string[] = [];
     const splitter = createLineSplitter((line) => lines.push(line));
     splitter.push(Buffer.alloc(100_000, 'x'));
@@ -62,7 +62,7 @@ describe("splitting a command's output into lines", () => {
 });
 
 describe("the last lines of a command's output", () => {
-  it('leaves out blank lines and cuts long ones', () => {
+  it("the excerpt of a command's last output lines leaves out blank lines and cuts long ones", () => {
     expect(lastLines(`a\n\nb  \n   \n${'c'.repeat(401)}\n`, 2)).toBe(`b\n${'c'.repeat(400)} …`);
     expect(lastLines('', 3)).toBe('');
   });
@@ -77,7 +77,7 @@ const frame = fc.record({
 });
 
 describe("the reader of a remote command's framed output", () => {
-  it('reads all frames, in pieces of any size and after any other text', () => {
+  it("the reader of a remote command's framed output reads all frames, in pieces of any size and after any other text", () => {
     const chatter = fc.constantFrom('', 'Welcome!\n', 'o 3\nabc');
     fc.assert(
       fc.property(fc.array(frame), chatter, fc.array(fc.integer({ min: 1, max: 50 })), (frames, before, chunks) => {
@@ -87,7 +87,7 @@ describe("the reader of a remote command's framed output", () => {
     );
   });
 
-  it('returns a frame only when it is complete', () => {
+  it("the reader of a remote command's framed output returns a frame only when it is complete", () => {
     const bytes = encode([{ type: 'r', body: Buffer.from('succeeded') }]);
     for (let length = 0; length < bytes.length; length += 1) {
       expect(createFrameReader()(bytes.subarray(0, length))).toEqual([]);
@@ -95,13 +95,13 @@ describe("the reader of a remote command's framed output", () => {
   });
 
   test.each(['hello\n', 'q 3\nabc', 'o -1\n', 'o 12345678901\n', 'o 1048577\n', 'o three\n', 'a line that never ends at all'])(
-    'refuses %j, which has no valid frame header',
+    "the reader of a remote command's framed output refuses %j, which has no valid frame header",
     (sent) => {
       expect(() => createFrameReader()(Buffer.from(FRAMES_BEGIN + sent))).toThrow(FrameError);
     },
   );
 
-  it('gives up on a long output in which the start marker never appears', () => {
+  it("the reader of a remote command's framed output gives up on a long output in which the start marker never appears", () => {
     const read = createFrameReader();
     expect(() => {
       for (let n = 0; n < 100; n += 1) {

@@ -5,7 +5,7 @@ import { quote } from '../../../domain/kubeadm/quote.ts';
 import { anyCharacter } from '../../any-character.ts';
 
 describe('quoting a text for the shell', () => {
-  it('returns one word that a real shell reads unchanged', () => {
+  it('quoting a text for the shell returns one word that a real shell reads unchanged', () => {
     const texts = fc
       .sample(
         fc.string({ unit: fc.oneof(fc.constantFrom("'", '"', '\\', '\n', '$', '`', '!', '*', ' ', '-', ';', '&'), anyCharacter) }),
@@ -17,7 +17,7 @@ describe('quoting a text for the shell', () => {
     expect(words).toEqual(texts);
   });
 
-  it('returns quotes for an empty text', () => {
+  it('an empty text is quoted for the shell as a pair of quotes', () => {
     expect(quote('')).toBe("''");
   });
 });

@@ -64,7 +64,7 @@ describe('scrubbing secrets from a text', () => {
       String.raw`"\neyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJrIn0.c2ln"`,
       String.raw`"\n[removed: web token]"`,
     ],
-  ])('removes %s', (_, text, expected) => {
+  ])('scrubbing secrets removes %s', (_, text, expected) => {
     expect(scrub(text)).toBe(expected);
   });
 
@@ -76,11 +76,11 @@ describe('scrubbing secrets from a text', () => {
     '{"token":null,"password":true}',
     'https://127.0.0.1:6443/api/v1/nodes?timeout=10s',
     'kube-system/coredns-6f6b679f8f-abcde',
-  ])('does not change a text without a secret: %j', (text) => {
+  ])('scrubbing secrets does not change a text without a secret: %j', (text) => {
     expect(scrub(text)).toBe(text);
   });
 
-  it('does not remove text after a mention of a private key without content', () => {
+  it('scrubbing secrets does not remove text after a mention of a private key without content', () => {
     const text = 'expected "-----BEGIN PRIVATE KEY-----" at line 1\nerror: see the log';
     expect(scrub(text)).toContain('error: see the log');
   });
@@ -93,7 +93,7 @@ describe('scrubbing secrets from a text', () => {
   );
   const noise = fc.string({ unit: fc.constantFrom('a', 'Z', '3', ' ', '\n', '"', '\\', ':', '=', '-', '.', '{', '}', 'token', 'ü') });
 
-  it('removes a secret anywhere in a text, and changes nothing the second time', () => {
+  it('scrubbing secrets removes a secret anywhere in a text, and changes nothing the second time', () => {
     fc.assert(
       fc.property(noise, secret, noise, (before, hidden, after) => {
         const clean = scrub(`${before}\n${hidden}\n${after}`);
@@ -105,7 +105,7 @@ describe('scrubbing secrets from a text', () => {
     );
   });
 
-  it('keeps JSON valid', () => {
+  it('scrubbing secrets keeps JSON valid', () => {
     const value = fc.oneof(
       noise,
       secret,
@@ -125,7 +125,7 @@ describe('scrubbing secrets from a text', () => {
 });
 
 describe('scrubbing secrets line by line', () => {
-  it('hides a private key that arrives line by line', () => {
+  it('scrubbing secrets hides a private key that arrives line by line', () => {
     const scrubLine = createLineScrubber();
     const shown = `before\n${PEM}\nafter abcdef.0123456789abcdef`
       .split('\n')
@@ -147,7 +147,7 @@ describe('scrubbing secrets ends in reasonable time', () => {
     ['hex digits', 'f'.repeat(long)],
     ['blanks', `token${' '.repeat(long)}x`],
     ['repetitions of the word "token"', 'token '.repeat(long / 8)],
-  ])('for a MiB of %s', (_, text) => {
+  ])('scrubbing secrets ends in reasonable time for a MiB of %s', (_, text) => {
     expect(scrub(text)).not.toBe('');
   });
 });

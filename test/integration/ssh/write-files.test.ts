@@ -28,7 +28,7 @@ function write(...files: readonly RemoteFile[]): Promise<void> {
 const modeOf = async (path: string): Promise<string> => ((await stat(path)).mode & 0o7777).toString(8);
 
 describe('writing files to a Machine over SSH', () => {
-  it('writes several files with their modes unchanged, and creates their folders', async () => {
+  it('writing several files over SSH keeps their contents and modes, and creates their folders', async () => {
     const bytes = randomBytes(200_000);
     const [a, b, c] = [join(folder, 'new/deep/a'), join(folder, 'b'), join(folder, 'empty')];
     await write(
@@ -43,7 +43,7 @@ describe('writing files to a Machine over SSH', () => {
     expect(await modeOf(join(folder, 'new'))).toBe('755');
   });
 
-  it('replaces a whole file with its mode', async () => {
+  it('writing an existing file over SSH replaces the whole file and its mode', async () => {
     const path = join(folder, 'a');
     await writeFile(path, 'an older and longer text');
     await chmod(path, 0o644);
@@ -54,7 +54,7 @@ describe('writing files to a Machine over SSH', () => {
     expect((await stat(path)).ino).not.toBe(before.ino);
   });
 
-  it('accepts any file name', async () => {
+  it('writing files over SSH accepts any file name', async () => {
     const names = ["it's", 'a "b" $HOME `id`', '-rf', 'tab\tand\nline', 'ü😀', '*', String.raw`back\slash`];
     await write(...names.map((name) => ({ path: join(folder, name), content: name, mode: '0600' })));
     expect((await readdir(folder)).toSorted()).toEqual(names.toSorted());
@@ -63,7 +63,7 @@ describe('writing files to a Machine over SSH', () => {
     }
   });
 
-  it('appends a text only once, even if it is repeated', async () => {
+  it('a text is appended to a file over SSH only once, even if the request is repeated', async () => {
     const path = join(folder, 'a');
     const addition = { path, content: 'more\n', mode: '0600', append: true };
     await write(addition);
@@ -75,7 +75,7 @@ describe('writing files to a Machine over SSH', () => {
     expect(await modeOf(path)).toBe('600');
   });
 
-  it('writes the same path twice in order', async () => {
+  it('two writes to the same path over SSH happen in order', async () => {
     const path = join(folder, 'a');
     const other = { path: join(folder, 'b'), content: 'b', mode: '0600' };
     await write({ path, content: 'one\n', mode: '0600' }, other, { path, content: 'two\n', mode: '0640', append: true });
@@ -83,7 +83,7 @@ describe('writing files to a Machine over SSH', () => {
     expect(await modeOf(path)).toBe('640');
   });
 
-  it('replaces a symbolic link with a file, and does not change its target', async () => {
+  it('writing files over SSH replaces a symbolic link with a file, and does not change its target', async () => {
     const [path, other] = [join(folder, 'link'), join(folder, 'other')];
     await writeFile(other, 'untouched');
     await symlink(other, path);
@@ -92,7 +92,7 @@ describe('writing files to a Machine over SSH', () => {
     expect(await readFile(other, 'utf8')).toBe('untouched');
   });
 
-  it('names a file that cannot be written, and leaves no part of it', async () => {
+  it('writing files over SSH names a file that cannot be written, and leaves no part of it', async () => {
     await mkdir(join(folder, 'folder'));
     const files = ['a', 'folder', 'c'].map((name) => ({ path: join(folder, name), content: 'canary', mode: '0600' }));
     const failure = await write(...files).catch((error: unknown) => error);
@@ -103,13 +103,13 @@ describe('writing files to a Machine over SSH', () => {
     expect(await readdir(folder)).toEqual(['folder']);
   });
 
-  it('reports an owner that does not exist', async () => {
+  it('writing files over SSH reports an owner that does not exist', async () => {
     const writing = write({ path: join(folder, 'a'), content: '', mode: '0600', owner: 'nobody-of-that-name' });
     await expect(writing).rejects.toThrow(/invalid user/);
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('opens no connection for an empty list', async () => {
+  it('writing files over SSH opens no connection for an empty list', async () => {
     await write();
     expect(server.accepted()).toBe(0);
   });

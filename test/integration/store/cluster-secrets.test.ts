@@ -64,7 +64,7 @@ test('each Machine has its own SSH host key, which never changes', async () => {
   expect((await secrets.ensureHostKey('uid-2', 'machine-1')).publicKey).not.toBe(one.publicKey);
 });
 
-test.each(['a/b', '../x', '', 'A'])("refuses %j as a Machine's UID", async (machineUid) => {
+test.each(['a/b', '../x', '', 'A'])("the store refuses %j as a Machine's UID", async (machineUid) => {
   const { secrets, store } = await openTestStore();
   await expect(secrets.ensureHostKey('uid-1', machineUid)).rejects.toThrow(StoreKeyError);
   expect(await store.list('clusters/')).toEqual([]);
@@ -84,7 +84,7 @@ test('equal secret texts get the same reference, which resolves to the text', as
 });
 
 test.each(['', 'canary-4a', 'uid-1/canary-4a', `../x/${'0'.repeat(64)}`, `uid-1/../${'0'.repeat(64)}`])(
-  'refuses %j as a reference to a secret, and does not repeat it in the error',
+  'the store refuses %j as a reference to a secret, and does not repeat it in the error',
   async (ref) => {
     const { secrets } = await openTestStore();
     const refusal = new SecretNotFoundError('the value is not a reference to a secret');
@@ -173,7 +173,7 @@ test('a cluster deleted while its secrets are created keeps none of them', async
   }
 });
 
-test('refuses a stored secret that was changed or exchanged, and does not show it', async () => {
+test('a stored secret that was changed or swapped with another is refused, and the error does not show it', async () => {
   const { secrets, store } = await openTestStore();
   const one = await secrets.internSecret('uid-1', 'canary-a');
   const [target = ''] = await store.list('clusters/uid-1/secrets/interned/');

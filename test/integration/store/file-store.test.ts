@@ -59,7 +59,7 @@ test('processes that open a new store at the same time get the same ID', async (
   expect(ids[0]).toBe((await openFileStore(directory)).id);
 });
 
-test('refuses a store of a later schema version, and does not change it', async () => {
+test('a store of a later schema version is refused, and not changed', async () => {
   const root = scratchOfTest();
   const store = await openFileStore(root);
   await store.put('store.json', Buffer.from(JSON.stringify({ schemaVersion: 2, id: store.id, more: true })));
@@ -68,7 +68,7 @@ test('refuses a store of a later schema version, and does not change it', async 
 });
 
 test.each(['', 'no json', '{"schemaVersion":1}', '{"schemaVersion":1,"id":"x"}'])(
-  'refuses a store whose identity file has the invalid content %j',
+  'a store whose identity file has the invalid content %j is refused',
   async (content) => {
     const root = scratchOfTest();
     await (await openFileStore(root)).put('store.json', Buffer.from(content));
@@ -94,7 +94,7 @@ test('lines that several processes append to the file store are never mixed', as
     .split('\n')
     .filter((line) => line !== '');
   const expected = [1, 2, 3].flatMap(linesOf);
-  // Compares sets of lines, because a difference between such long lines would fill the screen.
+  // Avoids toEqual, because its diff of such long lines would fill the screen.
   expect(written).toHaveLength(expected.length);
   expect(expected.every((line) => written.includes(line))).toBe(true);
 });
@@ -166,7 +166,7 @@ test('the file store refuses a key that is also a folder of other keys', async (
 test('a file system error in the store names the key and the operation, but not the value', async () => {
   const root = scratchOfTest();
   const store = await openFileStore(root);
-  // A folder in place of a file prevents the write for root, too.
+  // Makes the write fail by putting a folder at the file's path, because file permissions would not stop root.
   await mkdir(join(root, 'data', 'k'), { recursive: true });
   await expect(store.put('k', Buffer.from('canary-7f3a'))).rejects.toThrow(/^cannot write k: /);
   await expect(store.put('k', Buffer.from('canary-7f3a'))).rejects.not.toThrow(/canary/);

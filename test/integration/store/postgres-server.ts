@@ -29,7 +29,7 @@ export async function startPostgres() {
   const settings = ['--username=slipway', `--pwfile=${passwordFile}`, '--auth=scram-sha-256', '--encoding=UTF8', '--no-sync'];
   await promisify(execFile)(join(programs, 'initdb'), [...settings, data], options);
 
-  /** Starting PostgreSQL resolves with undefined if another program has the port. */
+  /** Starts PostgreSQL on `port`. Resolves with undefined if the port is in use. */
   const start = (port: number): Promise<ChildProcess | undefined> =>
     new Promise((resolve, reject) => {
       const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', '', '-F', '-c', 'shared_buffers=16MB'];
@@ -85,7 +85,7 @@ export async function startPostgres() {
   };
 }
 
-/** Chooses a port below those that the system gives to other tests, so that it stays free during a restart. */
+/** Chooses a free port below the ephemeral range, so that no other test is given it while PostgreSQL restarts. */
 async function freePort(): Promise<number> {
   for (;;) {
     const port = 20_000 + Math.floor(Math.random() * 10_000);

@@ -97,7 +97,7 @@ test("a PostgreSQL role that may not create tables can use the store's existing 
 describe('slipway store copy', () => {
   const copied = z.object({ id: z.string(), count: z.number(), digest: z.string() });
 
-  test('copies a store written by an earlier release to PostgreSQL and back, with its ID, records, journal and secrets', async () => {
+  test('slipway store copy copies a store written by an earlier release to PostgreSQL and back, with its ID, records, journal and secrets', async () => {
     const home = scratchOfTest();
     await unpackReleasedHome('8f7c8551', home);
     const [place, back] = [await server.newPlace(), join(home, 'back')];
@@ -128,7 +128,7 @@ describe('slipway store copy', () => {
     ]);
   });
 
-  test('creates nothing if the source is no store', async () => {
+  test('slipway store copy creates nothing if the source is no store', async () => {
     const [home, place] = [scratchOfTest(), await server.newPlace()];
     const ended = await slipwayIn(home)(['store', 'copy', '--to', join(home, 'new')], { env: { SLIPWAY_STORE: place } });
     expect(ended.stderr).toContain(`there is no store in ${withoutPassword(place)}`);

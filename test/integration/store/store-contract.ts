@@ -6,7 +6,7 @@ import type { Store } from '../../../activities/seams/store.ts';
 /** Tests what every Store must do. `open` returns a new, empty one. */
 export function describeStoreContract(name: string, open: () => Promise<Store>): void {
   describe(`${name} keeps the Store contract`, () => {
-    test('returns the value that was put last', async () => {
+    test('a store returns the value that was put last under a key', async () => {
       const store = await open();
       expect(await store.get('a/b')).toBeUndefined();
       await store.put('a/b', Buffer.from('one'));
@@ -14,14 +14,14 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect([...((await store.get('a/b')) ?? [])]).toEqual([0, 255, 10]);
     });
 
-    test('an empty value counts as existing', async () => {
+    test("a store's key with an empty value counts as existing", async () => {
       const store = await open();
       await store.put('empty', new Uint8Array());
       expect(text(await store.get('empty'))).toBe('');
       expect(await store.createIfAbsent('empty', Buffer.from('x'))).toBe(false);
     });
 
-    test('createIfAbsent succeeds for one of many callers, and all get its value', async () => {
+    test("a store's method createIfAbsent succeeds for one of many callers, and all get its value", async () => {
       const store = await open();
       const callers = Array.from({ length: 40 }, (_, index) => `caller ${index}`);
       const created = await Promise.all(callers.map((value) => store.createIfAbsent('race/key', Buffer.from(value))));
@@ -29,7 +29,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(text(await store.get('race/key'))).toBe(callers[created.indexOf(true)]);
     });
 
-    test('createIfAbsent succeeds again after a delete, and delete can be repeated', async () => {
+    test("a store's createIfAbsent succeeds again after a delete, and delete can be repeated", async () => {
       const store = await open();
       await store.put('k', Buffer.from('old'));
       await store.delete('k');
@@ -39,7 +39,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(text(await store.get('k'))).toBe('new');
     });
 
-    test('simultaneous appends are never mixed', async () => {
+    test("lines appended to a store's key at the same time are never mixed", async () => {
       const store = await open();
       const lines = Array.from({ length: 60 }, (_, index) => `${index}:${'x'.repeat(index * 200)}`);
       await Promise.all(lines.map((line) => store.appendLine('log/lines', line)));
@@ -50,7 +50,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(lines.every((line) => whole.includes(line))).toBe(true);
     });
 
-    test('appended lines follow the value that was put, on a new line, until the next put or delete', async () => {
+    test("lines appended to a store's key follow the value that was put, on a new line, until the next put or delete", async () => {
       const store = await open();
       await store.put('log', Buffer.from('one\ntor'));
       await store.appendLine('log', 'two');
@@ -66,7 +66,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(await store.list('l')).toEqual(['log']);
     });
 
-    test('getEnd returns the last bytes of what get returns', async () => {
+    test("a store's method getEnd returns the last bytes of the value that get returns", async () => {
       const store = await open();
       expect(await store.getEnd('log', 5)).toBeUndefined();
       const line = fc.stringMatching(/^[a-z]{0,12}$/);
@@ -80,13 +80,13 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       );
     });
 
-    test('refuses a line with a line break, and writes nothing', async () => {
+    test('a store refuses to append a line that contains a line break, and writes nothing', async () => {
       const store = await open();
       await expect(store.appendLine('log', 'a\nb')).rejects.toThrow(StoreKeyError);
       expect(await store.get('log')).toBeUndefined();
     });
 
-    test('list returns exactly the keys with the prefix, sorted', async () => {
+    test("listing a store returns exactly the keys with the prefix, sorted", async () => {
       const key = fc.array(fc.constantFrom('a', 'b', 'ab', 'a-b', 'a.b', '0'), { minLength: 1, maxLength: 3 });
       const keys = fc.uniqueArray(
         key.map((parts) => `${parts.join('/')}/end`),
@@ -106,7 +106,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
 
     const shapes = ['', '/', 'a//b', '/a', 'a/', '..', 'a/../b', './a'];
     const characters = ['A', 'a b', 'ä', 'a\\b', 'a\u0000', 'x'.repeat(201)];
-    test.each([...shapes, ...characters])('refuses the key %j', async (key) => {
+    test.each([...shapes, ...characters])('a store refuses the key %j', async (key) => {
       const store = await open();
       const value = Buffer.from('v');
       await expect(store.get(key)).rejects.toThrow(StoreKeyError);
@@ -117,7 +117,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       await expect(store.delete(key)).rejects.toThrow(StoreKeyError);
     });
 
-    test.each(['../', 'a/../', '/', 'a//', 'A'])('list refuses the invalid key prefix %j', async (prefix) => {
+    test.each(['../', 'a/../', '/', 'a//', 'A'])("listing a store refuses the invalid key prefix %j", async (prefix) => {
       await expect((await open()).list(prefix)).rejects.toThrow(StoreKeyError);
     });
   });

@@ -8,7 +8,7 @@ import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { runTogether } from './processes.ts';
 
-test('creates the store key once, in a file that only its owner can read', async () => {
+test('the store key is created once, in a file that only its owner can read', async () => {
   const folder = join(scratchOfTest(), 'new');
   const path = join(folder, 'key.json');
   const made = await loadStoreKey(path);
@@ -31,7 +31,7 @@ test('simultaneous callers in one or several processes get the same store key', 
   expect(new Set(ids)).toEqual(new Set([(await loadStoreKey(path)).keyId]));
 });
 
-test.each([0o640, 0o604, 0o644, 0o660, 0o601])('refuses a store key file with mode %o, and says how to change it', async (mode) => {
+test.each([0o640, 0o604, 0o644, 0o660, 0o601])('a store key file with mode %o is refused with advice to fix it', async (mode) => {
   const path = join(scratchOfTest(), 'key.json');
   await loadStoreKey(path);
   await chmod(path, mode);
@@ -64,7 +64,7 @@ test('loading the store key does not change a file without a valid key, and does
   }
 });
 
-test("refuses a folder in place of the store key's file", async () => {
+test("a folder in place of the store key's file is refused", async () => {
   const path = join(scratchOfTest(), 'key.json');
   await mkdir(path, { mode: 0o700 });
   await expect(loadStoreKey(path)).rejects.toThrow(StoreKeyFileError);

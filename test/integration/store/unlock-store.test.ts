@@ -84,7 +84,7 @@ test.each<[KeySource, string]>([
 
 describe('a store that has secrets but no record of its key', () => {
   test.each(['8bf4e5a', '8f7c8551'])(
-    'accepts only the key that encrypted its secrets, and records that key (store written by release %s)',
+    'a store of release %s without a record of its key accepts only the key that encrypted its secrets, and records it',
     async (release) => {
       const home = scratchOfTest();
       await unpackReleasedHome(release, home);
@@ -100,7 +100,7 @@ describe('a store that has secrets but no record of its key', () => {
     },
   );
 
-  test('accepts the newer key if some secrets are encrypted with a lost key and others with its replacement', async () => {
+  test('a store without a record of its key accepts the newer key if some secrets are encrypted with a lost key and others with its replacement', async () => {
     const [store, lost, present] = [await openFileStore(scratchOfTest()), await newHost(), await newHost()];
     await store.put('a', createSecretBox(await loadStoreKey(lost.path)).encrypt('old', 'a'));
     await store.put('b', createSecretBox(await loadStoreKey(present.path)).encrypt('new', 'b'));

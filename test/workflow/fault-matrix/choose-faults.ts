@@ -9,8 +9,8 @@ export type OperationRuns = ReadonlyMap<string, readonly number[]>;
 export const livesOfAll = faultKinds.length;
 
 /**
- * Chooses the faults for each operation in one run ("life") of a scenario. If all scenarios have the same seed, each activity
- * gets its fault in exactly one of them, and the next kind of fault in the next run.
+ * Chooses the faults for each operation in one run ("life") of a scenario. With a shared seed, each activity gets its fault in exactly one
+ * scenario. Each further run gives it the next kind of fault.
  */
 export function chooseFaults(request: {
   readonly scenario: ScenarioName;
@@ -37,7 +37,7 @@ export function chooseFaults(request: {
   return operations.map((_, index) => placed.filter(({ operation }) => operation === index).map(({ fault }) => fault));
 }
 
-/** Chooses for each activity when its worker is killed. Each activity gets the next kind of kill in the next run. */
+/** Chooses for each activity whether its worker is killed before, during or after it. The choice rotates with each run of the scenario. */
 export function chooseKills(runs: OperationRuns, seed: string, life: number): readonly Fault[] {
   return [...runs].map(([subject, durations]) => {
     const kind = killKinds[(Math.floor(draw(seed, subject) * killKinds.length) + life) % killKinds.length] ?? 'killed before';

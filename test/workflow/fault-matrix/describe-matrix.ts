@@ -28,7 +28,7 @@ export function describeMatrix(scenario: Scenario): void {
   afterAll(async () => world.remove());
 
   describe(`fault matrix: ${scenario.name}`, () => {
-    test('the activities that run are those that the matrix lists', { timeout: lifeTimeoutMs }, async () => {
+    test('a scenario without faults runs the activities that the fault matrix lists for it', { timeout: lifeTimeoutMs }, async () => {
       ({ operations } = await runLife({ world, scenario, cluster: `${prefix}-plain`, faults: [], seed }));
       const ran = new Set(operations.flatMap((runs) => [...runs.keys()]));
       expect([...ran].filter((subject) => !runsBeside(subject)).toSorted()).toEqual(subjectsOf(scenario.name));

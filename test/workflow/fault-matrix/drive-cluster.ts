@@ -22,7 +22,7 @@ import type { MatrixWorld } from './matrix-world.ts';
 import type { DrivenCluster, Scenario } from './scenario.ts';
 import { readHeld, readRecords, type Size } from './snapshot.ts';
 
-/** Time after which Temporal's list is up to date and finished workflows have closed. */
+/** How long the test waits for the invariants to hold, because Temporal closes workflows and updates its list with a delay. */
 const settleMs = 120_000;
 
 export type Life = {

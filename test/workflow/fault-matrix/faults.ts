@@ -13,7 +13,7 @@ export const killKinds = ['killed before', 'killed during', 'killed after'] as c
 export const faultKinds = [...killKinds, 'fails once', 'fails for ever'] as const;
 
 export const faultSchema = z.object({
-  /** Type of the activity; for kubeadm with its stage, such as "runKubeadm etcd". The first one that runs gets the fault. */
+  /** Activity type to inject the fault into; for kubeadm with its stage, such as "runKubeadm etcd". Its first call gets the fault. */
   subject: z.string(),
   kind: z.enum(faultKinds),
   /** For "killed during": milliseconds between the start of the effect and the kill. */

@@ -56,7 +56,7 @@ export async function keepWorker(options: {
         struck.push(announcement);
         if (!hit.has(subject)) note(`${subject} ${kind}: ${detail} (${workflowId})`);
         hit.add(subject);
-        // A fault that strikes only once must not strike again in the next process.
+        // Disarms a one-time fault once it was triggered, so that the next worker process does not get it again.
         if (kind !== 'fails for ever') armed.delete(subject);
       }
     }

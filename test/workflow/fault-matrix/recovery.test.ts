@@ -81,7 +81,7 @@ async function strike(faults: readonly Fault[]): Promise<void> {
   await world.worker.arm(faults);
 }
 
-/** A single test, because each recovery uses the cluster that the one before has left. */
+/** All recoveries run in a single test, because each one starts from the cluster that the previous one has left. */
 test(
   `a recovery goes on whichever activity the worker is killed in, seed ${seed}`,
   { timeout: (killKinds.length + 1) * lifeTimeoutMs },

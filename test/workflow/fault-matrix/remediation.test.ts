@@ -56,7 +56,7 @@ async function leaveStrayLearner(cluster: DrivenCluster): Promise<void> {
   }));
   await cluster.simulate('writeFiles', (uid) => ({ cluster: uid, machine: machine.machine, role: 'join-control-plane', paths: [] }));
   for (const stage of ['prepare', 'etcd'] as const) {
-    // Waits for the stage "prepare" only, because the stage "etcd" never ends here.
+    // Waits only for kubeadm's stage "prepare", because the stage "etcd" of this abandoned join never ends.
     const command = { operation: `kubeadm-${stage}`, stage, generation: 1, waitMs: stage === 'prepare' ? 20_000 : 0 };
     await cluster.simulate('runCommand', (uid) => ({ cluster: uid, machine: machine.machine, ...command }));
   }

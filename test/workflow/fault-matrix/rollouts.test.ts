@@ -39,7 +39,7 @@ async function upgradeInPlace(cluster: DrivenCluster): Promise<void> {
   if (odd.length > 0) throw new Error(`not upgraded in place: ${odd.map(({ name }) => name).join(', ')}`);
 }
 
-/** Changes labels, which needs no new Machines. */
+/** Returns the specification with changed labels on the workers, a change that replaces no Machine. */
 function labelled(desired: DesiredCluster): DesiredCluster {
   const machineDeployments = desired.machineDeployments.map((deployment) => ({
     ...deployment,

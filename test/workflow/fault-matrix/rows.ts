@@ -27,7 +27,7 @@ export type Row =
 
 const everywhere = { in: ['control plane', 'workers', 'repairs', 'rollouts'] } as const;
 const wherePlanned = { in: ['control plane', 'repairs', 'rollouts'] } as const;
-/** Activities that take the etcd backup with which an upgrade begins. */
+/** Row for the activities that back up etcd before an upgrade, which run only in the scenario "rollouts". */
 const beforeUpgrade = { in: ['rollouts'] } as const;
 const backedUp = { not: 'backups run beside the cluster: test/workflow/backups.test.ts' } as const;
 const takenOver = { not: "begins a cluster's workflow from an older release's: test/e2e/take-over.test.ts" } as const;

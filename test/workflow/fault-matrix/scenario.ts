@@ -12,11 +12,11 @@ import type { HeldCluster, Size } from './snapshot.ts';
 export type DrivenCluster = {
   readonly name: string;
   readonly create: (size: Size) => Promise<void>;
-  /** `blocks`: the operation becomes Blocked once even without a fault, and a retry resumes it. */
+  /** Scales the control plane or the workers. With `blocks`, the operation is expected to become Blocked once even without a fault. */
   readonly scale: (role: MachineRole, replicas: number, options?: { readonly blocks?: true }) => Promise<void>;
   /** Replaces a Machine. For a control plane, this is the one whose etcd member leads. */
   readonly deleteMachine: (role: MachineRole) => Promise<void>;
-  /** Restarts a worker, beginning with its services, or sets it aside for a person and replaces it. */
+  /** Remediates a worker. "restart" restarts it, its services first; "breakfix" sets it aside for manual repair and replaces it. */
   readonly remediate: (rung: 'restart' | 'breakfix') => Promise<void>;
   /** Installs operating system updates on a worker's host. */
   readonly patch: () => Promise<void>;

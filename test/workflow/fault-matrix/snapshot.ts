@@ -32,7 +32,7 @@ const heldCluster = z.object({
 });
 export type HeldCluster = z.output<typeof heldCluster>;
 
-/** All that is known of a cluster at one moment: simulator, workflow, store and Temporal. */
+/** A cluster's state at one moment, as read from the simulator, the cluster's workflow, the store and Temporal. */
 export type Snapshot = {
   readonly held: HeldCluster;
   readonly state: ClusterState;

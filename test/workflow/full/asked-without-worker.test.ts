@@ -121,7 +121,7 @@ async function countEnds(name: string): Promise<number> {
   ).length;
 }
 
-/** Returns the first join of a worker and of a control plane, in the order in which they started. */
+/** Returns "worker" and "control plane" in the order in which the first join of each role started. */
 async function joinsInOrder(name: string): Promise<readonly string[]> {
   const started = (await eventsOf(name)).flatMap(({ startChildWorkflowExecutionInitiatedEventAttributes: child }) =>
     child?.workflowId?.endsWith('/join') === true ? [child.workflowId] : [],

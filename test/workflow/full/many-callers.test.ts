@@ -67,7 +67,7 @@ test('an abort is accepted while twenty callers wait for the Blocked operation',
     await expect.poll(() => watchers.every(({ phases }) => phases.has('Blocked'))).toBe(true);
 
     world.failing.clear();
-    // More callers than Temporal keeps waiting for one workflow. Those that it refuses try again.
+    // Sends the abort while more callers wait on the workflow than Temporal allows. Callers that Temporal refuses retry.
     const abort = (session: TemporalSession) =>
       sendCommand(session, {
         cluster: name,

@@ -20,7 +20,7 @@ const ui = (): WebUi => webUi({ page: page(), address: inject('temporal').webUi,
 
 const complaint = 'kubeadm init: exit status 1\n[ERROR Port-10250]: <b>port</b> `10250` is in use';
 
-/** Creates a running cluster with one request to it, a Blocked one, and one whose Machines are being created. */
+/** Creates three clusters: one that is running and has received a request, one that is Blocked, and one that is still provisioning. */
 beforeAll(async () => {
   working = withWorkers(env(), world, () => over.promise);
   world.failing.set('runKubeadm', ({ machine }) =>

@@ -42,13 +42,13 @@ async function bash(
 }
 
 describe('the shell completion script', () => {
-  it.each(Object.entries(shellScripts))('for %s matches its golden file', async (shell, script) => {
+  it.each(Object.entries(shellScripts))('the completion script for %s matches its golden file', async (shell, script) => {
     await expect(script).toMatchFileSnapshot(`../../../golden/cli/completion/slipway.${shell}`);
   });
 });
 
 describe('completion in bash', () => {
-  it('is registered for the slipway command', async () => {
+  it('bash completion is registered for the slipway command', async () => {
     const { stdout } = await run('bash', ['--norc', '-c', 'source completion.bash; complete -p slipway'], { cwd: scratch });
     expect(stdout).toBe('complete -F _slipway slipway\n');
   });
@@ -65,17 +65,17 @@ describe('completion in bash', () => {
     [['completion', 'z'], ['zsh']],
     [['get', 'pods', 'x'], []],
     [[''], expect.arrayContaining(['up', 'get', 'help'])],
-  ])('for the typed words %j, suggests %j', async (words, expected) => {
+  ])('for the typed words %j, bash completion suggests %j', async (words, expected) => {
     expect(await bash(words)).toEqual(expected);
   });
 
-  it('leaves file names to bash', async () => {
-    // compopt works only while bash itself completes. Without it, the script lists the files.
+  it('the completion script leaves file names to bash', async () => {
+    // compopt works only during an interactive completion. In this test it fails, so the script lists the file names itself.
     const replies = await bash(['get', 'kubeconfig', 'demo', '-f', 'comp']);
     expect(replies.filter((line) => !line.includes('compopt'))).toEqual(['completion.bash']);
   });
 
-  it('suggests nothing if Temporal does not answer, or not in time', async () => {
+  it('the completion script suggests nothing if Temporal does not answer, or not in time', async () => {
     expect(await bash(['describe', 'cluster', ''])).toEqual([]);
     const server = createServer();
     const address = `127.0.0.1:${await listen(server)}`;

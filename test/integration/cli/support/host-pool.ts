@@ -1,6 +1,6 @@
 import type { LentHost } from '../../hosts/support/lent-host.ts';
 
-/** A host of an SSHHostPool. `more`: further fields of its entry. */
+/** A host to list in a test's SSHHostPool manifest. `more` holds additional fields for its entry. */
 export type Written = { readonly host: LentHost; readonly name: string; readonly more?: object };
 
 /** Returns the manifest of an SSHHostPool "racks", and of a Secret with the key of its first host. */

@@ -14,14 +14,13 @@ type Activities = ReturnType<typeof createInventoryActivities>;
 
 export type OpenInventory = {
   readonly inventory: Inventory;
-  /** Logs in with the inventory's SSH keys. */
+  /** SSH command runner that logs in to hosts with the inventory's keys. */
   readonly runner: CommandRunner;
   readonly box: SecretBox;
-  /** Runs activities as a worker does. */
+  /** Runs `work` with the inventory's activities in a Temporal activity context. */
   readonly run: <T>(work: (activities: Activities) => Promise<T>) => Promise<T>;
   /** Machines whose Nodes were deleted after their hosts had been cleaned. */
   readonly forgotten: readonly string[];
-  /** Path of the store. */
   readonly folder: string;
 };
 

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 
 globalThis.fetch = () => Promise.reject(new TypeError('fetch failed'));
 
-// Set-up's only threads measure the host's speed by keeping all cores busy, which estimate.test.ts tests. Here they answer at once.
+// Set-up uses threads only to measure the host's speed (see estimate.test.ts). To save CPU time, they report a fixed result at once.
 if (parentPort !== null) {
   parentPort.postMessage(20);
   process.exit();

@@ -45,7 +45,7 @@ export class Drive {
     return findMachine(this.cluster, name) ?? expect.unreachable(`Machine ${name} was not created`);
   }
 
-  /** Writes the bootstrap data for this role, and begins its first command. */
+  /** Writes a Machine's bootstrap data for `role`, and starts the first kubeadm stage of that role. */
   startKubeadm(name: string, role: Role, generation = 1001): unknown {
     this.ask('writeFiles', { machine: name, role, paths: [] });
     return this.look(name, stagesOf[role][0], generation);
@@ -55,7 +55,7 @@ export class Drive {
     return this.ask('runCommand', { machine: name, operation: `kubeadm-${stage}`, stage, generation, waitMs: 0 });
   }
 
-  /** Runs all commands of a bootstrap until one fails. `took` is in simulated milliseconds. */
+  /** Runs a Machine's kubeadm stages in order, and stops at the first failure. `took` is their duration in simulated milliseconds. */
   bootstrap(name: string, role: Role, generation = 1001): Ended & { readonly took: number } {
     const began = this.now;
     this.startKubeadm(name, role, generation);
