@@ -32,7 +32,7 @@ const beforeUpgrade = { in: ['rollouts'] } as const;
 const backedUp = { not: 'backups run beside the cluster: test/workflow/backups.test.ts' } as const;
 const takenOver = { not: "begins a cluster's workflow from an older release's: test/e2e/take-over.test.ts" } as const;
 const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
-const lent = { not: 'changes the inventory for somebody at a terminal: test/unit/activities/inventory-activities.test.ts' } as const;
+const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
 /**
