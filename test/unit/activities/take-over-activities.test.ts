@@ -43,7 +43,7 @@ test('taking a cluster over from an older release first ends its running step wo
   expect(calls).toEqual(['end cluster/demo/machine/a/join', 'begin cluster/demo at version 1']);
 });
 
-test('a take-over from an older release ends the workflow of a cluster that has never accepted a command', async () => {
+test('a take-over from an older release terminates the workflow of a cluster that has never accepted a command', async () => {
   const { calls, activities } = record(undefined);
   expect(await activities.takeOverCluster(run)).toBe(false);
   expect(calls).toEqual(['end cluster/demo']);

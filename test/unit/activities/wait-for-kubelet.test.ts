@@ -9,7 +9,7 @@ type Look = { readonly leaseAt: number; readonly statusAt: number; readonly read
 
 afterEach(() => void vi.useRealTimers());
 
-/** Returns how often the wait for the kubelet has polled. Each poll sees the next of `looks`, a second later; the last one repeats. */
+/** Returns how often waitForKubelet polled. Each poll, a second after the previous one, sees the next of `looks`; the last repeats. */
 async function countLooks(...looks: readonly Look[]): Promise<number> {
   vi.useFakeTimers({ toFake: ['Date'], now: since + second });
   let count = 0;

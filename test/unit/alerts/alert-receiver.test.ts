@@ -16,7 +16,7 @@ const startsAt = '2026-11-20T13:00:00.123456789+01:00';
 
 type Sent = { readonly status?: 'firing' | 'resolved'; readonly startsAt?: string; readonly labels: Readonly<Record<string, string>> };
 
-/** A message in Alertmanager's format, in which the status of the message is that of the whole group. */
+/** Returns an Alertmanager webhook message. Its top-level status is that of the whole alert group. */
 function message(...alerts: readonly Sent[]): string {
   return messageWith({}, ...alerts);
 }
@@ -142,7 +142,7 @@ describe('webhook messages from Alertmanager', () => {
     }
   });
 
-  test('accepts alerts for unknown clusters, and logs each name once', async () => {
+  test('the alert receiver accepts alerts for unknown clusters, and logs each name once', async () => {
     const { post, told, logged } = await listen();
     const others = message(
       notReady('theirs'),
@@ -159,7 +159,7 @@ describe('webhook messages from Alertmanager', () => {
     ]);
   });
 
-  test('asks Alertmanager to repeat a message if Temporal is unavailable', async () => {
+  test('the alert receiver asks Alertmanager to repeat a message if Temporal is unavailable', async () => {
     const tell = vi.fn<() => Promise<'told' | 'absent'>>(async () => 'told');
     tell.mockRejectedValueOnce(new Error('14 UNAVAILABLE: password: hunter2hunter2')).mockResolvedValueOnce('absent');
     const { post, told, failures } = await listen({ tell });
@@ -170,7 +170,7 @@ describe('webhook messages from Alertmanager', () => {
 });
 
 describe("the receiver of Alertmanager's webhook refuses a request", () => {
-  test('without the token, which can be replaced while the worker runs', async () => {
+  test('the alert receiver refuses a request without the token, which can be replaced while the worker runs', async () => {
     const { url, post, told } = await listen();
     expect((await fetch(url, { method: 'POST', body: message(notReady('w-1')) })).status).toBe(401);
     expect([await post('{}', 'Bearer s3cret'), await post('{}', 'Basic s3cret-of-alerts'), await post('{}', 'Bearer ')]).toEqual([
@@ -186,11 +186,11 @@ describe("the receiver of Alertmanager's webhook refuses a request", () => {
     ['a body that is not UTF-8', new Uint8Array([0x22, 0xff, 0x22])],
     ['JSON that is not an Alertmanager message', '{"text":"hello"}'],
     ['an alert without a time', '{"alerts":[{"status":"firing","labels":{}}]}'],
-  ])('for %s', async (_what, body) => {
+  ])('the alert receiver refuses a request for %s', async (_what, body) => {
     expect(await (await listen()).post(body)).toBe(400);
   });
 
-  test('that is too long, with or without a Content-Length', async () => {
+  test('the alert receiver refuses a request that is too long, with or without a Content-Length', async () => {
     const { post, url } = await listen();
     const long = 'x'.repeat(1024 * 1024 + 1);
     const pieces = new ReadableStream({ start: (stream) => (stream.enqueue(new TextEncoder().encode(long)), stream.close()) });
@@ -205,13 +205,13 @@ describe("the receiver of Alertmanager's webhook refuses a request", () => {
 describe('the worker refuses to start its Alertmanager receiver', () => {
   const env = { SLIPWAY_HOME: scratch };
 
-  test.each(['9095', '127.0.0.1', 'http://127.0.0.1:9095', '127.0.0.1:70000', ':9095'])('with the invalid listen address %j', (address) => {
+  test.each(['9095', '127.0.0.1', 'http://127.0.0.1:9095', '127.0.0.1:70000', ':9095'])('refuses the alert address %j', (address) => {
     expect(() => readWorkerConfig({ ...env, SLIPWAY_ALERTS_ADDRESS: address, SLIPWAY_ALERTS_TOKEN_FILE: tokenFile })).toThrow(
       /SLIPWAY_ALERTS_ADDRESS/,
     );
   });
 
-  test('with an address but no token file', () => {
+  test('the alert receiver does not start with an address but no token file', () => {
     expect(() => readWorkerConfig({ ...env, SLIPWAY_ALERTS_ADDRESS: '127.0.0.1:9095' })).toThrow(/SLIPWAY_ALERTS_TOKEN_FILE is not/);
     expect(readWorkerConfig({ ...env, SLIPWAY_ALERTS_ADDRESS: '[::1]:9095', SLIPWAY_ALERTS_TOKEN_FILE: tokenFile }).alerts).toEqual({
       address: { host: '::1', port: 9095 },
@@ -220,7 +220,7 @@ describe('the worker refuses to start its Alertmanager receiver', () => {
     expect(readWorkerConfig({ ...env, SLIPWAY_ALERTS_ADDRESS: '' })).not.toHaveProperty('alerts');
   });
 
-  test('with an empty token file, or if the port is in use', async () => {
+  test('the alert receiver does not start with an empty token file, or if the port is in use', async () => {
     const { url } = await listen();
     const port = Number(new URL(url).port);
     const start = (file: string) =>

@@ -9,7 +9,7 @@ const schedule = (spec: object) => setSpec('BackupSchedule', spec);
 const scheduleOf = (spec: object) => clusterOf(schedule(spec)).backupSchedule;
 
 describe('BackupSchedule', () => {
-  test('without settings, backs up every ten minutes and keeps 4 newest, 24 hourly and 7 daily backups', () => {
+  test('a BackupSchedule without settings backs up every ten minutes and keeps 4 newest, 24 hourly and 7 daily backups', () => {
     expect(scheduleOf({})).toEqual({
       name: 'nightly',
       cron: '*/10 * * * *',
@@ -19,7 +19,7 @@ describe('BackupSchedule', () => {
     });
   });
 
-  test('reads the schedule, what to keep, its limits and whether it is paused', () => {
+  test('a BackupSchedule sets the schedule, the backups to keep, its limits and whether it is paused', () => {
     const spec = { schedule: ' 0 3  * * mon-fri ', keep: { last: 2, daily: 0 }, maxAge: '26h', catchupWindow: '2h', paused: true };
     expect(scheduleOf(spec)).toEqual({
       name: 'nightly',
@@ -46,7 +46,7 @@ describe('BackupSchedule', () => {
     ['0 2 1 * mon', 7.5 * day + 2 * hour, 7 * day],
     ['0 0 29 2 *', (2921 * 13 * day) / 12, 2921 * day],
   ])(
-    'derives the default maxAge and catchupWindow from the longest gap between two backups of the schedule %j',
+    'the default maxAge and catchupWindow follow from the longest gap between two backups of the schedule %j',
     ([cron, maxAgeMs, catchupWindowMs]) => {
       expect(scheduleOf({ schedule: cron })).toMatchObject({ cron, maxAgeMs, catchupWindowMs });
     },
@@ -60,7 +60,7 @@ describe('BackupSchedule', () => {
     [{ schedule: 'CRON_TZ=europe/berlin  0 2 * * *' }, { cron: '0 2 * * *', timeZone: 'Europe/Berlin' }],
     [{ schedule: 'TZ=America/New_York @daily' }, { cron: '0 0 * * *', timeZone: 'America/New_York' }],
     [{ schedule: '@weekly', timeZone: 'Etc/UTC' }, { cron: '0 0 * * 0' }],
-  ])('reads time zones as a CronJob of Kubernetes does: %j', ([spec, expected]) => {
+  ])('a BackupSchedule reads time zones as a Kubernetes CronJob does: %j', ([spec, expected]) => {
     const { cron, timeZone } = scheduleOf(spec) ?? {};
     expect({ cron, timeZone }).toEqual(expected);
   });
@@ -103,7 +103,7 @@ describe('BackupSchedule', () => {
     ['a maxAge with an unknown unit', 'spec.maxAge', { maxAge: '5 parsecs' }, 'must be a duration that is not negative'],
     ['the name of another cluster', 'spec.clusterName', { clusterName: 'other' }, "is not the name of the manifest's Cluster"],
     ['an unknown field', 'spec.cron', { cron: '* * * * *' }, 'there is no field cron here'],
-  ])('%s is refused with an error at %s', ([, path, spec, message]) => {
+  ])('in a BackupSchedule, %s is refused with an error at %s', ([, path, spec, message]) => {
     expect(problemsIn(writeManifest(schedule(spec)))).toMatchObject([{ path, message: expect.stringContaining(message) }]);
   });
 });
@@ -115,7 +115,7 @@ describe('cron expressions', () => {
     ['0 2 1,15 * *', ['0 2 1,15 * *']],
     ['0 2 * * mon', ['0 2 * * mon']],
   ] as const)(
-    '%j becomes %j for Temporal, which would otherwise require both day of the month and weekday to match',
+    'the cron expression %j becomes %j, because Temporal would require both day of the month and weekday to match',
     ([cron, expressions]) => {
       expect(toTemporalCron(cron)).toEqual(expressions);
     },

@@ -12,7 +12,7 @@ describe('names of objects', () => {
   };
 
   const NAMES = ['Full', 'full_a', '-full', 'full-', 'fu..ll', 'fu.ll', 'füll', 'ful l', '""', 'full/a', '"full\\n"'];
-  test.for(NAMES)('refuses the name %s', (name) => {
+  test.for(NAMES)("a manifest's object may not have the name %s", (name) => {
     const { text, line, column } = edit(FULL, 'metadata:\n  name: full\n', `metadata:\n  name: «${name}\n`);
     const about = problemsIn(text).filter(({ path }) => path === 'metadata.name');
     expect(about).toMatchObject([{ ...WRONG, line, column }]);

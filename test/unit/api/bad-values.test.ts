@@ -208,7 +208,7 @@ describe.for([
 ] as const)(
   'a mistake in a %s manifest causes exactly one error, which gives its place, the fault and the correct form',
   ([version, manifest, subjects]) => {
-    test.for(Object.entries(subjects))('%s', async ([subject, mistakes]) => {
+    test.for(Object.entries(subjects))('this mistake in a manifest causes exactly one error: %s', async ([subject, mistakes]) => {
       const messages = mistakes.map(([title, find, replace]) => {
         const { text, line, column } = edit(manifest, find, replace);
         const problems = problemsIn(text);

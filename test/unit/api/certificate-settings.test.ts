@@ -14,7 +14,7 @@ const configured = (settings: object, ...more: readonly Setting[]): string =>
 const clusterWith = (settings: object) => parseGood(configured(settings)).cluster;
 
 describe('certificate settings in v1beta2', () => {
-  test("kubeadm's configuration has the validity period and the key algorithm", () => {
+  test("kubeadm's configuration has the certificate validity period and key algorithm of the manifest", () => {
     const cluster = clusterWith({ certificateValidityPeriodDays: 90, encryptionAlgorithm: 'ECDSA-P384' });
     const allocation = {
       host: 'local',
@@ -37,7 +37,7 @@ describe('certificate settings in v1beta2', () => {
     ]);
   });
 
-  test("writing out kubeadm's defaults does not change the cluster", () => {
+  test("writing out kubeadm's default certificate settings does not change the cluster", () => {
     const defaults = { certificateValidityPeriodDays: 365, caCertificateValidityPeriodDays: 3650 };
     expect(clusterWith(defaults)).toEqual(clusterOf());
   });
@@ -68,7 +68,7 @@ describe('certificate settings in v1beta2', () => {
       { encryptionAlgorithm: 'ED25519' },
       'encryptionAlgorithm: is not an allowed value; use "RSA-2048", "RSA-3072", "RSA-4096", "ECDSA-P256" or "ECDSA-P384"',
     ],
-  ] as const)('refuses %s', ([, settings, problem]) => {
+  ] as const)('refuses certificate settings with %s', ([, settings, problem]) => {
     expect(adviceOf(configured(settings))).toEqual([`${CONFIGURATION}.${problem}`]);
   });
 
@@ -85,7 +85,7 @@ describe('certificate settings in v1beta2', () => {
 
 describe('image tag of CoreDNS', () => {
   test.for(['1-7', 'latest', 'v1.12', 'v1.12.1-mine'])(
-    'refuses the tag %s, because kubeadm cannot read a CoreDNS version from it',
+    'refuses the CoreDNS image tag %s, because kubeadm cannot read a version from it',
     (imageTag) => {
       expect(adviceOf(configured({ dns: { imageTag } }))).toEqual([
         `${CONFIGURATION}.dns.imageTag: is not a CoreDNS release; kubeadm needs the version in the tag for upgrades; write a tag such as "v1.12.1"`,

@@ -3,7 +3,7 @@ import { listClusterExamples, readExample, readFixture } from './support/edit-ma
 import { parseGood } from './support/parse-good.ts';
 
 describe('manifests like those that Cluster API publishes for Docker', () => {
-  test('accepts the template of the end-to-end tests, with failure domains and the Docker socket', () => {
+  test("accepts Cluster API's end-to-end test template, with failure domains and the Docker socket", () => {
     const { cluster, warnings } = parseGood(readFixture('shape-e2e.yaml'));
     expect(cluster.controlPlane.clusterConfiguration.apiServer.certSANs).toEqual([
       'localhost',
@@ -19,7 +19,7 @@ describe('manifests like those that Cluster API publishes for Docker', () => {
     expect(cluster.machineDeployments.map(({ failureDomain }) => failureDomain)).toContain('fd4');
   });
 
-  test('accepts the development template, with kubelet arguments, a socket without scheme and an empty selector', () => {
+  test("accepts Cluster API's development template, with kubelet arguments, a socket without scheme and an empty selector", () => {
     const { cluster, warnings } = parseGood(readFixture('shape-development.yaml'));
     expect(cluster.controlPlane.clusterConfiguration.controllerManager.extraArgs).toEqual({
       'enable-hostpath-provisioner': 'true',
@@ -36,7 +36,7 @@ describe('manifests like those that Cluster API publishes for Docker', () => {
 describe('manifests in examples/', () => {
   const examples = listClusterExamples();
 
-  test('the main examples exist', () => {
+  test('the main example manifests exist in examples/', () => {
     expect(examples).toEqual(expect.arrayContaining(['demo.yaml', 'ha.yaml', 'node-options.yaml', 'v1beta2.yaml']));
   });
 

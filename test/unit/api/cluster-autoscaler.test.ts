@@ -22,12 +22,12 @@ const usual = {
 };
 
 describe('ClusterAutoscaler', () => {
-  test('writing out the defaults gives the same cluster as no ClusterAutoscaler', () => {
+  test('a ClusterAutoscaler with all defaults written out gives the same cluster as none', () => {
     expect(parseGood(autoscaler(usual))).toEqual(parseGood(writeManifest()));
     for (const name of Object.keys(usual)) expect(Object.keys(DEFAULT_SETTINGS)).toContain(name);
   });
 
-  test('every setting has its expected default', () => {
+  test('every ClusterAutoscaler setting has its expected default', () => {
     const written = { ...usual, prices: {}, priorities: {}, balancingIgnoreLabel: [], startupTaint: [], statusTaint: [] };
     expect(Object.keys(written).toSorted()).toEqual(Object.keys(DEFAULT_SETTINGS).toSorted());
     for (const [name, [value]] of Object.entries({ ...shares, ...counts })) expect(DEFAULT_SETTINGS).toHaveProperty(name, Number(value));
@@ -41,7 +41,7 @@ describe('ClusterAutoscaler', () => {
     ]);
   });
 
-  test('reads each setting into the cluster', () => {
+  test("each ClusterAutoscaler setting is read into the cluster's specification", () => {
     const asWritten = {
       expander: ['price', 'random'],
       prices: { 'demo-md': 0.25 },
@@ -79,7 +79,7 @@ describe('ClusterAutoscaler', () => {
       'spec.scaleDownUtilizationThreshold',
       'use a number from 0 to 1, such as 0.5',
     ],
-  ])('%s is refused', ([, spec, path, expected]) => {
+  ])('in a ClusterAutoscaler, %s is refused', ([, spec, path, expected]) => {
     expect(problemsIn(autoscaler(spec))).toMatchObject([{ path, expected }]);
   });
 });

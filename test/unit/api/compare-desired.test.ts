@@ -15,7 +15,7 @@ const NETWORK = 'Cluster/full.spec.clusterNetwork';
 const DEPLOYMENT = 'MachineDeployment/full-md';
 
 describe('comparing two specifications of a cluster', () => {
-  test('finds no change between equal specifications, whatever the order of their keys', () => {
+  test('comparing equal cluster specifications finds no change, whatever the order of their keys', () => {
     const { podCIDR, serviceCIDR, serviceDomain, apiServerPort } = cluster.network;
     const { name, namespace, metadata, controlPlane, machineDeployments, remediation } = cluster;
     const network = { apiServerPort, serviceDomain, serviceCIDR, podCIDR };
@@ -118,7 +118,7 @@ describe('comparing two specifications of a cluster', () => {
     expect(compareDesired(cluster, parseGood(replaceOnce(FULL, find, replace)).cluster)).toEqual([{ field, from, to, effect }]);
   });
 
-  test('names a secret that has changed without showing it', () => {
+  test('comparing two cluster specifications names a secret that has changed without showing it', () => {
     const changed = mapSecrets(cluster, (_value, path) => ({ plain: `canary ${path}` }));
     const changes = compareDesired(cluster, changed);
     expect(changes.map(({ field }) => field)).toEqual([
@@ -131,7 +131,7 @@ describe('comparing two specifications of a cluster', () => {
     expect(JSON.stringify(changes)).not.toMatch(/canary|plain text|salt/);
   });
 
-  test('matches MachineDeployments by name, not by their order', () => {
+  test('comparing two cluster specifications matches MachineDeployments by name, not by their order', () => {
     const [first] = cluster.machineDeployments;
     if (first === undefined) throw new Error('The full manifest has a MachineDeployment');
     const two: DesiredCluster = { ...cluster, machineDeployments: [{ ...first, name: 'a' }, first] };
@@ -141,19 +141,19 @@ describe('comparing two specifications of a cluster', () => {
     expect(compareDesired(two, cluster)).toEqual([{ field: 'MachineDeployment/a', from: size, to: undefined, effect: 'machines' }]);
   });
 
-  test('reports another name of the control plane object as a change of an immutable field', () => {
+  test('renaming the control plane object is reported as a change of an immutable field', () => {
     const changes = compareDesired(cluster, { ...cluster, controlPlane: { ...cluster.controlPlane, name: 'other' } });
     expect(changes).toEqual([{ field: 'Cluster/full.spec.controlPlaneRef.name', from: 'full-cp', to: 'other', effect: 'immutable' }]);
   });
 
-  test('compares a label called "constructor" like any other', () => {
+  test('comparing two cluster specifications treats a label called "constructor" like any other', () => {
     const labels = { ...cluster.metadata.labels, constructor: 'x' };
     const next: DesiredCluster = { ...cluster, metadata: { ...cluster.metadata, labels } };
     const field = 'Cluster/full.metadata.labels.constructor';
     expect(compareDesired(cluster, next)).toEqual([{ field, from: undefined, to: 'x', effect: 'record' }]);
   });
 
-  test('reports a field without a display name by its own name', () => {
+  test('a changed field that has no display name is reported by its internal name', () => {
     const newer = { ...cluster, paused: true };
     expect(compareDesired(cluster, newer)).toEqual([{ field: 'Cluster/full.paused', from: undefined, to: true, effect: 'rollout' }]);
   });

@@ -5,7 +5,7 @@ import { set, writeManifest } from './support/small-manifest.ts';
 const domains = (value: unknown) => set('DockerCluster', 'spec.failureDomains', value);
 const chosen = (value: string) => set('MachineDeployment', 'spec.template.spec.failureDomain', value);
 
-test('reads failure domains sorted by name, and the one that a MachineDeployment chooses', () => {
+test('failure domains are read sorted by name, and a MachineDeployment keeps the one that it names', () => {
   const { cluster } = parseGood(writeManifest(domains({ b: {}, a: { controlPlane: true, attributes: { room: '1' } } }), chosen('b')));
   expect(cluster.failureDomains).toEqual([
     { name: 'a', controlPlane: true, attributes: { room: '1' } },

@@ -32,7 +32,7 @@ const listPaths = (value: unknown, path: string): readonly string[] => {
 /** Returns the paths of all fields of a schema, such as "spec.files[].path". A map with free keys counts as one field. */
 const listSchemaFields = (schema: unknown, path = ''): readonly string[] => {
   if (schema instanceof z.ZodOptional) return listSchemaFields(schema.unwrap(), path);
-  // A zod pipe removes nulls before it parses a map, or converts the result after it; the fields are those of the side that parses.
+  // A zod pipe has a schema on one side and a transform on the other. Only the schema has fields.
   if (schema instanceof z.ZodPipe) {
     return listSchemaFields(schema.in instanceof z.ZodTransform ? schema.out : schema.in, path);
   }
@@ -55,7 +55,7 @@ const triedOf = (kind: string): readonly string[] => {
 const isBelow = (path: string, parent: string): boolean => path.startsWith(`${parent}.`) || path.startsWith(`${parent}[`);
 
 describe('test/fixtures/manifest-fields.yaml has every field of the schemas', () => {
-  test.for(KINDS)('%s', (kind) => {
+  test.for(KINDS)('manifest-fields.yaml has an example for every field of %s', (kind) => {
     const tried = triedOf(kind);
     const references = EXAMPLES.references.filter(([from]) => from === kind).map(([, field]) => field);
     const missing = listSchemaFields(SCHEMAS[kind].v1beta1).filter(

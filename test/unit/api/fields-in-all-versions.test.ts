@@ -16,7 +16,7 @@ const FORMS: Readonly<Record<string, (document: Fields) => Fields>> = {
   'v1beta1 with Dev kinds': asDevKind,
 };
 
-/** Pairs each example field with one form of manifest (API version and kinds), by turns. The full run pairs it with every form. */
+/** Pairs each example field with one manifest form (API version and kinds), round-robin. The full test run uses every form. */
 const fieldsIn = (word: Parameters<typeof listFields>[0]) =>
   Object.entries(FORMS).flatMap(([form, convert], turn, forms) =>
     listFields(word)
@@ -32,19 +32,19 @@ const adviceIn = (documents: readonly Fields[]): readonly string[] => {
   return found.map(({ reason, message, expected }) => `${reason}: ${message}; ${expected}`.replaceAll('Dev', 'Docker')).toSorted();
 };
 
-/** Two fields that are valid alone may be refused together; then every form must refuse them. */
+/** Returns the cluster or "refused". Fields that are valid alone may be refused together; all API versions must agree on that. */
 const clusterIn = (documents: readonly Fields[]) => {
   const result = parseFields(documents);
   return result.ok ? result.cluster : 'refused';
 };
 
 describe('a manifest field has the same effect in v1beta2 and in a Dev kind as in v1beta1', () => {
-  test.for(fieldsIn('honoured'))('for a supported field in %s', ([, field, convert]) => {
+  test.for(fieldsIn('honoured'))('a supported field has the same effect as in v1beta1 in %s', ([, field, convert]) => {
     const documents = makeManifest(field);
     expect(parseGoodFields(documents.map(convert))).toEqual(parseGoodFields(documents));
   });
 
-  test.for(fieldsIn('agrees'))('for a field that allows only one value, in %s', ([, field, convert]) => {
+  test.for(fieldsIn('agrees'))('a field that allows only one value behaves as in v1beta1 in %s', ([, field, convert]) => {
     expect(parseGoodFields(makeManifest(field).map(convert))).toEqual({ cluster: bareCluster(field.kind), warnings: [] });
     const spoilt = parseFields(makeManifest({ ...field, value: field.outcome }).map(convert));
     const problems = spoilt.ok ? [] : spoilt.problems;
@@ -53,7 +53,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
   });
 
   test.for([...fieldsIn('warned'), ...fieldsIn('refused')])(
-    'for a field that causes a warning or an error, in %s',
+    'a field causes the same warning or error as in v1beta1 in %s',
     ([, field, convert]) => {
       const documents = makeManifest(field);
       const advice = adviceIn(documents);
@@ -62,7 +62,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
     },
   );
 
-  test('for any combination of supported fields', () => {
+  test('any combination of supported fields has the same effect in v1beta2 and in Dev kinds as in v1beta1', () => {
     const fields = listFields('honoured').filter(isEverywhere);
     // A cluster has either Docker or SSH machines, so their fields are not combined.
     const anyFields = ['Docker', 'SSH'].map((other) =>
@@ -79,7 +79,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
     expect(() => assert(isSame, { numRuns: howMany(15) })).not.toThrow();
   });
 
-  test.for(['full.yaml', 'shape-e2e.yaml', 'shape-development.yaml'])('for the whole manifest %s', (name) => {
+  test.for(['full.yaml', 'shape-e2e.yaml', 'shape-development.yaml'])('%s has the same effect in all API versions and kinds', (name) => {
     const { cluster } = parseGood(readFixture(name));
     const documents = readValues(readFixture(name));
     for (const convert of Object.values(FORMS)) expect(parseGoodFields(documents.map(convert)).cluster).toEqual(cluster);
@@ -102,16 +102,16 @@ describe('a field of the other API version is refused with its correct name', ()
   const inV1Beta1 = makeManifest(bare('MachineHealthCheck'));
   const inV1Beta2 = inV1Beta1.map(asV1Beta2);
 
-  test.for(RENAMED)('%s: %s is called %s in v1beta2', ([kind, older, newer]) => {
+  test.for(RENAMED)('in a %s, the field %s is called %s in v1beta2', ([kind, older, newer]) => {
     expect(adviceFor(inV1Beta1, kind, newer)).toEqual([`in v1beta1 this is ${older}`]);
     expect(adviceFor(inV1Beta2, kind, older)).toEqual([`in v1beta2 this is ${newer}`]);
   });
 
-  test.for(REMOVED)('%s: %s does not exist in v1beta2', ([kind, field, instead]) => {
+  test.for(REMOVED)('in a %s, the field %s does not exist in v1beta2', ([kind, field, instead]) => {
     expect(adviceFor(inV1Beta2, kind, field)).toEqual([`${instead}: v1beta2 has no such field`]);
   });
 
-  test('the error for a moved field names the new places of all its parts', () => {
+  test('the error for a field that has moved between API versions names the new places of all its parts', () => {
     const strategy = { type: 'RollingUpdate', rollingUpdate: { deletePolicy: 'Oldest' }, remediation: { maxInFlight: 1 } };
     expect(problemsWith(inV1Beta2, set('MachineDeployment', 'spec.strategy', strategy))).toContainEqual(
       expect.objectContaining({

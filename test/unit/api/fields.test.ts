@@ -17,24 +17,24 @@ const problemsOf = (documents: readonly Fields[]) => problemsIn(parseFields(docu
 const titled = (fields: readonly FieldExample[]) =>
   fields.map((field) => [`${field.kind} ${formatPath(field.path)}: ${JSON.stringify(field.value)}`, field] as const);
 
-/** False for an example whose path leads into a list or an extraArgs map, because null does not mean "unset" there. */
+/** False if an example field is inside a list or an extraArgs map, where null does not mean "unset". */
 const isField = ({ path }: FieldExample): boolean => !path.includes(0) && !path.some((part) => String(part).endsWith('Args'));
 const isForbidden = (field: FieldExample): boolean => problemsOf(makeManifest(field)).every(({ reason }) => reason === 'Forbidden');
 
 describe('fields of a manifest', () => {
-  test.for(titled(listFields('honoured')))('honours the field %s', ([, field]) => {
+  test.for(titled(listFields('honoured')))('Slipway honours the manifest field %s', ([, field]) => {
     const { cluster, warnings } = parseGoodFields(makeManifest(field));
     expect(warnings).toEqual([]);
     expect(cluster).not.toEqual(bareCluster(field.kind));
   });
 
-  test.for(titled(listFields('agrees')))('accepts a field only with the value that Slipway uses anyway: %s', ([, field]) => {
+  test.for(titled(listFields('agrees')))('a manifest field is accepted only with the value that Slipway uses anyway: %s', ([, field]) => {
     expect(parseGoodFields(makeManifest(field))).toEqual({ cluster: bareCluster(field.kind), warnings: [] });
     const problems = problemsOf(makeManifest({ ...field, value: field.outcome }));
     expect(problems.map(({ path }) => path)).toEqual([expect.stringContaining(formatPath(field.path))]);
   });
 
-  test.for(titled(listFields('warned')))('warns of the field %s', ([, field]) => {
+  test.for(titled(listFields('warned')))('Slipway warns of the manifest field %s', ([, field]) => {
     const result = parseFields(makeManifest(field));
     const warnings = result.ok ? result.warnings : [];
     const texts = warnings.map(({ reason, message, expected }) => `${reason}: ${message}; ${expected}`);
@@ -42,7 +42,7 @@ describe('fields of a manifest', () => {
     expect(warnings[0]?.path).toContain(formatPath(field.path));
   });
 
-  test.for(titled(listFields('refused')))('refuses the field %s', ([, field]) => {
+  test.for(titled(listFields('refused')))('Slipway refuses the manifest field %s', ([, field]) => {
     const problems = problemsOf(makeManifest(field));
     expect(problems.map(({ expected }) => expected)).toEqual([field.outcome]);
     expect(problems[0]?.path).toContain(formatPath(field.path));
@@ -60,7 +60,7 @@ describe('fields of a manifest', () => {
     // Sets all unsupported fields in one manifest; a failure names the faulty one. Docker and SSH kinds cannot be mixed, so each is tried
     // alone.
     test.for(['Docker', 'SSH'].flatMap((other) => [null, '', 0, false, [], {}].map((value) => [value, other] as const)))(
-      'accepts %j in all unsupported fields, leaving out the %s kinds',
+      'the empty value %j is accepted in all unsupported fields of a manifest without %s kinds',
       ([value, other]) => {
         const fields = refused.filter(({ kind }) => !kind.startsWith(other));
         const kinds = [...new Set(fields.map(({ kind }) => kind))].map(bare);
@@ -72,16 +72,16 @@ describe('fields of a manifest', () => {
 });
 
 describe('kinds and references', () => {
-  test('reads every kind in all its API versions', () => {
+  test('every kind of a manifest is read in all its API versions', () => {
     expect(KIND_NAMES.map((kind) => [kind, apiVersionsOf(kind)])).toEqual(EXAMPLES.kinds);
   });
 
-  test.for(EXAMPLES.refusedKinds)('refuses the kind %s', ([kind, expected]) => {
+  test.for(EXAMPLES.refusedKinds)('a manifest with the kind %s is refused', ([kind, expected]) => {
     const more = { apiVersion: 'v1', kind, metadata: { name: 'more' } };
     expect(problemsOf([...makeManifest(), more])).toMatchObject([{ path: 'kind', reason: 'Unsupported value', expected }]);
   });
 
-  test.for(EXAMPLES.references)('%s %s must refer to a document of the manifest', ([kind, field, to]) => {
+  test.for(EXAMPLES.references)('in a %s, the field %s must refer to a document of the manifest', ([kind, field, to]) => {
     const at = (part: string, value: string) => makeManifest(set(kind, `${field}.${part}`, value));
     const expected = `use ${to.map((name) => `"${name}"`).join(' or ')}`;
     expect(problemsOf(at('kind', 'Other'))).toMatchObject([{ path: `${field}.kind`, expected }]);
@@ -95,12 +95,12 @@ const withoutMarks = (cluster: DesiredCluster): unknown =>
   JSON.parse(JSON.stringify(cluster, (key, value: unknown) => (key === 'replicasLeftOut' ? undefined : value)));
 
 describe('defaults and limits of manifest fields', () => {
-  test.for(EXAMPLES.defaults)('the default of %s %s is %j', ([kind, field, value]) => {
+  test.for(EXAMPLES.defaults)('in a %s, the default of %s is %j', ([kind, field, value]) => {
     const cluster = clusterOf(set(kind, field, value));
     expect(withoutMarks(cluster)).toEqual(withoutMarks(bareCluster(kind)));
   });
 
-  test.for(EXAMPLES.lists)('%s %s has %i entries at most', ([kind, field, most, entry]) => {
+  test.for(EXAMPLES.lists)('in a %s, the field %s has at most %i entries', ([kind, field, most, entry]) => {
     const fill = (count: number): ReturnType<typeof makeManifest> => {
       const items = Array.from({ length: count }, (_, index): unknown => parse(entry.replaceAll('#', String(index))));
       const value: unknown = field.endsWith('labels') ? Object.assign({}, ...items) : items;
@@ -112,7 +112,7 @@ describe('defaults and limits of manifest fields', () => {
 });
 
 describe('secret fields, and changes of fields', () => {
-  test.for(EXAMPLES.secrets)('treats %s as a secret', ([field, value]) => {
+  test.for(EXAMPLES.secrets)('the manifest field %s is treated as a secret', ([field, value]) => {
     const cluster = clusterOf(set('KubeadmControlPlane', `${CONFIG}.${field}`, value));
     expect(collectSecrets(cluster)).toEqual([
       { path: expect.stringContaining(field), value: { plain: expect.stringContaining('canary') } },
@@ -124,7 +124,7 @@ describe('secret fields, and changes of fields', () => {
     ([kind, path, value, field, effect]) => {
       const cluster = clusterOf(set(kind, path, value));
       expect(compareDesired(bareCluster(kind), cluster)[0]).toMatchObject({ field, effect });
-      // Released versions have stored overrides under v1beta1's field names, so the stored name must stay that of v1beta1.
+      // Earlier releases recorded fields changed by a command under their v1beta1 names, so the stored name must stay the v1beta1 one.
       expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
     },
   );

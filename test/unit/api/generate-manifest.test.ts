@@ -13,7 +13,7 @@ const DEMO: GenerateOptions = {
 };
 
 describe('generateManifest', () => {
-  test('generates manifests in the form that clusterctl prints', async () => {
+  test('generated manifests have the form that clusterctl prints', async () => {
     await expect(generateManifest(DEMO)).toMatchFileSnapshot('../../golden/api/generated.yaml');
     const older = generateManifest({ ...DEMO, apiVersion: 'v1beta1' });
     await expect(older).toMatchFileSnapshot('../../golden/api/generated-v1beta1.yaml');
@@ -29,13 +29,13 @@ describe('generateManifest', () => {
     expect(parseGood(generateManifest({ ...options, apiVersion: 'v1beta1' }))).toEqual({ cluster, warnings });
   });
 
-  test('puts all objects into the requested namespace', () => {
+  test('a generated manifest has all objects in the requested namespace', () => {
     const { cluster, warnings } = parseGood(generateManifest({ ...DEMO, namespace: 'team-a' }));
     expect(cluster.namespace).toBe('team-a');
     expect(warnings).toEqual([]);
   });
 
-  test('for any valid options, the manifest describes the requested cluster', () => {
+  test('for any valid options, the generated manifest describes the requested cluster', () => {
     const anyOptions = record({
       name: stringMatching(/^[a-z]([a-z0-9-]{0,40}[a-z0-9])?$/),
       kubernetesVersion: stringMatching(/^v1\.(3[0-9])\.([0-9]|1[0-9])(-rc\.[0-9])?$/),
@@ -93,7 +93,7 @@ describe('generating a manifest refuses invalid options', () => {
     ['three control planes on hosts without an endpoint', { infrastructure: 'ssh' }, 'spec.controlPlaneEndpoint: Required value'],
     ['an invalid endpoint', { infrastructure: 'ssh', controlPlaneEndpoint: { host: 'localhost' } }, 'spec.controlPlaneEndpoint.host'],
     ['an endpoint for a Docker cluster', { controlPlaneEndpoint: { host: '192.0.2.10' } }, 'spec.controlPlaneEndpoint: Forbidden'],
-  ])('%s', ([, options, path]) => {
+  ])('generating a manifest refuses %s', ([, options, path]) => {
     expect(refusalOf(options).message).toContain(path);
   });
 
@@ -106,7 +106,7 @@ describe('generating a manifest refuses invalid options', () => {
       { namespace: 'Team', controlPlaneMachineCount: 2, workerMachineCount: 1001 },
       ['metadata.namespace: Invalid value: "Team"', 'spec.replicas: Invalid value: 2', 'spec.replicas: Invalid value: 1001'],
     ],
-  ])('with exactly one error for each invalid option, given %s', ([, options, expected]) => {
+  ])('generating a manifest gives exactly one error for each invalid option, given %s', ([, options, expected]) => {
     expect(refusalOf(options).problems.map(describeProblem)).toEqual(expected.map((text) => expect.stringContaining(text)));
   });
 });

@@ -52,7 +52,7 @@ describe('hosts of an SSHHostPool', () => {
     ]);
   });
 
-  test("the pool's power commands get the name and address of each host", () => {
+  test("an SSHHostPool's power commands get the name and address of each host", () => {
     const power = { on: ['bmc', '-H', '{name}-bmc', 'on'], status: ['bmc', '{address}'] };
     const hosts = [
       { name: 'a', address: '192.0.2.11' },
@@ -63,7 +63,7 @@ describe('hosts of an SSHHostPool', () => {
     expect(second?.power).toEqual({ on: ['virsh', 'start', 'b'] });
   });
 
-  test('refuses a power command without a program', () => {
+  test('an SSHHostPool refuses a power command without a program', () => {
     expect(refusalsOf(write(pool([{ address: 'a' }], { power: { on: [] } })))).toEqual([expect.stringContaining('spec.power.on')]);
   });
 
@@ -71,11 +71,11 @@ describe('hosts of an SSHHostPool', () => {
     ['a key file', `${HOST_KEY} root@node-1`],
     ['ssh-keyscan', `192.0.2.11 ${HOST_KEY}`],
     ['known_hosts', `[192.0.2.11]:2222 ${HOST_KEY}\n`],
-  ])('accepts a host key in the format of %s', ([, hostKey]) => {
+  ])('an SSHHostPool accepts a host key in the format of %s', ([, hostKey]) => {
     expect(hostsOf(write(pool([{ address: '192.0.2.11', hostKey }])))[0]?.hostKey).toBe(HOST_KEY);
   });
 
-  test('accepts the fingerprint of a host key', () => {
+  test('an SSHHostPool accepts the fingerprint of a host key', () => {
     expect(hostsOf(write(pool([{ address: 'a', hostKeyFingerprint: `${FINGERPRINT}=` }])))[0]?.hostKeyFingerprint).toBe(FINGERPRINT);
   });
 });
@@ -83,20 +83,20 @@ describe('hosts of an SSHHostPool', () => {
 describe('an SSHHostPool in the manifest of a cluster', () => {
   const text = `${writeManifest()}---\n${write(pool([{ address: 'a' }], { sshKeySecretRef: { name: 'all' } }), keySecret('all', KEY))}`;
 
-  test('does not change the cluster', () => {
+  test("an SSHHostPool in a cluster's manifest does not change the cluster", () => {
     const [alone, both] = [parseManifest(writeManifest()), parseManifest(text)];
     expect(alone).toMatchObject({ ok: true });
     expect(both).toEqual({ ...alone, hosts: hostsOf(text) });
     expect(hostsOf(text)).toHaveLength(1);
   });
 
-  test('is refused if its hosts have addresses of the Pod network', () => {
+  test("an SSHHostPool in a cluster's manifest is refused if its hosts have addresses of the Pod network", () => {
     expect(refusalsOf(text.replace('address: a', 'address: 192.168.1.11'))).toEqual([
       expect.stringContaining('192.168.1.11, which machines use, is inside the network of Pods 192.168.0.0/16'),
     ]);
   });
 
-  test('an error in the cluster is reported once, and no hosts are returned', () => {
+  test('in a manifest with an SSHHostPool, an error in the cluster is reported once, and no hosts are returned', () => {
     expect(refusalsOf(text.replace('version: v1.34.4', 'version: "1.34.4"'))).toHaveLength(1);
   });
 });
@@ -194,7 +194,7 @@ describe('the provisioner of an SSHHostPool', () => {
       secret('cloud', { stringData: { token: 'canary' } }),
     );
 
-  test('gets default limits and timeouts, and environment variables from Secrets', () => {
+  test("an SSHHostPool's provisioner gets default limits and timeouts, and environment variables from Secrets", () => {
     const env = [{ name: 'TOKEN', value: 'canary', isSecret: true }];
     const limits = { minMachines: 0, maxMachines: 100, idleTimeoutMs: 600_000, timeoutMs: 600_000 };
     expect(parseHostPools(withProvisioner({ parameters: { disks: [10] } }))).toMatchObject({
@@ -216,7 +216,7 @@ describe('the provisioner of an SSHHostPool', () => {
       { env: [{ ...token, valueFrom: { secretKeyRef: { name: 'cloud', key: 'tokn' } } }] },
       /no such key.*token/s,
     ],
-  ])('is refused with %s', (_what, fields, problem) => {
+  ])("an SSHHostPool's provisioner is refused with %s", (_what, fields, problem) => {
     expect(refusalsOf(withProvisioner(fields))).toEqual([expect.stringMatching(problem)]);
   });
 });

@@ -6,7 +6,7 @@ import { readExample } from './support/edit-manifest.ts';
 const example = readExample('in-memory.yaml');
 
 describe("the simulator's backend inMemory in a manifest", () => {
-  test('reads the startup durations of the example manifest in milliseconds, and leaves out unset ones', () => {
+  test("the simulator's startup durations are read from a manifest in milliseconds, and unset ones are left out", () => {
     const { cluster, warnings } = parseGood(example);
     const { controlPlane, machineDeployments } = cluster;
     expect(controlPlane.infrastructure).toEqual({
@@ -22,7 +22,7 @@ describe("the simulator's backend inMemory in a manifest", () => {
     expect(warnings).toEqual([]);
   });
 
-  test('accepts the backend in v1beta1 as well', () => {
+  test("the simulator's backend inMemory is accepted in v1beta1 as well", () => {
     const infrastructure = example.replaceAll('infrastructure.cluster.x-k8s.io/v1beta2', 'infrastructure.cluster.x-k8s.io/v1beta1');
     expect(parseManifest(infrastructure)).toMatchObject({ ok: true });
   });
@@ -41,7 +41,7 @@ describe("the simulator's backend inMemory in a manifest", () => {
     ['an unknown component', 'vm: #', 'machine: #', 'spec.template.spec.backend.inMemory.machine'],
     ['a Docker machine template in a simulated cluster', 'inMemory: {} # at once', 'docker: {}', 'spec.template.spec.backend.docker'],
     ['simulated machine templates in a Docker cluster', 'inMemory: {} # and', 'docker: {} # and', 'spec.template.spec.backend.inMemory'],
-  ])('refuses %s, and names the field', (_what, from, to, path) => {
+  ])('the inMemory backend refuses %s, and names the field', (_what, from, to, path) => {
     expect(example).toContain(from);
     expect(problemsIn(example.replace(from, to)).map((problem) => problem.path)).toContain(path);
   });

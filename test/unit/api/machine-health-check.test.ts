@@ -10,7 +10,7 @@ const controlPlane: HealthCheckedOwner = { role: 'control-plane', name: 'demo-cp
 const workers: HealthCheckedOwner = { role: 'worker', name: 'demo-md' };
 
 describe('MachineHealthCheck', () => {
-  test('gives the same health check in v1beta1 and v1beta2', () => {
+  test('a MachineHealthCheck has the same effect in v1beta1 and v1beta2', () => {
     const text = writeManifest(
       check('spec.unhealthyConditions', [
         { type: 'Ready', status: 'Unknown', timeout: '5m' },
@@ -66,7 +66,7 @@ describe('MachineHealthCheck', () => {
       },
       [controlPlane],
     ],
-  ])('a selector %s', ([, selector, owners]) => {
+  ])("a MachineHealthCheck's selector %s", ([, selector, owners]) => {
     const labelled = set('MachineDeployment', 'spec.template.metadata.labels', { pool: 'a' });
     expect(clusterOf(labelled, check('spec.selector', selector)).remediation?.healthChecks?.[0]?.owners).toEqual(owners);
   });
@@ -90,11 +90,11 @@ describe('MachineHealthCheck', () => {
       'spec.selector',
       'write matchLabels, such as cluster.x-k8s.io/deployment-name and the name of a MachineDeployment',
     ],
-  ])('refuses a selector %s', ([, selector, path, expected]) => {
+  ])("refuses a MachineHealthCheck's selector %s", ([, selector, path, expected]) => {
     expect(problemsIn(writeManifest(check('spec.selector', selector)))).toMatchObject([{ path, expected }]);
   });
 
-  test('an invalid label of a template causes no second error about the selector', () => {
+  test("an invalid label of a template causes no second error about a MachineHealthCheck's selector", () => {
     const labels = set('MachineDeployment', 'spec.template.metadata.labels', { pool: 'a b' });
     expect(problemsIn(writeManifest(labels, check('spec.selector', { matchLabels: { pool: 'a' } })))).toMatchObject([
       { kind: 'MachineDeployment' },
@@ -106,7 +106,7 @@ describe('MachineHealthCheck', () => {
     expect({ cluster, warnings }).toEqual({ cluster: clusterOf(), warnings: [] });
   });
 
-  test('several health checks may watch the same Machines, in any order', () => {
+  test('several MachineHealthChecks may watch the same Machines, in any order', () => {
     const [first = '', ...rest] = writeManifest(bare('MachineHealthCheck')).split('---\n').toReversed();
     const second = first.replace('demo-check', 'a-check');
     const [one, other] = [
@@ -117,7 +117,7 @@ describe('MachineHealthCheck', () => {
     expect(one?.remediation?.healthChecks?.map(({ name }) => name)).toEqual(['a-check', 'demo-check']);
   });
 
-  test('adding, changing or removing a health check replaces no Machine', () => {
+  test('adding, changing or removing a MachineHealthCheck replaces no Machine', () => {
     const [none, some] = [clusterOf(), clusterOf(bare('MachineHealthCheck'))];
     const other = clusterOf(
       check('spec.unhealthyRange', '[1-3]'),

@@ -47,13 +47,13 @@ describe('the JSON schema accepts valid manifests', () => {
   const examples = listClusterExamples().map((name) => [name, readExample(name)] as const);
   const fixtures = ['shape-development.yaml', 'shape-e2e.yaml', 'shape-e2e-v1beta2.yaml', 'full.yaml', 'full-v1beta2.yaml'];
 
-  test.for([...examples, ...fixtures.map((name) => [name, readFixture(name)] as const)])('%s', ([, text]) => {
+  test.for([...examples, ...fixtures.map((name) => [name, readFixture(name)] as const)])('the JSON schema accepts %s', ([, text]) => {
     expect(findWrong(readValues(text))).toEqual([]);
   });
 
   const fields = [...listFields('honoured'), ...listFields('agrees')];
   test.for(fields.map((field) => [`${field.kind} ${field.path.join('.')}: ${JSON.stringify(field.value)}`, field] as const))(
-    '%s',
+    'the JSON schema accepts the field %s',
     ([, field]) => {
       // fields.test.ts and fields-in-all-versions.test.ts show that these manifests are valid.
       const documents = makeManifest(field);
@@ -61,7 +61,7 @@ describe('the JSON schema accepts valid manifests', () => {
     },
   );
 
-  test('null in an optional field, while a required field may not be null', () => {
+  test('the JSON schema accepts null in an optional field, but not in a required one', () => {
     expect(findWrongWith(readValues(FULL), set('MachineDeployment', 'spec.replicas', null))).toEqual([]);
     expect(findWrongWith(readValues(FULL), set('KubeadmControlPlane', 'spec.version', null))).not.toEqual([]);
   });
@@ -140,20 +140,20 @@ const wrongInRule = (rule: object): readonly string[] =>
   findWrong(makeManifest(set('RemediationPolicy', 'spec.rules', [{ signal: 'Own', ...rule }])));
 
 describe('the JSON schema finds common mistakes', () => {
-  test.for(IN_BOTH)('%s', ([, setting, wrong]) => {
+  test.for(IN_BOTH)('the JSON schema finds this mistake: %s', ([, setting, wrong]) => {
     for (const documents of [OLDER, NEWER]) expect(findWrongWith(documents, setting)).toContainEqual(wrong);
   });
 
-  test.for(OF_THE_OTHER_VERSION)('%s', ([, setting, wrong, documents]) => {
+  test.for(OF_THE_OTHER_VERSION)('the JSON schema finds this mistake: %s', ([, setting, wrong, documents]) => {
     expect(findWrongWith(documents, setting)).toContainEqual(wrong);
   });
 
-  test('a rule of a RemediationPolicy without an action', () => {
+  test('the JSON schema refuses a rule of a RemediationPolicy without an action', () => {
     expect(wrongInRule({})).toContainEqual('spec/rules/0 required {"missingProperty":"action"}');
     expect([wrongInRule({ action: 'restart' }), wrongInRule({ rung: 'restart' })]).toEqual([[], []]);
   });
 
-  test('an unknown kind, and a missing kind', () => {
+  test('the JSON schema refuses an unknown kind, and a missing kind', () => {
     expect(findWrong([{ apiVersion: 'cluster.x-k8s.io/v1beta2', kind: 'MachinePool' }])).toEqual([expect.stringContaining('kind enum')]);
     expect(findWrong([{ apiVersion: 'cluster.x-k8s.io/v1beta2' }])).toEqual([' required {"missingProperty":"kind"}']);
   });

@@ -33,7 +33,7 @@ describe('IPv4 networks', () => {
     '010.0.0.0/8',
     '256.0.0.0/8',
     '::/0',
-  ])('refuses %j as a network', (text) => {
+  ])('refuses %j as an IPv4 network', (text) => {
     expect(parseNetwork(text)).toBeUndefined();
   });
 

@@ -22,14 +22,14 @@ describe('whether a MachineDeployment is a node group of the autoscaler', () => 
     ['with equal minimum and maximum sizes it is a node group', sizes('2', '2'), { minSize: 2, maxSize: 2 }],
     ['with a maximum size of 0 it is no node group', sizes('0', '0'), undefined],
     ['with a minimum above the maximum it is no node group', sizes('4', '3'), undefined],
-  ])('%s', (_what, annotations, group) => {
+  ])('whether the autoscaler scales a MachineDeployment: %s', (_what, annotations, group) => {
     const { group: found } = readNodeGroup(annotations);
     expect(found && { minSize: found.minSize, maxSize: found.maxSize }).toEqual(group);
   });
 });
 
 describe('autoscaler annotations that describe the Nodes of a node group', () => {
-  test('reads capacity, labels, taints, volume limits and options', () => {
+  test("the autoscaler annotations give a node group's capacity, labels, taints, volume limits and options", () => {
     const annotations = {
       ...sizes('0', '5'),
       ...capacity({
@@ -99,14 +99,14 @@ describe('an autoscaler annotation without the required number, quantity or dura
     [`${option}scaledownunreadytime`, 'soon', 'write a duration such as "10m"'],
     [`${option}maxnodeprovisiontime`, '15 min', 'write a duration such as "10m"'],
     [`${option}maxnodestartuptime`, '-1m', 'write a duration such as "10m"'],
-  ])('is refused in a manifest: %s: "%s"', (annotation, value, expected) => {
+  ])('a malformed autoscaler annotation is refused in a manifest: %s: "%s"', (annotation, value, expected) => {
     const annotations = { ...sizes('0', '3'), [annotation]: value };
     const problems = problemsIn(writeManifest(set('MachineDeployment', 'metadata.annotations', annotations)));
     expect(problems).toMatchObject([{ path: expect.stringContaining(annotation), expected }]);
   });
 
   test.each([sizes('3x', '5'), sizes('1', '5x')])(
-    'turns autoscaling off for a MachineDeployment that an older release has already stored: %j',
+    'a malformed annotation turns autoscaling off for a MachineDeployment that an older release has stored: %j',
     (annotations) => {
       expect(readNodeGroup(annotations).group).toBeUndefined();
     },

@@ -213,17 +213,17 @@ describe('an OpenStack manifest is refused', () => {
       { pool: { hosts: [] } },
       /provisioner: is missing/,
     ],
-  ])('%s', ([, changes, advice]) => {
+  ])('an OpenStack manifest is refused %s', ([, changes, advice]) => {
     expect(adviceOf(manifest(changes)).join('\n')).toMatch(advice);
   });
 
-  test('with a broken clouds.yaml, which no message quotes', () => {
+  test('an OpenStack manifest with a broken clouds.yaml is refused, and no message quotes that file', () => {
     const problems = problemsOf(manifest({ secret: { 'clouds.yaml': 'clouds: {password: "hunter2' } }));
     expect(problems).toEqual([expect.stringContaining('is not a clouds.yaml')]);
     expect(problems.join('')).not.toContain('hunter2');
   });
 
-  test('with templates of another infrastructure', () => {
+  test('an OpenStack manifest with templates of another infrastructure is refused', () => {
     const mixed = example.replaceAll('OpenStackMachineTemplate', 'SSHMachineTemplate').replaceAll(/^ +(flavor|image):.*\n/gm, '');
     expect(adviceOf(mixed).join('\n')).toContain('use an OpenStackCluster together with OpenStackMachineTemplates');
   });

@@ -43,11 +43,11 @@ test.for<readonly [string, (key: string) => string]>([
   ['with a comment', (key) => key.replace('\n\n', '\nComment: Lab: packages\nVersion: GnuPG v2\n\n')],
   ['without its checksum', (key) => key.replace(/^=.*\n/m, '')],
   ['after a text that describes it', (key) => `The key of the lab:\n\n${key}`],
-])('a signing key %s is read as the same key', ([, spell]) => {
+])("a package repository's signing key %s is read as the same key", ([, spell]) => {
   expect(readSigningKey(spell(KEY))).toBe(KEY.trim());
 });
 
-test("capital letters in a repository's host name make no difference", () => {
+test("the host name in a package repository's address is converted to lower case", () => {
   expect(read({ uri: 'HTTP://Mirror.Lab.Example/debian' })).toEqual({ uri });
 });
 

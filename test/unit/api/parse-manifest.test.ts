@@ -10,13 +10,13 @@ const OBJECTS = readValues(FULL);
 const { cluster: WHOLE } = parseGood(FULL);
 
 describe('a manifest that sets every field', () => {
-  test('gives the cluster that it describes, without warnings', async () => {
+  test('a manifest that sets every field gives the cluster that it describes, without warnings', async () => {
     const { cluster, warnings } = parseGood(FULL);
     await expect(`${JSON.stringify(cluster, undefined, 2)}\n`).toMatchFileSnapshot('../../golden/api/full-cluster.json');
     expect(warnings).toEqual([]);
   });
 
-  test('gives the same cluster in any order of its documents', () => {
+  test('a manifest gives the same cluster in any order of its documents', () => {
     const documents = FULL.split('---\n');
     const reversed = documents.toReversed().join('\n---\n');
     expect(parseGood(reversed).cluster).toEqual(WHOLE);
@@ -39,11 +39,11 @@ describe('a manifest that sets every field', () => {
         items: OBJECTS.map(({ kind, apiVersion, ...item }) => ({ kind: `${String(kind)}List`, apiVersion, items: [item] })),
       }),
     ],
-  ])('gives the same cluster with %s', ([, text = '']) => {
+  ])('a manifest gives the same cluster with %s', ([, text = '']) => {
     expect(parseGood(text).cluster).toEqual(WHOLE);
   });
 
-  test('lists MachineDeployments sorted by name', () => {
+  test('a parsed manifest lists MachineDeployments sorted by name', () => {
     const documents = FULL.split('---\n');
     const deployment = documents.find((text) => text.includes('kind: MachineDeployment\n')) ?? '';
     const more = ['zeta', 'alpha'].map((name) => deployment.replace('name: full-md\n', `name: ${name}\n`));
@@ -70,7 +70,7 @@ describe('manifest fields that are left out', () => {
     } satisfies DesiredCluster['network']);
   });
 
-  test.for(['replicas: 3', 'replicas: 4'])('writing null in the line %j has the same effect as omitting the line', (find) => {
+  test.for(['replicas: 3', 'replicas: 4'])('writing null in the manifest line %j has the same effect as omitting the line', (find) => {
     const [absent, asNull] = [FULL.replace(`  ${find}\n`, ''), FULL.replace(find, 'replicas: null')];
     expect(parseGood(asNull).cluster).toEqual(parseGood(absent).cluster);
   });
@@ -102,7 +102,7 @@ describe('errors of a whole manifest', () => {
     });
   });
 
-  test('reports all errors at once, in the order of the file', async () => {
+  test('all errors of a manifest are reported at once, in the order of the file', async () => {
     const text = FULL.replace('name: full\n', 'name: Full_1\n')
       .replace('10.201.0.0/20', '10.200.3.0/29')
       .replace('replicas: 3', 'replicas: 2')
@@ -118,14 +118,14 @@ describe('errors of a whole manifest', () => {
     await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('../../golden/api/many-problems.txt');
   });
 
-  test('reports at most 200 errors', () => {
+  test('at most 200 errors of a manifest are reported', () => {
     const labels = Array.from({ length: 1000 }, (_, index) => `    -${index}: a`).join('\n');
     const problems = problemsIn(FULL.replace('    example.com/team: a', labels));
     expect(problems).toHaveLength(200);
     expect(problems.at(-1)).toMatchObject({ message: '801 more problems are not listed', path: '' });
   });
 
-  test('removes control characters from messages', () => {
+  test('control characters are removed from messages about a manifest', () => {
     const evil = String.raw`"\e[2J\u202eevil\n\x9b0m"`;
     const text = FULL.replaceAll('namespace: team-a', `namespace: ${evil}`)
       .replace('name: full-infra\n  namespace', `name: ${evil}\n  namespace`)
@@ -136,7 +136,7 @@ describe('errors of a whole manifest', () => {
     expect(lines.filter((line) => /[^\u0020-\u007e…]/.test(line))).toEqual([]);
   });
 
-  test('a broken document does not hide errors in the others', () => {
+  test("a broken YAML document does not hide errors in a manifest's other documents", () => {
     const text = FULL.replace('replicas: 3', 'replicas: 2').replace(
       'kind: DockerCluster\nmetadata:\n',
       'kind: DockerCluster\nmetadata: [\n',

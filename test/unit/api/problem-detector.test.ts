@@ -36,7 +36,7 @@ describe('node-problem-detector in a RemediationPolicy', () => {
     ['is on, without extra monitors, if nodeProblemDetector is {}', {}, { monitors: [] }],
     ['accepts a monitor that reads a log', { monitors: [log] }, { monitors: [log] }],
     ['accepts a monitor that runs a program', { monitors: [program] }, { monitors: [program] }],
-  ])('%s', ([, written, expected]) => {
+  ])('node-problem-detector %s', ([, written, expected]) => {
     expect(parseGood(policy(written)).cluster.remediation?.problemDetector).toEqual(expected);
   });
 
@@ -85,7 +85,7 @@ describe('node-problem-detector in a RemediationPolicy', () => {
       'source',
       'write lowercase letters, digits, "-" and ".", such as "disk-monitor"',
     ],
-  ])('%s is refused', ([, monitor, path, expected]) => {
+  ])('for node-problem-detector, %s is refused', ([, monitor, path, expected]) => {
     expect(problemsIn(policy({ monitors: [monitor] }))).toMatchObject([{ path: `spec.nodeProblemDetector.monitors[0].${path}`, expected }]);
   });
 });

@@ -34,7 +34,7 @@ const certificates = (purpose: string, [certificate, key]: Pair, rest: object = 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 describe('certificates that the user provides', () => {
-  test('accepts any of the four key pairs as Secrets, and treats them as secrets', () => {
+  test("a manifest may provide any of the cluster's four key pairs as Secrets, and they are treated as secrets", () => {
     const { cluster, warnings } = parseGood(
       writeWith([
         certificates('ca', pairOf(ca)),
@@ -56,7 +56,7 @@ describe('certificates that the user provides', () => {
     );
   });
 
-  test('warns of certificates that expire within a year', async () => {
+  test('provided certificates that expire within a year cause a warning', async () => {
     const ending = await createCertificateAuthority({ commonName: 'mine', now, validityDays: 100 });
     const { warnings } = parseGood(writeWith([certificates('ca', pairOf(ending))]));
     expect(warnings).toEqual([
@@ -66,7 +66,7 @@ describe('certificates that the user provides', () => {
     ]);
   });
 
-  test('accepts RSA keys, other curves and intermediate certificates with their chain', async () => {
+  test('provided certificates may have RSA keys or other curves, or be intermediate certificates with their chain', async () => {
     const { privateKey, publicKey } = rsa(2048);
     const p384 = generateKeyPairSync('ec', { namedCurve: 'secp384r1' });
     const curve: Pair = [

@@ -66,7 +66,7 @@ describe('references between documents', () => {
     ]);
   });
 
-  test('refuses a duplicate document and a second Cluster', () => {
+  test('a manifest with a duplicate document or a second Cluster is refused', () => {
     const [cluster = '', infrastructure = ''] = FULL.split('---\n');
     const second = cluster.replace('name: full\n', 'name: other\n');
     expect(findingsOf(`${FULL}---\n${infrastructure}---\n${second}`)).toEqual([
@@ -75,7 +75,7 @@ describe('references between documents', () => {
     ]);
   });
 
-  test('the objects of a second Cluster cause no further errors', () => {
+  test('the objects of a second Cluster in a manifest cause no further errors', () => {
     const [cluster = '', , , , deployment = ''] = FULL.split('---\n');
     const other = [cluster.replace('name: full\n', 'name: other\n'), deployment.replace('name: full-md\n', 'name: more-md\n')].join(
       '---\n',
@@ -85,7 +85,7 @@ describe('references between documents', () => {
     ]);
   });
 
-  test('a second control plane is refused as an unused document', () => {
+  test('a second control plane in a manifest is refused as an unused document', () => {
     const controlPlane = FULL.split('---\n')[2]?.replace('name: full-cp\n', 'name: more-cp\n') ?? '';
     expect(findingsOf(`${FULL}---\n${controlPlane}`)).toEqual([
       [9, 'metadata.name', 'Unused document', '"more-cp"', 'refer to it, or remove the document'],

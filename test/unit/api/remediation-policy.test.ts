@@ -24,11 +24,11 @@ describe('RemediationPolicy', () => {
     ['alert/Disk is slow', 'breakfix', 'alert/Disk is slow'],
     ['NodeGood=True', 'restart', 'NodeGood=True'],
     ['example.com/GpuLost', 'breakfix', 'example.com/GpuLost=True'],
-  ])('reads a rule for the signal %s', ([written, action, signal]) => {
+  ])('a RemediationPolicy reads a rule for the signal %s', ([written, action, signal]) => {
     expect(withRule({ signal: written, action })).toEqual([{ signal, rung: action, afterSeconds: 0 }]);
   });
 
-  test('reads the delay and the taint of a rule', () => {
+  test('a RemediationPolicy reads the delay and the taint of a rule', () => {
     const taint = { key: 'example.com/disk', effect: 'NoSchedule' };
     expect(withRule({ signal: 'DiskPressure', action: 'breakfix', after: '1m30s', taint: { ...taint, value: '' } })).toEqual([
       { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: 90, taint },
@@ -36,14 +36,14 @@ describe('RemediationPolicy', () => {
   });
 
   test.for(['restart', 'reprovision', 'breakfix', 'ignore'])(
-    'accepts the older field name "rung" in place of "action", with the value %j',
+    'a RemediationPolicy accepts the older field name "rung" in place of "action", with the value %j',
     (action) => {
       expect(withRule({ signal: 'Own', rung: action, after: '1m' })).toEqual(withRule({ signal: 'Own', action, after: '1m' }));
       expect(withRule({ signal: 'Own', rung: action, action: null })).toEqual(withRule({ signal: 'Own', action }));
     },
   );
 
-  test('the order of rules makes no difference', () => {
+  test("the order of a RemediationPolicy's rules makes no difference", () => {
     const rules = [
       { signal: 'B', action: 'restart' },
       { signal: 'A', action: 'restart' },
@@ -99,7 +99,7 @@ describe('RemediationPolicy', () => {
       'taint.key',
       'use a domain of your own, such as "example.com/disk"',
     ],
-  ])('%s is refused', ([, wrong, field, expected]) => {
+  ])('in a RemediationPolicy, %s is refused', ([, wrong, field, expected]) => {
     expect(problemsIn(policy({ rules: [wrong] }))).toMatchObject([{ path: `spec.rules[0].${field}`, expected }]);
   });
 
@@ -129,11 +129,11 @@ describe('RemediationPolicy', () => {
     ],
     ['a value of remediation that is neither on nor off', { remediation: 'half' }, 'spec.remediation', 'use "on" or "off"'],
     ['the name of another cluster', { clusterName: 'other' }, 'spec.clusterName', 'use "demo"'],
-  ])('%s is refused', ([, spec, path, expected]) => {
+  ])('in a RemediationPolicy, %s is refused', ([, spec, path, expected]) => {
     expect(problemsIn(policy(spec))).toMatchObject([{ path, expected }]);
   });
 
-  test('adding, changing or removing a policy replaces no Machine, and the plan lists its changed rules', () => {
+  test('adding, changing or removing a RemediationPolicy replaces no Machine, and the plan lists its changed rules', () => {
     const changed = withPolicy({
       remediation: 'off',
       rules: [

@@ -8,11 +8,10 @@ const named = (kind: string, name: string) => ({ kind, name });
 const annotated = (value: string) => set('Cluster', 'metadata.annotations', { 'slipway.dev/network-addon': value });
 
 const open = configMap('open', { a: NAMESPACE });
-/** A ClusterResourceSet that delivers the ConfigMap `open`. */
 const extras = (rest: Fields = {}) => resourceSet('extras', [named('ConfigMap', 'open')], rest);
 
 describe('a ClusterResourceSet in a manifest', () => {
-  test('applies its ConfigMaps and Secrets in the listed order, and the texts in each sorted by key', () => {
+  test('a ClusterResourceSet applies its ConfigMaps and Secrets in the listed order, and the texts in each sorted by key', () => {
     const base64 = Buffer.from(NAMESPACE.replace('extra', 'encoded')).toString('base64');
     const { cluster, warnings } = parseGood(
       writeWith([
@@ -67,7 +66,7 @@ describe('a ClusterResourceSet in a manifest', () => {
       { matchLabels: { addons: 'all' }, matchExpressions: [{ key: 'addons', operator: 'DoesNotExist' }] },
       false,
     ],
-  ])('%s', ([, clusterSelector, isSelected]) => {
+  ])('a ClusterResourceSet %s', ([, clusterSelector, isSelected]) => {
     const manifest = writeWith([extras({ clusterSelector }), open]);
     const { cluster, warnings } = parseGood(manifest);
     expect(cluster.resourceSets?.map(({ name }) => name)).toEqual(isSelected ? ['extras'] : undefined);
@@ -76,7 +75,7 @@ describe('a ClusterResourceSet in a manifest', () => {
     );
   });
 
-  test('accepts the strategy Reconcile', () => {
+  test('a ClusterResourceSet accepts the strategy Reconcile', () => {
     const text = writeWith([extras({ strategy: 'Reconcile' }), open]);
     expect(parseGood(text).cluster.resourceSets).toMatchObject([{ strategy: 'Reconcile' }]);
   });
@@ -91,7 +90,7 @@ describe('whether Slipway installs its own network add-on beside a ClusterResour
     ['it does if no object of the set is a network add-on', `${NAMESPACE}---\n${multus}`, undefined, false],
     ["it does if the Cluster's annotation asks for Slipway's add-on", NETWORK, 'slipway', false],
     ["it does not if the Cluster's annotation says that an add-on is provided", NAMESPACE, 'provided', true],
-  ])('%s', ([, delivered, annotation, isProvided]) => {
+  ])('whether Slipway installs its network add-on beside a ClusterResourceSet: %s', ([, delivered, annotation, isProvided]) => {
     const documents = [resourceSet('net', [named('ConfigMap', 'net')]), configMap('net', { a: delivered })];
     const { cluster } = parseGood(writeWith(documents, ...(annotation === undefined ? [] : [annotated(annotation)])));
     expect(cluster.networkAddon).toBe(isProvided ? 'provided' : undefined);
@@ -171,7 +170,7 @@ describe('a mistake in a ClusterResourceSet or its resources is refused', () => 
       [extras(), { ...open, data: { 'canary passphrase': 'x', a: NAMESPACE } }],
       /data: Invalid value: \(hidden\): a key is not valid/,
     ],
-  ])('%s', ([, documents, expected]) => {
+  ])('a ClusterResourceSet with this mistake is refused: %s', ([, documents, expected]) => {
     const problems = problemsOf(writeWith(documents));
     expect(problems).toContainEqual(expect.stringMatching(expected));
     expect(problems.join('\n')).not.toContain('canary');

@@ -19,7 +19,7 @@ const warningsOf = (text: string): readonly string[] => {
 };
 
 describe('rollout settings of a control plane', () => {
-  test('are read in both API versions, with times in epoch milliseconds', () => {
+  test("a control plane's rollout settings are read in both API versions, with times in epoch milliseconds", () => {
     const text = writeManifest(
       ofControlPlane('replicas', 3),
       ofControlPlane(SURGE, 0),
@@ -37,7 +37,7 @@ describe('rollout settings of a control plane', () => {
     ['refused with 1 replica', 1, false],
     ['accepted with 3 replicas', 3, true],
     ['accepted with 5 replicas', 5, true],
-  ])('maxSurge 0 is %s', ([, replicas, isGood]) => {
+  ])("a control plane's maxSurge 0 is %s", ([, replicas, isGood]) => {
     const text = writeManifest(ofControlPlane('replicas', replicas), ofControlPlane(SURGE, 0));
     const advice =
       'a control plane of 1 would lose its majority when the first machine is removed; use 1, or set spec.replicas to 3 or more';
@@ -65,7 +65,7 @@ describe('rollout settings of a control plane', () => {
 });
 
 describe('rollout settings of workers', () => {
-  test('reads the settings of workers in both API versions', () => {
+  test('the rollout settings of workers are read in both API versions', () => {
     const settings = [
       ofWorkers(`${STRATEGY}.maxSurge`, '025%'),
       ofWorkers(`${STRATEGY}.maxUnavailable`, 2),
@@ -83,7 +83,7 @@ describe('rollout settings of workers', () => {
     expect(parseGood(toV1Beta2(writeManifest(...settings))).cluster.machineDeployments[0]).toMatchObject(expected);
   });
 
-  test('warns of maxSurge and maxUnavailable with OnDelete, and ignores them', () => {
+  test('maxSurge and maxUnavailable are ignored with a warning if the strategy is OnDelete', () => {
     const text = writeManifest(ofWorkers('strategy', { type: 'OnDelete', rollingUpdate: { maxSurge: 0, maxUnavailable: '50%' } }));
     const advice = 'with OnDelete a machine is replaced only when you delete it; leave it out';
     expect(warningsOf(text)).toEqual([`spec.${STRATEGY}.maxSurge: ${advice}`, `spec.${STRATEGY}.maxUnavailable: ${advice}`]);
@@ -149,7 +149,7 @@ describe('parseDateTime', () => {
     ['refuses', '2026-03-09T09:00:00', undefined],
     ['refuses', '2026-03-09', undefined],
     ['refuses', '', undefined],
-  ])('%s the time %j', ([, text, time]) => {
+  ])('parseDateTime %s the time %j', ([, text, time]) => {
     expect(parseDateTime(text)).toBe(time);
   });
 });
@@ -165,13 +165,13 @@ describe('approval gates', () => {
     [' after-canary , control-plane,', ['control-plane', 'after-canary']],
     ['control-plane,control-plane', ['control-plane']],
     ['', []],
-  ])("reads the Cluster's annotation value %j as the gates %j", ([value, gates]) => {
+  ])("the Cluster's annotation value %j is read as the approval gates %j", ([value, gates]) => {
     const { cluster, warnings } = parseGood(annotate('Cluster', GATES, value));
     expect(approvalGates(cluster.metadata)).toEqual(gates);
     expect(warnings).toEqual([]);
   });
 
-  test('refuses an unknown gate', () => {
+  test('a manifest with an unknown approval gate is refused', () => {
     expect(adviceOf(annotate('Cluster', GATES, 'control-plane,canary'))).toEqual([
       `metadata.annotations[${GATES}]: there is no gate "canary"; use "control-plane" and "after-canary", separated by a comma`,
     ]);
@@ -196,7 +196,7 @@ const effectsOfJoin = (value: unknown) => compareDesired(clusterOf(), joiningWit
 const control = (field: string) => `KubeadmControlPlane/demo-cp.spec.${field}`;
 
 describe('a change of rollout settings', () => {
-  test("replaces no Machine, and is shown with the manifest's field names and formats", () => {
+  test("a change of rollout settings replaces no Machine, and is shown with the manifest's field names and formats", () => {
     expect(
       change(
         ofControlPlane('rolloutAfter', '2026-03-09T10:00:00+01:00'),

@@ -32,7 +32,7 @@ const save = (object: unknown): unknown => {
 };
 const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', metadata: { resourceVersion: '' }, items: objects.map(save) }, null, 4);
 
-test('accepts the output of "kubectl get -o json", with one warning for the whole file', () => {
+test('the output of "kubectl get -o json" is accepted as a manifest, with one warning for the whole file', () => {
   const { cluster, warnings } = parseGood(list);
   expect(cluster).toEqual(parseGood(FULL).cluster);
   // The warning omits the annotation's value, because the last applied configuration may be that of a Secret.
@@ -59,7 +59,7 @@ test.each([
   ['infrastructure.cluster.x-k8s.io/v1beta1', 'DockerMachine', 'Machine'],
   ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachine', 'Machine'],
   ['addons.cluster.x-k8s.io/v1beta1', 'ClusterResourceSetBinding', 'ClusterResourceSet'],
-])('ignores %s %s with a warning, because a %s has created it', (apiVersion, kind, owner) => {
+])('the saved %s %s is ignored with a warning, because a %s has created it', (apiVersion, kind, owner) => {
   const { cluster, warnings } = parseGood(listWith(made(apiVersion, kind, owner)));
   expect(cluster).toEqual(parseGood(FULL).cluster);
   expect(warnings).toEqual([

@@ -88,8 +88,8 @@ test.each(['', 'x', CANARY, Buffer.alloc(31).toString('base64url'), Buffer.alloc
   },
 );
 
-test('refuses the all-zero public key, with which anybody could open the box', () => {
-  // With this point of order 1, every private key gives the same shared secret.
+test('sealing refuses the all-zero public key, with which anybody could decrypt the result', () => {
+  // The all-zero X25519 public key gives the same shared secret with every private key.
   expect(() => seal(Buffer.alloc(32).toString('base64url'), CANARY, 'place')).toThrow(SealedBoxError);
 });
 
@@ -98,7 +98,7 @@ test('unsealing refuses an invalid private key', () => {
   expect(refusal(() => unseal(CANARY, sealed, 'place'))).toBeInstanceOf(SealedBoxError);
 });
 
-test('the public key can be derived from the private key', () => {
+test('the public key for sealed boxes can be derived from the private key', () => {
   expect(sealingPublicKey(keys.privateKey)).toBe(keys.publicKey);
   expect(Buffer.from(keys.publicKey, 'base64url')).toHaveLength(32);
 });

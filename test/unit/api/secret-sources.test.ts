@@ -18,12 +18,12 @@ describe('an entry of "files" in a kubeadm configuration', () => {
     ["takes its content from a Secret's data", { data: { k: base64('text') } }],
     ["takes compressed content from a Secret's data", { data: { k: base64(gzipSync('text')) } }, 'gzip'],
     ['takes content that is base64-encoded twice', { data: { k: base64(base64('text')) } }, 'base64'],
-  ])('%s', ([, data, encoding]) => {
+  ])('a file in a kubeadm configuration %s', ([, data, encoding]) => {
     const { cluster } = parseGood(writeWith([secret('mine', data)], file({ contentFrom: from('k'), encoding })));
     expect(cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: 'text' } }]);
   });
 
-  test('takes binary content', () => {
+  test('a file in a kubeadm configuration takes binary content', () => {
     const { cluster } = parseGood(writeWith([secret('mine', { data: { k: base64(bytes) } })], file({ contentFrom: from('k') })));
     expect(cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: base64(bytes) }, binary: true }]);
   });
@@ -31,7 +31,7 @@ describe('an entry of "files" in a kubeadm configuration', () => {
   test.for<readonly [string, object]>([
     ['gzip+base64', { encoding: 'gzip+base64', content: base64(gzipSync('text')) }],
     ['base64 over several lines', { encoding: 'base64', content: 'dGV4\ndA==\n' }],
-  ])('decodes a file encoded as %s', ([, content]) => {
+  ])('a file in a kubeadm configuration is decoded from %s', ([, content]) => {
     expect(parseGood(writeWith([], file(content))).cluster.controlPlane.bootstrap.files).toMatchObject([{ content: { plain: 'text' } }]);
   });
 });
@@ -84,7 +84,7 @@ describe('secret sources that are refused', () => {
       file({ encoding: 'gzip+base64', content: base64(gzipSync(Buffer.alloc(6 * 1024 * 1024))) }),
       /is not encoded as gzip\+base64/,
     ],
-  ])('%s', ([, documents, setting, expected]) => {
+  ])("a manifest's secret source is refused for %s", ([, documents, setting, expected]) => {
     const problems = problemsOf(writeWith(documents, setting));
     expect(problems).toContainEqual(expect.stringMatching(expected));
     expect(problems.join('\n')).not.toContain('canary');

@@ -14,11 +14,11 @@ const SECRETS: readonly (readonly [path: string, plain: string])[] = [
 ];
 
 describe('secrets of a cluster', () => {
-  test('collectSecrets returns each secret with its place', () => {
+  test('collectSecrets returns each secret with its field path', () => {
     expect(collectSecrets(cluster)).toEqual(SECRETS.map(([path, plain]) => ({ path, value: { plain } })));
   });
 
-  test('no secret is outside the fields that mapSecrets converts', () => {
+  test("a cluster's specification has secrets only in the fields that mapSecrets converts", () => {
     const json = JSON.stringify(mapSecrets(cluster, () => ({ ref: 'r' })));
     expect(json).not.toContain('"plain"');
     for (const [, plain] of SECRETS) expect(json).not.toContain(JSON.stringify(plain).slice(1, -1));

@@ -13,13 +13,13 @@ const port = (value: number) => set('Cluster', 'spec.clusterNetwork.apiServerPor
 const controlPlaneEndpoint = { host: '192.0.2.10' };
 const shared = { controlPlaneEndpoint, loadBalancer: { hosts: ['node-1', 'node-2'], virtualRouterID: 51 } };
 
-/** An SSHCluster without an endpoint. */
+/** An SSHCluster without a controlPlaneEndpoint. */
 const alone = cluster({});
 
 const read = (...settings: readonly Setting[]) => clusterOf(bare('SSHCluster'), ...settings);
 
 describe('SSHCluster', () => {
-  test('without settings, a cluster may use any hosts', () => {
+  test('an SSHCluster without settings may use any hosts', () => {
     const { controlPlane, machineDeployments, endpoint } = read(alone);
     expect([controlPlane, ...machineDeployments].map(({ infrastructure }) => infrastructure)).toEqual([
       { ssh: {}, extraMounts: [] },
@@ -32,7 +32,7 @@ describe('SSHCluster', () => {
   test.for<readonly [string, Setting]>([
     ['a controlPlaneEndpoint with an empty host and port 0', cluster({ controlPlaneEndpoint: { host: '', port: 0 } })],
     ['an empty hostSelector', machines({ hostSelector: { matchLabels: {}, matchExpressions: [] } })],
-  ])('%s has the same effect as omitting the field', ([, setting]) => {
+  ])('in an SSHCluster, %s has the same effect as omitting the field', ([, setting]) => {
     expect(read(alone, setting)).toEqual(read(alone));
   });
 
@@ -54,7 +54,7 @@ describe('SSHCluster', () => {
       [cluster({ controlPlaneEndpoint: { ...controlPlaneEndpoint, port: 443 } }), port(7443)],
       { host: '192.0.2.10', port: 443 },
     ],
-  ])('reads an endpoint with %s', ([, settings, endpoint]) => {
+  ])("an SSHCluster's endpoint is read with %s", ([, settings, endpoint]) => {
     expect(read(...settings).endpoint).toEqual(endpoint);
   });
 
@@ -70,7 +70,7 @@ describe('SSHCluster', () => {
     expect(endpoint?.loadBalancer).toEqual({ hosts: ['b', 'a'], virtualRouterID: expected });
   });
 
-  test('accepts an endpoint in an object that an API server has saved', () => {
+  test('an SSHCluster that was exported from an API server may have an endpoint', () => {
     const saved = set('SSHCluster', 'metadata.uid', '5d0c6d0e');
     expect(read(cluster(shared), saved).endpoint).toEqual(read(cluster(shared)).endpoint);
   });
@@ -131,7 +131,7 @@ describe('a manifest that mixes Docker and SSH kinds is refused', () => {
   test.for([
     ['SSH', 'Docker', 'Docker containers, but SSHCluster demo-infra is for machines that are hosts over SSH'],
     ['Docker', 'SSH', 'hosts over SSH, but DockerCluster demo-infra is for machines that are Docker containers'],
-  ] as const)('%s objects with a cluster of %s machines', ([from, to, said]) => {
+  ] as const)('a manifest is refused if it has %s objects with a cluster of %s machines', ([from, to, said]) => {
     expect(mix(from, to)).toEqual([
       expect.stringContaining(`its machines are ${said}; use an SSHCluster together with SSHMachineTemplates`),
     ]);
@@ -164,7 +164,7 @@ describe('the effect of a change to a cluster of SSH hosts', () => {
         ['SSHMachineTemplate(MachineDeployment/demo-md).spec.template.spec.hostSelector', 'rollout'],
       ],
     ],
-  ])('%s', ([, before, after, expected]) => {
+  ])('when a cluster of SSH hosts is changed, %s', ([, before, after, expected]) => {
     expect(effects(before, after)).toEqual(expected);
   });
 

@@ -39,7 +39,7 @@ describe('a manifest with a known but unsupported kind is refused with advice on
     ['v1', 'Clusterr', 'did you mean Cluster?'],
     ['ipam.cluster.x-k8s.io/v1beta1', 'IPAddress', `use one of ${KIND_NAMES.join(', ')}`],
     ['cluster.x-k8s.io/v1beta1', 'MachineDeploymet', 'did you mean MachineDeployment?'],
-  ])('%s %s', ([apiVersion = '', kind = '', expected = '']) => {
+  ])('the unsupported kind %s %s is refused with advice on what to use instead', ([apiVersion = '', kind = '', expected = '']) => {
     const text = `${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: more\n`;
     expect(problemsIn(text)).toEqual([
       {
@@ -71,7 +71,7 @@ metadata: {name: quick-start-worker}
 spec: {template: {spec: {}}}
 `;
 
-  test('refuses the topology, without errors about references that it replaces', () => {
+  test('a Cluster with a ClusterClass topology is refused, without errors about the references that the topology replaces', () => {
     expect(problemsIn(TOPOLOGY)).toMatchObject([
       { path: 'spec.topology', line: 5, expected: expect.stringContaining('"slipway generate cluster NAME"') },
     ]);
@@ -93,7 +93,7 @@ describe('the configuration file of another tool is refused as a manifest', () =
     ['kubeadm.k8s.io/v1beta4', 'ClusterConfiguration', 'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane'],
     ['kubelet.config.k8s.io/v1beta1', 'KubeletConfiguration', 'write its fields as kubeletExtraArgs, below nodeRegistration'],
     ['kustomize.config.k8s.io/v1beta1', 'Kustomization', 'use what it builds: "kubectl kustomize FOLDER" prints that'],
-  ])('%s %s', ([apiVersion = '', kind = '', expected = '']) => {
+  ])("another tool's configuration file (%s %s) is refused as a manifest", ([apiVersion = '', kind = '', expected = '']) => {
     expect(problemsIn(`${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\n`)).toMatchObject([
       { document: 9, path: 'apiVersion', value: `"${apiVersion}"`, message: 'configures another tool', expected },
     ]);
@@ -119,7 +119,7 @@ describe('refuses an unsupported apiVersion', () => {
     ['clusters.x-k8s.io/v1beta1', 'is not the API group of Cluster'],
     ['infrastructure.cluster.x-k8s.io/v1beta2', 'is not the API group of Cluster'],
     ['v1beta2', 'is not the API group of Cluster'],
-  ])('%s', ([apiVersion = '', message = '']) => {
+  ])('a manifest with the unsupported apiVersion %s is refused', ([apiVersion = '', message = '']) => {
     const text = FULL.replace('apiVersion: cluster.x-k8s.io/v1beta1\nkind: Cluster\n', `apiVersion: ${apiVersion}\nkind: Cluster\n`);
     const place = { document: 1, path: 'apiVersion', line: 2, column: 13 };
     expect(problemsIn(text)).toMatchObject([
@@ -127,7 +127,7 @@ describe('refuses an unsupported apiVersion', () => {
     ]);
   });
 
-  test('a missing kind or apiVersion is refused too, with the allowed values', () => {
+  test('a document without kind or apiVersion is refused, and the error lists the allowed values', () => {
     expect(problemsIn(FULL.replace('kind: Cluster\n', ''))).toMatchObject([
       { path: 'kind', line: 2, reason: 'Required value', expected: `use one of ${KIND_NAMES.join(', ')}` },
     ]);

@@ -7,7 +7,7 @@ import { asDevKind, writeV1Beta2 } from './support/to-v1beta2.ts';
 import { isFull } from '../../how-many.ts';
 
 describe('a manifest in v1beta2', () => {
-  test('gives the same cluster as its counterpart in v1beta1', () => {
+  test('a manifest in v1beta2 gives the same cluster as its counterpart in v1beta1', () => {
     expect(parseGood(FULL_V1BETA2)).toEqual(parseGood(FULL));
     const newer = parseGood(readFixture('shape-e2e-v1beta2.yaml'));
     const older = parseGood(readFixture('shape-e2e.yaml'));
@@ -15,7 +15,7 @@ describe('a manifest in v1beta2', () => {
     expect(newer.warnings).toHaveLength(older.warnings.length);
   });
 
-  test('may contain documents of v1beta1, in any mixture', () => {
+  test('a manifest in v1beta2 may contain documents of v1beta1, in any mixture', () => {
     const [older = [], newer = []] = [FULL, FULL_V1BETA2].map((text) => text.split('---\n'));
     const all = Array.from({ length: 2 ** older.length }, (_, mixture) => older.map((_document, index) => (mixture >> index) % 2 === 1));
     expect(all).toHaveLength(256);
@@ -31,7 +31,7 @@ describe('a manifest in v1beta2', () => {
     }
   });
 
-  test('a v1beta1 reference may name another version of its object', () => {
+  test('a v1beta1 reference may name another API version than its target has', () => {
     const text = FULL.replace(
       'apiVersion: infrastructure.cluster.x-k8s.io/v1beta1\n    kind: DockerCluster',
       'apiVersion: infrastructure.cluster.x-k8s.io/v1beta2\n    kind: DockerCluster',
@@ -40,7 +40,7 @@ describe('a manifest in v1beta2', () => {
     expect(parseGood(text)).toEqual(parseGood(FULL));
   });
 
-  test('passes a repeated flag several times, in the order of the list', () => {
+  test('a flag that a v1beta2 extraArgs list repeats is passed several times, in the order of the list', () => {
     const issuers = ['https://new.example', 'https://old.example'].map((value) => ({ name: 'service-account-issuer', value }));
     const value = [issuers[0], { name: 'v', value: '2' }, issuers[1]];
     const text = writeV1Beta2(set('KubeadmControlPlane', 'spec.kubeadmConfigSpec.clusterConfiguration.apiServer.extraArgs', value));
@@ -50,7 +50,7 @@ describe('a manifest in v1beta2', () => {
     });
   });
 
-  test('a warning about an argument names its entry in the list', () => {
+  test('a warning about an argument names its entry in the v1beta2 extraArgs list', () => {
     const field = 'spec.template.spec.joinConfiguration.nodeRegistration.kubeletExtraArgs';
     const value = [
       { name: 'cgroup-driver', value: 'systemd' },
@@ -63,7 +63,7 @@ describe('a manifest in v1beta2', () => {
     ]);
   });
 
-  test('errors have the field names and lines of the v1beta2 text', async () => {
+  test("errors in a v1beta2 manifest have that manifest's field names and line numbers", async () => {
     const spoilt = FULL_V1BETA2.replace('apiGroup: controlplane.cluster.x-k8s.io', 'apiVersion: controlplane.cluster.x-k8s.io/v1beta2')
       .replace('name: full-cp-machine\n', 'name: full-cp-machin\n')
       .replace('replicas: 3\n', 'replicas: 2\n  rolloutStrategy:\n    type: RollingUpdate\n')
@@ -89,12 +89,12 @@ describe('kubeadm timeouts in v1beta2', () => {
     'discovery',
   ];
 
-  test.for(FIELDS)('reads the timeout %s', (field) => {
+  test.for(FIELDS)('reads the kubeadm timeout %s in v1beta2', (field) => {
     expect(parseGood(withTimeLimit('initConfiguration', field, 77)).cluster.controlPlane.init?.timeouts).toEqual({ [field]: 77 });
     expect(parseGood(withTimeLimit('joinConfiguration', field, 77)).cluster.controlPlane.join?.timeouts).toEqual({ [field]: 77 });
   });
 
-  test.for(FIELDS)('refuses the timeout %s unless it is a whole number of seconds', (field) => {
+  test.for(FIELDS)('refuses the kubeadm timeout %s unless it is a whole number of seconds', (field) => {
     for (const value of ['4m', -1, 0.5]) {
       const path = `spec.kubeadmConfigSpec.joinConfiguration.timeouts.${field}Seconds`;
       expect(problemsIn(withTimeLimit('joinConfiguration', field, value))).toMatchObject([{ path, reason: 'Invalid value' }]);
@@ -108,7 +108,7 @@ const writeDev = (...settings: readonly Setting[]): string =>
 describe('DevCluster and DevMachineTemplate', () => {
   const DEV = writeDev();
 
-  test('give the same cluster as DockerCluster and DockerMachineTemplate', () => {
+  test('DevCluster and DevMachineTemplate give the same cluster as DockerCluster and DockerMachineTemplate', () => {
     expect(parseGood(DEV)).toEqual(parseGood(writeManifest()));
   });
 
@@ -117,7 +117,7 @@ describe('DevCluster and DevMachineTemplate', () => {
     ['DevCluster', 'spec.backend', {}],
     ['DevMachineTemplate', 'spec.template.spec.backend', null],
     ['DevMachineTemplate', 'spec.template.spec.backend', { docker: null }],
-  ] as const)('default to Docker containers if a %s has %s set to %j', ([kind, field, value]) => {
+  ] as const)('Dev kinds default to Docker containers if a %s has %s set to %j', ([kind, field, value]) => {
     expect(parseGood(writeDev(set(kind, field, value)))).toEqual(parseGood(DEV));
   });
 
@@ -134,7 +134,7 @@ describe('DevCluster and DevMachineTemplate', () => {
     },
   );
 
-  test('may be used beside Docker kinds with the same names', () => {
+  test('DevCluster and DevMachineTemplate may be used beside Docker kinds with the same names', () => {
     const machine = set('DockerMachineTemplate', 'spec.template.spec.customImage', 'example.com/node:1');
     const dev = DEV.split('---\n').find((document) => document.includes('\nkind: DevMachineTemplate\n')) ?? '';
     const text = `${writeManifest(machine).replace('kind: DockerMachineTemplate\n      name', 'kind: DevMachineTemplate\n      name')}---\n${dev}`;
@@ -146,7 +146,7 @@ describe('DevCluster and DevMachineTemplate', () => {
   test.for([
     ['DevCluster', 'spec.backend', { docker: {}, inMemory: {} }, 'inMemory', 'leave out docker or inMemory'],
     ['DevMachineTemplate', 'spec.template.spec.backend', { dokcer: {} }, 'dokcer', 'did you mean docker?'],
-  ] as const)('%s with %s %j is refused', ([kind, backend, value, field, expected]) => {
+  ] as const)('a %s with %s set to %j is refused', ([kind, backend, value, field, expected]) => {
     expect(problemsIn(writeDev(set(kind, backend, value)))).toContainEqual(
       expect.objectContaining({ path: `${backend}.${field}`, expected }),
     );

@@ -27,7 +27,7 @@ describe('parseDuration', () => {
     ['refuses', '5d', undefined],
     ['refuses', '5 parsecs', undefined],
     ['refuses', '1h30', undefined],
-  ] as const)('%s the duration %j', ([, text, expected]) => {
+  ] as const)('parseDuration %s the duration %j', ([, text, expected]) => {
     expect(parseDuration(text)).toBe(expected);
   });
 });
@@ -42,7 +42,7 @@ describe('checking the name of a container image', () => {
     `a@sha256:${'0'.repeat(64)}`,
     `a:b@sha256:${'0'.repeat(64)}`,
     'Registry.example.com:5000/a',
-  ])('accepts the image %s', (image) => {
+  ])('accepts the container image %s', (image) => {
     expect(checkImage(image)).toBeUndefined();
   });
 
@@ -62,7 +62,7 @@ describe('checking the name of a container image', () => {
     'kindest/node',
     'docker.io/kindest/node:v1.34.0',
     'x'.repeat(300),
-  ])('refuses the image %j', (image) => {
+  ])('refuses the container image %j', (image) => {
     expect(checkImage(image)).toBeDefined();
   });
 });
@@ -82,7 +82,7 @@ describe('labels', () => {
     ['refuses', '-a', false],
     ['refuses', '', false],
     ['refuses', 'ä', false],
-  ] as const)('%s the label key %j', ([, key, isGood]) => {
+  ] as const)('a manifest %s the label key %j', ([, key, isGood]) => {
     expect(isQualifiedName(key)).toBe(isGood);
   });
 
@@ -102,7 +102,7 @@ describe('labels', () => {
     ['refuses', 'a=b,', false],
     ['refuses', 'a=b c', false],
     ['refuses', '', false],
-  ] as const)("%s %j as the kubelet's --node-labels", ([, list, isTaken]) => {
+  ] as const)("a manifest %s %j as the kubelet's --node-labels", ([, list, isTaken]) => {
     expect(checkNodeLabels(list) === undefined).toBe(isTaken);
   });
 
@@ -138,7 +138,7 @@ test.for([
   ['refuses', 'api_1', false],
   ['refuses', 'api:6443', false],
   ['refuses', '', false],
-] as const)('%s %j as an entry of certSANs', ([, name, isGood]) => {
+] as const)('a manifest %s %j as an entry of certSANs', ([, name, isGood]) => {
   expect(checkCertSAN(name) === undefined).toBe(isGood);
 });
 

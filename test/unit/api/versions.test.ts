@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkSkew, compareVersions, parseVersion } from '../../../api/validation/versions.ts';
 
-/** Versions from old to new. */
 const IN_ORDER = [
   'v1.9.10',
   'v1.33.0-alpha.1',
@@ -45,7 +44,7 @@ describe('Kubernetes versions', () => {
     'v99999.0.0',
     'latest',
     '',
-  ])('refuses %j as a version', (text) => {
+  ])('refuses %j as a Kubernetes version', (text) => {
     expect(parseVersion(text)).toBeUndefined();
   });
 

@@ -56,7 +56,7 @@ describe('values that have no effect or are unwise cause a warning', () => {
       'audit-webhook: https://me:pw@example.com',
       /audit-webhook: Insecure: \(hidden\): looks like a secret/,
     ],
-  ] as const)('warns of %s', ([, find, replace, expected]) => {
+  ] as const)('a manifest gets a warning for %s', ([, find, replace, expected]) => {
     expect(warningsOf(find, replace)).toEqual([expect.stringMatching(expected)]);
   });
 
@@ -68,13 +68,13 @@ describe('values that have no effect or are unwise cause a warning', () => {
   });
 
   test.for(['service-account-max-token-expiration: 24h', 'token-auth-file: /etc/tokens.csv', 'authentication-token-webhook: "true"'])(
-    'does not warn of a time, path or switch whose name sounds like a secret: %s',
+    'an argument whose name only sounds like a secret causes no warning: %s',
     (argument) => {
       expect(warningsOf('audit-log-maxage: "7"', argument)).toEqual([]);
     },
   );
 
-  test('does not warn of the cluster-name label', () => {
+  test('the label cluster.x-k8s.io/cluster-name in a manifest causes no warning', () => {
     expect(warningsOf(INFRA, `${INFRA}  labels: {cluster.x-k8s.io/cluster-name: full}\n`)).toEqual([]);
   });
 });

@@ -20,7 +20,7 @@ describe("limits of a manifest's size", () => {
     ]);
   });
 
-  test('the size limit counts bytes, not characters', () => {
+  test('the size limit of a manifest counts bytes, not characters', () => {
     expect(findingsOf(`# ${'ü'.repeat(1_100_000)}`)).toEqual([[1, 1, 1, 'Too long', 'the manifest is larger than 2 MiB']]);
   });
 
@@ -35,7 +35,7 @@ describe("limits of a manifest's size", () => {
     ]);
   });
 
-  test('refuses an alias to a value that contains it', () => {
+  test('refuses a YAML alias that refers to a value containing that alias', () => {
     expect(findingsOf('a: &a [*a]\n')).toEqual([[1, 1, expect.any(Number), 'Too long', 'the YAML is nested too deeply']]);
   });
 
@@ -45,7 +45,7 @@ describe("limits of a manifest's size", () => {
     ['block lists', '- '.repeat(100_000), 1, 134],
     ['closed flow lists', `${'['.repeat(5000)}${']'.repeat(5000)}`, 1, 68],
     ['block maps', Array.from({ length: 1000 }, (_, index) => `${' '.repeat(index)}a:`).join('\n'), 67, 68],
-  ] as const)('stops reading at the deepest allowed level of nested %s', ([, text, line, column]) => {
+  ] as const)('the YAML parser stops reading at the deepest allowed level of nested %s', ([, text, line, column]) => {
     expect(findingsOf(text)).toEqual([[1, line, column, 'Too long', 'the YAML is nested too deeply']]);
   });
 
@@ -53,23 +53,23 @@ describe("limits of a manifest's size", () => {
     ['YAML documents', '---\n', 2002, 1, 'the manifest has more than 2000 documents'],
     ['values', '-\n', 100_001, 1, 'the manifest holds more than 50000 values, aliases expanded'],
     ['directives', '%a\n', 5, 1, 'a % directive is not understood'],
-  ] as const)('stops reading at the limit if the manifest has too many %s', ([, text, line, column, message]) => {
+  ] as const)('the YAML parser stops reading at the limit if the manifest has too many %s', ([, text, line, column, message]) => {
     expect(findingsOf(text.repeat(300_000))).toEqual([[1, line, column, expect.any(String), message]]);
   });
 
-  test('limits the number of YAML comments and punctuation marks as well', () => {
+  test('the number of YAML comments and punctuation marks in a manifest is limited', () => {
     const message = 'the manifest has more than 400000 YAML tokens (names, values, punctuation and comments)';
     expect(findingsOf('#\n'.repeat(300_000))).toEqual([[1, 200_001, 1, 'Too long', message]]);
   });
 
-  test('refuses ten thousand labels', () => {
+  test('a manifest with ten thousand labels is refused', () => {
     const labels = Array.from({ length: 10_000 }, (_, index) => `    example.com/l${index}: a`).join('\n');
     expect(problemsIn(FULL.replace('    example.com/team: a', labels))).toMatchObject([
       { path: 'metadata.labels', reason: 'Too long', message: 'has 10000 entries', expected: 'use at most 128' },
     ]);
   });
 
-  test('refuses files that together are too large, even if each one is small enough', () => {
+  test("a manifest's files are refused if they are too large together, even if each one is small enough", () => {
     const files = Array.from({ length: 150 }, (_, index) => ({ path: `/etc/f${index}`, content: 'x'.repeat(9000) }));
     expect(problemsIn(withFiles(files))).toMatchObject(TOO_LARGE);
   });
@@ -80,7 +80,7 @@ describe("limits of a manifest's size", () => {
   test.for([
     ['compressed files', packed, ''],
     ['two files from the same Secret value', named, secret],
-  ] as const)('refuses %s whose expanded content exceeds the limit', ([, file, more]) => {
+  ] as const)("refuses %s whose expanded content exceeds a manifest's size limit", ([, file, more]) => {
     const files = ['/etc/a', '/etc/b'].map((path) => ({ path, ...file }));
     expect(problemsIn(withFiles(files) + more)).toMatchObject(TOO_LARGE);
   });
@@ -90,7 +90,7 @@ describe("limits of a manifest's size", () => {
 const pool = (path: string) => parseGood(writeManifest(set('MachineDeployment', path, '1_0'))).cluster.machineDeployments[0];
 
 describe('YAML as kubectl reads it', () => {
-  test('reads leading zeros as octal, keys as text, and a List whose items are null', () => {
+  test('the YAML parser reads leading zeros as octal, keys as text, and a List with null items as empty', () => {
     const { documents } = readDocuments('{a: 010, b: "010", 8080: web, true: c}\n---\n{kind: List, items: null}');
     expect(documents.map(({ value }) => value)).toEqual([{ a: 8, b: '010', 8080: 'web', true: 'c' }]);
   });
@@ -121,7 +121,7 @@ describe('YAML as kubectl reads it', () => {
     expect(read.warnings.map(({ message }) => message)).toEqual(warnings);
   });
 
-  test('a repeated key is a warning of the manifest, at the line of the value that counts', () => {
+  test('a repeated YAML key causes a warning at the line of the value that is used', () => {
     const { cluster, warnings } = parseGood(FULL.replace('  replicas: 3\n', '  replicas: 2\n  replicas: 5\n'));
     const line = FULL.split('\n').indexOf('  replicas: 3') + 2;
     expect(cluster.controlPlane.replicas).toBe(5);
@@ -189,11 +189,11 @@ describe('invalid YAML', () => {
     ['a:\n\tb: c', [[1, 2, 1, 'Syntax error', 'a tab is used for indentation']]],
     ['- a\n- b', [[1, 1, 1, 'Syntax error', 'the document is a list, which kubectl does not read either']]],
     ['text', [[1, 1, 1, 'Syntax error', 'the document is not a map of fields']]],
-  ])('the text %j is refused with its line, column and reason', ([text, expected]) => {
+  ])('the invalid YAML %j is refused with its line, column and reason', ([text, expected]) => {
     expect(findingsOf(String(text))).toEqual(expected);
   });
 
-  test('merge keys add fields that a map does not have itself, and the first merged map wins', () => {
+  test('YAML merge keys add fields that a map does not have itself, and the first merged map wins', () => {
     const text = 'x: &x {a: 1, b: 1}\ny: &y {b: 2, c: 2}\nz:\n  <<: [*x, *y]\n  a: 3\nw: {<<: *x}\n"<<": d\n';
     const [document] = readDocuments(text).documents;
     expect(document?.value).toEqual({ x: { a: 1, b: 1 }, y: { b: 2, c: 2 }, z: { a: 3, b: 1, c: 2 }, w: { a: 1, b: 1 }, '<<': 'd' });
@@ -212,12 +212,12 @@ describe('invalid YAML', () => {
     ]);
   });
 
-  test('reports only the first syntax error of a document', () => {
+  test('only the first syntax error of a YAML document is reported', () => {
     const text = FULL.replace('  replicas: 3\n', '\treplicas: 3\n');
     expect(findingsOf(text)).toEqual([[3, expect.any(Number), 1, 'Syntax error', 'a tab is used for indentation']]);
   });
 
-  test('reads and counts the documents before and after a broken one', () => {
+  test('the YAML documents before and after a broken one are still read and counted', () => {
     const read = readDocuments('a: 1\n---\nb: [\n---\n# nothing\n---\nc: 3\n');
     expect(read.documents.map(({ number, value }) => [number, value])).toEqual([
       [1, { a: 1 }],
@@ -226,16 +226,16 @@ describe('invalid YAML', () => {
     expect(new Set(read.problems.map(({ document }) => document))).toEqual(new Set([2]));
   });
 
-  test('accepts joined files that each begin with a byte order mark', () => {
+  test('a manifest may consist of concatenated files that each begin with a byte order mark', () => {
     const joined = FULL.split('---\n').join('---\n\uFEFF');
     expect(parseGood(`\uFEFF${joined}`)).toEqual(parseGood(FULL));
   });
 
-  test('accepts carriage returns as line ends', () => {
+  test('a manifest may have carriage returns as line ends', () => {
     expect(parseGood(`# a comment\n${FULL}`.replaceAll('\n', '\r'))).toEqual(parseGood(FULL));
   });
 
-  test('reads a List as the documents in it, and reports errors at their lines', () => {
+  test('a Kubernetes List is read as the documents in it, and errors are reported at their lines', () => {
     const items = FULL.split('---\n').map((document) => `- ${document.trimEnd().replaceAll('\n', '\n  ')}\n`);
     const list = `apiVersion: v1\nkind: List\nitems:\n${items.join('')}`;
     expect(parseGood(list).cluster).toEqual(parseGood(FULL).cluster);
@@ -245,7 +245,7 @@ describe('invalid YAML', () => {
     ]);
   });
 
-  test('accepts names of labels and arguments that have a meaning in JavaScript, and refuses a field called __proto__', () => {
+  test('labels and arguments may have names that are special in JavaScript, but a field called __proto__ is refused', () => {
     const text = FULL.replace('    example.com/team: a', '    constructor: b\n    toString: c');
     expect(parseGood(text).cluster.metadata.labels).toEqual({ constructor: 'b', toString: 'c' });
     expect(problemsIn(text.replace('constructor: b', 'constructor: 1'))).toMatchObject([{ message: 'must be a string' }]);

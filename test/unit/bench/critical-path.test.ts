@@ -3,7 +3,7 @@ import { criticalPath, summarizePath, type Span } from '../../../bench/critical-
 
 type Given = Pick<Span, 'step' | 'phase'> & Partial<Span>;
 
-/** An activity that was scheduled and started at `from` and ended at `to`, unless `given` has other times. */
+/** Returns the time span of an activity that is scheduled and starts at `from`, and ends at `to`. `given` overrides these times. */
 function span(given: Given, from: number, to: number): Span {
   return { scheduledAt: from, startedAt: from, endedAt: to, ...given };
 }
@@ -32,7 +32,7 @@ const create = [
 ] as const;
 
 describe("the benchmark's critical path of a cluster creation", () => {
-  test('leads from the last activity back through those that each one waited for', () => {
+  test("the benchmark's critical path leads from the last activity back through those that each one waited for", () => {
     expect(names(create)).toEqual([
       'allocateCluster',
       'network',
@@ -46,7 +46,7 @@ describe("the benchmark's critical path of a cluster creation", () => {
     ]);
   });
 
-  test('gives the time between activities and before the first one', () => {
+  test("the benchmark's critical path gives the time between activities and before the first one", () => {
     const late = span({ step: 'InstallAddons', phase: 'network add-on', startedAt: 330 }, 320, 400);
     const path = criticalPath([...create.slice(0, 10), late], { startedAt: 0 });
     expect(path.map(({ waitedMs }) => waitedMs)).toEqual([5, 2, 2, 10, 5, 0, 25]);
@@ -55,12 +55,12 @@ describe("the benchmark's critical path of a cluster creation", () => {
     expect(phases.reduce((sum, { ms }) => sum + ms, 0)).toBe(351);
   });
 
-  test('adds up the times of phases with the same name', () => {
+  test('the summary of a critical path adds up the times of phases with the same name', () => {
     const { phases } = summarizePath(criticalPath(create, { startedAt: 0 }));
     expect(phases.filter(({ phase }) => phase === 'kubeadm join: etcd member')).toEqual([{ phase: 'kubeadm join: etcd member', ms: 280 }]);
   });
 
-  test('the summary of an empty path is all zero', () => {
+  test('the summary of an empty critical path is all zero', () => {
     expect(summarizePath(criticalPath([], { startedAt: 0 }))).toEqual({ totalMs: 0, outsideMs: 0, phases: [] });
   });
 });

@@ -33,21 +33,21 @@ const step: Step = {
 };
 
 describe('activities in a workflow history', () => {
-  test('are listed in the order of their scheduling, without those that are still running', () => {
+  test("the benchmark lists a history's finished activities in the order in which they were scheduled", () => {
     expect(activitiesOf(events)).toEqual([
       { id: '1', type: 'ensureNetwork', scheduledAt: 10_500, startedAt: 13_500, endedAt: 15_500 },
       { id: '2', type: 'ensureClusterSecrets', scheduledAt: 10_500, startedAt: 11_500, endedAt: 12_500 },
     ]);
   });
 
-  test('belong to one phase of their step each', () => {
+  test('the benchmark assigns each activity to one phase of its step', () => {
     expect(spansOf(step, activitiesOf(events)).map(({ phase, endedAt }) => [phase, endedAt])).toEqual([
       ['network', 15_500],
       ['certificates and keys', 12_500],
     ]);
   });
 
-  test('cause an error if one spans two phases, because its time could not be assigned', () => {
+  test('the benchmark fails if an activity spans two phases, because its time could not be assigned', () => {
     expect(() => spansOf(step, activitiesOf(events).slice(1))).toThrow('cluster/c/infrastructure: 1 activities in 2 phases');
   });
 });

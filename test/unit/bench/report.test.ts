@@ -22,7 +22,7 @@ const results: CreateResults = {
   idleTasksPerMinute: 0.5,
 };
 
-test('each number in the benchmark report is the median of its own values', () => {
+test('the benchmark report takes the median of each number separately', () => {
   expect(mediansOf(small)).toEqual({ byHand: 21, slipway: 19, removal: 1.9, ratio: 19 / 21, outside: 900 / 29_000 });
 });
 

@@ -11,7 +11,7 @@ import { scratchOfFile } from '../../scratch.ts';
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
 const folders = ['api', 'domain', 'workflows', 'activities', 'simulator', 'workers', 'cli'];
 
-/** File, its forbidden import, and the rule that must report it. */
+/** Each row has a source file, an import that is forbidden there, and the rule that must report it. */
 const wrong: readonly (readonly [string, string, string])[] = [
   ['api/sees-domain.ts', '../domain/machine.ts', 'api-stands-alone'],
   ['api/makes-keys.ts', 'node:crypto', 'api-knows-few-builtins'],
@@ -88,7 +88,7 @@ test('the lint rule reports a workflow that imports more than types from an acti
   writeFileSync(join(tree, 'activities', activity), 'export const create = () => 1;\nexport type It = 1;\n');
   writeFileSync(join(tree, 'workflows', 'effect.ts'), `import { create } from '../activities/${activity}';\nexport const it = create();\n`);
   writeFileSync(join(tree, 'workflows', 'type.ts'), `import type { It } from '../activities/${activity}';\nexport const it: It = 1;\n`);
-  // The folders in the lint configuration are relative to its file.
+  // oxlint resolves folders relative to its configuration file, so the sample tree needs its own copy.
   copyFileSync(join(checkout, '.oxlintrc.json'), join(tree, '.oxlintrc.json'));
   const lint = (file: string) => spawnSync(bin('oxlint'), [file], { cwd: tree, encoding: 'utf8' });
   expect(lint('workflows/effect.ts')).toMatchObject({ status: 1, stdout: expect.stringContaining('no-restricted-imports') });

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { runCheck } from '../../run-check.mjs';
 import { scratchOfFile } from '../../scratch.ts';
 
-/** Shows how `npm test` judges the programs that it runs. */
+/** Tests how the runner behind `npm test` decides whether a program that it started has passed. */
 
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
 const root = scratchOfFile();
@@ -24,23 +24,23 @@ describe('a check that the test runner starts', () => {
     ['exit 0', { passed: 1, failed: 0, note: '' }],
     ['exit 3', { passed: 0, failed: 1, note: 'exit code 3' }],
     ['kill -9 $$', { passed: 0, failed: 1, note: 'ended by SIGKILL' }],
-  ])('reports the outcome of the script "%s"', async (script, expected) => {
+  ])('the test runner reports the outcome of the script "%s"', async (script, expected) => {
     expect(await runCheck(shell(script), limits())).toMatchObject(expected);
   });
 
-  test('that fails shows the beginning of its output', async () => {
+  test("the test runner shows the beginning of a failed check's output", async () => {
     expect(await runCheck(shell('echo; echo one; echo two >&2; exit 1'), limits())).toMatchObject({
       failures: expect.arrayContaining(['one', 'two']),
     });
   });
 
-  test("whose program does not exist fails with the program's name", async () => {
+  test("a test runner's check whose program does not exist fails with the program's name", async () => {
     const result = await runCheck({ name: 'it', command: ['no-such-program'] }, limits());
     expect(result).toMatchObject({ failed: 1, note: expect.stringContaining('no-such-program') });
   });
 
-  test('that prints nothing for too long is stopped with all its processes', async () => {
-    // The pipe ends only when the last process that holds it open has ended.
+  test("a test runner's check that prints nothing for too long is stopped with all its processes", async () => {
+    // The named pipe ends only when every process that holds it open has exited, which shows that child processes were stopped too.
     const pipe = join(root, 'pipe');
     execFileSync('mkfifo', [pipe]);
     const held = createReadStream(pipe).resume();
@@ -50,7 +50,7 @@ describe('a check that the test runner starts', () => {
     await released;
   });
 
-  test('does not run and fails if no time is left', async () => {
+  test("a test runner's check fails without running if no time is left", async () => {
     const result = await runCheck(shell(`touch ${join(root, 'ran')}`), limits({ deadline: Date.now() - 1 }));
     expect(result).toMatchObject({ passed: 0, failed: 1, note: 'not run: the time for all checks was used up' });
     expect(existsSync(join(root, 'ran'))).toBe(false);
@@ -80,13 +80,13 @@ function testRun(first: Readonly<Record<string, readonly string[]>>, second: Rea
 }
 
 describe("the test runner's repetition of a test file that has failed", () => {
-  test('counts the result of the second run, and names the repeated file in the totals', async () => {
+  test('the test runner repeats a failed file, counts the second result, and names the file in the totals', async () => {
     const { check, ran } = testRun({ 'a.ts': ['passed', 'passed'], 'b.ts': ['passed', 'failed'] }, { 'b.ts': ['passed', 'passed'] });
     expect(await runCheck(check, limits())).toMatchObject({ passed: 4, failed: 0, note: 'repeated: b.ts (passed then)' });
     expect(ran()).toBe('\nb.ts\n');
   });
 
-  test('does not run a file a third time', async () => {
+  test('the test runner does not run a failed file a third time', async () => {
     const { check, ran } = testRun({ 'a.ts': ['passed'], 'b.ts': ['failed'] }, { 'b.ts': ['failed'] });
     expect(await runCheck(check, limits())).toMatchObject({ passed: 1, failed: 1, note: 'exit code 1, repeated: b.ts (failed again)' });
     expect(ran()).toBe('\nb.ts\n');
@@ -95,13 +95,13 @@ describe("the test runner's repetition of a test file that has failed", () => {
   test.each([
     ['does not happen in a check that has repetitions turned off', { repeats: false }, ['b.ts']],
     ['does not happen if many files fail', {}, ['b.ts', 'c.ts', 'd.ts', 'e.ts']],
-  ])('%s', async (_, more, failing) => {
+  ])('the repetition of a failed test file %s', async (_, more, failing) => {
     const { check, ran } = testRun({ 'a.ts': ['passed'], ...Object.fromEntries(failing.map((file) => [file, ['failed']])) });
     expect(await runCheck({ ...check, ...more }, limits())).toMatchObject({ passed: 1, failed: failing.length, note: 'exit code 1' });
     expect(ran()).toBe('\n');
   });
 
-  test('keeps the first result if the second run reports nothing', async () => {
+  test("the test runner keeps a file's first result if its second run reports nothing", async () => {
     const { check } = testRun({ 'a.ts': ['passed'], 'b.ts': ['failed'] }, {});
     expect(await runCheck(check, limits())).toMatchObject({ passed: 1, failed: 1 });
   });

@@ -24,11 +24,11 @@ describe('formatAge', () => {
     [3 * day + 4 * hour, '3d4h'],
     [300 * day, '300d'],
     [800 * day, '2y70d'],
-  ])('prints an age of %d ms as %j, as kubectl does', (milliseconds, text) => {
+  ])('formatAge prints an age of %d ms as %j, as kubectl does', (milliseconds, text) => {
     expect(formatAge(milliseconds)).toBe(text);
   });
 
-  it('needs at most seven columns for any age below a century', () => {
+  it('formatAge needs at most seven columns for any age below a century', () => {
     assert(
       property(nat({ max: 99 * 365 * day }), (age) => {
         expect(formatAge(age).length).toBeLessThanOrEqual(7);
@@ -47,7 +47,7 @@ describe('formatDuration', () => {
     [125 * second, '2m05s'],
     [3_599_600, '1h00m'],
     [62 * minute, '1h02m'],
-  ])('prints %d ms as %j', (milliseconds, text) => {
+  ])('formatDuration prints %d ms as %j', (milliseconds, text) => {
     expect(formatDuration(milliseconds)).toBe(text);
   });
 });
@@ -57,11 +57,11 @@ describe('parseDuration', () => {
     ['90s', 90 * second],
     ['10m', 10 * minute],
     ['1h30m', 90 * minute],
-  ])('converts %s to milliseconds', (text, milliseconds) => {
+  ])('parseDuration converts %s to milliseconds', (text, milliseconds) => {
     expect(parseDuration(text)).toBe(milliseconds);
   });
 
-  test.each(['', '0s', '10', '-5s', '5 parsecs', '1.5h', '1d', '9999999h', 's', '10m '])('refuses "%s"', (text) => {
+  test.each(['', '0s', '10', '-5s', '5 parsecs', '1.5h', '1d', '9999999h', 's', '10m '])('parseDuration refuses "%s"', (text) => {
     expect(parseDuration(text)).toBeUndefined();
   });
 });

@@ -32,7 +32,7 @@ describe('slipway backup schedule', () => {
     ['--resume resumes the schedule', { resume: true }, { kind: 'pause', paused: false }],
     ['--trigger requests a backup now', { trigger: true }, { kind: 'trigger' }],
     ['--remove removes the schedule', { remove: true }, { kind: 'remove' }],
-  ])('%s', ([, flags, change]) => {
+  ])('"slipway backup schedule": %s', ([, flags, change]) => {
     expect(readChange({ ...flags, output: 'table' })).toEqual(change);
   });
 
@@ -43,46 +43,46 @@ describe('slipway backup schedule', () => {
     ['an unknown time zone', { timeZone: 'Berlin' }, '--time-zone "Berlin" is not the name of a time zone'],
     ['giving a time zone twice', { cron: 'TZ=UTC @daily', timeZone: 'UTC' }, 'both --cron and --time-zone name a time zone'],
     ['a maximum age of one second', { maxAge: 1000 }, '--max-age must be at least a minute'],
-  ])('%s is refused', ([, flags, message]) => {
+  ])('in "slipway backup schedule", %s is refused', ([, flags, message]) => {
     expect(() => readChange({ ...flags, output: 'table' })).toThrow(
       expect.objectContaining({ name: 'UsageError', message: expect.stringContaining(message) }),
     );
   });
 
-  test('flags that are not given keep the current setting, and a new schedule has the defaults', () => {
+  test('"slipway backup schedule" keeps settings whose flags are not given, and a new schedule has the defaults', () => {
     const daily = { ...schedule, cron: '0 3 * * *', maxAgeMs: 26 * 3_600_000, catchupWindowMs: 24 * 3_600_000 };
     expect(completeSchedule({ cron: '0 3 * * *' }, {})).toEqual(daily);
     const kept = { schedule: { ...schedule, cron: '0 3 * * *', paused: true }, actor: 'ada@laptop', at: 1 } as const;
     expect(completeSchedule({ maxAgeMs: 60_000 }, { backupSchedule: kept })).toEqual({ ...kept.schedule, maxAgeMs: 60_000 });
   });
 
-  test('a new schedule updates the default maxAge and catch-up window, but keeps a maxAge that the user has set', () => {
+  test('a new backup schedule updates the default maxAge and catch-up window, but keeps a maxAge that the user has set', () => {
     const keptAs = (maxAgeMs: number) => ({ backupSchedule: { schedule: { ...schedule, maxAgeMs }, actor: 'ada@laptop', at: 1 } });
     const hourly = { ...schedule, cron: '0 * * * *', catchupWindowMs: 3_600_000 };
     expect(completeSchedule({ cron: '0 * * * *' }, keptAs(schedule.maxAgeMs))).toEqual({ ...hourly, maxAgeMs: 80 * 60_000 });
     expect(completeSchedule({ cron: '0 * * * *' }, keptAs(7_200_000))).toEqual({ ...hourly, maxAgeMs: 7_200_000 });
   });
 
-  test('keeps the time zone until another one is given', () => {
+  test('a backup schedule keeps its time zone until another one is given', () => {
     const kept = { backupSchedule: { schedule: { ...schedule, timeZone: 'Europe/Berlin' }, actor: 'ada@laptop', at: 1 } };
     expect(completeSchedule({ keep: schedule.keep }, kept)).toEqual({ ...schedule, timeZone: 'Europe/Berlin' });
     expect(completeSchedule({ timeZone: 'UTC' }, kept)).toEqual(schedule);
   });
 
-  test('--keep accepts any of last, hourly and daily', () => {
+  test('backup schedule --keep accepts any of last, hourly and daily', () => {
     expect(keepArgument('daily=30, last=2')).toEqual({ last: 2, hourly: 24, daily: 30 });
     expect(keepArgument('3')).toEqual({ last: 3, hourly: 0, daily: 0 });
   });
 
   test.each(['', '0', '-3', '1001', '3.5', 'last=0', 'last=-1', 'weekly=3', 'last', 'hourly=9999', 'last=2;daily=1', 'last=1e3'])(
-    '--keep refuses %j',
+    'backup schedule --keep refuses %j',
     (wrong) => {
       expect(() => keepArgument(wrong)).toThrow(/use for example|is a number from/);
     },
   );
 });
 
-test('lists backups with the facts needed to choose one', () => {
+test('the CLI lists backups with the facts needed to choose one', () => {
   const now = Date.UTC(2026, 10, 21, 15);
   const backup = {
     formatVersion: 1,
@@ -112,6 +112,6 @@ test.for<readonly [number, string]>([
   [1000, '1.0 kB'],
   [1_340_000, '1.3 MB'],
   [2_000_000_000_000_000, '2000.0 TB'],
-])('formats %i bytes as %s', ([bytes, text]) => {
+])('the CLI formats %i bytes as %s', ([bytes, text]) => {
   expect(formatBytes(bytes)).toBe(text);
 });

@@ -65,14 +65,14 @@ describe('usage errors', () => {
     [['up', '--port', 'abc'], '"abc" is not a port'],
     [['cancel', 'demo'], '"demo" is not an operation ID'],
     [['logs', 'demo-cp-x', '--unit', '../etc/passwd'], 'is not the name of a systemd unit'],
-  ])('the arguments %j exit with code 2 and an explanation', async (args, message) => {
+  ])('the CLI exits with code 2 and an explanation for the arguments %j', async (args, message) => {
     const { code, stdout, stderr } = await slipway(args);
     expect(stderr).toContain(message);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   });
 });
 
-it('names a SLIPWAY_HOME that cannot be written', async () => {
+it('if SLIPWAY_HOME cannot be written, the error names the folder and suggests another one', async () => {
   const file = join(scratch, 'file');
   writeFileSync(file, '');
   const { code, stderr } = await slipwayIn(join(file, 'home'))(['up']);
@@ -88,7 +88,7 @@ describe('slipway help', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   });
 
-  it('lists every command and every exit code once', async () => {
+  it('slipway help lists every command and every exit code once', async () => {
     const overview = await slipway(['--help']);
     for (const { verb, summary } of verbs) expect(overview.stdout).toMatch(new RegExp(`^ {2}${verb} .*${summary.slice(0, 12)}`, 'm'));
     const codes = await slipway(['help', 'exit-codes']);
@@ -99,7 +99,7 @@ describe('slipway help', () => {
 });
 
 describe('slipway generate', () => {
-  it('prints a valid manifest', async () => {
+  it('slipway generate prints a valid manifest', async () => {
     const counts = ['--control-plane-machine-count', '3', '--worker-machine-count', '2', '--kubernetes-version', 'v1.34.4'];
     const { code, stdout, stderr } = await slipway(['generate', 'cluster', 'demo', ...counts]);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -107,7 +107,7 @@ describe('slipway generate', () => {
     expect(result.ok && [result.cluster.controlPlane.replicas, result.cluster.machineDeployments[0]?.replicas]).toEqual([3, 2]);
   });
 
-  it('prints a manifest for SSH hosts', async () => {
+  it('slipway generate prints a manifest for SSH hosts', async () => {
     const flags = ['--infrastructure', 'ssh', '--control-plane-endpoint', 'api.example.com:8443', '--control-plane-machine-count', '3'];
     const { code, stdout, stderr } = await slipway(['generate', 'cluster', 'demo', ...flags]);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -118,7 +118,7 @@ describe('slipway generate', () => {
     });
   });
 
-  it('prints the built-in remediation rules as a manifest', async () => {
+  it('slipway generate prints the built-in remediation rules as a manifest', async () => {
     const manifest = await slipway(['generate', 'cluster', 'demo', '--target-namespace', 'team-a']);
     const { code, stdout, stderr } = await slipway(['generate', 'remediation-policy', '--cluster', 'demo', '--target-namespace', 'team-a']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
@@ -129,7 +129,7 @@ describe('slipway generate', () => {
     [['--cluster', 'Demo'], '--cluster: must be a DNS-1123 label'],
     [['--cluster', 'demo', '--target-namespace', 'X'], '--target-namespace: '],
     [[], "required option '--cluster <name>' not specified"],
-  ])('refuses the remediation-policy flags %j', async (args, message) => {
+  ])('"generate remediation-policy" refuses the flags %j', async (args, message) => {
     const { code, stdout, stderr } = await slipway(['generate', 'remediation-policy', ...args]);
     expect(stderr).toContain(message);
     expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
@@ -161,7 +161,7 @@ describe('slipway generate', () => {
 describe('slipway apply', () => {
   const broken = 'apiVersion: cluster.x-k8s.io/v1beta1\nkind: Cluster\nmetadata:\n  name: Demo\nspec:\n  paused: 7\n';
 
-  it('shows every error of a manifest from standard input and starts nothing', async () => {
+  it('slipway apply shows every error of a manifest from standard input and starts nothing', async () => {
     const { code, stdout, stderr } = await slipway(['apply', '-f', '-'], { stdin: broken, ...nobody });
     expect(stderr).toContain('stdin:4:');
     expect(stderr).toContain('stdin:6:');
@@ -169,7 +169,7 @@ describe('slipway apply', () => {
     expect({ code, stdout }).toEqual({ code: 10, stdout: '' });
   });
 
-  it('names the file, and never prints a value that may be a secret', async () => {
+  it("errors of slipway apply name the manifest's file, and never show a value that may be a secret", async () => {
     const path = join(scratch, 'secret.yaml');
     writeFileSync(
       path,
@@ -188,13 +188,13 @@ describe('without a Temporal server', () => {
     [['describe', 'cluster', 'demo']],
     [['delete', 'cluster', 'demo', '--yes']],
     [['create', 'cluster', 'demo']],
-  ])("the command %j fails with an error that names the server's address", async (args) => {
+  ])("without a Temporal server, the command %j fails and names the server's address", async (args) => {
     const { code, stdout, stderr } = await slipway(args, nobody);
     expect(stderr).toContain('Temporal at 127.0.0.1:1 does not answer');
     expect({ code, stdout }).toEqual({ code: 20, stdout: '' });
   });
 
-  it('status -o json reports the missing server and exits with 1', async () => {
+  it('without a Temporal server, "status -o json" reports that and exits with 1', async () => {
     const { code, stdout } = await slipway(['status', '-o', 'json'], nobody);
     const status: unknown = JSON.parse(stdout);
     expect(status).toMatchObject({
@@ -227,7 +227,7 @@ describe('the flags -v and -q, before and after the command', () => {
     },
   );
 
-  it('leaves out the causes without --verbose', async () => {
+  it('the CLI leaves out the causes of an error without --verbose', async () => {
     const { stderr } = await slipway(['get', 'clusters'], nobody);
     expect(stderr).not.toMatch(/TemporalUnreachableError|caused by/);
   });
@@ -245,7 +245,7 @@ describe('the flags -v and -q, before and after the command', () => {
     expect(ended).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) });
   });
 
-  it('are not read as flags after --', async () => {
+  it('the CLI does not read -q as its own flag after --', async () => {
     const { stderr } = await slipway(['ssh', 'machine', '--', 'ls', '-q'], nobody);
     expect(stderr).toContain('does not answer');
   });
@@ -258,7 +258,7 @@ describe('colour of the output', () => {
     ['on', { NO_COLOR: '', FORCE_COLOR: '1' }, true],
     ['off', { NO_COLOR: '1', FORCE_COLOR: '1' }, false],
     ['off', { NO_COLOR: '', FORCE_COLOR: '0' }, false],
-  ])('is %s without a terminal and with the variables %j', async (_what, env, coloured) => {
+  ])('coloured output is %s without a terminal and with the variables %j', async (_what, env, coloured) => {
     const { stderr } = await slipway(['get', 'pods'], { env });
     expect(stderr.includes(red)).toBe(coloured);
     expect(stderr).not.toContain('Warning');

@@ -42,27 +42,27 @@ async function ended<T>(delivered: Promise<T>): Promise<T> {
 }
 
 describe("sending a Temporal update to a cluster's workflow", () => {
-  it.each(closing)('after %s, the update is sent again with the same ID', async (_, error) => {
+  it.each(closing)('after %s, the Temporal update is sent again with the same ID', async (_, error) => {
     const { ids, delivered } = deliver([error, error]);
     expect(await ended(delivered)).toEqual({ answer: 'answer' });
     expect(ids).toHaveLength(3);
     expect(new Set(ids).size).toBe(1);
   });
 
-  it.each(closing)('after %s, the update is not repeated if the workflow has ended', async (_, error) => {
+  it.each(closing)('after %s, the Temporal update is not repeated if the workflow has ended', async (_, error) => {
     const { ids, delivered } = deliver([error], { open: false });
     expect(await ended(delivered)).toEqual({ error });
     expect(ids).toHaveLength(1);
   });
 
-  it('stops repeating an update after a limited number of attempts', async () => {
+  it('the CLI stops repeating a Temporal update after a limited number of attempts', async () => {
     const { ids, delivered } = deliver(Array.from({ length: 1_000 }, () => grpc(9)));
     expect(await ended(delivered)).toMatchObject({ error: { message: 'the call failed' } });
     expect(ids.length).toBeGreaterThan(10);
     expect(ids.length).toBeLessThan(40);
   });
 
-  it('does not repeat an update that was refused or could not be sent', async () => {
+  it('the CLI does not repeat a Temporal update that was refused or could not be sent', async () => {
     for (const error of [refused, grpc(14), new TypeError('a mistake of our own')]) {
       const { ids, delivered } = deliver([error]);
       expect(await ended(delivered)).toEqual({ error });
@@ -70,7 +70,7 @@ describe("sending a Temporal update to a cluster's workflow", () => {
     }
   });
 
-  it('repeats an update after a timeout or a full queue as long as workers poll', async () => {
+  it('the CLI repeats a Temporal update after a timeout or a full queue as long as workers poll', async () => {
     expect(await ended(deliver([silent, grpc(8), silent], { ms: 55_000 }).delivered)).toEqual({ answer: 'answer' });
     const without = deliver([silent, silent], { ms: 60_000, worker: false });
     expect(await ended(without.delivered)).toEqual({ error: silent });

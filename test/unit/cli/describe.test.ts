@@ -61,7 +61,7 @@ function withNodeDown(observation: ClusterObservation): ClusterObservation {
 }
 
 describe('the output of slipway describe', () => {
-  it('warns of certificates that expire soon, without needing a flag', () => {
+  it('slipway describe warns of certificates that expire soon, without needing a flag', () => {
     const certificates = [{ kind: 'authority', name: 'kubernetes', endsAt: Date.UTC(2027, 2, 30) }] as const;
     const text = describeText({ ...running, health: { lost: [], expiring: { certificates, since: at(3000) } } }, good, 'none');
     expect(text).toMatch(/CertificatesCurrent +False +ExpireSoon +10m +the certificate authority "kubernetes" expires on 2027-03-30/);
@@ -78,7 +78,7 @@ describe('the output of slipway describe', () => {
     ['describe-held-up', describeText(heldUp, goodObservation(heldUp), 'none')],
     ['describe-held-up-checks', describeText(heldUp, goodObservation(heldUp), 'KubeadmControlPlane/demo-control-plane')],
     ['describe-creating', describeText(creatingState(), goodObservation(creatingState()), 'none')],
-  ])('matches the golden file %s', async (name, text) => {
+  ])('slipway describe matches the golden file %s', async (name, text) => {
     await expect(text).toMatchFileSnapshot(`../../golden/cli/${name}.txt`);
   });
 });
@@ -97,7 +97,7 @@ describe("the CLI's list of what a cluster waits for", () => {
     ['waits-paused', waits(held)],
     ['waits-time', waits({ ...running, health: held.health })],
     ['waits-blocked', waits(blockNewest(creatingState(), { at: 'step', error: 'SomeError', message: 'a\nb\nc', attempts: 1 }))],
-  ])('matches the golden file %s', async (name, text) => {
+  ])('the list of what a cluster waits for matches the golden file %s', async (name, text) => {
     await expect(text).toMatchFileSnapshot(`../../golden/cli/${name}.txt`);
   });
 });
@@ -106,14 +106,14 @@ describe('a paused cluster', () => {
   const paused = { ...running, paused: { actor: 'ada@laptop', at: at(1800), reason: 'the shop opens at nine' } };
   const message = 'paused by ada@laptop: the shop opens at nine. To resume: slipway resume cluster demo';
 
-  it('shows the pause while no operation is running', () => {
+  it("slipway describe shows a cluster's pause while no operation is running", () => {
     expect(describeText(paused, good, 'none')).toMatch(
       new RegExp(`Paused +True +Paused +30m +${message.replace('slipway', 'npx slipway')}$`, 'm'),
     );
     expect(renderClusters([viewCluster(paused)], { wide: false, now: at(3600) })).toContain('Provisioned (Paused)');
   });
 
-  it('shows the same availability as before the pause, also in JSON', () => {
+  it('slipway describe shows the same availability for a paused cluster as before the pause, also in JSON', () => {
     const since = new Date(at(1800)).toISOString();
     expect(viewDescription(paused, clusterConditions(paused, good))).toMatchObject({
       paused: { actor: 'ada@laptop', reason: 'the shop opens at nine', since },
@@ -127,7 +127,7 @@ describe('a paused cluster', () => {
 });
 
 describe('slipway describe with -o json', () => {
-  it('the JSON output has stable keys and ISO times', async () => {
+  it('the JSON output of slipway describe has stable keys and ISO times', async () => {
     const value = viewDescription(running, clusterConditions(running, good));
     await expect(`${JSON.stringify(value, undefined, 2)}\n`).toMatchFileSnapshot('../../golden/cli/describe.json');
   });

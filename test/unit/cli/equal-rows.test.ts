@@ -25,20 +25,20 @@ const stepsIn = (text: string): readonly string[] =>
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '));
 
 describe('equal steps of several Machines in a printed plan', () => {
-  test('for more than ten Machines, are collapsed into one line with the count of Machines', () => {
+  test('a printed plan collapses equal steps of more than ten Machines into one line with their count', () => {
     expect(stepsIn(renderPlan(planOf(400), plain))).toEqual([
       '+ 400 Machines of demo-md-0 | provision | replicas',
       '+ 400 Machines of demo-md-0 | join | replicas',
     ]);
   });
 
-  test('for ten Machines, or with -o wide, are one line each', () => {
+  test('a printed plan has a line for each equal step of ten Machines, or of more with -o wide', () => {
     expect(stepsIn(renderPlan(planOf(10), plain))).toHaveLength(20);
     expect(stepsIn(renderPlan(planOf(400), plain, { wide: true }))).toHaveLength(800);
   });
 });
 
-test('the progress shows many healthy Machines as a number, and names one that is Blocked', () => {
+test("an operation's progress shows many healthy Machines as a number, and names one that is Blocked", () => {
   const workers = Array.from({ length: 40 }, (_, index) => sampleMachine(`demo-md-0-${index}`, 'Running'));
   const state = { ...runningState(), machines: workers };
   const step = sampleStep({

@@ -11,7 +11,7 @@ import type { TemporalTarget } from '../../../cli/temporal/target.ts';
 import { listen } from '../../listen.ts';
 
 const target: TemporalTarget = { address: '127.0.0.1:7233', namespace: 'default', origin: 'local', connection: {} };
-// translateFailure uses only the target of a session.
+// translateFailure reads only `target` from the Temporal session, so the fake needs nothing else.
 const session = { target } satisfies Pick<TemporalSession, 'target'>;
 
 function kindOf(error: unknown): string {
@@ -63,18 +63,18 @@ describe('translating a Temporal failure for the CLI', () => {
     ['the gRPC status RESOURCE_EXHAUSTED', new Error('x', { cause: Object.assign(new Error('y'), { code: 8 }) }), 'noWorker'],
     ['the gRPC status FAILED_PRECONDITION', Object.assign(new Error('x'), { code: 9 }), 'noWorker'],
     ['an internal error', new TypeError('x'), 'not translated'],
-  ])('chooses the matching kind of CLI error, if there is one, for %s', (_, error, kind) => {
+  ])('a Temporal failure becomes the matching kind of CLI error, if there is one: %s', (_, error, kind) => {
     expect(kindOf(error)).toBe(kind);
   });
 
-  it('shows the message of the original error, not of the errors that wrap it', () => {
+  it('the CLI shows the original message of a Temporal failure, not those of the errors that wrap it', () => {
     const translated = translateFailure(failedActivity('VersionNotAvailableError'), { session, unchanged: 'nothing was created' });
     expect(translated).toMatchObject({ facts: { what: 'because', unchanged: 'nothing was created' } });
   });
 });
 
 describe('connecting the CLI to Temporal', () => {
-  it('fails at once if nothing listens at the address', async () => {
+  it('connecting to Temporal fails at once if nothing listens at the address', async () => {
     const closed = { ...target, address: '127.0.0.1:1', connection: { address: '127.0.0.1:1' } };
     await expect(openSession(closed)).rejects.toMatchObject({
       kind: 'temporalUnreachable',
@@ -82,7 +82,7 @@ describe('connecting the CLI to Temporal', () => {
     });
   });
 
-  it('times out on a server that accepts connections but never answers, and the error says so', async () => {
+  it('connecting to Temporal times out on a server that accepts connections but never answers, and the error says so', async () => {
     const { address, stop } = await startSilentServer();
     const silent = { ...target, address, connection: { address } };
     await expect(openSession(silent, { patienceMs: 200 })).rejects.toMatchObject({
@@ -93,7 +93,7 @@ describe('connecting the CLI to Temporal', () => {
 });
 
 describe("waiting for Temporal's answer", () => {
-  it('returns a late answer, and fails as soon as nothing listens any more', async () => {
+  it('the CLI waits for a late answer from Temporal, but fails as soon as the server stops listening', async () => {
     const { address, stop } = await startSilentServer();
     await expect(untilAnswered(address, delay(100, 'late'), 10)).resolves.toBe('late');
     const never = untilAnswered(address, new Promise(() => undefined), 10);

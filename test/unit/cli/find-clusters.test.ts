@@ -59,7 +59,7 @@ const broken = new Error('[TMPRL1100] Nondeterminism error');
 describe('a cluster whose workflow does not answer', () => {
   const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
 
-  test('does not prevent a search among the others, and causes a warning', async () => {
+  test('a cluster whose workflow does not answer causes a warning, and the other clusters are still searched', async () => {
     const found = await findClusters(
       sessionWith({ one: named('one'), two: broken, three: named('three') }),
       ({ cluster }) => cluster.name === 'three',
@@ -68,7 +68,7 @@ describe('a cluster whose workflow does not answer', () => {
     expect(told.mock.calls.join('')).toContain('the workflow of cluster "two" cannot be read: [TMPRL1100]');
   });
 
-  test('causes an error if the search finds nothing else, because it may be the cluster that was meant', async () => {
+  test('a cluster whose workflow does not answer fails a search that finds nothing else, because it may be the one meant', async () => {
     await expect(findClusters(sessionWith({ one: named('one'), two: broken }), () => false)).rejects.toMatchObject({
       facts: { where: 'workflow cluster/two' },
     });
@@ -79,7 +79,7 @@ describe('a cluster whose workflow does not answer', () => {
 describe('a cluster whose workflow task keeps failing', () => {
   const late = Object.assign(new Error('DEADLINE_EXCEEDED'), { code: 4 });
 
-  test('gets an error of its own that suggests slipway adopt', async () => {
+  test('a cluster whose workflow task keeps failing gets an error of its own that suggests slipway adopt', async () => {
     await expect(fetchCluster(sessionWith({ two: late }, 10), 'two')).rejects.toMatchObject({
       facts: {
         what: expect.stringContaining('is stuck'),
@@ -89,7 +89,7 @@ describe('a cluster whose workflow task keeps failing', () => {
     await expect(fetchCluster(sessionWith({ two: late }, 2), 'two')).rejects.toMatchObject({ kind: 'noWorker' });
   });
 
-  test('does not prevent listing the other clusters', async () => {
+  test('a cluster whose workflow task keeps failing does not prevent listing the other clusters', async () => {
     expect(await listClusters(sessionWith({ one: named('one'), two: late }, 10))).toHaveLength(1);
   });
 });
@@ -97,7 +97,7 @@ describe('a cluster whose workflow task keeps failing', () => {
 describe('idle clusters', () => {
   const resting = withMachine('team', 'team-md-0-x2f9k');
 
-  test("are read from Temporal's list without a query to their workflows", async () => {
+  test("idle clusters are read from Temporal's list without a query to their workflows", async () => {
     const session = sessionWith({ team: broken, busy: named('busy') }, 1, { team: summarizeCluster(resting) });
     expect(await listClusters(session)).toEqual([summarizeCluster(named('busy')), summarizeCluster(resting)]);
     expect(await findOwnerCluster(session, { role: 'worker', name: 'demo-md-0' }, 'team')).toBe('team');
@@ -106,7 +106,7 @@ describe('idle clusters', () => {
     );
   });
 
-  test('are queried only if they have the Machine that is searched for', async () => {
+  test('idle clusters are queried only if they have the Machine that is searched for', async () => {
     const session = sessionWith({ team: resting, other: broken }, 1, {
       team: summarizeCluster(resting),
       other: summarizeCluster(withMachine('other', 'pool-7')),
@@ -122,13 +122,13 @@ describe('a search for several names', () => {
   const session = sessionWith({ one: named('one'), nope: new WorkflowNotFoundError('not found', 'cluster/nope', undefined) });
   const question = { kind: 'cluster', names: ['nope', 'one'], cluster: undefined } as const;
 
-  test('returns the clusters that exist, and an error for each missing one', async () => {
+  test('a search for several names returns the clusters that exist, and an error for each missing one', async () => {
     const { views, missing } = await findPresentViews(session, question);
     expect(views.map(nameOfView)).toEqual(['one']);
     expect(missing.map(({ message }) => message)).toEqual(['there is no cluster "nope"']);
   });
 
-  test('fails with --watch if any of them is missing', async () => {
+  test('a search for several clusters fails with --watch if any of them is missing', async () => {
     await expect(findViews(session, question)).rejects.toThrow('there is no cluster "nope"');
   });
 });

@@ -59,36 +59,36 @@ const ended = new NotFoundError({ what: 'gone' });
 const away = new NoWorkerError({ what: 'no Slipway worker answers' });
 
 describe('the CLI following an operation', () => {
-  it.each(['Succeeded', 'Blocked', 'Cancelled', 'Failed'] as const)('ends when the operation is %s', async (phase) => {
+  it.each(['Succeeded', 'Blocked', 'Cancelled', 'Failed'] as const)('the CLI stops following an operation that is %s', async (phase) => {
     const followed = await followOperation(request({ look: looks(progressOf({}), progressOf({ phase })) }));
     expect(followed).toMatchObject({ kind: 'rested', operation: { phase } });
   });
 
-  it("after a delete, waits until the cluster's name is free again", async () => {
+  it("after a delete, the CLI waits until the cluster's name is free again", async () => {
     const look = looks(progressOf({ verb: 'delete' }), progressOf({ verb: 'delete', phase: 'Succeeded' }), ended);
     await expect(followOperation(request({ look }))).resolves.toMatchObject({ kind: 'closed', outcome: 'deleted' });
   });
 
-  it('notices that a new cluster has the same name', async () => {
+  it('while following an operation, the CLI notices that a new cluster has taken the same name', async () => {
     const look = looks(progressOf({}), progressOf({}, 'uid-another'));
     await expect(followOperation(request({ look }))).resolves.toMatchObject({ kind: 'closed', outcome: 'deleted' });
   });
 
-  it('continues after an interruption of the worker or the server', async () => {
+  it('the CLI continues following an operation after an interruption of the worker or the server', async () => {
     const view = recordingView();
     await followOperation(request({ view, look: looks(progressOf({}), away, progressOf({ phase: 'Succeeded' })) }));
     expect(view.events).toEqual(['Running', 'slowWorkers', 'Succeeded']);
   });
 
-  it('passes other errors on', async () => {
+  it('following an operation rethrows errors other than an interruption of the worker or the server', async () => {
     await expect(followOperation(request({ look: looks(new Error('boom')) }))).rejects.toThrow('boom');
   });
 
-  it('ends at --timeout', async () => {
+  it('following an operation ends at --timeout', async () => {
     await expect(followOperation(request({ timeoutMs: 20 }))).rejects.toThrow(TimeoutError);
   });
 
-  it('ends at Ctrl-C, and gives that as the reason', async () => {
+  it('following an operation ends at Ctrl-C, and gives that as the reason', async () => {
     const abort = new AbortController();
     const following = followOperation(request({ pollMs: 60_000, signal: abort.signal }));
     abort.abort(new DetachedError({ what: 'detached' }));
@@ -111,16 +111,16 @@ describe("the CLI's result after following an operation", () => {
     ['Failed', OperationFailedError],
     ['Cancelled', OperationCancelledError],
     ['Undone', OperationFailedError],
-  ] as const)('throws an error of its own for an operation that is %s', (phase, errorClass) => {
+  ] as const)('the CLI ends with a specific error after following an operation that is %s', (phase, errorClass) => {
     expect(rested({ phase, evidence, endedAt: at(9) })).toThrow(errorClass);
   });
 
-  it('throws no error for an operation that is Succeeded', () => {
+  it('the CLI ends without an error after following an operation that has Succeeded', () => {
     expect(rested({ phase: 'Succeeded', endedAt: at(9) })).not.toThrow();
     expect(closed('deleted', progressOf({ verb: 'delete' }))).not.toThrow();
   });
 
-  it('does not promise that existing Machines stay while a delete removes them', () => {
+  it('the CLI does not promise that existing Machines stay while a delete removes them', () => {
     const cancelled = sampleOperation({ phase: 'Superseded', endedAt: at(9), evidence });
     const removal = sampleOperation({ id: 'demo-delete-2', verb: 'delete' });
     const progress: Progress = { at: at(60), steps: {}, state: sampleState({ operations: [cancelled, removal] }) };
@@ -129,7 +129,7 @@ describe("the CLI's result after following an operation", () => {
     expect(conclude).toThrow('demo-create-1 was superseded: cluster demo is being deleted by demo-delete-2');
   });
 
-  it('distinguishes creates that were superseded by a delete, undone after a failure, undone by a person, or refused', () => {
+  it('the CLI distinguishes creates that were superseded by a delete, undone after a failure, undone by a person, or refused', () => {
     expect(closed('deleted', progressOf({}))).toThrow(OperationCancelledError);
     expect(closed('undone', progressOf({ phase: 'Undoing', evidence }))).toThrow(OperationFailedError);
     expect(closed('undone', progressOf({ phase: 'Undoing' }))).toThrow(OperationCancelledError);

@@ -10,13 +10,13 @@ import { sampleHistory } from './support/sample-history.ts';
 const colors = pc.createColors(false);
 
 describe('the table of slipway history', () => {
-  it.each([false, true])('the table matches its golden file, with -o wide: %s', async (wide) => {
+  it.each([false, true])('the history table matches its golden file, with -o wide: %s', async (wide) => {
     await expect(renderHistory(sampleHistory(), { wide, colors })).toMatchFileSnapshot(
       `../../golden/cli/history${wide ? '-wide' : ''}.txt`,
     );
   });
 
-  it('shows control characters in a reason as text', () => {
+  it('slipway history shows control characters in a reason as text', () => {
     const [command] = sampleHistory().items;
     if (command === undefined) throw new Error('the sample is empty');
     const hostile = {
@@ -33,7 +33,7 @@ describe('the table of slipway history', () => {
 });
 
 describe('slipway history as structured output', () => {
-  it('the JSON output has stable keys, ISO times and null for unknown values', async () => {
+  it('the JSON output of slipway history has stable keys, ISO times and null for unknown values', async () => {
     await expect(`${JSON.stringify(viewHistory(sampleHistory()), undefined, 2)}\n`).toMatchFileSnapshot('../../golden/cli/history.json');
   });
 });
@@ -66,7 +66,7 @@ const step: JournalEntry = {
 };
 
 describe("assembling a cluster's history from its journal", () => {
-  test("a command's start and end become one entry, and its steps show the user who gave the command", () => {
+  test("in the history, a command's start and end become one entry, and its steps show the user who gave the command", () => {
     const items = assembleHistory({ name: 'demo', journal: [accepted, step, ended] });
     expect(items.map(({ id, actor, outcome, startedAt, endedAt }) => ({ id, actor, outcome, startedAt, endedAt }))).toEqual([
       { id: 'demo-create-1', actor: 'ada@laptop', outcome: 'done', startedAt: at(0), endedAt: at(9) },
@@ -78,17 +78,17 @@ describe("assembling a cluster's history from its journal", () => {
   test.each([
     ['from its end entry alone if its start is on an earlier page of the journal', [ended], ['done']],
     ['without an end entry as accepted', [accepted], ['accepted']],
-  ])('shows a command %s', (_, journal, outcomes) => {
+  ])('the history shows a command %s', (_, journal, outcomes) => {
     const items = assembleHistory({ name: 'demo', journal });
     expect(items.map(({ outcome }) => outcome)).toEqual(outcomes);
     expect(items[0]).toMatchObject({ startedAt: at(0), reason: 'why not', actor: 'ada@laptop' });
   });
 
-  test('a step shows no user if its command is on an earlier page of the journal', () => {
+  test('in the history, a step shows no user if its command is on an earlier page of the journal', () => {
     expect(assembleHistory({ name: 'demo', journal: [step] })[0]).not.toHaveProperty('actor');
   });
 
-  test('running steps are listed with their current activity and number of attempts', () => {
+  test('in the history, running steps are listed with their current activity and number of attempts', () => {
     const init = 'cluster/demo/machine/demo-control-plane-x2f9k/init';
     const activities = [{ name: 'runKubeadm', attempt: 2 }];
     const phases = [{ name: 'kubeadm init', startedAt: at(5) }];
@@ -106,14 +106,14 @@ describe("assembling a cluster's history from its journal", () => {
     expect(items.at(-1)).toMatchObject({ attempts: 2, phases, actor: 'ada@laptop' });
   });
 
-  test('a Blocked operation has the outcome blocked, and its error', () => {
+  test('in the history, a Blocked operation has the outcome blocked, and its error', () => {
     const evidence = { at: 'cluster/demo/infrastructure', error: 'Error', message: 'no subnet', attempts: 1 };
     const state = sampleState({ operations: [sampleOperation({ phase: 'Blocked', evidence })] });
     const [command] = assembleHistory({ name: 'demo', journal: [], live: { state, steps: {}, at: at(5) } });
     expect(command).toMatchObject({ outcome: 'blocked', evidence: 'no subnet' });
   });
 
-  test('shows only one operation if its ID was given', () => {
+  test('the history shows only one operation if its ID was given', () => {
     const state = sampleState({
       operations: [sampleOperation(), sampleOperation({ id: 'demo-delete-2', verb: 'delete', startedAt: at(50) })],
       steps: [sampleStep({ id: 'cluster/demo/delete', kind: 'DeleteCluster', operation: 'demo-delete-2', startedAt: at(51) })],
@@ -135,14 +135,14 @@ describe("assembling a cluster's history from its journal", () => {
   test.each([
     ['a decision about a Blocked operation', byBob('decision-1', { action: 'resume --skip', reason: 'that Pod may die' })],
     ['a pause of a rollout', byBob('word-1', { subject: 'machinedeployment/demo-md-0', action: 'rollout pause', reason: 'it is Friday' })],
-  ])('%s is an entry of its own, with its reason', (_, entry) => {
+  ])('in the history, %s is an entry of its own, with its reason', (_, entry) => {
     expect(assembleHistory({ name: 'demo', journal: [accepted, entry, ended] })).toMatchObject([
       { id: 'demo-create-1', action: 'create', actor: 'ada@laptop', reason: 'why not', outcome: 'done' },
       { id: entry.id, action: entry.action, actor: 'bob@desk', reason: entry.reason, outcome: 'accepted' },
     ]);
   });
 
-  test('shows who cancelled an operation as well as who began it', () => {
+  test('the history shows who cancelled an operation as well as who began it', () => {
     const cancel = byBob('cancel', { action: 'cancel', reason: 'no' });
     const items = assembleHistory({ name: 'demo', journal: [accepted, step, cancel, { ...ended, outcome: 'cancelled' }] });
     expect(items.map(({ action, actor, outcome }) => `${action} ${actor ?? '-'} ${outcome}`)).toEqual([

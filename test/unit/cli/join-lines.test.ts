@@ -10,6 +10,6 @@ test.each([
     'One of:\n  first   here\n  second  there\nThe rest follows.',
   ],
   ['an empty line stays', 'One\n\ntwo', 'One\n\ntwo'],
-])('joins the lines of help texts: %s', (_what, text, expected) => {
+])('the CLI joins wrapped lines of its help texts: %s', (_what, text, expected) => {
   expect(joinLines(text)).toBe(expected);
 });

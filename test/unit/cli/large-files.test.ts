@@ -18,11 +18,11 @@ beforeAll(() => {
   appendFileSync(path, '\nfirst\nsecond\nthird\n');
 });
 
-test('refuses a key file of more than 1 MiB', async () => {
+test('the CLI refuses a key file of more than 1 MiB', async () => {
   await expect(readKeyFile(path)).rejects.toThrow('is not a key file: it is larger than 1 MiB');
 });
 
-test('refuses a kubeconfig of more than 16 MiB', () => {
+test('the CLI refuses a kubeconfig of more than 16 MiB', () => {
   expect(() => readKubeconfig(path)).toThrow('cannot be changed: it is larger than 16 MiB');
 });
 
@@ -30,11 +30,11 @@ test.each([
   ['with endless nesting', '['.repeat(1_000_000)],
   ['with too many documents', '---\n'.repeat(1_000_000)],
   ['with too many fields', Array.from({ length: 150_000 }, (_, index) => `a${index}: 1\n`).join('')],
-])('refuses a kubeconfig %s without reading all of it', (_what, text) => {
+])('the CLI refuses a kubeconfig %s without reading all of it', (_what, text) => {
   expect(() => parseKubeconfig('config', text)).toThrow(/cannot be changed: it is too large for a kubeconfig \(line \d+\)/);
 });
 
-test('refuses a token file that is too large before it sends a request', async () => {
+test('the CLI refuses a token file that is too large before it sends a request', async () => {
   const webhook = { url: 'http://127.0.0.1:9/', tokenFile: path };
   await expect(postToWebhook(webhook, { text: '' }, AbortSignal.timeout(5000))).rejects.toThrow('is too long for a token');
 });

@@ -26,7 +26,7 @@ function tree(infrastructure?: ClusterObservation['machines']): string {
 }
 
 describe('a Machine that was switched off', () => {
-  it('does not count as running after the health check has reported it', () => {
+  it('a switched-off Machine does not count as running after the health check has reported it', () => {
     expect(viewCluster(told)).toMatchObject({ controlPlane: { replicas: 1, running: 0 }, machineDeployments: [{ running: 2 }] });
     expect(renderClusters([viewCluster(told)], { wide: false, now })).toContain(' 0/1 ');
     expect(
@@ -37,12 +37,12 @@ describe('a Machine that was switched off', () => {
     ).toHaveLength(1);
   });
 
-  it("does not count as running in the CLI's tree of the cluster if a new observation finds it stopped or gone", () => {
+  it("the CLI's tree does not count a Machine as running if a new observation finds it stopped or gone", () => {
     expect(tree()).toMatch(/0\/1 Machines running\n.*✗ demo-control-plane-x2f9k +60s +the machine exists, but is not running/);
     expect(tree(seeing('demo-md-0-aaaaa', 'absent'))).toMatch(/1\/2 Machines running\n.*✗ demo-md-0-aaaaa +the machine is gone/);
   });
 
-  it('counts as running again when an observation finds it running, whatever was reported before', () => {
+  it('a switched-off Machine counts as running again when an observation finds it running, whatever was reported before', () => {
     expect(machinesDown(told, goodObservation(told).machines).size).toBe(0);
     expect([...machinesDown(told, { known: false, reason: 'nobody answers', at: now }).keys()]).toEqual([controlPlane]);
   });

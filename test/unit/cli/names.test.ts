@@ -13,12 +13,12 @@ describe('a kind and a name as separate arguments', () => {
     ['rollout pause md/demo-md-0 --cluster demo', 'rollout pause md/demo-md-0 --cluster demo'],
     ['get cluster one two', 'get cluster one two'],
     ['create cluster demo', 'create cluster demo'],
-  ])('are joined with a slash only where the command needs it, so %j is read as %j', ([typed = '', meant = '']) => {
+  ])('the CLI joins kind and name with a slash only where needed, so %j is read as %j', ([typed = '', meant = '']) => {
     expect(joinNames(typed.split(' '))).toEqual(meant.split(' '));
   });
 });
 
-test('refuses a shell on a simulated Machine', () => {
+test('the CLI refuses to open a shell on a simulated Machine', () => {
   const state = { ...acceptedCluster(), machines: [machine('w-1')] };
   expect(machineWithShell(state, 'w-1')).toMatchObject({ name: 'w-1' });
   const { controlPlane } = state.desired;

@@ -59,11 +59,11 @@ describe('the progress tree of an operation', () => {
     ['tree-blocked', blocked()],
     ['tree-running', { at: at(40), state: runningState(), steps: {} }],
     ['tree-nothing-yet', { at: at(1), state: sampleState({ infrastructureReady: false }), steps: {} }],
-  ] satisfies readonly (readonly [string, Progress])[])('matches the golden file %s', async (name, progress) => {
+  ] satisfies readonly (readonly [string, Progress])[])('the progress tree matches the golden file %s', async (name, progress) => {
     await expect(`${paintLines(renderOperationTree(progress), plain)}\n`).toMatchFileSnapshot(golden(name));
   });
 
-  it('cuts every line to the width of the terminal', () => {
+  it('the progress tree cuts every line to the width of the terminal', () => {
     const lines = paintLines(renderOperationTree(creating()), plain, 40).split('\n');
     expect(lines.every((line) => line.length <= 40)).toBe(true);
     expect(lines.some((line) => line.endsWith('…'))).toBe(true);
@@ -71,16 +71,16 @@ describe('the progress tree of an operation', () => {
 });
 
 describe('progress lines of an operation', () => {
-  it('describe the whole state in the first output', async () => {
+  it('progress lines describe the whole state in the first output', async () => {
     await expect(`${describeChanges(undefined, creating()).join('\n')}\n`).toMatchFileSnapshot(golden('lines-first-look'));
   });
 
-  it('describe only the changes after the first output', async () => {
+  it('progress lines describe only the changes after the first output', async () => {
     await expect(`${describeChanges(creating(), blocked()).join('\n')}\n`).toMatchFileSnapshot(golden('lines-blocked'));
     expect(describeChanges(creating(), { ...creating(), at: at(20) })).toEqual([]);
   });
 
-  it('report a step as started again when it is retried after being Blocked', () => {
+  it('progress lines report a step as started again when it is retried after being Blocked', () => {
     const again: Progress = {
       at: at(70),
       state: sampleState({
@@ -109,20 +109,20 @@ describe("the CLI's progress for a Machine removal that an earlier operation has
     },
   };
 
-  it('shows what it waits for during a newer operation', () => {
+  it("the progress of a newer operation shows what an earlier operation's Machine removal waits for", () => {
     const wait = 'starting · waits for Pod web-1: PodDisruptionBudget web';
     expect(paintLines(renderOperationTree(later), plain)).toContain(`Deleting: ${wait}`);
     expect(describeChanges(undefined, later)).toEqual([`demo-md-0-bbbbb remove: ${wait}`, 'demo-scale-2: Running']);
   });
 
-  it('is not shown after it has ended', () => {
+  it("the progress of a newer operation omits an earlier operation's Machine removal that has ended", () => {
     const steps = later.state.steps.map((step) => ({ ...step, state: 'Done' as const, endedAt: at(6) }));
     expect(describeChanges(undefined, { ...later, state: { ...later.state, steps } })).toEqual(['demo-scale-2: Running']);
   });
 });
 
 describe('describing the work on one Machine', () => {
-  it('says what the removal of this Machine waits for, and ignores other Machines', () => {
+  it('the progress of one Machine says what its removal waits for, and ignores other Machines', () => {
     const progress = draining(5, 'Pod web-1: PodDisruptionBudget web');
     expect(describeMachineWork('demo-md-0-bbbbb', progress)).toEqual(['remove: starting · waits for Pod web-1: PodDisruptionBudget web']);
     expect(describeMachineWork('demo-md-0-ccccc', progress)).toEqual([]);
@@ -130,7 +130,7 @@ describe('describing the work on one Machine', () => {
 });
 
 describe('progress lines about waiting steps', () => {
-  it('without a terminal, prints what a step waits for after some seconds, and again if that changes', () => {
+  it('without a terminal, the CLI prints what a step waits for after some seconds, and again if that changes', () => {
     const waits = new WaitLines();
     expect(waits.next(draining(0, 'Pod web-1: PodDisruptionBudget web'))).toEqual([]);
     expect(waits.next(draining(4, 'Pod web-1: PodDisruptionBudget web'))).toEqual([
@@ -143,7 +143,7 @@ describe('progress lines about waiting steps', () => {
     ]);
   });
 
-  it('suggests a command for a drain that is held up', () => {
+  it('the progress output suggests a command for a drain that is held up', () => {
     const waits = new WaitLines();
     expect(
       [20, 24].flatMap((seconds) =>
@@ -155,7 +155,7 @@ describe('progress lines about waiting steps', () => {
     ]);
   });
 
-  it('says what holds an operation up, and who has paused the cluster', () => {
+  it('the progress output says what holds an operation up, and who has paused the cluster', () => {
     const holdUps = [{ subject: 'demo-control-plane', reasons: ['waits for approval: slipway approve …'], since: at(0) }];
     const state = sampleState({ holdUps, paused: { actor: 'ada@laptop', at: at(0), reason: 'lunch' } });
     const held = (seconds: number): Progress => ({ at: at(seconds), state, steps: {} });

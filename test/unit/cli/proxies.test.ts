@@ -10,7 +10,7 @@ const exempted = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
 const loopback = 'localhost,127.0.0.1,::1';
 
 describe('exceptions from proxies for the local host', () => {
-  test('are added to no_proxy and NO_PROXY, after the existing ones', () => {
+  test('proxy exceptions for the local host are added to no_proxy and NO_PROXY, after the existing ones', () => {
     expect(exempted({})).toEqual({ no_proxy: loopback, NO_PROXY: loopback });
     expect(exempted({ NO_PROXY: 'corp.example' })).toEqual({ no_proxy: `corp.example,${loopback}`, NO_PROXY: `corp.example,${loopback}` });
     expect(exempted({ no_proxy: 'a.example, localhost,', NO_PROXY: 'b.example' })).toEqual({
@@ -21,14 +21,14 @@ describe('exceptions from proxies for the local host', () => {
     expect(exempted(exempted({}))).toEqual(exempted({}));
   });
 
-  test('recognize the local host by its names and addresses', () => {
+  test('the proxy exceptions recognize the local host by its names and addresses', () => {
     for (const host of ['localhost', 'temporal.localhost', '127.0.0.1', '127.1.2.3', '::1', hostname()]) {
       expect(isThisHost(host)).toBe(true);
     }
     for (const host of ['temporal.example', '192.0.2.1', '2001:db8::1']) expect(isThisHost(host)).toBe(false);
   });
 
-  test('include the Temporal server only if it runs on the local host', () => {
+  test('the proxy exceptions include the Temporal server only if it runs on the local host', () => {
     expect(exemptServer({ no_proxy: 'corp.example' }, `${hostname()}:7233`)['no_grpc_proxy']).toBe(
       [...new Set(['corp.example', ...loopback.split(','), hostname()])].join(','),
     );
@@ -50,12 +50,12 @@ describe('the proxy that the CLI reports for the Temporal server', () => {
     ],
     ['is none if no_proxy exempts the server', { https_proxy: 'http://a.example:1', no_proxy: 'corp.example,temporal.example' }, undefined],
     ['is none if no proxy variable is set', {}, undefined],
-  ])('%s', ([, env, expected]) => {
+  ])('the proxy reported for the Temporal server %s', ([, env, expected]) => {
     const found = findProxy('temporal.example:7233', env);
     expect(found === undefined ? undefined : `${found.variable} ${found.proxy}`).toBe(expected);
   });
 
-  test('returns no proxy for the local host', () => {
+  test('the CLI reports no proxy for a Temporal server on the local host', () => {
     expect(findProxy('127.0.0.1:7233', { http_proxy: 'http://a.example:1' })).toBeUndefined();
   });
 });

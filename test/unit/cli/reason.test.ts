@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { buildProgram } from '../../../cli/program.ts';
 import { verbs } from '../../../cli/verbs.ts';
 
-/** Commands that only read, or that send nothing to Temporal. */
+/** Matches the CLI commands that need no --reason, because they only read or send nothing to Temporal. */
 const withoutChange =
   /^(setup|up|down|status|plan|generate|describe|watch|history|logs|autoscaler|store|support-bundle|codec-server|demo|completion|version)\b| (list|describe|status|history|verify)$/;
 

@@ -12,16 +12,16 @@ describe('slipway recover --from', () => {
     ['with cluster/NAME and --backup takes that backup', { from: 'old', backup: one }, { from: 'old', id: one }],
     ["accepts a backup's ID from any cluster", { from: one }, { id: one }],
     ['accepts the same backup in --from and --backup', { from: one, backup: one }, { id: one }],
-  ])('%s', ([, flags, source]) => {
+  ])('recover --from %s', ([, flags, source]) => {
     expect(sourceOf(flags)).toEqual(source);
   });
 
-  test('refuses two different backups', () => {
+  test('slipway recover refuses flags that name two different backups', () => {
     expect(() => sourceOf({ from: one, backup: other })).toThrow(expect.objectContaining({ name: 'UsageError' }));
   });
 });
 
-test('the error for a deleted cluster suggests a recovery under a new name, not the same command again', () => {
+test('the error for recovering a deleted cluster suggests a recovery under a new name, not the same command again', () => {
   const refused = new DeletedClusterError({ what: 'was deleted here, for good', next: ['run the same command again'] });
   expect(adviseNewCluster('old', refused)).toMatchObject({
     kind: 'conflict',

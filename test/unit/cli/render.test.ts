@@ -20,7 +20,7 @@ const coloured = pc.createColors(true);
 const golden = (name: string): string => `../../golden/cli/${name}.txt`;
 
 describe('rendering a table in the CLI', () => {
-  it('aligns columns by visible text without colour codes, and leaves no trailing spaces', () => {
+  it('a CLI table aligns columns by visible text without colour codes, and leaves no trailing spaces', () => {
     const text = renderTable({
       header: ['NAME', 'STATE', 'NOTE'],
       rows: [
@@ -61,7 +61,7 @@ describe('tables of slipway get', () => {
 });
 
 describe('describing a Machine in the CLI', () => {
-  it("shows a Machine's facts, annotations and conditions", async () => {
+  it("slipway describe shows a Machine's facts, annotations and conditions", async () => {
     const machine = sampleMachine('demo-md-0-aaaaa', 'Running', {
       failureDomain: 'a',
       annotations: { 'cluster.x-k8s.io/delete-machine': 'yes' },
@@ -76,7 +76,7 @@ describe('describing a Machine in the CLI', () => {
 });
 
 describe("the CLI's table of step timings", () => {
-  it('lists steps and phases by the time of their beginning, without those of other operations', async () => {
+  it('the timing table lists steps and phases by the time of their beginning, without those of other operations', async () => {
     const { steps } = creatingState();
     const other = sampleStep({ id: 'cluster/demo/addons', kind: 'InstallAddons', operation: 'demo-create-0' });
     const text = renderTimings({ operation: sampleOperation(), steps: [...steps.toReversed(), other], now: at(12) });
@@ -85,7 +85,7 @@ describe("the CLI's table of step timings", () => {
 });
 
 describe('printing the problems of a manifest', () => {
-  it('shows each problem with its place, object, path, value and the correct form', async () => {
+  it('the CLI shows each problem of a manifest with its position, object, path, value and the correct form', async () => {
     const manifest = generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 3, workerMachineCount: 1 })
       .replace('  replicas: 3\n', '  replicas: 2\n')
       .replace('kind: KubeadmConfigTemplate\n', 'kind: KubeadmConfigTemplate\nnonsense: 1\n');
@@ -96,7 +96,7 @@ describe('printing the problems of a manifest', () => {
 });
 
 describe('printing an error in the CLI', () => {
-  it('says what failed, where, what stayed unchanged, the evidence and what to do next', async () => {
+  it('a CLI error says what failed, where, what stayed unchanged, the evidence and what to do next', async () => {
     const error = new ConflictError({
       what: 'cluster demo is being deleted',
       where: 'cluster demo',
@@ -107,13 +107,13 @@ describe('printing an error in the CLI', () => {
     await expect(renderError(error, plain)).toMatchFileSnapshot(golden('error'));
   });
 
-  it('shows an error from outside of Slipway as it is', () => {
+  it('the CLI shows an error from outside of Slipway as it is', () => {
     expect(renderError(new Error('boom'), plain)).toBe('Error: boom\n');
   });
 });
 
 describe('the output of slipway status', () => {
-  it('shows which components run and which do not', async () => {
+  it('slipway status shows which components run and which do not', async () => {
     const text = renderStatus(
       [
         {

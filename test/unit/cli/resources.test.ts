@@ -15,7 +15,7 @@ describe('parsing kinds and names on the command line', () => {
     [['machines.cluster.x-k8s.io'], 'machine', []],
     [['op', 'demo-create-1'], 'operation', ['demo-create-1']],
     [['kubeconfig', 'demo'], 'kubeconfig', ['demo']],
-  ])('reads the arguments %j as the kind %j with the names %j', (args, kind, names) => {
+  ])('the CLI reads the arguments %j as the kind %j with the names %j', (args, kind, names) => {
     expect(parseResources(args, all)).toEqual({ kind, names });
   });
 
@@ -29,23 +29,23 @@ describe('parsing kinds and names on the command line', () => {
     [['cluster', 'a b'], 'is not a valid name'],
     [['cluster/'], 'is not a valid name'],
     [['cluster', '-x'], 'is not a valid name'],
-  ])('refuses the arguments %j with a usage error', (args, message) => {
+  ])('the CLI refuses the arguments %j with a usage error', (args, message) => {
     expect(() => parseResources(args, all)).toThrow(message);
     expect(() => parseResources(args, all)).toThrow(UsageError);
   });
 
-  it('names a kind that the command does not accept', () => {
+  it('if a command does not accept a kind, the error names that kind', () => {
     expect(() => parseResources(['machine', 'x'], ['cluster'])).toThrow('"machine"');
   });
 });
 
 describe('arguments with one name', () => {
-  test.each([[['cluster', 'demo']], [['cluster/demo']]])('reads the name in %j', (args) => {
+  test.each([[['cluster', 'demo']], [['cluster/demo']]])("the CLI reads the object's name from the arguments %j", (args) => {
     expect(parseOneResource(args, ['cluster'])).toEqual({ kind: 'cluster', name: 'demo' });
     expect(parseNameOf('cluster', args)).toBe('demo');
   });
 
-  it('accepts a name without a kind if the command takes only one kind', () => {
+  it('the CLI accepts a name without a kind if the command takes only one kind', () => {
     expect(parseNameOf('cluster', ['demo'])).toBe('demo');
     expect(() => parseOneResource(['demo'], ['cluster'])).toThrow('does not take the kind');
     expect(() => parseOneResource(['cluster'], ['cluster'])).toThrow('name one cluster');

@@ -82,14 +82,14 @@ const follow = (states: readonly ClusterState[], facts: Partial<StatusRequest> =
 };
 
 describe('following a rollout', () => {
-  test('continues until the rollout is complete', async () => {
+  test('following a rollout continues until the rollout is complete', async () => {
     const done = { ...whole, version: upgraded.version + 10 };
     const { shown, followed } = follow([upgraded, rolling(), done]);
     expect((await followed).complete).toBe(true);
     expect(shown.map(({ complete }) => complete)).toEqual([false, false, true]);
   });
 
-  test('ends if the operation is Blocked, and at the timeout', async () => {
+  test('following a rollout ends if the operation is Blocked, and at the timeout', async () => {
     const blocked = { ...upgraded, operations: upgraded.operations.map((operation) => ({ ...operation, phase: 'Blocked' as const })) };
     await expect(follow([blocked]).followed).rejects.toThrow(OperationBlockedError);
     await expect(follow([upgraded], { timeoutMs: 30 }).followed).rejects.toThrow(TimeoutError);
@@ -126,7 +126,7 @@ describe('rollout history', () => {
     { revision: 2, desired: upgraded.desired, actor: 'bob@laptop', reason: 'security fixes', at: now + 3_600_000 },
   ]);
 
-  it('the list of revisions and the details of one match their golden file', async () => {
+  it("a rollout's list of revisions and the details of one revision match their golden file", async () => {
     const [, second] = revisions;
     if (second === undefined) throw new Error('there should be two');
     await expect(`${renderRevisions(revisions)}\n${renderRevision('cluster/demo', second, plain)}\n`).toMatchFileSnapshot(
@@ -148,12 +148,12 @@ describe('names of rollout targets', () => {
     ['MachineDeployment/a', { role: 'worker', name: 'a' }],
     ['kcp/b', { role: 'control-plane', name: 'b' }],
     ['kubeadmcontrolplanes/b', { role: 'control-plane', name: 'b' }],
-  ])('%s names a control plane or MachineDeployment', (text, owner) => {
+  ])('the rollout target %s names a control plane or MachineDeployment', (text, owner) => {
     expect(parseOwner(text, [])).toEqual(owner);
     expect(parseRolloutTarget(text, [])).toEqual({ owner });
   });
 
-  it('accepts a whole cluster only in commands that support it', () => {
+  it('a whole cluster is accepted as a rollout target only by commands that support it', () => {
     expect(parseRolloutTarget('cluster/demo', [])).toEqual({ cluster: 'demo' });
     for (const wrong of ['demo', 'deployment/a', 'constructor/a', 'md/', 'md/a/b', 'cluster/', 'cluster/A', 'cluster/a/b']) {
       expect(() => parseRolloutTarget(wrong, [])).toThrow(UsageError);

@@ -10,7 +10,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 describe('the CLI waiting for a silent Temporal server or worker', () => {
-  it('waits without limit as long as the Temporal server answers', async () => {
+  it('the CLI waits for a silent worker without limit as long as the Temporal server answers', async () => {
     const patience = new Patience(async () => false);
     for (let minute = 1; minute <= 600; minute += 1) {
       vi.advanceTimersByTime(60_000);
@@ -18,7 +18,7 @@ describe('the CLI waiting for a silent Temporal server or worker', () => {
     }
   });
 
-  it('reports workers that still poll as slow, with the time since their last answer', async () => {
+  it('the CLI reports workers that still poll as slow, with the time since their last answer', async () => {
     const patience = new Patience(async () => true);
     vi.advanceTimersByTime(40_000);
     patience.answered();
@@ -26,7 +26,7 @@ describe('the CLI waiting for a silent Temporal server or worker', () => {
     expect(await patience.endure(away)).toEqual({ who: 'slowWorkers', forMs: 7_000 });
   });
 
-  it('ends when the Temporal server has not answered for longer than a restart takes', async () => {
+  it('the CLI stops waiting when the Temporal server has not answered for longer than a restart takes', async () => {
     let isUp = true;
     const patience = new Patience(() => (isUp ? Promise.resolve(false) : refuse()));
     vi.advanceTimersByTime(600_000);
@@ -39,7 +39,7 @@ describe('the CLI waiting for a silent Temporal server or worker', () => {
     await expect(patience.endure(unreachable)).rejects.toBe(unreachable);
   });
 
-  it('names a full disk if that is the reason', async () => {
+  it('the CLI names a full disk if that is why Temporal does not answer', async () => {
     const patience = new Patience(
       async () => false,
       () => ({ disk: '/var' }),
@@ -52,14 +52,14 @@ describe('the CLI waiting for a silent Temporal server or worker', () => {
     });
   });
 
-  it('rethrows every error that does not mean a missing answer', async () => {
+  it("the CLI's wait for Temporal rethrows every error that does not mean a missing answer", async () => {
     const boom = new Error('boom');
     await expect(new Patience(async () => true).endure(boom)).rejects.toBe(boom);
   });
 });
 
 describe("the CLI's messages while Temporal or the worker does not answer", () => {
-  it('an unchanged message is repeated every half minute, a changed one is printed at once, and the end of the outage is reported once', () => {
+  it('in an outage, the CLI repeats an unchanged message every 30 s, prints a changed one at once, and reports the end once', () => {
     const lines = new SilenceLines();
     const told = [0, 10_000, 29_000, 30_000, 59_000, 61_000].filter((forMs) => lines.next({ who: 'noWorker', forMs }) !== undefined);
     expect(told).toEqual([0, 30_000, 61_000]);
@@ -78,7 +78,7 @@ describe("the CLI's messages while Temporal or the worker does not answer", () =
     );
   });
 
-  it('says which component does not answer, for how long, and what to do', () => {
+  it('in an outage, the CLI says which component does not answer, for how long, and what to do', () => {
     expect(describeSilence({ who: 'noWorker', forMs: 40_000 })).toContain(
       'no worker has answered for 40s, and none is running; start one with "slipway up"',
     );

@@ -6,7 +6,7 @@ import { buildProgram } from '../../../cli/program.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
-/** Returns the words after each `slipway` in the sources, up to the end of its text, sentence or explanation. */
+/** Returns the `slipway …` commands that messages in the sources suggest, each up to the end of its string, sentence or explanation. */
 function suggestions(): readonly string[] {
   const files = globSync('{activities,api,cli,domain,workers,workflows}/**/*.ts', { cwd: root });
   const lines = files

@@ -28,7 +28,7 @@ const nameOf = (part: SupportPart): string =>
 const options = { histories: 5, tell: () => undefined };
 
 describe('collecting a support bundle through the worker', () => {
-  test('requests every part, one for each Machine, and all pages of the histories', async () => {
+  test('collecting a support bundle requests every part, one for each Machine, and all pages of the histories', async () => {
     const asked: string[] = [];
     const bundle = new Bundle();
     const facts = await collectRemote(
@@ -47,7 +47,7 @@ describe('collecting a support bundle through the worker', () => {
     expect(bundle.missing()).toEqual([]);
   });
 
-  test('names a part that fails, and collects the others', async () => {
+  test('collecting a support bundle names a part that fails, and collects the others', async () => {
     const bundle = new Bundle();
     await collectRemote(
       bundle,
@@ -62,7 +62,7 @@ describe('collecting a support bundle through the worker', () => {
     expect(bundle.files().map(({ path }) => path)).toEqual(kinds.map((kind) => `${kind}.txt`));
   });
 
-  test('sends only one request if no Temporal worker is running', async () => {
+  test('collecting a support bundle sends only one request if no Temporal worker is running', async () => {
     let asked = 0;
     const bundle = new Bundle();
     const ask = async (): Promise<SupportAnswer> => {
@@ -75,7 +75,7 @@ describe('collecting a support bundle through the worker', () => {
     expect(bundle.missing()).toHaveLength(6);
   });
 
-  test('for a deleted cluster, requests only the parts that still exist', async () => {
+  test('the support bundle of a deleted cluster requests only the parts that still exist', async () => {
     const asked: string[] = [];
     await collectRemote(
       new Bundle(),
@@ -88,7 +88,7 @@ describe('collecting a support bundle through the worker', () => {
     expect(asked).toEqual(['store', 'state', 'histories']);
   });
 
-  test('fails without a bundle if the cluster has never existed', async () => {
+  test('no support bundle is written for a cluster that has never existed', async () => {
     const asking = collectRemote(
       new Bundle(),
       async () => Promise.reject(new NotFoundError({ what: 'the store has no record of cluster demo' })),
@@ -100,7 +100,7 @@ describe('collecting a support bundle through the worker', () => {
 
 describe('the archive of a support bundle', () => {
   test.each(['../out', '/etc/passwd', 'a/../b', 'a//b', '.', 'a/..', 'a b', ''])(
-    'refuses a file that would be written outside of its folder: %j',
+    "a support bundle's archive refuses a file that would be written outside of its folder: %j",
     (path) => {
       const bundle = new Bundle();
       bundle.add({ path, content: 'x' });
@@ -109,7 +109,7 @@ describe('the archive of a support bundle', () => {
     },
   );
 
-  test('removes secrets from files and from reasons', () => {
+  test("a support bundle's archive removes secrets from files and from reasons", () => {
     const bundle = new Bundle();
     bundle.add({ path: 'a.log', content: 'password: hunter2hunter2' });
     bundle.miss('b.log', 'refused: token=abcdefgh');
@@ -117,7 +117,7 @@ describe('the archive of a support bundle', () => {
     expect(bundle.missing()[0]?.reason).toBe('refused: token=[removed: credential]');
   });
 
-  test('begins with a list of its files and of what is missing', async () => {
+  test("a support bundle's archive begins with a list of its files and of what is missing", async () => {
     const bundle = new Bundle();
     bundle.add({ path: 'versions.json', content: '{}\n' });
     bundle.add({ path: 'machines/demo-md-0-x2f9k/kubelet.log', content: 'ü'.repeat(700) });
@@ -127,7 +127,7 @@ describe('the archive of a support bundle', () => {
     await expect(manifest).toMatchFileSnapshot('../../golden/cli/support-manifest.txt');
   });
 
-  test('unpacks into one folder that only its owner can read', async () => {
+  test("a support bundle's archive unpacks into one folder that only its owner can read", async () => {
     const packed = Object.entries({ 'a/b.txt': 'höhe', 'c.json': '' }).map(([path, content]) => ({ path, content }));
     const files = await unpack(await packArchive('demo', packed, new Date(start)));
     expect(files).toEqual({ 'demo/a/b.txt': { mode: 0o600, content: 'höhe' }, 'demo/c.json': { mode: 0o600, content: '' } });
@@ -135,7 +135,7 @@ describe('the archive of a support bundle', () => {
 });
 
 describe('slipway support-bundle', () => {
-  test('without a Temporal server, writes the local files and exits with an error code', async () => {
+  test('without a Temporal server, slipway support-bundle writes the local files and exits with an error code', async () => {
     const scratch = scratchOfTest();
     const home = join(scratch, 'home');
     mkdirSync(join(home, 'run'), { recursive: true });

@@ -42,14 +42,14 @@ describe("Temporal's configuration file", () => {
     ['only a comment', '# later\n'],
     ['only settings other than profiles', 'a = 1\n'],
     ['only profiles that were not requested', '[profile.prod]\naddress = "temporal.example:7233"\n'],
-  ])('with %s in it, has the same effect as no file', (_what, text) => {
+  ])('a Temporal configuration file with %s in it has the same effect as no file', (_what, text) => {
     configure(text);
     writeRecord(home, record({}));
     expect(resolveTarget(env())).toMatchObject({ address: '127.0.0.1:7300', origin: 'local' });
   });
 
   test.each(['', '[profile.prod]\n'])(
-    'with the content %j is refused, because it lacks the profile that TEMPORAL_PROFILE names',
+    'the Temporal configuration %j is refused, because it lacks the profile that TEMPORAL_PROFILE names',
     (text) => {
       configure(text);
       vi.stubEnv('TEMPORAL_PROFILE', 'staging');
@@ -61,17 +61,17 @@ describe("Temporal's configuration file", () => {
 });
 
 describe('the Temporal server that commands use', () => {
-  test('is the server that this installation runs', () => {
+  test('commands use the Temporal server that this installation runs', () => {
     writeRecord(home, record({}));
     expect(resolveTarget(env())).toMatchObject({ address: '127.0.0.1:7300', origin: 'local' });
   });
 
-  test('is the server for which the Temporal worker was started', () => {
+  test('commands use the Temporal server for which the worker was started', () => {
     writeRecord(home, record({ name: 'worker', address: 'temporal.example:7233', namespace: 'clusters' }));
     expect(resolveTarget(env())).toMatchObject({ address: 'temporal.example:7233', namespace: 'clusters', origin: 'worker' });
   });
 
-  test('is none while the installation is down, because another installation may use its port', () => {
+  test('commands use no Temporal server while the installation is down, because another installation may use its port', () => {
     const down = expect.objectContaining({ kind: 'temporalUnreachable', message: expect.stringContaining('this installation is down') });
     expect(() => resolveTarget(env())).toThrow(down);
     writeRecord(home, record(gone));
@@ -80,7 +80,7 @@ describe('the Temporal server that commands use', () => {
     expect(() => resolveTarget(env())).toThrow(down);
   });
 
-  test("is the one in Temporal's own configuration, if there is any", () => {
+  test("commands use the server in Temporal's own configuration, if there is one", () => {
     vi.stubEnv('TEMPORAL_ADDRESS', 'temporal.example:7233');
     writeRecord(home, record({}));
     expect(resolveTarget(env())).toMatchObject({ address: 'temporal.example:7233', origin: 'environment' });

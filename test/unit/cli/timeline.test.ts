@@ -23,7 +23,7 @@ describe('the critical path of an operation', () => {
     ['leaves out spans that run in parallel to it', [span('a', 0, 3), span('b', 3, 9), span('c', 3, 5), span('d', 9, 10)], 'a b d'],
     ['of two spans that end together, takes the longer', [span('a', 2, 4), span('b', 0, 4), span('c', 4, 6)], 'b c'],
     ['is found without an endless loop if spans have no duration', [span('a', 4, 4), span('b', 4, 4), span('c', 4, 6)], 'c'],
-  ])('%s', (_, spans, expected) => {
+  ])("an operation's critical path %s", (_, spans, expected) => {
     expect(
       criticalPath(spans)
         .map(({ name }) => name)
@@ -35,7 +35,7 @@ describe('the critical path of an operation', () => {
 describe('laying out the timeline of operations', () => {
   const [first, second, third] = layOutTimeline(sampleHistory());
 
-  test('gives each operation an axis of its own, and does not count the wait for a person as work', () => {
+  test('the timeline gives each operation an axis of its own, and does not count the wait for a person as work', () => {
     expect(first).toMatchObject({
       id: 'demo-create-1',
       start: at(0),
@@ -46,7 +46,7 @@ describe('laying out the timeline of operations', () => {
     expect(third?.waited).toBeUndefined();
   });
 
-  test('puts the cluster first, then its control plane, then its workers', () => {
+  test('the timeline puts the cluster first, then its control plane, then its workers', () => {
     expect(first?.rows.map(({ label }) => label)).toEqual([
       'infrastructure',
       'addons',
@@ -56,22 +56,22 @@ describe('laying out the timeline of operations', () => {
     ]);
   });
 
-  test('shows simultaneous phases of a step side by side', () => {
+  test('the timeline shows simultaneous phases of a step side by side', () => {
     const [bar] = first?.rows[0]?.bars ?? [];
     expect(bar?.lanes.map((lane) => lane.map(({ name }) => name))).toEqual([['certificates and keys', 'load balancer'], ['network']]);
   });
 
-  test('shows an error once, even if step and operation both have it', () => {
+  test('the timeline shows an error once, even if step and operation both have it', () => {
     expect(first?.failures.map(({ subject }) => subject)).toEqual(['demo-md-0-x2f9k']);
   });
 });
 
 describe('the HTML page of the timeline', () => {
-  it('matches its golden file', async () => {
+  it("the timeline's HTML page matches its golden file", async () => {
     await expect(render(sampleHistory())).toMatchFileSnapshot('../../golden/cli/timeline.html');
   });
 
-  it('loads nothing and contains no scripts', () => {
+  it("the timeline's HTML page loads nothing and contains no scripts", () => {
     const page = render(sampleHistory());
     expect(page).toContain(`content="default-src 'none'; style-src 'unsafe-inline'"`);
     expect(page).not.toMatch(/<script|<link|<img|<iframe|@import|url\(|\bon[a-z]+=|src=/i);
@@ -82,7 +82,7 @@ describe('the HTML page of the timeline', () => {
     ]);
   });
 
-  it('has less than 600 kB for a hundred Machines', () => {
+  it("the timeline's HTML page has less than 600 kB for a hundred Machines", () => {
     const page = render(largeHistory(97));
     expect(page.match(/class="label"/g)).toHaveLength(100);
     expect(page.length).toBeLessThan(600_000);
@@ -96,7 +96,7 @@ describe('the HTML page of the timeline', () => {
     '</pre></figure><a href=//evil>',
     '&lt;b&gt;',
     '${x}`',
-  ])('escapes the user input %j wherever the page shows it', (hostile) => {
+  ])("the timeline's HTML page escapes the user input %j wherever the page shows it", (hostile) => {
     const sample = sampleHistory();
     const items = sample.items.map((item) => ({
       ...item,
@@ -133,7 +133,7 @@ describe('the html template tag', () => {
     ['renders lists and numbers', html`<p>${['a', html`<br>`, 3]}</p>`, '<p>a<br>3</p>'],
     ['escapes an attribute', html`<p title="${'" onclick="x'}">`, '<p title="&quot; onclick=&quot;x">'],
     ['shows control and text-direction characters as escape sequences', html`${'a\u0000\u202eb\nc'}`, 'a\\u{0}\\u{202e}b\nc'],
-  ])('%s', (_, made, expected) => {
+  ])('the html template tag %s', (_, made, expected) => {
     expect(made.markup).toBe(expected);
   });
 });

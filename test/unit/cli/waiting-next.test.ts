@@ -37,7 +37,7 @@ describe('suggested commands for a removal that waits', () => {
   };
   const skip = 'slipway resume cluster demo --skip --machine demo-md-0-bbbbb';
 
-  it('suggest --skip if a PodDisruptionBudget or a volume delays the removal longer than usual', () => {
+  it("Slipway suggests --skip if a PodDisruptionBudget or a volume delays a Machine's removal longer than usual", () => {
     expect(commands(removing(5, budget))).toEqual([]);
     expect(commands(removing(15, budget))).toEqual([`${skip}   (continues without: drain)`]);
     expect(commands(removing(15, 'Pod shop/web-1 to end'))).toEqual([]);
@@ -49,12 +49,12 @@ describe('suggested commands for a removal that waits', () => {
     ['a drain', removing(40, budget)],
     ['volumes', removing(40, 'pvc-1', { phase: 'volumes detached' })],
     ['a drain beside a Blocked operation', removing(40, budget, { operations: [sampleOperation({ phase: 'Blocked' })] })],
-  ])('suggest a command that ends the wait: %s', async (_name, progress) => {
+  ])('for a waiting Machine removal, Slipway suggests a command that ends the wait: %s', async (_name, progress) => {
     const [command = ''] = commands(progress);
     expect(await tryCommand(progress.state, command, progress.at, progress.steps)).toMatch(/^(resumed|changed) resume$/);
   });
 
-  it('say until when a removal waits, or that it needs a person, and the notification names a command that works', async () => {
+  it('Slipway says until when a removal waits, or that it needs a person, and its notification names a working command', async () => {
     expect(allWaits(waiting(900_000))).toMatchObject([{ kind: 'Draining', until: at(900) }]);
     expect(currentNotices(waiting(900_000).state, at(600))).toEqual([]);
     const { state, steps } = waiting(0);
@@ -63,7 +63,7 @@ describe('suggested commands for a removal that waits', () => {
     expect(await tryCommand(state, notice?.next?.[0] ?? '', at(600), steps)).toBe('resumed resume');
   });
 
-  it('suggest --skip only if the phase may be skipped', () => {
+  it('for a waiting Machine removal, Slipway suggests --skip only if the phase may be skipped', () => {
     expect(commands(removing(40, budget, { phase: 'leave etcd' }))).toEqual([]);
     expect(commands(removing(40, budget, { operations: [sampleOperation({ phase: 'Blocked' })] }))).toHaveLength(1);
     expect(commands(removing(40, budget, { operations: [sampleOperation({ phase: 'Cancelling' })] }))).toEqual([]);
@@ -98,7 +98,7 @@ describe('suggested commands when control-plane Machines are down', () => {
   const replace = 'slipway delete machine demo-control-plane-a   (it does not run; a new Machine replaces it)';
   const recover = 'slipway recover cluster/demo   (restores the newest backup; use it if the machines cannot be started again)';
 
-  it('suggest a replacement if the Machine holds up an operation or none is running', () => {
+  it('Slipway suggests replacing a control plane that is down if it holds up an operation or no operation is running', () => {
     expect(commands(without(['demo-control-plane-a'], held))).toEqual([replace]);
     expect(commands(without(['demo-control-plane-a']))).toEqual([]);
     expect(commands(without(['demo-control-plane-a'], { operations: [sampleOperation({ phase: 'Succeeded', endedAt: at(40) })] }))).toEqual(
@@ -106,13 +106,13 @@ describe('suggested commands when control-plane Machines are down', () => {
     );
   });
 
-  it('suggest no replacement that would be refused or was requested already', () => {
+  it('Slipway suggests no Machine replacement that would be refused or was requested already', () => {
     expect(commands(without(['demo-control-plane-a'], { ...held, operations: [sampleOperation()] }))).toEqual([]);
     const machines = names.map((name) => sampleMachine(name, 'Running', { deletion: { actor: 'ada@laptop', at: at(70) } }));
     expect(commands(without(['demo-control-plane-a'], { ...held, machines }))).toEqual([]);
   });
 
-  it('suggest a recovery after etcd has lost its majority, unless one is running', () => {
+  it('Slipway suggests a recovery after etcd has lost its majority, unless one is running', () => {
     expect(commands(without(['demo-control-plane-a', 'demo-control-plane-b']))).toEqual([recover]);
     expect(commands(without([], { health: { lost: [], quorumLost: { message: 'etcd has lost its majority', since: at(60) } } }))).toEqual([
       recover,
@@ -122,7 +122,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     ).toEqual([]);
   });
 
-  it("suggest no recovery without a backup, and name the backups' encryption key if this installation lacks it", () => {
+  it("Slipway suggests no recovery without a backup, and names the backups' encryption key if this installation lacks it", () => {
     const lost = without(['demo-control-plane-a', 'demo-control-plane-b']);
     const backups = (reason: string): Progress => ({ ...lost, backups: condition('BackupsHealthy', 'False', { reason, message: '' }) });
     expect(commands(backups('NoBackup'))).toEqual([
@@ -136,7 +136,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     ['one Machine still runs and the other two are gone', 'absent', 2, 'ssh', 'show'],
     ['all Machines are gone', 'absent', 3, 'delete cluster', 'started delete'],
     ["the backups' encryption key is missing", 'stopped', 2, 'recover', 'started recover'],
-  ] as const)('suggest a command that works without a usable backup if %s', async (_name, state, count, verb, result) => {
+  ] as const)('Slipway suggests a command that works without a usable backup if %s', async (_name, state, count, verb, result) => {
     const lost = without([], { health: { lost: names.slice(0, count).map((name) => ({ name, state, since: at(60) })) } });
     const backups = condition('BackupsHealthy', 'False', { reason: verb === 'recover' ? 'NoKey' : 'NoBackup', message: '' });
     const [command = ''] = commands({ ...lost, backups });

@@ -59,32 +59,32 @@ function serviceNamed(name: string) {
 const fillIn = (value: string): string => value.replaceAll(/\$\{[A-Z_]+:-([^}]*)\}/g, '$1');
 
 describe.each(services)('the Docker Compose service $name', (each) => {
-  test('publishes ports only on the loopback address', () => {
+  test('each Compose service publishes ports only on the loopback address', () => {
     for (const port of each.ports) expect(port).toMatch(/^127\.0\.0\.1:/);
   });
 
-  test('uses an image with a full version, unless it is built from this checkout', () => {
+  test('each Compose service uses an image with a full version, unless it is built from this checkout', () => {
     expect(each.build === undefined ? each.image : 'built:0.0').toMatch(/:\d+\.\d+/);
   });
 
-  test('reads passwords from required environment variables', () => {
+  test('each Compose service reads passwords from required environment variables', () => {
     const secrets = Object.entries(each.environment).filter(([name]) => /PASSWORD|PWD|SECRET|TOKEN|KEY/.test(name));
     for (const [, value] of secrets) expect(value).toMatch(/^\$\{SLIPWAY_[A-Z_]+:\?.+\}$/);
   });
 
-  test('waits only for services that have a health check', () => {
+  test('each Compose service waits only for services that have a health check', () => {
     const wrong = Object.entries(each.depends_on).filter(
       ([name, { condition }]) => condition === 'service_healthy' && serviceNamed(name).healthcheck === undefined,
     );
     expect(wrong).toEqual([]);
   });
 
-  test('stores data only in declared volumes', () => {
+  test('each Compose service stores data only in declared volumes', () => {
     const sources = each.volumes.map((volume) => fillIn(volume).split(':')[0] ?? '');
     for (const source of sources) expect(source.startsWith('/') || source in compose.volumes).toBe(true);
   });
 
-  test('either ends by itself or has a health check', () => {
+  test('each Compose service either ends by itself or has a health check', () => {
     const ends = services.some(({ depends_on }) => depends_on[each.name]?.condition === 'service_completed_successfully');
     expect(ends ? each.restart.startsWith('on-failure:') : each.healthcheck !== undefined && each.restart === 'unless-stopped').toBe(true);
   });
@@ -97,7 +97,7 @@ describe('the Temporal workers in Docker Compose', () => {
     Object.fromEntries(Object.entries(environment).map(([name, value]) => [name, fillIn(value)])),
   );
 
-  test('share the store on PostgreSQL and its key, but neither port nor name', () => {
+  test('the workers in Docker Compose share the PostgreSQL store and its key, but neither port nor name', () => {
     const shared = {
       host: 'local',
       store: { kind: 'postgres', shown: 'postgres://slipway@127.0.0.1:5433/slipway' },
@@ -112,19 +112,19 @@ describe('the Temporal workers in Docker Compose', () => {
     expect(new Set(workers.map(({ hostname }) => hostname)).size).toBe(2);
   });
 
-  test('have a volume for every folder that they write', () => {
+  test('the workers in Docker Compose have a volume for every folder that they write', () => {
     const { SLIPWAY_HOME, SLIPWAY_CACHE } = worker.environment;
     for (const { volumes } of workers) {
       expect(volumes).toEqual(expect.arrayContaining([`slipway-home:${SLIPWAY_HOME}`, SLIPWAY_CACHE, '/tmp']));
     }
   });
 
-  test('are healthy when they poll the task queue of their host', () => {
+  test('the workers in Docker Compose are healthy when they poll the task queue of their host', () => {
     const script = worker.healthcheck?.test.at(-1)?.replaceAll('$$', '$') ?? '';
     expect(script).toContain(waitingTaskQueue('${process.env.SLIPWAY_HOST}'));
   });
 
-  test('are built from every folder that worker and CLI import, and not from .env', () => {
+  test('the Docker build context has every folder that worker and CLI import, but not .env', () => {
     const root = new URL('../../../', import.meta.url).href;
     const rules = readFileSync(new URL('.dockerignore', root), 'utf8').split('\n');
     const modules = new Set(['workers/main.ts', 'workflows/all.ts', 'cli/main.ts'].map((path) => `${root}${path}`));
@@ -140,13 +140,13 @@ describe('the Temporal workers in Docker Compose', () => {
 });
 
 describe('the Temporal services in Docker Compose', () => {
-  test('define the search attributes that the workflows write', () => {
+  test('the Temporal services in Docker Compose define the search attributes that the workflows write', () => {
     const script = serviceNamed('temporal-namespace').command?.join('\n') ?? '';
     const named = [...script.matchAll(/\b([A-Z][A-Za-z]+):(Keyword|Bool)\b/g)].map(([, name, type]) => [name, type]);
     expect(Object.fromEntries(named)).toEqual(searchAttributes);
   });
 
-  test('use the same version of server and tools', () => {
+  test('the Temporal services in Docker Compose use the same version of server and tools', () => {
     expect(serviceNamed('temporal-schema').image).toBe(serviceNamed('temporal-namespace').image);
     expect(serviceNamed('temporal-schema').image).toContain(`:${serviceNamed('temporal').image.split(':')[1] ?? ''}-`);
   });

@@ -113,7 +113,7 @@ describe('in random sequences of events, after each reconciliation and each chan
 });
 
 describe('at the end of every random sequence of events', () => {
-  test('once failures stop, the operation ends or is Blocked until a person decides', () => {
+  test('once failures stop, every operation ends or is Blocked until a person decides', () => {
     const check = fc.property(size, happenings, (options, events) => {
       const operation = currentOperation(finish(tell(acceptedCluster(options), events)));
       return operation !== undefined && (!isOpen(operation) || operation.phase === 'Blocked');

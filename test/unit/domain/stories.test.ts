@@ -101,7 +101,7 @@ const stories: Readonly<Record<string, readonly [Parameters<typeof acceptedClust
 };
 
 describe("scripted scenarios of a cluster's life", () => {
-  test.each(Object.entries(stories))('the log of the scenario %j matches its golden file', async (name, [size, events]) => {
+  test.each(Object.entries(stories))('the log of the cluster scenario %j matches its golden file', async (name, [size, events]) => {
     await expect(tellStory(acceptedCluster(size), events)).toMatchFileSnapshot(`../../golden/domain/${name}.txt`);
   });
 });

@@ -155,11 +155,11 @@ describe("the fault matrix's check of invariants reports", () => {
     ['a cluster without a workflow', /one workflow: cluster\/demo is not in open/, { ...sound, open: [] }],
     ['a missing Machine', /as many Machines as wanted/, { ...sound, expected: { controlPlanes: 3, workers: 2 } }],
   ];
-  test.each(table)('%s', (_what, said, seen) => {
+  test.each(table)("the fault matrix's check of invariants reports %s", (_what, said, seen) => {
     expect(checkInvariants(seen, 'Done')).toContainEqual(expect.stringMatching(said));
   });
 
-  test('a Blocked operation without evidence', () => {
+  test("the fault matrix's check of invariants reports a Blocked operation without evidence", () => {
     expect(checkInvariants(sound, 'Blocked')).toContainEqual(expect.stringContaining('what stopped it is named'));
   });
 });

@@ -3,7 +3,7 @@ import { chooseFaults, livesOfAll, type OperationRuns } from '../../workflow/fau
 import { faultKinds } from '../../workflow/fault-matrix/faults.ts';
 import { scenarioNames, subjectsOf } from '../../workflow/fault-matrix/rows.ts';
 
-/** Simulates two operations in which every activity has run. */
+/** Fake measurements for the fault matrix: for each scenario, two operations in which every activity has run. */
 const operations = new Map(
   scenarioNames.map((scenario) => {
     const runs: OperationRuns = new Map(subjectsOf(scenario).map((subject) => [subject, [4, 8, 12]]));
@@ -26,7 +26,7 @@ test('each run of the fault matrix injects one fault into every activity, in one
   }
 });
 
-test('as many runs of the fault matrix as there are kinds of faults cover every activity with every fault', () => {
+test('with one run for each kind of fault, the fault matrix covers every activity with every fault', () => {
   const lives = Array.from({ length: livesOfAll }, (_, life) => choose('7', life)).flat();
   const cells = lives.map(({ subject, kind }) => `${subject} ${kind}`).toSorted();
   expect(cells).toEqual(all.flatMap((subject) => faultKinds.map((kind) => `${subject} ${kind}`)).toSorted());

@@ -38,7 +38,7 @@ for (const [index, replicas] of [1, 3, 5].entries()) {
 const current = { revision: 3, desired: desired(5) };
 
 describe("reading a cluster's revisions", () => {
-  test('lists each revision with its reason and changes', async () => {
+  test("a cluster's history lists each revision with its reason and changes", async () => {
     const answer = await history.readRevisions({ name: 'demo' });
     expect(answer.uid).toBe(second);
     expect(answer.revisions.map(({ revision, reason, changes }) => [revision, reason, changes.length])).toEqual([
@@ -49,7 +49,7 @@ describe("reading a cluster's revisions", () => {
     expect(answer).not.toHaveProperty('undo');
   });
 
-  test('returns the revision that an undo restores', async () => {
+  test("a cluster's history returns the revision that an undo restores", async () => {
     expect((await history.readRevisions({ name: 'demo', undo: { current } })).undo).toMatchObject({ revision: 2 });
     expect((await history.readRevisions({ name: 'demo', undo: { current, toRevision: 1 } })).undo).toMatchObject({
       revision: 1,
@@ -57,7 +57,7 @@ describe("reading a cluster's revisions", () => {
     });
   });
 
-  test('fails for a revision that does not exist, and lists the existing ones', async () => {
+  test('reading a cluster revision that does not exist fails, and the error lists the existing ones', async () => {
     const missing = history.readRevisions({ name: 'demo', undo: { current, toRevision: 7 } });
     await expect(missing).rejects.toThrow(RevisionNotFoundError);
     await expect(missing).rejects.toThrow('cluster demo: there is no revision 7; there are 1, 2, 3');
@@ -66,7 +66,7 @@ describe("reading a cluster's revisions", () => {
 });
 
 describe("reading a cluster's history", () => {
-  test('reads the newest cluster with that name, and lists the earlier ones', async () => {
+  test('if several clusters have had the same name, the history shows the newest and lists the earlier ones', async () => {
     const page = await history.readHistory({ name: 'demo', limit: 10 });
     expect(page.uid).toBe(second);
     expect(page.entries.map(({ id }) => id)).toEqual(['second/accepted', 'second/step']);
@@ -76,7 +76,7 @@ describe("reading a cluster's history", () => {
     ]);
   });
 
-  test('reads the journal of a deleted cluster, which stays when its secrets are removed', async () => {
+  test('the journal of a deleted cluster can be read even after its secrets were removed', async () => {
     const page = await history.readHistory({ name: 'demo', uid: first, limit: 2 });
     expect(page.entries.map(({ id }) => id)).toEqual(['first/step', 'first/ended']);
     expect(page.from).toBe(1);
@@ -86,7 +86,7 @@ describe("reading a cluster's history", () => {
     [{ name: 'nobody' }, 'the store has no record of cluster nobody'],
     [{ name: 'reserved' }, 'the store has no record of cluster reserved'],
     [{ name: 'demo', uid: 'uid-of-another' }, 'the store has no record of cluster demo with the UID uid-of-another'],
-  ])('fails for the unknown cluster %j', async (wanted, message) => {
+  ])('reading the history fails for the unknown cluster %j', async (wanted, message) => {
     const failure = history.readHistory({ ...wanted, limit: 1 });
     await expect(failure).rejects.toThrow(ClusterNotFoundError);
     await expect(failure).rejects.toThrow(message);

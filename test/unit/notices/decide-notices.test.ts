@@ -23,11 +23,11 @@ describe('which notifications are sent to the webhook', () => {
       [{ ...blocked, subject: 'demo-scale-3' }],
     ],
     ['one for another kind of problem', [told], [blocked, lost], [lost]],
-  ])('%s', (_name, previous, current, expected) => {
+  ])('notifications sent to the webhook: %s', (_name, previous, current, expected) => {
     expect(decideNotices(previous, current).tell).toEqual(expected);
   });
 
-  test('one again for a problem that had disappeared and has returned', () => {
+  test('a notification is sent again for a problem that had disappeared and has returned', () => {
     const { notices } = decideNotices([told], []);
     expect(notices).toEqual([]);
     expect(decideNotices(notices, [blocked]).tell).toEqual([blocked]);
@@ -42,7 +42,7 @@ const evidence = { at: 'cluster/demo/infrastructure: network', error: 'AddressPo
 const kinds = (state: ClusterState) => currentNotices(state, now).map(({ kind }) => kind);
 
 describe("a cluster's current notifications", () => {
-  test('has a notice for a Blocked operation, with place and reason', () => {
+  test('a cluster has a notice for a Blocked operation, with place and reason', () => {
     expect(currentNotices(blockNewest(acceptedCluster(), evidence), now)).toEqual([
       {
         kind: 'Blocked',
@@ -58,7 +58,7 @@ describe("a cluster's current notifications", () => {
     ]);
   });
 
-  test('has no notice for a create that is being undone, unless the undo is Blocked', () => {
+  test('a cluster has no notice for a create that is being undone, unless the undo is Blocked', () => {
     const undoing = blockNewest(acceptedCluster({ onFailure: 'undo' }), evidence);
     expect(kinds(undoing)).toEqual([]);
     expect(kinds({ ...undoing, steps: [step('DeleteCluster', { state: 'Blocked' })] })).toEqual(['Blocked']);
@@ -70,7 +70,7 @@ describe('delivery of notices', () => {
   const state = recordNotices(acceptedCluster(), [{ ...blocked, delivery: 'underWay' }]);
   const about = { kind: blocked.kind, subject: blocked.subject, since: now };
 
-  test('the result of a delivery is stored with its notice and shown', () => {
+  test('the result of a webhook delivery is stored with its notice and shown', () => {
     const failed = recordDelivery(state, { ...about, delivery: 'failed', problem: 'it answered 500' });
     expect(describeNotices(failed.notices ?? [], now + 60_000)).toEqual(['', 'Blocked for 60s: could not be sent: it answered 500']);
     expect(failed.version).toBe(state.version + 1);
@@ -80,11 +80,11 @@ describe('delivery of notices', () => {
     ['underWay', 'sending to the webhook'],
     ['delivered', 'sent to the webhook'],
     ['off', 'not sent: the worker has no SLIPWAY_WEBHOOK_URL'],
-  ] as const)('the delivery status %j is shown as %j', (delivery, text) => {
+  ] as const)("a notice's delivery status %j is shown as %j", (delivery, text) => {
     expect(describeNotices([{ ...blocked, delivery }], now)).toEqual(['', `Blocked for 0s: ${text}`]);
   });
 
-  test('ignores a delivery result for a notice that has ended, or that has another start time', () => {
+  test('a cluster ignores a delivery result for a notice that has ended, or that has another start time', () => {
     const report = { ...about, since: now + 1, delivery: 'delivered' } as const;
     expect(recordDelivery(state, report)).toBe(state);
     expect(recordDelivery(acceptedCluster(), { ...report, since: now })).toEqual(acceptedCluster());

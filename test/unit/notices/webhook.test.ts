@@ -56,7 +56,7 @@ function send(webhook: Webhook | undefined) {
 }
 
 describe('the webhook for notifications', () => {
-  test('receives what happened, where, since when, and a link, but no secret', async () => {
+  test('the notification webhook receives what happened, where, since when, and a link, but no secret', async () => {
     const { url, received } = await startReceiver(status(204));
     const tokenFile = join(scratch, 'token');
     writeFileSync(tokenFile, 'abc123\n');
@@ -82,7 +82,7 @@ describe('the webhook for notifications', () => {
     expect(got?.body).not.toContain('hunter2');
   });
 
-  test('is not called if none is configured', async () => {
+  test('the notification webhook is not called if none is configured', async () => {
     const { result, counted } = send(undefined);
     expect(await result).toEqual({ delivery: 'off' });
     expect(counted).toEqual(['Blocked off']);
@@ -93,7 +93,7 @@ describe('the webhook for notifications', () => {
     ['a retryable', 429, 'WebhookFailedError'],
     ['a non-retryable', 404, 'WebhookRefusedError'],
     ['a non-retryable', 401, 'WebhookRefusedError'],
-  ])('causes %s error if it answers HTTP %i, and the error does not show its address', async (_what, code, name) => {
+  ])('a notification causes %s error if the webhook answers HTTP %i, and the error hides its address', async (_what, code, name) => {
     const { url } = await startReceiver(status(code));
     const { result, counted } = send({ url });
     const error = await result.catch((thrown: unknown) => thrown);
@@ -102,26 +102,26 @@ describe('the webhook for notifications', () => {
     expect(counted).toEqual(['Blocked failed']);
   });
 
-  test('of a chat service that refuses unknown JSON fields is called again with the text alone', async () => {
+  test('a chat webhook that refuses unknown JSON fields is called again with the text alone', async () => {
     const { url, received } = await startReceiver(status(400), status(200));
     expect(await send({ url }).result).toEqual({ delivery: 'delivered' });
     expect(received.map(({ body }) => body.includes('schemaVersion'))).toEqual([true, false]);
     expect(JSON.parse(received[1]?.body ?? '')).toEqual({ text: expect.stringContaining('demo-scale-2 is Blocked') });
   });
 
-  test('that refuses a notice gives the reason in the error, without its address', async () => {
+  test('if the webhook refuses a notice, the error has its reason but not its address', async () => {
     const { url } = await startReceiver(refuseText, refuseText);
     await expect(send({ url }).result).rejects.toThrow(/answered 400: no_text for …\. The notice was not delivered/);
   });
 
-  test('is not followed when it redirects, because the other address would receive the token', async () => {
+  test("a webhook's redirect is not followed, because the other address would receive the token", async () => {
     const other = await startReceiver(status(200));
     const { url } = await startReceiver(status(307, { location: other.url }));
     await expect(send({ url }).result).rejects.toMatchObject({ name: 'WebhookRefusedError' });
     expect(other.received).toEqual([]);
   });
 
-  test("that cannot be reached causes an error with the network's error code", async () => {
+  test("a webhook that cannot be reached causes an error with the network's error code", async () => {
     const { url, server } = await startReceiver();
     await new Promise((resolve) => server.close(resolve));
     await expect(send({ url }).result).rejects.toMatchObject({
@@ -130,7 +130,7 @@ describe('the webhook for notifications', () => {
     });
   });
 
-  test('is not called without its token if that cannot be read', async () => {
+  test('the webhook is not called if its token cannot be read', async () => {
     const { url, received } = await startReceiver(status(200));
     await expect(send({ url, tokenFile: join(scratch, 'missing') }).result).rejects.toThrow(/token could not be read from .*missing/);
     expect(received).toEqual([]);
@@ -140,7 +140,7 @@ describe('the webhook for notifications', () => {
 describe("the worker's webhook settings", () => {
   const env = { SLIPWAY_HOME: scratch };
 
-  test('accept an address and a token file', () => {
+  test("the worker's webhook settings accept an address and a token file", () => {
     expect(
       readWorkerConfig({
         ...env,
@@ -155,7 +155,7 @@ describe("the worker's webhook settings", () => {
     expect(readWorkerConfig(env)).not.toHaveProperty('webhook');
   });
 
-  test.each(['ftp://example.com/', 'example.com/hook', 'https://ada:secret@example.com/'])('refuse the address %s', (url) => {
+  test.each(['ftp://example.com/', 'example.com/hook', 'https://ada:secret@example.com/'])('refuses the webhook address %s', (url) => {
     expect(() => readWorkerConfig({ ...env, SLIPWAY_WEBHOOK_URL: url })).toThrow(/SLIPWAY_WEBHOOK_URL/);
   });
 });

@@ -23,13 +23,13 @@ test("a certificate authority has the same fields as kubeadm's", async () => {
   expect(certificate.raw.includes(Buffer.from('0603551d130101ff040530030101ff', 'hex'))).toBe(true);
 });
 
-test('key and certificate have the PEM format that kubeadm writes', async () => {
+test("a certificate authority's key and certificate have the PEM format that kubeadm writes", async () => {
   const ca = await createCertificateAuthority({ commonName: 'etcd-ca', now: NOW });
   expect(ca.certificatePem).toMatch(/^-----BEGIN CERTIFICATE-----\n(?:[A-Za-z0-9+/=]{1,64}\n)+-----END CERTIFICATE-----\n$/);
   expect(ca.privateKeyPem).toMatch(/^-----BEGIN EC PRIVATE KEY-----\n(?:[A-Za-z0-9+/=]{1,64}\n)+-----END EC PRIVATE KEY-----\n$/);
 });
 
-test('serial numbers are positive, unique and all of the same length', async () => {
+test('certificate serial numbers are positive, unique and all of the same length', async () => {
   const made = await Promise.all(Array.from({ length: 20 }, () => createCertificateAuthority({ commonName: 'x', now: NOW })));
   const serials = made.map((ca) => new X509Certificate(ca.certificatePem).serialNumber);
   expect(new Set(serials).size).toBe(20);

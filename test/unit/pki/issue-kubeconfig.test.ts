@@ -46,25 +46,25 @@ async function issue(facts: Partial<Parameters<typeof activities.issueKubeconfig
 describe('issuing a kubeconfig', () => {
   const server = 'https://127.0.0.1:36000';
 
-  it("without a user, issues an administrator's kubeconfig for a year", async () => {
+  it("a kubeconfig that is requested without a user is an administrator's, valid for a year", async () => {
     const { summary, text } = await issue({});
     const names = ['slipway-demo', 'slipway-demo', 'slipway-demo'];
     expect(summary).toEqual({ names, server, subject: ['O=kubeadm:cluster-admins', 'CN=kubernetes-admin'], hours: 365 * 24 });
     expect(text).toContain('uid: uid-demo');
   });
 
-  it('issues a kubeconfig for a user with groups for a day', async () => {
+  it('a kubeconfig for a user with groups is valid for a day', async () => {
     const { summary } = await issue({ identity: { user: 'ada', groups: ['viewers', 'team:blue'] } });
     const names = ['ada@slipway-demo', 'slipway-demo', 'ada@slipway-demo'];
     expect(summary).toEqual({ names, server, subject: ['O=viewers', 'O=team:blue', 'CN=ada'], hours: 24 });
   });
 
-  it('uses the requested lifetime', async () => {
+  it('an issued kubeconfig has the requested lifetime', async () => {
     expect((await issue({ ttlMs: HOUR })).summary.hours).toBe(1);
     expect((await issue({ identity: { user: 'ada', groups: [] }, ttlMs: HOUR })).summary).toMatchObject({ subject: ['CN=ada'], hours: 1 });
   });
 
-  it('returns the kubeconfig sealed, so that nothing in between can read the key', async () => {
+  it('the worker returns an issued kubeconfig encrypted, so that nothing in between can read its key', async () => {
     const { sealed, text } = await issue({});
     expect(text).toContain('client-key-data');
     expect(sealed).not.toContain(Buffer.from('PRIVATE KEY').toString('base64').slice(1, -4));
@@ -76,7 +76,7 @@ describe('issuing a kubeconfig', () => {
     ['a group name that Kubernetes reserves', { identity: { user: 'ada', groups: ['system:masters'] } }],
     ['a lifetime that is too short', { ttlMs: 1 }],
     ['a lifetime that is too long', { ttlMs: 366 * 24 * HOUR }],
-  ])('refuses %s, even if the CLI has accepted it', async (_, facts) => {
+  ])('the worker refuses to issue a kubeconfig for %s, even if the CLI has accepted it', async (_, facts) => {
     await expect(issue(facts)).rejects.toThrow(IdentityRefusedError);
   });
 });

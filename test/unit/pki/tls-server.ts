@@ -7,7 +7,7 @@ import { listen } from '../../listen.ts';
 export type TlsIdentity = { readonly cert: string; readonly key: string };
 
 const answerSchema = z.object({
-  /** Null if the client's certificate is valid and of the trusted authority, else OpenSSL's error code. */
+  /** Null if the client's certificate is valid and signed by the trusted authority, else OpenSSL's error code. */
   refusal: z.string().nullable(),
   subject: z.unknown().optional(),
 });
@@ -35,14 +35,14 @@ export async function startTlsServer(ca: { readonly certificatePem: string; read
   return { port: await listen(listener) };
 }
 
-/** Calls the server as a client with a kubeconfig does: checks its certificate and presents its own. */
+/** Calls the TLS server as kubectl would: verifies the server's certificate and presents the client's. */
 export async function callTlsServer(call: {
   readonly port: number;
   readonly ca: string;
   readonly client?: TlsIdentity;
 }): Promise<z.infer<typeof answerSchema>> {
   const socket = connect({ host: '127.0.0.1', port: call.port, ca: call.ca, servername: 'kubernetes', ...call.client });
-  // After the answer, errors do not matter: the server may close the connection first.
+  // Ignores socket errors after the server's answer, because the server may close the connection first.
   socket.on('error', () => undefined);
   socket.setEncoding('utf8');
   socket.setTimeout(5_000, () => socket.destroy(new Error('the server did not answer')));

@@ -74,7 +74,7 @@ async function collect(part: SupportPart, world: World = {}): Promise<SupportAns
 }
 
 describe('secrets never reach a support bundle', () => {
-  test('removes secrets from machine output, tables, states and histories, plain or encoded', async () => {
+  test('a support bundle removes secrets from machine output, tables, states and histories, plain or encoded', async () => {
     const canaries = createCanaries();
     const manifests = canaries.sentence('a secret text of the manifest');
     await secrets.internSecret(uid, `#!/bin/sh\n${manifests}\n`);
@@ -120,7 +120,7 @@ describe('secrets never reach a support bundle', () => {
     expect(reference).toBe(1);
   });
 
-  test('removes secrets from the reasons for missing files', async () => {
+  test('a support bundle removes secrets from the reasons for missing files', async () => {
     const canaries = createCanaries();
     const word = canaries.word('a token');
     const answer = await collect(
@@ -138,14 +138,14 @@ function decodedPayloads(path: string, content: string) {
 }
 
 describe('workflow histories in a bundle', () => {
-  test('a history without secrets keeps its exact payloads, so that it can be replayed', async () => {
+  test('a workflow history without secrets keeps its exact payloads in a support bundle, so that it can be replayed', async () => {
     const data = Buffer.from('{"name": "demo",  "spaced": true}').toString('base64');
     const history = { events: [{ input: { payloads: [{ metadata: { encoding: 'anNvbi9wbGFpbg==' }, data }] } }] };
     const { files } = await collect({ kind: 'histories', from: 0, count: 5 }, { history });
     expect(JSON.parse(files.find(({ path }) => path.startsWith('histories/cluster'))?.content ?? '')).toEqual(history);
   });
 
-  test('many histories are returned in pages, each of them once', async () => {
+  test('many workflow histories for a support bundle are returned in pages, each history once', async () => {
     const noise = Array.from({ length: 12_000 }, (_, index) => `${index.toString(36)}${(index * 7_919_317).toString(36)}`).join(' ');
     const seen: string[] = [];
     let from: number | undefined = 0;
@@ -162,7 +162,7 @@ describe('workflow histories in a bundle', () => {
 });
 
 describe('parts of a support bundle that cannot be collected are named, and the rest is returned', () => {
-  test('tries a Machine that does not answer only once', async () => {
+  test('a support bundle tries only once to reach a Machine that does not answer', async () => {
     let knocks = 0;
     const run = async (): Promise<CommandResult> => {
       knocks += 1;
@@ -176,7 +176,7 @@ describe('parts of a support bundle that cannot be collected are named, and the 
     });
   });
 
-  test('keeps the output of a command that fails', async () => {
+  test('a support bundle keeps the output of a command that fails', async () => {
     const { files, missing } = await collect(
       { kind: 'machine', machine: 'demo-cp' },
       { run: async () => ({ exitCode: 0, stdout: 'x\n', stderr: '' }) },
@@ -198,7 +198,7 @@ describe('parts of a support bundle that cannot be collected are named, and the 
     expect(failing.missing[0]).toMatchObject({ reason: 'its command exited with 1: it broke' });
   });
 
-  test('returns record, journal and histories of a deleted cluster', async () => {
+  test('the support bundle of a deleted cluster has its record, journal and workflow histories', async () => {
     await records.markDeleted(uid, 7_000);
     const answer = await collect({ kind: 'store' });
     expect(answer).toMatchObject({ uid, deletedAt: 7_000, machines: [], missing: [] });

@@ -28,7 +28,7 @@ beforeEach(() => {
 });
 
 describe("the worker's Docker engine", () => {
-  test('is the one that the docker command would use', () => {
+  test('the worker uses the Docker engine that the docker command would use', () => {
     expect(chosen()).toBe('unix:///var/run/docker.sock');
     useContext('rootless');
     expect(chosen()).toBe('unix:///run/user/1000/docker.sock (context rootless)');
@@ -37,12 +37,12 @@ describe("the worker's Docker engine", () => {
     expect(chosen({ DOCKER_CONTEXT: 'lab', DOCKER_HOST: 'unix:///mine.sock' })).toBe('unix:///mine.sock');
   });
 
-  test('is reached at the address of its context', () => {
+  test('the worker reaches the Docker engine at the address of its Docker context', () => {
     expect(connectEngine(env({ DOCKER_CONTEXT: 'rootless' })).modem).toMatchObject({ socketPath: '/run/user/1000/docker.sock' });
     expect(connectEngine(env({ DOCKER_CONTEXT: 'lab' })).modem).toMatchObject({ host: '192.0.2.1', port: '2375', protocol: 'http' });
   });
 
-  test('causes an error if the chosen context does not exist', () => {
+  test('connecting to Docker fails if the chosen Docker context does not exist', () => {
     useContext('gone');
     expect(() => dockerEndpoint(env())).toThrow(/context "gone" does not exist .*config\.json names it/);
     expect(() => dockerEndpoint(env({ DOCKER_CONTEXT: 'away' }))).toThrow(/context "away" does not exist \(DOCKER_CONTEXT names it/);

@@ -26,7 +26,7 @@ test.each([
   ['postgres://me@db/x?password=canary', 'has a parameter that is not one of'],
   ['postgres://me:canary@db/x?sslmod=require', 'has a parameter that is not one of'],
   ['postgres://me:canary@db/x?sslmode=prefer', 'has an sslmode that is not one of'],
-])('SLIPWAY_STORE=%s is refused without being quoted', (text, message) => {
+])('SLIPWAY_STORE=%s is refused, and the error does not quote the value', (text, message) => {
   const attempt = () => read({ SLIPWAY_STORE: text });
   expect(attempt).toThrow(message);
   expect(attempt).toThrow(expect.toSatisfy((error) => !inspect(error).includes('canary')));

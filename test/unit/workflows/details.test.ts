@@ -50,11 +50,11 @@ describe("the current details of a cluster in Temporal's Web UI", () => {
     ['cluster-blocked', blockedState()],
     ['cluster-running', runningState()],
     ['cluster-changed', changedState()],
-  ])('match the golden file %s', async (name, state) => {
+  ])("a cluster's details in Temporal's Web UI match the golden file %s", async (name, state) => {
     await expect(`${details(state)}\n`).toMatchFileSnapshot(`../../golden/web-ui/${name}.md`);
   });
 
-  test('the details of a hundred Machines fit into a URL, and show the one that is not running', () => {
+  test('the Web UI details of a hundred Machines fit into a URL, and show the one that is not running', () => {
     const text = details(largeState());
     expect(encodeURIComponent(text).length).toBeLessThan(8000);
     expect(text).toContain('demo-md-0-00077');
@@ -73,12 +73,12 @@ describe("the current details of a step in Temporal's Web UI", () => {
     ['step-running', renderStepDetails({ phases })],
     ['step-blocked', renderStepDetails({ phases: phases.slice(0, 2), outcome: { kind: 'blocked', evidence } })],
     ['step-done', renderStepDetails({ phases: phases.slice(0, 1), outcome: { kind: 'done' } })],
-  ])('match the golden file %s', async (name, text) => {
+  ])("a step's details in Temporal's Web UI match the golden file %s", async (name, text) => {
     await expect(`${text}\n`).toMatchFileSnapshot(`../../golden/web-ui/${name}.md`);
   });
 });
 
-test('the fixed details of a step say what it does, why, and who asked for it', () => {
+test("a step's static details in Temporal's Web UI say what it does, why, and who asked for it", () => {
   const planned = {
     kind: 'JoinControlPlane',
     machine: 'demo-control-plane-x2f9k',
@@ -101,17 +101,17 @@ test('the fixed details of a step say what it does, why, and who asked for it', 
 });
 
 describe("text from users in the Markdown for Temporal's Web UI", () => {
-  test('is escaped and stays on one line', () => {
+  test("a user's text in Temporal's Web UI is escaped and stays on one line", () => {
     expect(plain('a\n|b| <img src=x> [l](u) `c` *d* _e_ # & \\')).toBe(
       'a \\|b\\| \\<img src=x\\> \\[l\\]\\(u\\) \\`c\\` \\*d\\* \\_e\\_ \\# \\& \\\\',
     );
   });
 
-  test('cannot end its code block', () => {
+  test("a user's text in Temporal's Web UI cannot end its code block", () => {
     expect(verbatim('x\n````\ny\n')).toBe('`````\nx\n````\ny\n`````');
   });
 
-  test('is cut to 200 characters in a title', () => {
+  test("a user's text in Temporal's Web UI is cut to 200 characters in a title", () => {
     expect(summaryLine('  two\n lines ')).toBe('two lines');
     expect(summaryLine('x'.repeat(201))).toHaveLength(200);
   });

@@ -13,18 +13,18 @@ const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })
 describe('errors that are not retried', () => {
   const named = new Set(sources.flatMap((source) => [...source.matchAll(/readonly name = '(\w+)'/g)].map(([, name]) => name)));
 
-  test.each(finalErrors.map((name) => [name]))('%s is the name of an error class in the activities', (name) => {
+  test.each(finalErrors.map((name) => [name]))('the non-retryable error %s is the name of an error class in the activities', (name) => {
     expect(named).toContain(name);
   });
 
-  test('include no transient error, and each listed transient error names an existing error class', () => {
-    // An AbortSignal throws this error at its timeout.
+  test('no transient error is listed as non-retryable, and each listed transient error names an existing error class', () => {
+    // AbortSignal.timeout() throws TimeoutError, so Slipway has no error class of that name.
     const platform = ['TimeoutError'];
     expect(passingErrors.filter((name) => !named.has(name))).toEqual(platform);
     expect(passingErrors.filter((name) => finalErrors.includes(name))).toEqual([]);
   });
 
-  test('include every SSH error that is marked as not retryable', () => {
+  test('the list of non-retryable errors includes every SSH error that is marked as not retryable', () => {
     const classes = sources.flatMap((source) => source.split(/^export class /m).slice(1));
     const final = classes.filter((text) => /extends SshError/.test(text) && /retryable: false/.test(text));
     expect(final.length).toBeGreaterThan(0);

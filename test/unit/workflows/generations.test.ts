@@ -30,6 +30,6 @@ test.each([
   expect(generationOf(queue)).toBe(generation);
 });
 
-test('task queues that only run activities have no generation in their names', () => {
+test('task queues that only run activities have no workflow code version (generation) in their names', () => {
   expect([waitingTaskQueue('local'), makingTaskQueue('local')]).toEqual(['slipway-host-local', 'slipway-host-local-machines']);
 });

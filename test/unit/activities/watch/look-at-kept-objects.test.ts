@@ -15,7 +15,7 @@ const texts: Readonly<Record<string, object>> = {
   ApplyOnce: [quota('once')],
 };
 
-test("the health watch checks a Reconcile ClusterResourceSet's objects for drift in batches, repeats a batch with drift, and ignores objects that it cannot restore", async () => {
+test("a ClusterResourceSet's drift check goes in batches, repeats a batch with drift, and skips objects it cannot restore", async () => {
   const { identity: cluster, desired } = acceptedCluster();
   const resourceSets = (['ApplyOnce', 'Reconcile'] as const).map((strategy) => ({
     name: strategy,

@@ -5,7 +5,7 @@ import type { HealthReport } from '../../../../domain/state/control-plane-health
 import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { runningState } from '../../cli/support/sample-cluster.ts';
 
-/** A cluster whose machines can be switched off. Each watch it starts stands for one worker process. */
+/** A fake cluster whose machines can be switched off. Each health watch that a test starts on it stands for one worker process. */
 function createWatchedCluster({ answerMs = 0 } = {}) {
   let state: ClusterState = runningState();
   let running = true;

@@ -25,7 +25,7 @@ export const replaceOnce = (text: string, find: string, replace: string): string
   return parts.join(replace);
 };
 
-/** Works as `replaceOnce`. A "«" in the replacement marks where a problem is expected, and is removed. */
+/** Replaces the only occurrence of `find`. Returns the text and the position of "«" in `replace`, which marks the expected error. */
 export const edit = (text: string, find: string, replace: string): Edited => {
   const marked = replaceOnce(text, find, replace);
   const offset = marked.indexOf('«');

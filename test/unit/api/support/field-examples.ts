@@ -5,7 +5,7 @@ import { formatPath } from '../../../../api/validation/hidden.ts';
 import { REMOVED_FIELDS } from '../../../../api/validation/renamed-fields.ts';
 import { readPath } from './small-manifest.ts';
 
-/** Examples of fields, grouped by the place of the fields, such as "KubeadmControlPlane spec, MachineDeployment spec". */
+/** Schema of example manifest fields, grouped by kind and parent path, such as "KubeadmControlPlane spec, MachineDeployment spec". */
 const rows = z.record(z.string(), z.array(z.tuple([z.string(), z.unknown(), z.unknown().optional()])));
 const texts = z.array(z.tuple([z.string(), z.string()]));
 
@@ -30,7 +30,7 @@ export type FieldExample = {
   readonly kind: string;
   readonly path: readonly (string | number)[];
   readonly value: unknown;
-  /** Third column of the example's row in manifest-fields.yaml. Its meaning depends on the section; in `agrees` it is a refused value. */
+  /** Expected outcome of the example, from manifest-fields.yaml. For a field that allows only one value, it is a value to be refused. */
   readonly outcome: unknown;
 };
 

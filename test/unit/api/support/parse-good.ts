@@ -15,7 +15,7 @@ const takeGood = (result: ManifestResult): Good => {
 /** Parses a manifest that must be valid. Warnings are returned as text. */
 export const parseGood = (text: string): Good => takeGood(parseManifest(text));
 
-/** Copies the fields through JSON, which removes undefined ones. */
+/** Returns a deep copy without undefined fields. */
 const copyOf = (fields: Fields): Fields => {
   const copy: unknown = JSON.parse(JSON.stringify(fields));
   return isMap(copy) ? copy : {};

@@ -63,7 +63,7 @@ const makeSpecs = ([cluster, machine]: typeof DOCKER | typeof SSH): Readonly<Rec
 /** Optional kinds of objects. The test manifest has one only if a test sets one of its fields. */
 const OPTIONAL: ReadonlySet<string> = new Set(['MachineHealthCheck', 'RemediationPolicy', 'BackupSchedule', 'ClusterAutoscaler']);
 
-/** Returns a field setting that only makes the test manifest include an object of this optional kind. */
+/** Returns a setting that adds an object of this optional kind to the test manifest, and changes none of its fields. */
 export const bare = (kind: string): Setting => ({ kind, path: ['kind'], value: kind });
 
 export type Setting = {
@@ -101,7 +101,7 @@ export const makeManifest = (...settings: readonly Setting[]): readonly Fields[]
   });
 };
 
-/** Returns the document with the settings for its kind applied. */
+/** Returns a copy of a manifest document with those field settings applied that name its kind. */
 export const withSettings = (document: Fields, ...settings: readonly Setting[]): Fields =>
   settings.reduce((changed, { kind, path, value }) => (kind === document['kind'] ? setAt(changed, path, value) : changed), document);
 
@@ -112,7 +112,7 @@ const setAt = (map: Fields, [part, ...rest]: Setting['path'], value: unknown): F
   return { ...map, [key]: setAt(isMap(map[key]) ? map[key] : {}, rest, value) };
 };
 
-/** Returns the manifest of `makeManifest` as text. */
+/** Returns the YAML text of the smallest valid manifest with these fields set. */
 export const writeManifest = (...settings: readonly Setting[]): string => writeDocuments(makeManifest(...settings));
 
 export const writeDocuments = (documents: readonly Fields[]): string =>

@@ -9,7 +9,7 @@ import { defined } from '../../../../api/defined.ts';
  */
 export const toV1Beta2 = (text: string): string => writeDocuments(readValues(text).map(asV1Beta2));
 
-/** Returns the documents of a text as plain values. */
+/** Parses a multi-document YAML text into plain objects, and skips empty documents. */
 export const readValues = (text: string): readonly Fields[] =>
   parseAllDocuments(text)
     .map((document) => mapOf(document.toJS()))
@@ -23,7 +23,6 @@ const mapOf = (value: unknown): Fields => (isMap(value) ? value : {});
 
 const unlessEmpty = (fields: Fields): Fields | undefined => (Object.keys(defined(fields)).length === 0 ? undefined : defined(fields));
 
-/** Converts one document to v1beta2. */
 export const asV1Beta2 = (document: Fields): Fields => {
   const { apiVersion, spec, ...rest } = document;
   const version = String(apiVersion).replace(/v1beta1$/, 'v1beta2');
@@ -158,7 +157,7 @@ const DEV_KINDS: Readonly<Record<string, string>> = {
   DockerMachineTemplate: 'DevMachineTemplate',
 };
 
-/** Converts one document to the Dev kinds, in its own API version. */
+/** Converts a manifest document from a Docker kind to the matching Dev kind, such as DevCluster, and keeps its API version. */
 export const asDevKind = (document: Fields): Fields => {
   const kind = String(document['kind']);
   const renamed = mapOf(renameReferences(document));

@@ -12,7 +12,7 @@ async function values(...words: readonly string[]): Promise<readonly string[]> {
 }
 
 describe('shell completion from the command tree', () => {
-  it('suggests every command with its summary', async () => {
+  it('shell completion suggests every command with its summary', async () => {
     const { candidates } = await plan('');
     expect(candidates).toEqual([
       ...verbs.map(({ verb, summary }) => ({ value: verb, description: summary })),
@@ -41,22 +41,22 @@ describe('shell completion from the command tree', () => {
     ['get clusters --timeout ', []],
     ['frobnicate ', []],
     ['get clusters -- -', []],
-  ])('after the typed text %j, suggests exactly the words that may follow, if any', async (typed, expected) => {
+  ])('after the typed text %j, shell completion suggests exactly the words that may follow, if any', async (typed, expected) => {
     expect(await values(...typed.split(' '))).toEqual(expected);
   });
 
-  it('suggests the flags of a command and the global flags', async () => {
+  it('shell completion suggests the flags of a command and the global flags', async () => {
     const flags = await values('get', 'clusters', '-');
     expect(flags).toEqual(expect.arrayContaining(['--output', '--watch', '--merge', '--verbose', '--quiet', '--help']));
     expect(flags).not.toContain('--version');
     expect(await values('--')).toEqual(['--version', '--verbose', '--quiet', '--help']);
   });
 
-  it('suggests commands and exit-codes after help', async () => {
+  it('shell completion suggests commands and the topic exit-codes after "help"', async () => {
     expect(await values('help', '')).toEqual([...verbs.map(({ verb }) => verb), 'exit-codes']);
   });
 
-  it('suggests files where a flag takes a file', async () => {
+  it('shell completion suggests files where a flag takes a file', async () => {
     expect(await plan('get', 'kubeconfig', 'demo', '-f', '')).toEqual({ candidates: [], files: true });
   });
 });
@@ -84,12 +84,12 @@ describe('shell completion of names, for which Temporal is asked', () => {
     [['host', 'drain', ''], { kind: 'host', prefix: '' }],
     [['host', 'check', 'one', 't'], { kind: 'host', prefix: '' }],
     [['cancel', ''], { kind: 'operation', prefix: '' }],
-  ])('after the typed words %j, looks up names of the kind that the command takes', async (words, names) => {
+  ])('after the words %j, shell completion looks up names of the kind that the command takes', async (words, names) => {
     expect((await plan(...words)).names).toEqual(names);
   });
 
   it.each([[['describe', 'cluster', 'demo', '']], [['ssh', 'one', '']], [['get', 'pods', '']]])(
-    'after the typed words %j, looks up no names',
+    'after the words %j, shell completion looks up no names',
     async (words) => {
       expect(await plan(...words)).toEqual({ candidates: [], files: false });
     },

@@ -16,18 +16,18 @@ describe('changes that get --watch reports', () => {
   const before = machines();
   const third = before[2];
 
-  it('returns everything at first, and nothing if nothing has changed', () => {
+  it('get --watch reports all objects at first, and afterwards nothing if nothing has changed', () => {
     expect(describeViewChanges([], before)).toEqual(before);
     expect(describeViewChanges(before, machines())).toEqual([]);
   });
 
-  it('returns changed and new objects, and removed ones with the phase Deleted', () => {
+  it('get --watch reports changed and new objects, and removed ones with the phase Deleted', () => {
     const after = machines(runningState());
     expect(describeViewChanges(before, after.slice(0, 2))).toEqual([after[0], after[1], { ...third, phase: 'Deleted' }]);
     expect(describeViewChanges(before.slice(0, 2), before)).toEqual([third]);
   });
 
-  it('distinguishes a cluster from a new one with the same name', () => {
+  it('get --watch distinguishes a cluster from a new one with the same name', () => {
     const old = viewCluster(runningState());
     const next = viewCluster({ ...runningState(), identity: { installation: 'inst-1', name: 'demo', uid: 'uid-next' } });
     expect(describeViewChanges([old], [next])).toEqual([next, { ...old, phase: 'Deleted' }]);
@@ -57,19 +57,19 @@ async function follow(answers: readonly (readonly View[] | Error)[], facts: Part
 }
 
 describe('the loop of get --watch', () => {
-  it('continues until it is stopped', async () => {
+  it('get --watch continues until it is stopped', async () => {
     expect(await follow([machines(), machines(), []])).toEqual([machines(), machines(), []]);
   });
 
-  it('fails if the object does not exist at the beginning', async () => {
+  it('get --watch fails if the object does not exist at the beginning', async () => {
     await expect(follow([ended])).rejects.toThrow(NotFoundError);
   });
 
-  it('shows an object that disappears later as deleted', async () => {
+  it('get --watch shows an object that disappears later as deleted', async () => {
     expect(await follow([machines(), ended])).toEqual([machines(), []]);
   });
 
-  it('waits for a worker or server that does not answer, and says so once', async () => {
+  it('get --watch waits for a worker or server that does not answer, and says so once', async () => {
     const story = capture(process.stderr);
     expect(await follow([machines(), away, away, machines()])).toHaveLength(2);
     expect(story.text()).toBe(
@@ -77,12 +77,12 @@ describe('the loop of get --watch', () => {
     );
   });
 
-  it('passes other errors on, and fails if there was no worker at the beginning', async () => {
+  it('get --watch fails on unexpected errors, and if there was no worker at the beginning', async () => {
     await expect(follow([machines(), new Error('boom')])).rejects.toThrow('boom');
     await expect(follow([away])).rejects.toThrow(NoWorkerError);
   });
 
-  it('ends at --timeout', async () => {
+  it('get --watch ends at --timeout', async () => {
     await expect(follow([machines()], { timeoutMs: 20 })).rejects.toThrow(TimeoutError);
   });
 });
@@ -105,15 +105,15 @@ describe('watching without a terminal', () => {
     ['watch-machines-wide', 'wide'],
     ['watch-machines-name', 'name'],
     ['watch-machines-yaml', 'yaml'],
-  ] as const)('prints a line or document for each change, as in the golden file %s (-o %s)', async (name, output) => {
+  ] as const)('get --watch prints a line or document for each change, as in the golden file %s (-o %s)', async (name, output) => {
     await expect(await printed(output)).toMatchFileSnapshot(`../../../golden/cli/${name}.txt`);
   });
 
-  it('leaves out the header with --no-headers', async () => {
+  it('get --watch leaves out the header with --no-headers', async () => {
     expect(await printed('table', false)).toBe((await printed('table')).replace(/^NAME.*\n/, ''));
   });
 
-  it('prints JSON documents one after the other', async () => {
+  it('get --watch prints JSON documents one after the other', async () => {
     const documents = (await printed('json')).split(/^(?=\{)/m).map((text): unknown => JSON.parse(text));
     expect(documents).toHaveLength(3 + 3 + 1);
     expect(documents.at(-1)).toMatchObject({ kind: 'Machine', name: 'demo-md-0-bbbbb', phase: 'Deleted' });

@@ -36,13 +36,13 @@ describe("finding the user's kubeconfig files", () => {
       { HOME: '/home/ada', KUBECONFIG: 'relative' },
       [join(process.cwd(), 'relative')],
     ],
-  ])('%s', (_what, env, files) => {
+  ])('the search for kubeconfig files %s', (_what, env, files) => {
     expect(kubeconfigFiles(env)).toEqual(files);
   });
 });
 
 describe("the kubeconfig file that gets a cluster's entries", () => {
-  it('creates a missing file and its folder, readable only by the user', async () => {
+  it('merging a kubeconfig creates a missing file and its folder, readable only by the user', async () => {
     const path = scratch.path('new/config');
     expect(await merge([path])).toEqual({ files: [path], context: 'slipway-demo' });
     await expect(read(path)).toMatchFileSnapshot(golden('new'));
@@ -50,19 +50,19 @@ describe("the kubeconfig file that gets a cluster's entries", () => {
     expect(readdirSync(scratch.path('new'))).toEqual(['config']);
   });
 
-  it('is the first existing file of KUBECONFIG', async () => {
+  it("a cluster's kubeconfig entries go to the first existing file of KUBECONFIG", async () => {
     const [missing, second, third] = [scratch.path('missing'), scratch.write('second', grownKubeconfig), scratch.write('third', '')];
     expect((await merge([missing, second, third])).files).toEqual([second]);
     expect([existsSync(missing), read(third)]).toEqual([false, '']);
   });
 
-  it('is the last file of KUBECONFIG if none exists', async () => {
+  it("a cluster's kubeconfig entries go to the last file of KUBECONFIG if none exists", async () => {
     const [first, last] = [scratch.path('first'), scratch.path('last')];
     expect((await merge([first, last])).files).toEqual([last]);
     expect(existsSync(first)).toBe(false);
   });
 
-  it('changes an entry in the file that has it, and current-context in the first file', async () => {
+  it('merging a kubeconfig changes an entry in the file that has it, and current-context in the first file', async () => {
     const [first, second] = [scratch.write('first', grownKubeconfig), scratch.write('second', issuedKubeconfig())];
     await merge([first, second], { issued: issuedKubeconfig('second') });
     expect(read(first)).toBe(grownKubeconfig.replace('current-context: work', 'current-context: slipway-demo'));
@@ -71,7 +71,7 @@ describe("the kubeconfig file that gets a cluster's entries", () => {
 });
 
 describe('merging into an existing kubeconfig', () => {
-  it('keeps other entries, comments and unknown fields', async () => {
+  it('merging a kubeconfig keeps other entries, comments and unknown fields', async () => {
     const path = scratch.write('config', grownKubeconfig);
     await merge([path]);
     await expect(read(path)).toMatchFileSnapshot(golden('grown'));
@@ -81,13 +81,13 @@ describe('merging into an existing kubeconfig', () => {
     expect(load(path).getContexts()).toMatchObject([{ name: 'work' }, { name: 'slipway-demo' }]);
   });
 
-  it('keeps current-context if requested', async () => {
+  it('merging a kubeconfig keeps current-context if requested', async () => {
     const path = scratch.write('config', grownKubeconfig);
     await merge([path], { keepContext: true });
     expect(load(path).getCurrentContext()).toBe('work');
   });
 
-  it('replaces an older entry of the same cluster, but keeps the namespace that the user has set', async () => {
+  it('merging a kubeconfig replaces an older entry of the same cluster, but keeps the namespace that the user has set', async () => {
     const path = scratch.write('config', grownKubeconfig);
     await merge([path]);
     writeFileSync(path, read(path).replace('cluster: slipway-demo\n', 'cluster: slipway-demo\n    namespace: mine\n'));
@@ -97,7 +97,7 @@ describe('merging into an existing kubeconfig', () => {
     expect(Buffer.from(load(path).getCurrentUser()?.certData ?? '', 'base64').toString()).toBe('certificate second');
   });
 
-  it('adds a separate context for another user of the same cluster', async () => {
+  it('merging a kubeconfig adds a separate context for another user of the same cluster', async () => {
     const path = scratch.path('config');
     await merge([path]);
     await merge([path], { issued: issuedKubeconfig('ada', { user: 'ada' }) });
@@ -106,7 +106,7 @@ describe('merging into an existing kubeconfig', () => {
   });
 
   it.each(['apiVersion: v1\nkind: Config\nclusters: null\ncontexts: []\nusers:\n', '{}', '# nothing yet\n{}\n', ''])(
-    'accepts an empty kubeconfig: %j',
+    "a cluster's entries can be merged into an empty kubeconfig: %j",
     async (text) => {
       const path = scratch.write('config', text);
       await merge([path]);
@@ -114,7 +114,7 @@ describe('merging into an existing kubeconfig', () => {
     },
   );
 
-  it('keeps a kubeconfig in JSON format', async () => {
+  it('a kubeconfig in JSON format is still JSON after a merge', async () => {
     const path = scratch.write(
       'config',
       '{"apiVersion": "v1", "kind": "Config", "clusters": [], "users": [{"name": "1e3", "user": {"token": "x"}}]}\n',
@@ -123,7 +123,7 @@ describe('merging into an existing kubeconfig', () => {
     expect(JSON.parse(read(path))).toMatchObject({ users: [{ name: '1e3' }, { name: 'slipway-demo' }], 'current-context': 'slipway-demo' });
   });
 
-  it('keeps a symbolic link, and makes its file readable only by the user', async () => {
+  it('merging a kubeconfig keeps a symbolic link, and makes its file readable only by the user', async () => {
     const real = scratch.write('real', grownKubeconfig, 0o644);
     symlinkSync(real, scratch.path('link'));
     await merge([scratch.path('link')]);
@@ -141,7 +141,7 @@ describe('refuses an invalid kubeconfig and leaves it unchanged', () => {
     ['a list', '- canary-4711\n', 'not a mapping'],
     ['another kind', 'kind: Pod\nmetadata: {name: canary-4711}\n', 'kind is not Config'],
     ['clusters that are not a list', 'kind: Config\nclusters: {canary-4711: x}\n', 'clusters are not a list'],
-  ])('%s', async (_, text, why) => {
+  ])('a merge refuses an invalid kubeconfig and leaves it unchanged: %s', async (_, text, why) => {
     const [good, bad] = [scratch.write('good', grownKubeconfig), scratch.write('bad', text)];
     const error = await merge([good, bad]).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(GeneralError);
@@ -151,13 +151,13 @@ describe('refuses an invalid kubeconfig and leaves it unchanged', () => {
     expect(readdirSync(join(good, '..')).toSorted()).toEqual(['bad', 'good']);
   });
 
-  it('the error for a folder in place of the file names it', async () => {
+  it("if the kubeconfig's path is a folder, the error names it", async () => {
     await expect(merge([scratch.path('.')])).rejects.toThrow('cannot be read: EISDIR');
   });
 });
 
 describe('locking a kubeconfig during a merge', () => {
-  it('waits until kubectl releases its lock', async () => {
+  it('merging a kubeconfig waits until kubectl releases its lock', async () => {
     const path = scratch.write('config', grownKubeconfig);
     const lock = scratch.write('config.lock', '', 0);
     const merging = merge([path]);
@@ -168,7 +168,7 @@ describe('locking a kubeconfig during a merge', () => {
     expect(load(path).getCurrentContext()).toBe('slipway-demo');
   });
 
-  it('names a lock that is never released, and leaves it in place', async () => {
+  it('merging a kubeconfig names a lock that is never released, and leaves it in place', async () => {
     const path = scratch.write('config', grownKubeconfig);
     const other = scratch.write('other', grownKubeconfig);
     const lock = scratch.write('other.lock', '', 0);
@@ -182,13 +182,13 @@ describe('locking a kubeconfig during a merge', () => {
     expect([existsSync(lock), existsSync(`${path}.lock`)]).toEqual([true, false]);
   });
 
-  it('several merges at the same time lose no entry', async () => {
+  it('several kubeconfig merges at the same time lose no entry', async () => {
     const path = scratch.write('config', grownKubeconfig);
     await Promise.all(['ada', 'bob', 'eve'].map((user) => merge([path], { issued: issuedKubeconfig(user, { user }) })));
     expect(load(path).getUsers()).toHaveLength(4);
   });
 
-  it('refuses a folder that cannot be written', async () => {
+  it('merging a kubeconfig refuses a folder that cannot be written', async () => {
     const file = scratch.write('file', '');
     await expect(merge([join(file, 'config')])).rejects.toThrow(UsageError);
   });

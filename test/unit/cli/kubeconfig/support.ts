@@ -4,7 +4,7 @@ import { beforeEach } from 'vitest';
 import { renderKubeconfig } from '../../../../activities/pki/kubeconfig.ts';
 import { scratchOfTest } from '../../../scratch.ts';
 
-/** The kubeconfig that a worker issues for cluster demo. `mark` makes one different from the next. */
+/** Returns a kubeconfig as the worker issues it for cluster "demo". Different values of `mark` give different kubeconfigs. */
 export function issuedKubeconfig(
   mark = 'first',
   facts: { readonly user?: string; readonly server?: string; readonly uid?: string } = {},

@@ -60,7 +60,7 @@ const evidence = `kubeadm join on Machine demo-md-0-x2f9k exited with 1. Its las
 error execution phase preflight: couldn't validate the identity of the API Server: Get "https://172.30.4.2:6443/api/v1/namespaces/kube-public/configmaps/cluster-info": context deadline exceeded
 To see the stack trace of this error execute with --v=5 or higher`;
 
-/** A create with a retry and a Blocked phase that a person resolved, followed by a delete that is running. */
+/** Returns a sample history: a create with a retry and a Blocked phase that a person resolved, then a delete that is still running. */
 export function sampleHistory(): ClusterHistory {
   const [cp, worker, other] = ['demo-control-plane-7qd4z', 'demo-md-0-x2f9k', 'demo-md-0-b8w2m'];
   const second = 'demo-create-2';

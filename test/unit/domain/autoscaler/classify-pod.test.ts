@@ -80,13 +80,13 @@ describe('requests of a Pod', () => {
       { containers: [{ resources: { limits: { 'nvidia.com/gpu': '2' }, requests: { 'ephemeral-storage': '1Gi' } } }] },
       { 'nvidia.com/gpu': 2, 'ephemeral-storage': 2 ** 30 },
     ],
-  ])('%s', (_what, spec, requests) => {
+  ])("a Pod's resource requests %s", (_what, spec, requests) => {
     expect(classifyPod(kubernetesPod({ spec })).requests).toEqual(requests);
   });
 });
 
 describe("the autoscaler's classes of equivalent Pods", () => {
-  test("preferences, images and projected volumes do not change a Pod's class", () => {
+  test("preferences, images and projected volumes do not change the autoscaler's class of a Pod", () => {
     const plain = classifyPod(kubernetesPod());
     const spec = {
       affinity: { podAntiAffinity: {} },
@@ -96,7 +96,7 @@ describe("the autoscaler's classes of equivalent Pods", () => {
     expect(classifyPod(kubernetesPod({ spec }))).toEqual(plain);
   });
 
-  test('collects host ports from containers and sidecars, not from ordinary init containers', () => {
+  test("the autoscaler collects a Pod's host ports from containers and sidecars, not from ordinary init containers", () => {
     const spec = {
       containers: [{ ports: [{ hostPort: 80, hostIP: '0.0.0.0' }, { containerPort: 8080 }] }],
       initContainers: [{ ports: [{ hostPort: 81 }] }, { ports: [{ hostPort: 82, protocol: 'UDP' }], restartPolicy: 'Always' }],
@@ -116,7 +116,7 @@ describe("the autoscaler's classes of equivalent Pods", () => {
     ]);
   });
 
-  test('counts local volumes as local storage unless the safe-to-evict-local-volumes annotation names them', () => {
+  test("the autoscaler counts a Pod's local volumes as local storage unless safe-to-evict-local-volumes names them", () => {
     const volumes = [
       { name: 'cache', emptyDir: {} },
       { name: 'shared', emptyDir: { medium: 'Memory' } },
@@ -132,7 +132,7 @@ describe("the autoscaler's table of Pods", () => {
   const nodes = [{ name: 'n-1' }, { name: 'n-2' }];
   const apart = { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone', labelSelector: {} }] };
 
-  test('Pods with the same specification share a class, however many classes their owner has', () => {
+  test('the autoscaler puts Pods with the same specification into one class, however many classes their owner has', () => {
     const table = new PodTable();
     const pods = Array.from({ length: 60 }, (_, index) => kubernetesPod({ spec: { containers: [asks(`${100 + (index % 20)}m`)] } }));
     for (const pod of pods) table.set(pod);
@@ -180,13 +180,13 @@ describe("the autoscaler's table of Pods", () => {
       { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'now' } } },
       true,
     ],
-  ])('two Pods of one owner %s', (_what, parts, isSame) => {
+  ])('for the autoscaler, two Pods of one owner %s', (_what, parts, isSame) => {
     const table = new PodTable();
     for (const pod of [kubernetesPod(), kubernetesPod(parts), kubernetesPod(parts), kubernetesPod()]) table.set(pod);
     expect(table.rowsFor(nodes).pods.map(([, podClass]) => podClass)).toEqual(isSame ? [0, 0, 0, 0] : [0, 1, 1, 0]);
   });
 
-  test('lists a Pod on the Node where it runs or is nominated, and leaves out Pods that have finished or were not scheduled yet', () => {
+  test('the autoscaler lists a Pod on the Node where it runs or is nominated, and omits finished and unscheduled Pods', () => {
     const table = new PodTable();
     const pending = kubernetesPod();
     table.set(pending);
@@ -200,7 +200,7 @@ describe("the autoscaler's table of Pods", () => {
     expect(table.rowsFor(nodes).pods.map(([, , node]) => node)).toEqual([1, 0]);
   });
 
-  test('finds each of 2,500 Pods again when it changes or is deleted', () => {
+  test("the autoscaler's Pod table finds each of 2,500 Pods again when it changes or is deleted", () => {
     const table = new PodTable();
     const pods = Array.from({ length: 2500 }, () => kubernetesPod());
     for (const pod of pods) table.add(pod);
@@ -210,7 +210,7 @@ describe("the autoscaler's table of Pods", () => {
     expect(table.rowsFor(nodes).pods).toEqual([[pods[2499]?.metadata.name, 0, 0, expect.any(Number)]]);
   });
 
-  test('a deleted Pod leaves neither a row nor a class behind', () => {
+  test("a deleted Pod leaves neither a row nor a class in the autoscaler's Pod table", () => {
     const table = new PodTable();
     const pod = kubernetesPod();
     table.set(pod);

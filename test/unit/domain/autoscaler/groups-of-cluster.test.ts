@@ -35,11 +35,11 @@ describe("the autoscaler's node groups of a cluster", () => {
     ]);
   });
 
-  test('a node group takes its sizes from the annotations and its target from the current replicas', () => {
+  test('a node group takes its minimum and maximum size from the annotations and its target size from the current replicas', () => {
     expect(groupOf(cluster())).toMatchObject({ name: 'demo-md-0', minSize: 1, maxSize: 5, target: 2, unregistered: [] });
   });
 
-  test('a group without Nodes counts its extended resources, and what its hosts will reserve', () => {
+  test("the predicted Node of an empty node group has its extended resources and the kubelet's reservations", () => {
     const capacity = 'capacity.cluster-autoscaler.kubernetes.io/';
     const machineMetadata = { labels: {}, annotations: { 'slipway.dev/extended-resources': 'example.com/fpga=2' } };
     const state = cluster(
@@ -52,7 +52,7 @@ describe("the autoscaler's node groups of a cluster", () => {
     expect(templates).toMatchObject([{ allocatable: { 'example.com/fpga': 2, cpu: 1930, memory: (3072 - 100) * 2 ** 20 } }]);
   });
 
-  test('a group on SSH hosts can grow by the number of suitable free hosts, minus the Machines that it has already requested', () => {
+  test('a node group on SSH hosts can grow by the number of suitable free hosts, minus the Machines that it has already requested', () => {
     const hosts = ['lab', 'lab', 'lab', 'other'].map((pool, index) => ({
       host: { name: `h-${index}`, pool, address: `h-${index}`, port: 22, user: 'root', hostKey: '', labels: {}, facts },
     }));
@@ -63,7 +63,7 @@ describe("the autoscaler's node groups of a cluster", () => {
     expect(groupOf(cluster())).not.toHaveProperty('spareHosts');
   });
 
-  test("a group of a provisioner takes size, zone and labels from the parameters, and can grow to the pool's maxMachines", () => {
+  test('a node group with a provisioner takes size, zone and labels from its parameters, and can grow to maxMachines', () => {
     const parameters = { cpu: 2, memory: '4Gi', zone: 'north', labels: { disk: 'ssd' } };
     const pool = { name: 'cloud', parameters, minMachines: 0, maxMachines: 4, idleTimeoutMs: 0, savedAt: 0, orders: [], uses: [] };
     const state = cluster({ replicas: 3, infrastructure: { extraMounts: [], ssh: { pool: 'cloud', parameters: { cpu: 8 } } } });
@@ -85,12 +85,12 @@ describe("the autoscaler's node groups of a cluster", () => {
       },
       { cpu: 200, memory: 2 ** 30 + 200 * 2 ** 20 },
     ],
-  ])('subtracts what a kubelet with the extra arguments %j reserves from the room for Pods', (kubeletExtraArgs, reserved) => {
+  ])("the autoscaler subtracts from a Node's room what a kubelet with the extra arguments %j reserves", (kubeletExtraArgs, reserved) => {
     const nodeRegistration = { kubeletExtraArgs, ignorePreflightErrors: [] };
     expect(groupOf(cluster({ nodeRegistration }))?.reserved).toEqual(reserved);
   });
 
-  test('predicts the labels of new Nodes from the manifest and the installation', () => {
+  test('the autoscaler predicts the labels of new Nodes from the manifest and the installation', () => {
     const state = cluster({
       failureDomain: 'north',
       machineMetadata: { labels: { 'node-role.kubernetes.io/gpu': '', team: 'a' }, annotations: {} },
@@ -106,7 +106,7 @@ describe("the autoscaler's node groups of a cluster", () => {
     });
   });
 
-  test('lists Machines without a Node as unregistered, and says what blocks them', () => {
+  test('the autoscaler lists Machines without a Node as unregistered, and says what blocks them', () => {
     const state = cluster();
     const id = 'cluster/demo/machine/w-2/provision';
     const blocked: Operation = {
@@ -127,7 +127,7 @@ describe("the autoscaler's node groups of a cluster", () => {
   });
 });
 
-test('a cluster that is paused or still Provisioning is not scaled', () => {
+test('the autoscaler does not scale a cluster that is paused or still Provisioning', () => {
   expect(whyNotScaled(cluster())).toBeUndefined();
   expect(whyNotScaled({ ...cluster(), paused: { actor: 'ada@laptop', at: now } })).toBe('the cluster is paused');
   expect(whyNotScaled({ ...cluster(), phase: 'Provisioning' })).toBe('the cluster is Provisioning');

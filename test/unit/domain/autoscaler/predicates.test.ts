@@ -42,7 +42,7 @@ describe('node affinity', () => {
       { nodeAffinity: [{ fields: [{ key: 'metadata.name', operator: 'In', values: ['n-1'] }] }] },
       false,
     ],
-  ])('%s', (_what, fields, fits) => {
+  ])("in a Pod's node affinity, %s", (_what, fields, fits) => {
     expect(refuse(fields) === undefined).toBe(fits);
   });
 });
@@ -58,7 +58,7 @@ describe("taints in the autoscaler's scheduling simulation", () => {
     ['a different effect does not match', { key: 'gpu', operator: 'Exists', effect: 'NoExecute' }, taint, false],
     ['the default operator is Equal', { key: 'gpu', value: 'yes' }, taint, true],
     ['a different value does not match', { key: 'gpu', value: 'no' }, taint, false],
-  ])('checks a toleration against a taint: %s', (_what, toleration, each, fits) => {
+  ])('the autoscaler checks a toleration against a taint: %s', (_what, toleration, each, fits) => {
     expect(refuse(toleration === undefined ? {} : { tolerations: [toleration] }, { taints: [each] })).toEqual(
       fits ? undefined : { code: 'Taint', taint: 'gpu=yes:NoSchedule' },
     );
@@ -101,7 +101,7 @@ describe("volumes in the autoscaler's scheduling simulation", () => {
   });
 });
 
-test('a Pod that uses ResourceClaims never fits, because they are not supported', () => {
+test('the autoscaler finds no Node for a Pod that uses ResourceClaims, because it does not support them', () => {
   expect(refuse({ dynamicResources: true })).toEqual({ code: 'DynamicResources' });
 });
 
@@ -170,7 +170,7 @@ describe("placing identical pending Pods on existing Nodes in the autoscaler's s
     ['places only one Pod if they share a ReadWriteOncePod volume', { claims: ['data'] }, {}, 1],
     ['places none if a running Pod uses their ReadWriteOncePod volume', { claims: ['data'] }, { claims: ['data'] }, 0],
     ['a spread constraint without a label selector does not limit them', { spread: [{ topologyKey: zoneKey, maxSkew: 1 }] }, {}, 8],
-  ])('%s', (_what, fields, others, count) => {
+  ])('on existing Nodes, the autoscaler %s', (_what, fields, others, count) => {
     const classes = [app('web', fields), app('other', { requests: {}, ...others })];
     const { waiting } = decideAutoscaling(
       input({ now, nodes: two, classes, claims: claim({ forOnePod: true }), pods: [...pods(0, -1, 9), ...pods(1, 0, 1)] }),

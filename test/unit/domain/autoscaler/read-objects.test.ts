@@ -53,7 +53,7 @@ const madeByHand = (zone: string, fields: object = {}) => {
   };
 };
 
-test('a claim whose StorageClass has no provisioner can use volumes that are free, large enough and have its access mode', () => {
+test('a volume claim whose StorageClass has no provisioner can use volumes that are free, large enough and have its access mode', () => {
   const classes = [
     { metadata: { name: 'by-hand' }, provisioner: 'kubernetes.io/no-provisioner', volumeBindingMode: 'WaitForFirstConsumer' },
   ];
@@ -83,7 +83,7 @@ test.each([
     'is being deleted',
     { metadata: { name: 'data', namespace: 'default', deletionTimestamp: '2026-12-20T10:00:00Z' }, spec: { volumeName: 'pv' } },
   ],
-])('a claim that %s is of no use to a new Pod', (_what, fields) => {
+])('a volume claim that %s is of no use to a new Pod', (_what, fields) => {
   const classes = [{ metadata: { name: 'late' }, volumeBindingMode: 'WaitForFirstConsumer' }];
   expect(readClaims([{ ...claim('data', {}), ...fields }], [{ metadata: { name: 'pv' } }], classes)).toEqual({
     'default/data': { state: 'Unbound' },
@@ -153,11 +153,11 @@ test.each([
   [{ kind: 'Deployment' }, undefined],
   [{ kind: 'CronJob' }, undefined],
   [{}, undefined],
-])("whyNoPods says why the autoscaler skips a Helm chart's object, or undefined if it does not: for %j it returns %j", (object, reason) => {
+])("for the Helm chart object %j, the autoscaler's reason to skip it is %j", (object, reason) => {
   expect(whyNoPods(object)).toBe(reason);
 });
 
-test('a CronJob counts as the Pods of one run', () => {
+test('the autoscaler counts a CronJob as the Pods of one run', () => {
   const job = { parallelism: 3, template: { spec: { containers: [{ resources: { requests: { cpu: '1' } } }] } } };
   const cronJob = { kind: 'CronJob', metadata: { name: 'report' }, spec: { jobTemplate: { spec: job } } };
   expect(podsOf(workloadSchema.parse(cronJob))).toMatchObject({ count: 3, podClass: { owner: { kind: 'Job' }, requests: { cpu: 1000 } } });

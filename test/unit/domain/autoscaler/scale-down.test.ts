@@ -74,12 +74,12 @@ describe('the autoscaler keeps a Node', () => {
     ],
     ['the cluster is paused', { held: 'cluster demo is paused' }, { code: 'Held', message: 'cluster demo is paused' }],
     ['scale-down is off', { settings: { scaleDownEnabled: false } }, { code: 'ScaleDownOff' }],
-  ])('because %s', (_what, facts, reason) => {
+  ])('the autoscaler keeps a Node because %s', (_what, facts, reason) => {
     expect(reasonOf(facts)).toEqual(reason);
     expect(leaving(facts)).not.toContain('n-1');
   });
 
-  test('while most Nodes are not ready: it scales nothing, and restarts its timers for unneeded Nodes', () => {
+  test('while most Nodes are not ready, the autoscaler scales nothing and restarts its timers for unneeded Nodes', () => {
     const lost = ['n-3', 'n-4', 'n-5', 'n-6'].map((name) => unreadyNode(name));
     const decision = decide({ nodes: [node('n-1'), node('n-2'), ...lost], pods: pods(0, -1, 90) });
     expect(decision).toMatchObject({
@@ -90,7 +90,7 @@ describe('the autoscaler keeps a Node', () => {
   });
 });
 
-test('a Blocked removal delays scale-downs for three minutes, also if it is resumed meanwhile', () => {
+test("a Blocked removal delays the autoscaler's scale-downs for three minutes, also if it is resumed meanwhile", () => {
   const failure = { at: now - minute, message: 'the drain failed', machine: 'n-3' };
   const nodes = [node('n-1'), node('n-2'), node('n-3', { group: 'other', deleting: true })];
   const blocked = { nodes, nodeGroups: [group('md', { target: 2 }), group('other', { failure })] };
@@ -171,7 +171,7 @@ describe('whether a Pod keeps the autoscaler from removing its Node', () => {
       { budgets: ['web', 'all'].map((name) => ({ ...budget, name, disruptionsAllowed: 5 })) },
       'SeveralBudgets',
     ],
-  ])('%s', (_what, fields, { age = old, ...facts }, code) => {
+  ])("whether a Pod prevents its Node's removal: %s", (_what, fields, { age = old, ...facts }, code) => {
     const nodes = [node('n-1'), { ...node('n-2'), group: 'others' }];
     const reason = reasonOf({ nodes, classes: [{ ...app('web'), ...fields }], pods: pods(0, 0, 1, age), ...facts });
     expect(reason?.code === 'Pod' ? reason.rule.code : reason?.code).toBe(code);
@@ -211,7 +211,7 @@ test('the autoscaler prefers removing Nodes whose Pods can all be evicted at onc
   expect(reasonOf(both)).toEqual({ code: 'NextTurn', atOnce: 1 });
 });
 
-test("a Node stays if its Pods' spread constraint would need a new Node after its removal", () => {
+test("the autoscaler keeps a Node if its Pods' spread constraint would need a new Node after its removal", () => {
   const spread = [{ topologyKey: 'kubernetes.io/hostname', maxSkew: 1, labels: { matchLabels: { app: 'web' } } }];
   expect(reasonOf({ classes: [app('web', { spread })], pods: [...pods(0, 0, 1), ...pods(0, 1, 1)] })).toMatchObject({ code: 'NoPlace' });
 });

@@ -28,7 +28,7 @@ const overZones = [{ topologyKey: zoneKey, maxSkew: 1, labels: web }];
 describe('how many Nodes the autoscaler adds', () => {
   const startupTaint = { key: 'startup-taint.cluster-autoscaler.kubernetes.io/cni', effect: 'NoSchedule' } as const;
 
-  test('as many for 51,000 Pods in one group as in the published example of Cluster Autoscaler', () => {
+  test("for 51,000 Pods in one node group, the autoscaler adds as many Nodes as in Cluster Autoscaler's published example", () => {
     const capacity = { cpu: 1000, memory: 5000 * 2 ** 20, pods: 100 };
     const classes = [
       app('small', { requests: { cpu: 50, memory: 100 * 2 ** 20 } }),
@@ -91,7 +91,7 @@ describe('how many Nodes the autoscaler adds', () => {
     ['none yet for Pods that were just created', { pods: pods(0, -1, 4, { createdAt: now - 1000 }) }, {}],
     ["a Pod's annotation can delay its scale-up", { pods: pods(0, -1, 4), classes: [app('web', { scaleUpDelay: 61 * minute })] }, {}],
     ['maxNodesPerScaleup 0 means no limit', { pods: pods(0, -1, 40), settings: { maxNodesPerScaleup: 0 } }, { md: 10 }],
-  ])('%s', (_what, facts, nodes) => {
+  ])('the number of Nodes that the autoscaler adds: %s', (_what, facts, nodes) => {
     expect(grown(facts)).toEqual(nodes);
   });
 
@@ -103,7 +103,7 @@ describe('how many Nodes the autoscaler adds', () => {
     [{ maxNodesTotal: '4' }, 4],
     [{ maxNodesPerScaleup: '5' }, 5],
     [{ maxNodesPerScaleup: '0', maxNodesTotal: '0' }, 10],
-  ])('the limits %j allow this many new Nodes of 4 cores and 16 GiB: %i', (fields, nodes) => {
+  ])("the autoscaler's limits %j allow this many new Nodes of 4 cores and 16 GiB: %i", (fields, nodes) => {
     const read = readAutoscalerFields(fields);
     const settings = 'autoscaler' in read ? read.autoscaler : {};
     expect(grown({ pods: pods(0, -1, 400), settings })).toEqual({ md: nodes });
@@ -112,12 +112,12 @@ describe('how many Nodes the autoscaler adds', () => {
   test.each([
     [0, 5],
     [1, 1],
-  ])('with %i spare hosts in the inventory, the remaining Pods wait because there is no host', (spare, waiting) => {
+  ])('with only %i spare hosts, the autoscaler reports that the remaining Pods wait for a host', (spare, waiting) => {
     const facts = input({ classes: [app('web')], pods: pods(0, -1, 5), nodeGroups: [group('md', { spareHosts: spare })] });
     expect(decideAutoscaling(facts).waiting).toEqual([{ podClass: 0, pods: waiting, groups: { md: { code: 'NoHost', spare } } }]);
   });
 
-  test("none beyond maxMachines of a provisioner's pool, and the reason given for the waiting Pods names that limit", () => {
+  test("the autoscaler adds no Node beyond a provisioner's maxMachines, and names that limit for the waiting Pods", () => {
     const nodeGroups = [group('md', { spareHosts: 0, pool: { name: 'cloud', maxMachines: 4 } })];
     const { waiting } = decideAutoscaling(input({ classes: [app('web')], pods: pods(0, -1, 5), nodeGroups }));
     const reasons = waiting.flatMap(({ groups }) => Object.values(groups).map((reason) => explainRefusal(reason, now)));
@@ -143,7 +143,7 @@ describe('how many Nodes the autoscaler adds', () => {
     [{ maxSkew: 1, minDomains: 3 }, 13, 4],
     [{ maxSkew: 2, minDomains: 3 }, 4, 2],
     [{ maxSkew: 1 }, 10, 3],
-  ])('adds Nodes for Pods with the spread constraint %j: %i Pods need %i Nodes', (spread, count, nodes) => {
+  ])('with the spread constraint %j, %i Pods need %i new Nodes', (spread, count, nodes) => {
     const rule = { topologyKey: 'kubernetes.io/hostname', labels: web, ...spread };
     expect(grown({ classes: [app('web', { spread: [rule] })], pods: pods(0, -1, count) })).toEqual({ md: nodes });
   });
@@ -151,7 +151,7 @@ describe('how many Nodes the autoscaler adds', () => {
   test.each([
     [1, 2],
     [2, 1],
-  ])('for Pods spread over at least 3 Nodes, existing and upcoming Nodes count: a group of %i grows by %i', (target, more) => {
+  ])('existing and upcoming Nodes count towards a minDomains of 3: a node group of %i grows by %i', (target, more) => {
     const spread = [{ topologyKey: 'kubernetes.io/hostname', labels: { matchLabels: { app: 'web' } }, maxSkew: 1, minDomains: 3 }];
     const nodeGroups = [group('md', { target, unregistered: target === 1 ? [] : [{ machine: 'm-2', since: now }] })];
     const facts = { classes: [app('web', { spread })], nodes: [node('n-1')], nodeGroups, pods: [...pods(0, 0, 1), ...pods(0, -1, 11)] };
@@ -175,7 +175,7 @@ describe('which node group the autoscaler grows', () => {
     ['most-pods, then least-nodes', { expander: ['most-pods', 'least-nodes', 'priority'], priorities: { 10: ['large'] } }, { large: 1 }],
     ['priority', { expander: ['priority'], priorities: { 10: ['/large$'], 20: ['default/small'] } }, { small: 1 }],
     ['price', { expander: ['price'], prices: { large: 0.1, small: 5 } }, { large: 1 }],
-  ])('follows the expander %s', (_what, settings, nodes) => {
+  ])('the autoscaler chooses a node group with the expander %s', (_what, settings, nodes) => {
     expect(grown({ ...facts, settings })).toEqual(nodes);
   });
 
@@ -198,7 +198,7 @@ describe('which node group the autoscaler grows', () => {
       { claims: ['data'] },
       { 'default/data': { state: 'Bound', nodeAffinity: [{ expressions: [{ key: zoneKey, operator: 'In', values: ['a'] }] }] } },
     ],
-  ])('when it balances zones, Pods that are bound to one zone by %s still get their Nodes in that zone', (_what, bound, claims) => {
+  ])('when zones are balanced, Pods that are bound to one zone by %s still get their Nodes in that zone', (_what, bound, claims) => {
     const zones = [zoned('a'), zoned('b')];
     const common = { classes: [app('db', bound), app('web')], claims, nodeGroups: zones, settings: { balanceSimilarNodeGroups: true } };
     expect(grown({ ...common, pods: pods(0, -1, 8) })).toEqual({ 'md-a': 2 });
@@ -215,19 +215,19 @@ describe('which node group the autoscaler grows', () => {
     expect(again).toEqual(drawn);
   });
 
-  test('none while the replacement for a failed Machine is on order at the provisioner, because it counts as an upcoming Node', () => {
+  test('the autoscaler adds no Node while a provisioner is still making the replacement for a failed Machine', () => {
     const groups = [0, 1].map((ordered) => group('large', { capacity: large, target: 1, ordered }));
     expect(groups.map((each) => grown({ ...facts, nodeGroups: [each] }))).toEqual([{ large: 1 }, {}]);
   });
 
-  test("if a provisioner refuses one of three machines, the group's target drops only by that one", () => {
+  test("if a provisioner refuses one of three machines, the node group's target size drops only by that one", () => {
     const short = group('small', { target: 3, failure: { at: now - minute, message: 'quota exceeded', undelivered: 1 } });
     const memory = { requests: { small: { at: now - minute } } };
     const { giveUp } = decide({ ...facts, memory, nodeGroups: [short] });
     expect(giveUp).toEqual([{ group: 'small', from: 3, to: 2, machines: [], message: 'quota exceeded' }]);
   });
 
-  test('a group that fails to deliver a Node is backed off, and the next best group grows at once', () => {
+  test('a node group that fails to deliver a Node is backed off, and the next best group grows at once', () => {
     const failure = { at: now - minute, message: 'no such image' };
     const broken = group('small', { target: 1, unregistered: [{ machine: 'm-1', since: now - 2 * minute }], failure });
     const decision = decide({ ...facts, nodeGroups: [group('large', { capacity: large }), broken] });
@@ -251,19 +251,19 @@ describe('Nodes whose device plugin has not started yet', () => {
       nodeGroups: [group('md', { target: 1 + others.length, capacity: withGpu })],
     });
 
-  test('count as upcoming: no other Node is added, and none is removed', () => {
+  test('Nodes whose device plugin has not started count as upcoming: the autoscaler adds no other Node, and removes none', () => {
     const decision = decideAutoscaling(facts(10 * minute));
     expect(decision.scaleUp).toBeUndefined();
     expect(decision.waiting).toMatchObject([{ reason: { code: 'FitsUpcoming' } }]);
     expect(decision.staying).toMatchObject([{ reason: { code: 'NotStarted' } }]);
   });
 
-  test('count as upcoming even if only the other Nodes of their group show that the group has devices', () => {
+  test('a Node without its devices counts as upcoming even if only the other Nodes of its group show that it should have them', () => {
     const known = facts(minute, [node('n-0', { allocatable: withGpu, capacity: withGpu })]);
     expect(grown({ ...known, pods: [...known.pods, ...pods(0, 1, 1)], nodeGroups: [group('md', { target: 2 })] })).toEqual({});
   });
 
-  test('stop counting as upcoming after the startup time, and their group does not grow for Pods that need a device', () => {
+  test('after the startup time, Nodes without their devices no longer count as upcoming, and device Pods do not grow their group', () => {
     const decision = decideAutoscaling(facts(16 * minute));
     expect(decision.scaleUp).toBeUndefined();
     expect(decision.waiting).toMatchObject([{ groups: { md: { code: 'Insufficient', resource: gpu, free: 0 } } }]);
@@ -272,7 +272,7 @@ describe('Nodes whose device plugin has not started yet', () => {
     expect(grown(later)).toEqual({ md: 1 });
   });
 
-  test('do not keep their group from growing if its other Nodes have their devices', () => {
+  test('Nodes whose device plugin has not started do not keep their group from growing if its other Nodes have their devices', () => {
     const busy = node('n-0', { allocatable: withGpu, capacity: withGpu, createdAt: now - 60 * minute });
     const { nodes, pods: waiting, ...rest } = facts(16 * minute, [busy]);
     expect(grown({ ...rest, nodes, pods: [...waiting, ...pods(0, 1, 1)] })).toEqual({ md: 1 });
@@ -282,12 +282,12 @@ describe('Nodes whose device plugin has not started yet', () => {
 describe('Pods with a spread constraint over zones', () => {
   const classes = [app('web', { spread: overZones })];
 
-  test('similar groups in all zones grow together', () => {
+  test('for Pods that are spread over zones, similar node groups in all zones grow together', () => {
     const nodeGroups = [zoned('a'), zoned('b'), zoned('c')];
     expect(grown({ classes, pods: pods(0, -1, 24), nodeGroups })).toEqual({ 'md-a': 2, 'md-b': 2, 'md-c': 2 });
   });
 
-  test('a zone that cannot grow limits the other zones, and the reason gives the numbers', () => {
+  test("for Pods spread over zones, a zone that cannot grow limits the others, and the autoscaler's reason gives the numbers", () => {
     const nodes = ['a', 'b'].map((zone) => nodeIn(zone, `n-${zone}`, { allocatable: { ...size, cpu: 1000 } }));
     const nodeGroups = [zoned('a', { target: 1, maxSize: 1 }), zoned('b', { target: 1 })];
     const decision = decide({ classes, pods: [...pods(0, 0, 1), ...pods(0, 1, 1), ...pods(0, -1, 5)], nodes, nodeGroups });

@@ -16,12 +16,12 @@ test.each([
   ['scale-down-unneeded-time', '10m'],
   ['scale-down-unready-time', '20m'],
   ['unremovable-node-recheck-timeout', '5m'],
-])('the default of %s is %s, as in Cluster Autoscaler', (flag, duration) => {
+])("the autoscaler's default for %s is %s, as in Cluster Autoscaler", (flag, duration) => {
   const name = flag.replaceAll(/-(\w)/g, (_dash, letter: string) => letter.toUpperCase());
   expect(Object.entries(DEFAULT_SETTINGS)).toContainEqual([name, parseDuration(duration)]);
 });
 
-test("the autoscaler's thresholds and counts have fixed defaults, and of its switches only scale-down and three skip-nodes rules are on", () => {
+test("the autoscaler's thresholds and counts have fixed defaults, and only scale-down and three skip-nodes rules are on", () => {
   expect(DEFAULT_SETTINGS).toMatchObject({
     scaleDownUtilizationThreshold: 0.5,
     scaleDownGpuUtilizationThreshold: 0.5,

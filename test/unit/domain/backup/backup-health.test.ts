@@ -107,7 +107,7 @@ describe("the health check reports a cluster's backups as", () => {
       'False/DestinationUnavailable',
       /no such bucket/,
     ],
-  ])('%s', ([, facts, expected, message]) => {
+  ])("a cluster's backups are reported as %s", ([, facts, expected, message]) => {
     const condition = backupCondition('demo', facts, now);
     expect(`${condition.status}/${condition.reason}`).toBe(expected);
     expect(condition.message).toMatch(message);

@@ -57,11 +57,11 @@ describe('choosing the etcd member to take a snapshot from', () => {
       { members: [member('a', { alarms: ['CORRUPT'] }), member('b', { leader: true }), member('c', { alarms: ['NOSPACE'] })] },
       'c',
     ],
-  ])('%s', ([, { machines = three, members, leaving = [] }, expected]) => {
+  ])('the choice of an etcd member for a snapshot %s', ([, { machines = three, members, leaving = [] }, expected]) => {
     expect(chooseSnapshotMember({ machines, members, leaving })).toMatchObject({ action: 'snapshot', machine: { name: expected } });
   });
 
-  test('refuses if no member can be snapshotted, and gives the reason for each Machine', () => {
+  test('a backup is refused if no etcd member can be snapshotted, with the reason for each Machine', () => {
     const machines = [
       machine('a', { phase: 'Deleting' }),
       machine('b', { phase: 'Bootstrapping' }),
@@ -78,7 +78,7 @@ describe('choosing the etcd member to take a snapshot from', () => {
     });
   });
 
-  test('never chooses a member whose Machine is being removed, or that does not answer or vote', () => {
+  test('a snapshot is never taken from an etcd member that does not answer or vote, or whose Machine is being removed', () => {
     const facts = fc.record({
       going: fc.boolean(),
       healthy: fc.boolean(),

@@ -25,31 +25,30 @@ function keep(all: readonly KeptBackup[], rule: BackupRetention): readonly KeptB
 describe('retention of backups', () => {
   const rule = { last: 4, hourly: 24, daily: 7 };
 
-  test('of two weeks with a backup every ten minutes, the default rule keeps the newest 4, 24 hourly and 7 daily ones', () => {
+  test('of two weeks with a backup every ten minutes, default retention keeps the newest 4, 24 hourly and 7 daily ones', () => {
     const kept = keep(every(10 * MINUTE, 14 * 144), rule).map(({ createdAt }) => (noon - createdAt) / MINUTE);
-    // The retention rules overlap: two of the 24 hourly backups are among the newest four. The daily backups of today and yesterday are
-    // also hourly ones.
+    // Only 22 hourly and 5 daily backups are extra: the newest four include two hourly ones, and the hourly ones two daily ones.
     const hourly = Array.from({ length: 22 }, (_, hour) => 70 + hour * 60);
     const daily = Array.from({ length: 5 }, (_, day) => 730 + (day + 1) * 24 * 60);
     expect(kept).toEqual([0, 10, 20, 30, ...hourly, ...daily]);
   });
 
-  test('keeps the old backups of a cluster that had no new ones for a month', () => {
+  test('backup retention keeps the old backups of a cluster that had no new ones for a month', () => {
     const old = every(DAY, 5).map(({ createdAt }) => backup(createdAt - 30 * DAY));
     expect(backupsToRemove([...old, backup(noon)], rule)).toEqual([]);
   });
 
-  test('keeps manual backups of any age, and does not count them', () => {
+  test('backup retention keeps manual backups of any age, and does not count them', () => {
     const all = [backup(noon - 400 * DAY, 'manual'), ...every(MINUTE, 20)];
     expect(keep(all, { last: 2, hourly: 0, daily: 0 })).toEqual(all.slice(0, 3));
   });
 
-  test('keeps as many intact backups as the rule says, in addition to damaged ones', () => {
+  test('backup retention keeps as many intact backups as the rule says, in addition to damaged ones', () => {
     const all = every(MINUTE, 10).map((one, index) => (index < 3 ? { ...one, damaged: {} } : one));
     expect(keep(all, { last: 2, hourly: 0, daily: 0 })).toEqual([0, 1, 3, 4].map((index) => all[index]));
   });
 
-  test('removes the oldest backups first', () => {
+  test('backup retention removes the oldest backups first', () => {
     const all = every(MINUTE, 10);
     expect(backupsToRemove(all, { last: 1, hourly: 0, daily: 0 })).toEqual(all.slice(1).toReversed());
   });

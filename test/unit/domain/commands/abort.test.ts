@@ -27,7 +27,7 @@ const aborting = (state: ClusterState, operationId?: string) =>
 const abort = (...of: Parameters<typeof aborting>): ClusterState => accepted(aborting(...of));
 
 describe('abort of a cancelled operation', () => {
-  test('a cancelled replacement can be aborted, and its Machine stays', () => {
+  test('a cancelled replacement of a Machine can be aborted, and the Machine stays', () => {
     const cancelled = inPhase(replaced(atRest, 'w-1', now + 10), 'Cancelled');
     const back = abort(cancelled);
     expect(back.operations.at(-2)).toMatchObject({ verb: 'replace', phase: 'Cancelled', decisions: [{ how: 'abort' }] });
@@ -45,7 +45,7 @@ describe('abort of a cancelled operation', () => {
 describe('aborting an operation', () => {
   const shrunk = inPhase(scaleTo(atRest, 1), 'Succeeded');
 
-  test('restores the record of the earlier scale command, which a later apply needs to report a conflict', () => {
+  test('an abort restores the record of an earlier scale command, which a later apply needs to report a conflict', () => {
     expect(shrunk.overrides).toMatchObject([{ at: now + 10 }]);
     const back = abort(inPhase(scaleTo(shrunk, 5, now + 50), 'Blocked'));
     expect(back.overrides).toEqual(shrunk.overrides);

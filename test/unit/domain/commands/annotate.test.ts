@@ -21,7 +21,7 @@ describe('annotations of a Machine', () => {
     ['another value replaces the old one', marked, change({ set: { [mark]: 'soon' } }), 'changed'],
     ['an annotation can be removed', marked, change({ remove: [mark] }), 'changed'],
     ['removing an annotation that is not set changes nothing', plain, change({ remove: [mark] }), 'unchanged'],
-  ] as const)('%s', (_name, state, wanted, result) => {
+  ] as const)('when a Machine is annotated, %s', (_name, state, wanted, result) => {
     expect(resultOf(decide(state, wanted))).toBe(result);
   });
 

@@ -117,7 +117,7 @@ function start(state: ClusterState): ClusterState {
 }
 
 describe('starting an operation', () => {
-  test('a new operation supersedes a Blocked one, and leaves a Failed one as it is', () => {
+  test('a new operation supersedes a Blocked operation, and leaves a Failed one as it is', () => {
     const [first, second] = start(cluster('Blocked')).operations;
     expect(first).toMatchObject({ phase: 'Superseded', endedAt: now });
     expect(second).toMatchObject({ id: 'demo-create-2', phase: 'Running' });

@@ -20,12 +20,12 @@ const replicasOf = ({ machineDeployments }: DesiredCluster): number | undefined 
 /** The cluster while a user's scale of the autoscaled MachineDeployment is running. */
 const scaledByPerson = scaled(atRest, poolOwner, 3);
 
-/** The cluster while a person's operation with this scope runs. */
+/** Returns the cluster's state while a user's operation with this verb and scope is running. */
 const during = (verb: OperationVerb, ...scope: readonly ScopePart[]): ClusterState =>
   startOperation(atRest, { verb, scope, actor, onFailure: 'block', now });
 
 describe('scaling by the autoscaler', () => {
-  test("the autoscaler's change is an operation of its own, with its reason", () => {
+  test("a scale by the autoscaler is a separate operation, which records the autoscaler's reason", () => {
     const state = asked(atRest, more);
     expect(replicasOf(state.desired)).toBe(4);
     expect(state.operations.at(-1)).toMatchObject({
@@ -64,7 +64,7 @@ describe('scaling by the autoscaler', () => {
   });
 
   describe("autoscaling during a user's operation on the whole cluster", () => {
-    /** A running apply that has changed both pools, and still drains a Machine of the other pool. */
+    /** State during an apply that changes two pools: the autoscaled one is done, and the other still drains a Machine. */
     const both = during('apply', poolOwner, { role: 'worker', name: 'demo-md-1' });
 
     test('the autoscaler can grow a MachineDeployment whose part of an apply is done', () => {
@@ -83,7 +83,7 @@ describe('scaling by the autoscaler', () => {
     expect([autoscaleGroup(state, more, now).action, autoscaleGroup(state, { ...more, to: 1 }, now).action]).toEqual(['accept', 'refuse']);
   });
 
-  test('ignores a request for another cluster with the same name', () => {
+  test("an autoscaler's request is ignored if it was meant for another cluster with the same name", () => {
     expect(autoscale(atRest, { uid: 'another', changes: [more] }, now)).toBe(atRest);
   });
 });
@@ -99,7 +99,7 @@ describe('an apply whose manifest omits the replicas of an autoscaled MachineDep
     ['0', '5', 2],
     ['3', '5', 3],
     ['0', '1', 1],
-  ])('with a new minimum size of %s and maximum size of %s, 2 replicas become %i', (min, max, replicas) => {
+  ])('with a new autoscaler minimum size of %s and maximum size of %s, 2 replicas become %i', (min, max, replicas) => {
     const manifest = leftOut(withSizes(min, max));
     expect(replicasOf(mergeApply({ current: atRest.desired, overrides: [], manifest }).desired)).toBe(replicas);
   });

@@ -32,14 +32,14 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
     ["kubeadm's configuration for joins is restored", drifted('kubeadm configuration'), 'repair', ['UploadConfig']],
     ['a Machine that was switched off is started', gone('w-1', 'stopped'), 'repair', ['RestartMachine w-1']],
     ['labels or taints of Nodes are restored', drifted('nodes'), 'repair', ['UpdateNodes']],
-  ])('%s', (_what, health, verb, expected) => {
+  ])('after a change outside of Slipway, %s', (_what, health, verb, expected) => {
     const state = { ...atRest, health };
     expect(begun(state)).toMatchObject([{ verb, actor: 'slipway', phase: 'Running' }]);
     expect(steps(state)).toEqual(expected);
     expect(react(react(state, now + 1), now + 2).operations).toHaveLength(state.operations.length + 1);
   });
 
-  test("begins a repair if node-problem-detector's setup differs from the manifest and no operation has changed it", () => {
+  test("Slipway begins a repair if node-problem-detector's setup differs from the manifest and no operation has changed it", () => {
     const desired = { ...atRest.desired, remediation: { problemDetector: { monitors: [] } } };
     const state = { ...atRest, published: publishedBefore(atRest), desired };
     expect(begun(state)).toMatchObject([{ verb: 'repair', changes: ["node-problem-detector's setup differs from the manifest"] }]);
@@ -59,11 +59,11 @@ describe('repairs of what was removed or changed outside of Slipway', () => {
       { health: { ...gone('cp-1'), quorumLost: { message: 'two of three are gone', since: now } } },
     ],
     ['a cluster that is still being created', { health: gone('w-1'), phase: 'Provisioning' }],
-  ])('begins no repair for %s', (_what, facts) => {
+  ])('Slipway begins no drift repair for %s', (_what, facts) => {
     expect(begun({ ...atRest, ...facts })).toEqual([]);
   });
 
-  test('a repair waits for an operation on the control plane, but not for one on a worker pool', () => {
+  test('a drift repair waits for an operation on the control plane, but not for one on a worker pool', () => {
     const endpointGone = { ...atRest, health: drifted('endpoint') };
     const growing = scaled(endpointGone, poolOwner, 3);
     expect(begun(growing)).toMatchObject([{ verb: 'repair' }]);

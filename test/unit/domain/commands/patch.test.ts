@@ -52,14 +52,14 @@ function blockedAt(phase: string, last?: PhaseRecord): ClusterState {
 }
 
 describe('the patch command, which installs OS updates on hosts', () => {
-  test('patches one host at a time, the workers first', () => {
+  test('an OS patch updates one host at a time, the workers first', () => {
     const state = patching();
     const { steps, waiting } = projectSteps(state, id, healthyFacts(state.machines));
     expect(steps.map(({ machine, round }) => `${round} ${machine}`)).toEqual(['1 w-1', '2 w-2', '3 cp-1', '4 cp-2', '5 cp-3']);
     expect(waiting).toEqual([]);
   });
 
-  test('warns that patching the only control plane interrupts the API', () => {
+  test('the patch command warns that patching the only control plane interrupts the Kubernetes API', () => {
     const state = after(onHosts(1), 'patch', { actor, machines: ['cp-1'] });
     expect(planSteps(state, healthyFacts(state.machines)).start).toMatchObject([
       { machine: 'cp-1', reasons: expect.arrayContaining([expect.stringContaining('interrupts the API')]) },
@@ -79,7 +79,7 @@ describe('the patch command, which installs OS updates on hosts', () => {
     ['an unknown Machine', onHosts(), { machines: ['w-1', 'w-9'] }, 'NotFound', 'no Machine w-9'],
     ['a second patch', patching(), {}, 'Conflict', `${id} is Running`],
     ['a second patch while the first is Blocked', blockedAt('reboot'), {}, 'Conflict', `${id} is Blocked`],
-  ])('refuses %s', (_what, state, request, refusal, reason) => {
+  ])('the OS patch command refuses %s', (_what, state, request, refusal, reason) => {
     expect(decide('patch', state, { actor, ...request }, now)).toMatchObject({ refusal, reasons: [expect.stringContaining(reason)] });
   });
 });
@@ -91,7 +91,7 @@ describe('the OS patch of the next host', () => {
     ['an etcd member is down', withMember(healthy, 'cp-3', { healthy: false }), 'cp-3'],
     ['etcd cannot be read', { ...healthy, etcd: { known: false, reason: 'no member answers', at: 0 } }, 'no member answers'],
     ['a static Pod is missing', { ...healthy, components: mapObserved(healthy.components, (all) => all.slice(1)) }, 'cp-1'],
-  ])('waits while %s, and the patch operation does not finish either', (_what, facts, reason) => {
+  ])('the OS patch of the next host waits while %s, and the operation stays open', (_what, facts, reason) => {
     for (const state of [patching(['cp-2']), end(pass(patching(['cp-3'])), { kind: 'done' })]) {
       expect(planSteps(state, facts)).toMatchObject({
         action: 'wait',
@@ -105,11 +105,11 @@ describe('the OS patch of the next host', () => {
     ['the cluster is paused', after(patching(), 'pause', { actor, paused: true })],
     ['another operation runs', after(patching(), 'replace', { actor, machine: 'w-2' })],
     ['the patch is Blocked', blockedAt('reboot')],
-  ])('does not begin while %s', (_what, state) => {
+  ])('the OS patch of the next host does not begin while %s', (_what, state) => {
     expect(starts(state).filter((step) => step.startsWith('PatchMachine'))).toEqual([]);
   });
 
-  test('begins after another operation was cancelled, unless a Machine is left halfway through an upgrade in place', () => {
+  test('an OS patch begins after another operation was cancelled, unless a Machine is left halfway through an upgrade in place', () => {
     const replacing = after(patching(), 'replace', { actor, machine: 'w-2' });
     const cancelled = pass(after(replacing, 'cancel', { actor, operationId: 'demo-replace-3' }));
     const upgrading = { version: 'v1.35.0', template: 'newer' };
@@ -117,26 +117,26 @@ describe('the OS patch of the next host', () => {
     expect(starts({ ...cancelled, machines: cancelled.machines.map((machine) => ({ ...machine, upgrading })) })).toEqual([]);
   });
 
-  test('is shown as waiting while another operation goes first', () => {
+  test('an OS patch is shown as waiting while another operation goes first', () => {
     expect(findWaits({ state: after(patching(), 'replace', { actor, machine: 'w-2' }) }, now)).toMatchObject([
       { kind: 'HeldUp', subject: id, why: ['operation demo-replace-3 has to end first'] },
     ]);
   });
 
-  test("is repeated on the same host if that host's reboot was postponed", () => {
+  test("an OS patch is repeated on the same host if that host's reboot was postponed", () => {
     expect(starts(end(pass(patching()), { kind: 'cancelled', reasons: ['etcd needs it'] }))).toEqual(['PatchMachine w-1']);
   });
 });
 
 describe('other operations during an OS patch', () => {
-  test('no control plane is removed while another one is being patched', () => {
+  test('no control plane is removed while another one gets an OS patch', () => {
     const request = { actor, owner: controlPlaneOwner, replicas: 1 };
     const shrink = (state: ClusterState) => starts(after(state, 'scale', request));
     expect(shrink(patching(['cp-3']))).toEqual([expect.stringMatching(/^RemoveMachine cp-[12]$/)]);
     expect(shrink(pass(patching(['cp-3'])))).toEqual([]);
   });
 
-  test('replacing a Machine stops its patch step, and the patch continues with the other Machines', () => {
+  test('replacing a Machine stops its OS patch step, and the patch continues with the other Machines', () => {
     const leaving = after(pass(patching()), 'replace', { actor, machine: 'w-1' });
     expect(starts(leaving)).toEqual([]);
     expect(stepsToStop(leaving)).toMatchObject([{ kind: 'PatchMachine' }]);
@@ -146,14 +146,14 @@ describe('other operations during an OS patch', () => {
     expect(starts(pass(replaced))).toEqual(['PatchMachine w-2']);
   });
 
-  test('cancelling another operation does not stop the patch', () => {
+  test('cancelling another operation does not stop a running OS patch', () => {
     const scaled = after(pass(patching()), 'scale', { actor, owner: poolOwner, replicas: 3 });
     const cancelled = after(scaled, 'cancel', { actor, operationId: 'demo-scale-3' });
     expect(stepsToStop(cancelled)).toEqual([]);
     expect(phaseOf(cancelled)).toBe('Running');
   });
 
-  test('a delete supersedes the patch and stops its step', () => {
+  test("deleting a cluster supersedes its OS patch and stops the patch's step", () => {
     const deleting = after(pass(patching()), 'delete', { actor });
     expect(phaseOf(deleting)).toBe('Superseded');
     expect(stepsToStop(deleting)).toMatchObject([{ kind: 'PatchMachine' }]);
@@ -163,12 +163,12 @@ describe('other operations during an OS patch', () => {
     ['Running', patching()],
     ['Blocked', blockedAt('reboot')],
     ['Cancelled', pass(after(patching(), 'cancel', { actor, operationId: id }))],
-  ])('an apply of the same manifest changes nothing while the patch is %s', (phase, state) => {
+  ])('an apply of the same manifest changes nothing while an OS patch is %s', (phase, state) => {
     expect(phaseOf(state)).toBe(phase);
     expect(resultOf(applying(state, state.desired))).toBe('unchanged');
   });
 
-  test('a Machine is not remediated during its patch, nor afterwards for symptoms that date from the patch', () => {
+  test('a Machine is not remediated during its OS patch, nor afterwards for symptoms that date from the patch', () => {
     const health = { lost: [], nodes: [{ machine: 'w-1', signal: 'Ready=Unknown', message: 'silent', since: now - 10 * minute }] };
     const rebooting = { ...pass(patching()), health };
     expect(beginRemediations(rebooting, now).remediations).toBeUndefined();
@@ -180,7 +180,7 @@ describe('other operations during an OS patch', () => {
 });
 
 describe('a host that does not come back during an OS patch', () => {
-  test('causes a notice that counts the hosts left unpatched and suggests commands that all work', async () => {
+  test('a host that stays down after an OS patch causes a notice with the number of unpatched hosts and working commands', async () => {
     const state = blockedAt('reboot');
     const [notice] = currentNotices(state, now);
     expect(notice).toMatchObject({ kind: 'Blocked', subject: id });
@@ -194,11 +194,11 @@ describe('a host that does not come back during an OS patch', () => {
     ['skip', 'reboot', 'continues with the next host', ['PatchMachine w-2']],
     ['skip', 'drain', 'patches the same host without a drain', ['PatchMachine w-1']],
     ['abort', 'reboot', 'patches no further host', []],
-  ] as const)('resuming with --%s after a failed %s %s', (how, phase, _effect, expected) => {
+  ] as const)('resuming an OS patch with --%s after a failed %s %s', (how, phase, _effect, expected) => {
     expect(starts(after(blockedAt(phase), 'resume', { actor, how }))).toEqual(expected);
   });
 
-  test('after an abort the cluster waits for nothing, and a new patch does not inherit the skipped drain of a cancelled one', () => {
+  test('an aborted OS patch leaves no wait behind, and a new patch does not inherit the skipped drain of a cancelled one', () => {
     const skipped = after(blockedAt('drain'), 'resume', { actor, how: 'skip' });
     const cancelled = pass(after(skipped, 'cancel', { actor, operationId: id }));
     expect(cancelled.skipped).toHaveLength(1);
@@ -206,7 +206,7 @@ describe('a host that does not come back during an OS patch', () => {
     expect(findWaits({ state: after(blockedAt('reboot'), 'resume', { actor, how: 'abort' }) }, now)).toEqual([]);
   });
 
-  test('has its Node uncordoned once the API server is back, if the patch step could not uncordon it', () => {
+  test('a Node that an OS patch could not uncordon is uncordoned once the API server is back', () => {
     const left = after(blockedAt('reboot', { ...uncordoned, gaveUp: ['no answer'] }), 'resume', { actor, how: 'abort' });
     const away = { ...left, health: { lost: [], unseen: 'no answer' } };
     expect(correctDrift(away, now)).toBe(away);
@@ -224,14 +224,14 @@ describe('the schedule for OS patches', () => {
   const due = Date.UTC(2026, 10, 21, 2);
   const scheduled = (state = onHosts()): ClusterState => after(state, 'schedulePatches', { actor, schedule });
 
-  test('is stored with the time of its next run until it is removed', () => {
+  test('an OS patch schedule is stored with the time of its next run until it is removed', () => {
     expect(standingOf(scheduled()).patchSchedule).toEqual({ ...schedule, actor, nextAt: due });
     expect(resultOf(decide('schedulePatches', scheduled(), { actor, schedule }, now))).toBe('unchanged');
     expect(after(scheduled(), 'schedulePatches', { actor }).patchSchedule).toBeUndefined();
     expect(resultOf(decide('schedulePatches', wholeCluster(), { actor, schedule }, now))).toBe('refused');
   });
 
-  test('starts no patch before the scheduled time', () => {
+  test('no OS patch starts before its scheduled time', () => {
     const state = scheduled();
     expect(beginScheduledPatch(state, due - 1)).toBe(state);
   });
@@ -242,7 +242,7 @@ describe('the schedule for OS patches', () => {
     ['skips a run that was missed by more than an hour', onHosts(), 61 * minute, 0],
     ['skips a run while the cluster is paused', after(onHosts(), 'pause', { actor, paused: true }), 0, 0],
     ['skips a run while an earlier patch is Blocked', blockedAt('reboot'), 0, 0],
-  ])('%s', (_what, state, lateMs, count) => {
+  ])('the OS patch schedule %s', (_what, state, lateMs, count) => {
     const next = beginScheduledPatch(scheduled(state), due + lateMs);
     expect(next.operations.filter((operation) => operation.verb === 'patch' && operation.actor === 'slipway')).toHaveLength(count);
     expect(next.patchSchedule?.nextAt).toBe(due + 24 * 60 * minute);

@@ -15,7 +15,7 @@ describe('a recovery from a backup is refused', () => {
   test.each([
     ["with another cluster's backup", { name: 'other', uid: 'uid-other' }, 'of cluster other (UID uid-other), not of demo (UID uid-demo)'],
     ['with a backup of an earlier cluster of that name', { name: 'demo', uid: 'uid-before' }, 'UID uid-before'],
-  ])('%s', (_when, cluster, reason) => {
+  ])('a recovery is refused %s', (_when, cluster, reason) => {
     expect(decide(running(3, 0), { ...own, cluster })).toMatchObject({ refusal: 'Invalid', reasons: [expect.stringContaining(reason)] });
   });
 
@@ -29,7 +29,7 @@ describe('a recovery from a backup is refused', () => {
     ['the cluster is being deleted', { ...running(3, 0), phase: 'Deleting' }, 'is being deleted'],
     ['an operation is being cancelled', inPhase(running(3, 0), 'Cancelling'), 'is cancelling; try again'],
     ['an operation is being undone', inPhase(running(3, 0), 'Undoing'), 'is undoing; try again'],
-  ])('while %s', (_when, state, reason) => {
+  ])('a recovery is refused while %s', (_when, state, reason) => {
     expect(decide(state)).toMatchObject({ refusal: 'Conflict', reasons: [expect.stringContaining(reason)] });
   });
 });
@@ -41,11 +41,11 @@ describe('a recovery from a backup is accepted', () => {
     ['for a cluster with a Blocked operation, which may be waiting for the quorum', inPhase(running(3, 2), 'Blocked')],
     ['for a cluster whose recovery was cancelled, because nothing else can continue it', inPhase(recovering(running(3, 2)), 'Cancelled')],
     ['for a cluster whose control planes are all gone', { ...running(3, 2), machines: [] }],
-  ])('%s', (_of, state) => {
+  ])('a recovery from a backup is accepted %s', (_of, state) => {
     expect(resultOf(decide(state))).toBe('started');
   });
 
-  test('with a list of what it loses: writes since the backup, control-plane Machines, and each field that it resets', () => {
+  test('an accepted recovery lists what is lost: writes since the backup, control-plane Machines, and each field that it resets', () => {
     const { reasons } = decide(running(3, 2), { ...own, desired: desired(3, 5) });
     expect(reasons).toEqual([
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',

@@ -13,7 +13,7 @@ const later = now + 60_000;
 const restarting = restarted(state, poolOwner, later);
 
 describe('a rollout restart', () => {
-  test('a restart makes all Machines of the named control plane or MachineDeployment outdated, and no others', () => {
+  test('a rollout restart makes all Machines of the named control plane or MachineDeployment outdated, and no others', () => {
     expect([...outdatedWorkers(restarting, firstPool(restarting.desired)).keys()]).toEqual(['w-1', 'w-2']);
     expect(outdatedControlPlanes(restarting).size).toBe(0);
     expect(restarting.operations.at(-1)).toMatchObject({
@@ -48,13 +48,13 @@ describe('a rollout restart', () => {
       'Conflict',
       'demo-control-plane in 60 s (2026-11-20 12:02:00 UTC): remove spec.rollout.after from it first',
     ],
-  ])('refuses to restart %s', (_what, cluster, owner, refusal, reason) => {
+  ])('a rollout restart is refused for %s', (_what, cluster, owner, refusal, reason) => {
     const decision = restart(cluster, { owner, actor: 'ada@laptop' }, later);
     expect(decision).toMatchObject({ action: 'refuse', refusal });
     expect(decision.reasons.join('\n')).toContain(reason);
   });
 
-  test('an apply of a manifest that does not mention the restart does not interrupt it', () => {
+  test('a rollout restart is not interrupted by an apply of a manifest that does not mention it', () => {
     const after = { ...restarting, operations: state.operations };
     expect(resultOf(applying(after, state.desired))).toBe('unchanged');
     const applied = accepted(applying(after, withPools({ replicas: 4 })(state.desired)));
@@ -62,7 +62,7 @@ describe('a rollout restart', () => {
     expect(applied.overrides?.map(({ field }) => field)).toEqual(['MachineDeployment/demo-md-0.spec.rolloutAfter']);
   });
 
-  test('a forced apply with a later rollout.after overwrites the time that the restart has set', () => {
+  test('a forced apply with a later rollout.after overwrites the time that a rollout restart has set', () => {
     const after = { ...restarting, operations: state.operations };
     const applied = accepted(applying(after, withPools({ rollout: { after: later + 5000 } })(state.desired), { force: true }));
     expect(applied.desired.machineDeployments[0]?.rollout?.after).toBe(later + 5000);

@@ -50,7 +50,7 @@ describe('resuming a Blocked operation with --skip', () => {
     'add-ons rolled out',
     'backup',
     'ClusterResourceSet cni',
-  ])('can skip the phase %j of a step, because nothing depends on it', (phase) => {
+  ])("resume --skip can skip a step's phase %j, because nothing depends on it", (phase) => {
     expect(ask(blockNewest(acceptedCluster(), { ...evidence, phase }), 'skip')).toMatchObject({
       answer: { result: 'resumed' },
       state: { skipped: [{ step: evidence.step, phase }] },
@@ -58,7 +58,7 @@ describe('resuming a Blocked operation with --skip', () => {
   });
 
   test.each(['etcd member', 'infrastructure', 'kubeadm join'])(
-    'refuses to skip the phase %j of a step, because it protects data or etcd membership',
+    "resume --skip refuses to skip a step's phase %j, because it protects data or etcd membership",
     (phase) => {
       expect(ask(blockNewest(acceptedCluster(), { ...evidence, phase }), 'skip')).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     },
@@ -83,13 +83,13 @@ describe('resuming with --skip while a Machine is being removed', () => {
     steps: [removal, step('JoinWorker', { machine: 'w-2' })],
   });
 
-  test('a running removal can skip its drain or its wait for volumes', () => {
+  test('a running Machine removal can skip its drain or its wait for volumes', () => {
     for (const phase of ['drain', 'volumes detached']) {
       expect(ask(removing, 'skip', [{ step: removal.id, phase }])).toMatchObject({ state: { skipped: [{ step: removal.id, phase }] } });
     }
   });
 
-  test('can skip the drain of a repair while another operation stays Blocked', () => {
+  test('resume --skip can skip the drain of a repair while another operation stays Blocked', () => {
     const failed = { ...evidence, at: 'w-2: kubeadm join', step: 'cluster/demo/machine/w-2/join', phase: 'kubeadm join' };
     const stuck = blockNewest(removing, failed);
     const drain = { step: removal.id, phase: 'drain' };
@@ -115,13 +115,13 @@ describe('resuming with --skip while a Machine is being removed', () => {
       [{ step: 'cluster/demo/machine/w-9/remove', phase: 'drain' }],
       /w-9\/remove is not a running removal/,
     ],
-  ])('refuses to skip %s', (_what, running, reason) => {
+  ])('resume --skip refuses to skip %s', (_what, running, reason) => {
     const decision = ask(removing, 'skip', running);
     expect(decision.action).toBe('refuse');
     expect(decision.reasons.join()).toMatch(reason);
   });
 
-  test('skips the phase at which an operation is Blocked only if that phase is skippable and belongs to the Machine that the user names', () => {
+  test('resume --skip applies to a Blocked phase only if it is skippable and belongs to the Machine that the user names', () => {
     const at = (phase: string) => blockNewest(removing, { at: '', step: removal.id, phase, error: '', message: '', attempts: 1 });
     expect([removing, at('kubeadm join'), at('drain')].map((state) => isMeant(state))).toEqual([false, false, true]);
     expect(['w-1', 'w-2'].map((name) => isMeant(at('drain'), name))).toEqual([true, false]);

@@ -19,7 +19,7 @@ const revision = (number: number, wanted: Revision['desired']): Revision => ({
 const revisions = [revision(1, desired), revision(2, scaled), revision(3, upgraded), revision(4, fewer)];
 
 describe("the history of a cluster's revisions", () => {
-  test('lists what each revision changed, and for one control plane or pool only the revisions that changed it', () => {
+  test('the rollout history lists what each revision changed, and for one control plane or pool only the revisions that changed it', () => {
     const all = revisionHistory(revisions);
     expect(all.leftOut).toBe(0);
     expect(all.revisions.map(({ revision: number, changes }) => [number, changes])).toEqual([
@@ -38,7 +38,7 @@ describe("the history of a cluster's revisions", () => {
     expect(revisionHistory(revisions, poolOwner).revisions.map(({ revision: number }) => number)).toEqual([1, 2, 3]);
   });
 
-  test('shows no secret, and leaves out the oldest revisions if the answer would be too large', () => {
+  test('the rollout history shows no secret, and leaves out the oldest revisions if the answer would be too large', () => {
     const secret = (ref: string) =>
       withControlPlane({ bootstrap: { ...desired.controlPlane.bootstrap, preKubeadmCommands: [{ ref }] } })(desired);
     expect(
@@ -63,11 +63,11 @@ describe('choosing the revision that an undo restores', () => {
     ['for a control plane, skips revisions that changed only its replicas', { owner: controlPlaneOwner }, 2],
     ['for a pool, takes the revision before its template changed', { owner: poolOwner }, 2],
     ['takes the revision that the user names', { toRevision: 1 }, 1],
-  ])('%s', (_what, wanted, expected) => {
+  ])("choosing an undo's target: %s", (_what, wanted, expected) => {
     expect(chooseUndoTarget(revisions, { current, ...wanted })).toMatchObject({ action: 'found', target: { revision: expected } });
   });
 
-  test('a second undo restores what the first one has undone, as in kubectl', () => {
+  test('a second rollout undo restores what the first one has undone, as in kubectl', () => {
     const undone = [...revisions, revision(5, upgraded)];
     expect(chooseUndoTarget(undone, { current: { revision: 5, desired: upgraded } })).toMatchObject({ target: { revision: 4 } });
   });
@@ -88,7 +88,7 @@ describe('choosing the revision that an undo restores', () => {
     ).toMatchObject({ action: 'found', target: { revision: 5 } });
   });
 
-  test('returns no target if the revision does not exist or nothing has changed yet', () => {
+  test('an undo has no target if the revision does not exist or nothing has changed yet', () => {
     expect(chooseUndoTarget(revisions, { current, toRevision: 9 })).toEqual({
       action: 'none',
       reasons: ['there is no revision 9; there are 1, 2, 3, 4'],

@@ -15,7 +15,7 @@ function atRest(change: (wanted: ClusterState['desired']) => ClusterState['desir
 }
 
 describe('the scale command', () => {
-  test('refuses replicas beyond the capacity of the Pod CIDR or the limit of 1,000 Machines, and always allows scaling down', () => {
+  test('a scale-up is refused beyond the capacity of the Pod CIDR or 1,000 Machines, and a scale-down is always allowed', () => {
     const narrow = atRest((wanted) => ({ ...wanted, network: { ...wanted.network, podCIDR: '10.0.0.0/22' } }));
     expect(resultOf(scaling(narrow, poolOwner, 2))).toBe('started');
     expect(scaling(narrow, poolOwner, 3)).toMatchObject({
@@ -31,7 +31,7 @@ describe('the scale command', () => {
     });
   });
 
-  test('refuses more Machines than the machine network has addresses for, including those that maxSurge adds', () => {
+  test('a scale refuses more Machines than the machine network has addresses for, including those that maxSurge adds', () => {
     const allocation = { host: 'local', subnet: '172.30.4.0/24', ...fixedAddresses('172.30.4.0/24'), apiServerHostPort: 22_000 };
     const old = { ...atRest(), allocation };
     expect(resultOf(scaling(old, poolOwner, 242))).toBe('started');

@@ -52,16 +52,16 @@ describe('a backup schedule that is set by a CLI command, not by the manifest', 
       set('5 * * * *'),
       { action: 'refuse', refusal: 'Conflict' },
     ],
-  ])('%s', (_what, state, changeRequest, expected) => {
+  ])('a backup schedule from a CLI command %s', (_what, state, changeRequest, expected) => {
     expect(decide(state, changeRequest)).toMatchObject(expected);
   });
 
-  test('a pause keeps the backup schedule, which continues afterwards', () => {
+  test('pausing backups keeps their schedule, which continues afterwards', () => {
     const paused = accepted(decide(commanded, pause(true)));
     expect(accepted(decide(paused, pause(false))).backupSchedule).toEqual(kept);
   });
 
-  test('a schedule set by a command applies while the manifest has none', () => {
+  test('a backup schedule set by a command applies while the manifest has none', () => {
     expect(wantedSchedule(plain)).toBeUndefined();
     expect(wantedSchedule(commanded)).toEqual({ schedule: kept.schedule, source: 'command', actor: 'ada@laptop' });
     expect(wantedSchedule(inManifest(commanded, '7 * * * *'))).toMatchObject({ source: 'manifest', schedule: { cron: '7 * * * *' } });
@@ -76,7 +76,7 @@ describe('a backup schedule that is set by a CLI command, not by the manifest', 
 const apply = (state: ClusterState, cron: string, flags = {}) => applying(state, inManifest(plain, cron).desired, flags);
 
 describe('a manifest with a backup schedule', () => {
-  test('an apply refuses to overwrite a schedule that a command has set, unless --force is given', () => {
+  test('an apply refuses to overwrite a backup schedule that a command has set, unless --force is given', () => {
     expect(apply(commanded, '7 * * * *')).toEqual({
       action: 'refuse',
       refusal: 'Conflict',
@@ -89,13 +89,13 @@ describe('a manifest with a backup schedule', () => {
     expect(resultOf(apply(plain, '7 * * * *'))).toBe('started');
   });
 
-  test('a manifest with the same schedule replaces the one that a command has set', () => {
+  test('a manifest with the same backup schedule replaces the one that a command has set', () => {
     const state = accepted(apply(commanded, '5 * * * *'));
     expect(state).not.toHaveProperty('backupSchedule');
     expect(wantedSchedule(state)).toMatchObject({ source: 'manifest', schedule: { name: 'often' } });
   });
 
-  test('a manifest without a schedule keeps the one that a command has set', () => {
+  test('a manifest without a backup schedule keeps the one that a command has set', () => {
     expect(resultOf(applying(commanded, plain.desired))).toBe('unchanged');
   });
 });

@@ -34,7 +34,7 @@ const ownEncryption: Choice = {
 };
 
 describe('ClusterSafeguards (audit log, encryption of Secrets and others)', () => {
-  test('a new cluster gets every safeguard that its manifest does not switch off', () => {
+  test('a new cluster gets every safeguard (such as the audit log) that its manifest does not switch off', () => {
     const { controlPlane } = accepted(applying(undefined, choosing({ safeguards: { auditLog: false } }))).desired;
     expect(Object.keys(controlPlane.safeguards ?? {})).toEqual(SAFEGUARD_NAMES.filter((name) => name !== 'auditLog'));
     expect(controlPlane.secretsKey).toBe(1);
@@ -85,22 +85,22 @@ describe('the encryption of Secrets', () => {
       { safeguards: { auditLog: false }, secretsKey: 2 },
       /cannot change while/,
     ],
-  ])('refuses %s', ([, state, choice, reason]) => {
+  ])('the encryption of Secrets refuses %s', ([, state, choice, reason]) => {
     expect(applying(state, choosing(choice))).toMatchObject({ action: 'refuse', reasons: [expect.stringMatching(reason)] });
   });
 
-  test('gets no key from Slipway if a new cluster brings its own encryption-provider-config', () => {
+  test('Slipway adds no key for the encryption of Secrets if a new cluster brings its own encryption-provider-config', () => {
     expect(accepted(applying(undefined, choosing(ownEncryption))).desired.controlPlane).not.toHaveProperty('secretsKey');
   });
 
-  test('begins on an existing cluster only after its control plane was replaced', () => {
+  test('the encryption of Secrets begins on an existing cluster only after its control plane was replaced', () => {
     const replacing = accepted(applying(older, choosing({ safeguards: { secretsEncryption: true }, secretsKey: 0 })));
     expect(planInPlace(replacing, undefined).start).toEqual([]);
     expect(applying(replacing, choosing({ secretsKey: 1 })).action).toBe('refuse');
     expect(applying(atRest(replacing.desired), choosing({ secretsKey: 1 })).action).toBe('accept');
   });
 
-  test('rotates its key in one step without replacing a Machine, and rotates back if the change is reverted half-way', () => {
+  test('the encryption key for Secrets is rotated in one step without replacing a Machine, and back if that is reverted half-way', () => {
     const rotating = accepted(applying(newer, choosing({ secretsKey: 2 })));
     expect(running(settle(rotating, now))).toMatchObject([{ kind: 'RotateSecretsKey', brings: '2' }]);
     expect(finish(rotating).machines).toEqual(newer.machines);

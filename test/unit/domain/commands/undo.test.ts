@@ -17,7 +17,7 @@ const whole = wholeCluster(3, 2, older);
 const before: UndoTarget = { revision: 1, desired: whole.desired };
 const upgrading = rollTo(whole, withVersion(whole.desired, newer));
 
-/** The cluster after `count` control planes were replaced; the last `leaving` old ones are still being removed. */
+/** Returns the cluster during an upgrade: `count` control planes are replaced, and `leaving` more old ones are being removed. */
 function replaced(count: number, leaving = 0): ClusterState {
   const machines = upgrading.machines.map((machine, index) => {
     if (machine.role !== 'control-plane') return machine;
@@ -34,12 +34,12 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     ['are accepted while one Machine of the older version is left', replaced(2), 'started'],
     ['are refused while the last Machine of the older version is being removed', replaced(2, 1), 'refused'],
     ['are refused when all Machines are replaced', replaced(3), 'refused'],
-  ])('%s', (_when, state, outcome) => {
+  ])('undo and abort of a minor upgrade %s', (_when, state, outcome) => {
     expect(resultOf(decide(state, { target: before }))).toBe(outcome);
     expect(resultOf(resume(inPhase(state, 'Blocked'), { how: 'abort', actor: 'ada@laptop' }, now))).toBe(outcome);
   });
 
-  test('once all control planes are replaced, the refusal lists the remaining options and names the snapshot from before the upgrade', () => {
+  test('once all control planes are upgraded, an undo is refused with the remaining options and the pre-upgrade snapshot', () => {
     const state = replaced(3);
     const decision = decide(withOperations(state, { snapshot: 'demo-20261120-120000' }), { target: before });
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
@@ -55,7 +55,7 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     expect(decide(state, { target: before }).reasons.join('\n')).toContain('cluster demo has no snapshot from before');
   });
 
-  test('workers can always go back alone, because kubelets may be older than the API server', () => {
+  test('an upgrade can always be undone for the workers alone, because kubelets may be older than the API server', () => {
     const decision = decide(replaced(3), { owner: poolOwner, target: before });
     expect(decision).toMatchObject({
       answer: { result: 'started' },
@@ -63,7 +63,7 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     });
   });
 
-  test('are refused for the control plane alone, because the workers would then be newer than it', () => {
+  test('an upgrade cannot be undone for the control plane alone if the workers would then be newer than it', () => {
     const decision = decide(replaced(1), { owner: controlPlaneOwner, target: before });
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
     expect(decision.reasons.join('\n')).toMatch(
@@ -77,7 +77,7 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     expect(far).toMatchObject({ action: 'refuse', reasons: [expect.stringContaining('one at a time')] });
   });
 
-  test('a patch version can be undone even after its last old Machine is gone', () => {
+  test('a patch upgrade of Kubernetes can be undone even after its last old Machine is gone', () => {
     const patched = rollTo(whole, withVersion(whole.desired, 'v1.33.14'));
     const machines = patched.machines.map((machine) => ({ ...machine, version: 'v1.33.14' }));
     expect(resultOf(decide({ ...patched, machines }, { target: before }))).toBe('started');

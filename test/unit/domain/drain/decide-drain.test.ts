@@ -36,7 +36,7 @@ describe('what a drain does with a Pod', () => {
       { answers: 'wait', silent: 'leave', lost: 'leave' },
     ],
   ];
-  test.each(rows)('%s', (_name, subject, actions) => {
+  test.each(rows)('in a drain, %s', (_name, subject, actions) => {
     for (const standing of ['answers', 'silent', 'lost'] as const) expect(decidePod(subject, standing).action).toBe(actions[standing]);
   });
 
@@ -77,7 +77,7 @@ describe("whether a drain can rely on a Node's kubelet to terminate Pods", () =>
     ['counts as lost after five minutes without a report', 'Unknown', 'running', 5, 'lost'],
     ['counts as lost at once if its Machine is switched off', 'Unknown', 'stopped', 0, 'lost'],
     ['counts as lost at once if its Machine is gone', 'Unknown', 'absent', 0, 'lost'],
-  ] as const)('the Node %s', (_name, ready, machine, after, standing) => {
+  ] as const)('in a drain, the Node %s', (_name, ready, machine, after, standing) => {
     expect(judgeNode({ node: { ready, readySince: since }, machine, now: since + after * minutes })).toBe(standing);
   });
 
@@ -87,7 +87,7 @@ describe("whether a drain can rely on a Node's kubelet to terminate Pods", () =>
 });
 
 describe('a drain', () => {
-  test('is done once only DaemonSet Pods and finished Pods are left', () => {
+  test('a drain is done once only DaemonSet Pods and finished Pods are left', () => {
     expect(round([pod({ controller: { kind: 'DaemonSet', name: 'kube-proxy' } }), pod({ phase: 'Succeeded' })])).toMatchObject({
       action: 'done',
     });
@@ -134,7 +134,7 @@ describe('a drain', () => {
       { waitingFor: 'Pod shop/web-1 to end; Pod shop/web-2 to end; Pod shop/web-3 to end; and 2 more' },
     ],
   ];
-  test.each(rows)('%s', (_name, parameters, progress) => {
+  test.each(rows)('a drain %s', (_name, parameters, progress) => {
     expect(round(...parameters)).toMatchObject(progress);
   });
 });

@@ -23,7 +23,7 @@ describe("confirming a change of a cluster's health", () => {
     { what: 'a known fault that two checks in a row miss is cleared', told: 'a', before: '', seen: '', next: '' },
     { what: 'a known fault that returns after one check stays reported', told: 'a', before: '', seen: 'a', next: 'a' },
     { what: 'a new fault seen twice replaces a known one missed twice', told: 'a', before: 'b', seen: 'b', next: 'b' },
-  ])('reports a change only after two checks agree: $what', ({ told, before, seen, next }) => {
+  ])("a change of a cluster's health is reported only after two checks agree: $what", ({ told, before, seen, next }) => {
     expect(names(confirmHealth(report(told), { before: report(before), seen: report(seen) }))).toBe(next);
   });
 

@@ -38,12 +38,12 @@ describe('configuration files of a load balancer host', () => {
     );
   });
 
-  test('the only host of a load balancer holds the address without keepalived', () => {
+  test('the only host of a load balancer holds the virtual IP address without keepalived', () => {
     const script = configureBalancerScript({ ...request, haproxy: '', serverState: '', keepalived: undefined });
     expect(script.match(/^serve \S+/gm)).toEqual(['serve slipway-haproxy.service', 'serve slipway-address.service']);
   });
 
-  test('each of thirty load balancer hosts has a priority of its own, from 1 upwards', () => {
+  test('each of thirty load balancer hosts has a VRRP priority of its own, from 1 upwards', () => {
     const hosts = Array.from({ length: 30 }, (_, index) => `10.0.1.${index}`);
     const priorities = hosts.map((address) =>
       Number(/priority (\d+)/.exec(renderKeepalivedConfig({ ...request, hosts, own: { address, interface: 'eth0' } }))?.[1]),
@@ -70,7 +70,7 @@ describe('a host chosen for the load balancer', () => {
     'missing=haproxy\nmissing=socat\naddress=lo 127.0.0.1/8\naddress=eth0 10.0.0.11/24\naddress=eth0 10.0.0.100/32\naddress=vlan.5@eth0 10.5.0.11/16\nkeepalived=active\nconfig:\nglobal\nconfig:\n',
   );
 
-  test('reports missing programs and its network addresses', () => {
+  test('the inspection of a load balancer host reports its missing programs and network addresses', () => {
     expect(look).toEqual({
       missing: ['haproxy', 'socat'],
       links: [
@@ -110,7 +110,7 @@ describe('a host chosen for the load balancer', () => {
       '10.0.0.100',
       'it no longer has the address 10.0.0.9, at which the other hosts reach it',
     ],
-  ])('%s', (_, address, virtualAddress, expected) => {
+  ])('a load balancer host %s', (_, address, virtualAddress, expected) => {
     expect(chooseLinks(look, { address, virtualAddress })).toEqual(expected);
   });
 });
@@ -139,13 +139,13 @@ describe('whether a load balancer on SSH hosts works', () => {
       [standing('lb-1', 'running'), standing('lb-2', ...all)],
       'lb-1 cannot connect to 10.0.0.100:443. Open TCP port 443 there',
     ],
-  ])('%s', (_, standings, expected) => {
+  ])('whether a load balancer on SSH hosts works: %s', (_, standings, expected) => {
     expect(explainStandings(standings, { address: '10.0.0.100', port: 443 })).toBe(expected);
   });
 });
 
 describe('merging the backends of several load balancer hosts', () => {
-  test('takes the API servers from the host that holds the virtual address', () => {
+  test("a load balancer's list of API servers comes from the host that holds the virtual IP address", () => {
     expect(
       mergeBackends([
         { host: 'lb-1', holds: false, backends: [backend(1, 'down')] },
@@ -154,7 +154,7 @@ describe('merging the backends of several load balancer hosts', () => {
     ).toEqual([backend(1)]);
   });
 
-  test('marks API servers that are missing on a host which was unreachable during a change', () => {
+  test('API servers are marked if they are missing on a load balancer host that was unreachable during a change', () => {
     const hosts = [
       { host: 'lb-1', holds: true, backends: [backend(1), backend(3)] },
       { host: 'lb-2', holds: false, backends: [backend(1), backend(2)] },

@@ -12,7 +12,7 @@ const labelled = (names: readonly string[]): Readonly<Record<string, string>> =>
 const note = { at: 0, actor: 'anna', reason: 'new disk' };
 
 describe('choosing SSH hosts for Machines', () => {
-  test('takes the first free host by name, whatever the order of the inventory', () => {
+  test('a Machine gets the first free host by name, whatever the order of the inventory', () => {
     const { chosen, without } = chooseHosts([request('a'), request('b')], [host('h3'), host('h1'), host('h2')]);
     expect([...chosen]).toEqual([
       ['a', 'h1'],
@@ -21,7 +21,7 @@ describe('choosing SSH hosts for Machines', () => {
     expect(without).toEqual([]);
   });
 
-  test('leaves the only suitable host to the Machine that has no other choice', () => {
+  test('a host is left to the Machine for which it is the only suitable one', () => {
     const gpu = { requirements: { hostSelector: { matchLabels: { gpu: 'yes' } } } };
     const { chosen, without } = chooseHosts([request('any'), request('gpu', gpu)], [host('h1', { labels: { gpu: 'yes' } }), host('h2')]);
     expect([Object.fromEntries(chosen), without]).toEqual([{ any: 'h2', gpu: 'h1' }, []]);
@@ -39,11 +39,11 @@ describe('choosing SSH hosts for Machines', () => {
       'of 1 host 1 is in another failure domain than a',
     ],
     ['it was never checked', { host: withoutFacts(host('h1').host) }, {}, 'of 1 host 1 is not checked yet'],
-  ])('does not choose an unsuitable host, and says why: %s', (_, entry, more, reason) => {
+  ])('a Machine gets no unsuitable host, and the reason is given: %s', (_, entry, more, reason) => {
     expect(chooseHosts([request('a', more)], [entry])).toEqual({ chosen: new Map(), without: [{ machine: 'a', reason }] });
   });
 
-  test('says for all hosts why a Machine got none of them', () => {
+  test('if a Machine gets no host, the reason is given for every host', () => {
     const { without } = chooseHosts(
       [request('a'), request('b')],
       [host('h1'), host('h2', { cordoned: note }), host('h3', { cordoned: note })],
@@ -51,7 +51,7 @@ describe('choosing SSH hosts for Machines', () => {
     expect(without).toEqual([{ machine: 'b', reason: 'of 3 hosts 2 are cordoned, 1 is taken by another Machine of this cluster' }]);
   });
 
-  test('gives a host to as many Machines as possible, and no host to two Machines', () => {
+  test('as many Machines as possible get a host, and no two get the same one', () => {
     const labels = subarray(['a', 'b', 'c']);
     assert(
       property(array(labels, { maxLength: 6 }), array(labels, { maxLength: 6 }), (has, wants) => {

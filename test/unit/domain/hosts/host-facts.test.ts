@@ -80,7 +80,7 @@ const expected: HostFacts = {
 };
 
 describe('parsing the facts of a host', () => {
-  test('reads all facts that the inspection script prints', () => {
+  test('parseHostFacts reads all facts that the host inspection script prints', () => {
     expect(parseHostFacts(controlPlane, 'rack-1.example.com')).toEqual(expected);
     expect(parseHostFacts(controlPlane.replaceAll('\n', '\r\n'), 'rack-1.example.com')).toEqual(expected);
   });
@@ -89,7 +89,7 @@ describe('parsing the facts of a host', () => {
     ['the one that the user gave, even in a separate network', '192.168.7.5', '192.168.7.5'],
     ['that of the default route, for a host behind a forwarded port', '203.0.113.8', '10.0.0.5'],
     ['never a loopback address', '127.0.0.1', '10.0.0.5'],
-  ])('the address for other hosts is %s', (_, address, nodeAddress) => {
+  ])('the address at which other hosts reach a host is %s', (_, address, nodeAddress) => {
     expect(parseHostFacts(controlPlane, address)?.nodeAddress).toBe(nodeAddress);
   });
 
@@ -99,12 +99,12 @@ describe('parsing the facts of a host', () => {
     expect(parseHostFacts(isolated, 'rack-1')).not.toHaveProperty('nodeAddress');
   });
 
-  test('returns undefined if the output of the script was cut off', () => {
+  test('parseHostFacts returns undefined if the output of the host inspection script was cut off', () => {
     expect(parseHostFacts(controlPlane.slice(0, controlPlane.indexOf('clock=')), '10.0.0.5')).toBeUndefined();
     expect(parseHostFacts('', '10.0.0.5')).toBeUndefined();
   });
 
-  test('an uninitialized machine-id is read as an empty one', () => {
+  test("a host's uninitialized machine-id is read as an empty one", () => {
     expect(parseHostFacts(controlPlane.replace(/machine-id=.*/, 'machine-id=uninitialized'), '10.0.0.5')?.machineId).toBe('');
   });
 });

@@ -109,11 +109,11 @@ describe('the preflight check of a host with one fault', () => {
       "failure clock: its clock is 60 s behind this machine's: certificates and etcd need the same time everywhere",
       { clock: installation.clock - 60_000 },
     ],
-  ])('reports %j', (finding, facts) => {
+  ])('the host check reports %j', (finding, facts) => {
     expect(judge(facts)).toEqual([finding]);
   });
 
-  test('reports a host without an address for other hosts, but not if the tools to find one are missing', () => {
+  test('the host check reports a host without an address for other hosts, but not if the tools to find one are missing', () => {
     const { nodeAddress: _none, ...facts } = good;
     const [found, ...more] = judgeHost({ host, facts, installation, others: [] });
     expect([found?.message, more]).toEqual(['it has no IPv4 address by which other hosts reach it', []]);
@@ -122,7 +122,7 @@ describe('the preflight check of a host with one fault', () => {
     ]);
   });
 
-  test('warns of swap, and explains the risk for the kubelet', () => {
+  test('the host check warns of swap, and explains the risk for the kubelet', () => {
     expect(judge({ swapMiB: 2048 })).toEqual([
       expect.stringMatching(/^warning swap: swap is on \(2 GiB\): Pods use no swap, but the kubelet .*can appear lost$/),
     ]);
@@ -168,7 +168,7 @@ describe('the preflight check of a host that already belongs to a cluster', () =
     { port: 10250, process: 'kubelet' },
   ];
 
-  test('names the other cluster by its API server, and does not report its open ports', () => {
+  test("the host check names a host's other cluster by its API server, and does not report that cluster's open ports", () => {
     expect(judge({ cluster, ports })).toEqual([
       'failure cluster: it belongs to another cluster, https://10.0.0.9:6443 (/etc/kubernetes/admin.conf, /etc/kubernetes/kubelet.conf, /etc/kubernetes/manifests/etcd.yaml and 1 more)',
     ]);
@@ -177,7 +177,7 @@ describe('the preflight check of a host that already belongs to a cluster', () =
     ]);
   });
 
-  test('reports neither files nor ports of a cluster on a host that Slipway has claimed for it', () => {
+  test('the host check reports neither files nor ports of a cluster on a host that Slipway has claimed for it', () => {
     expect(judge({ cluster, ports }, { claim })).toEqual([
       'failure network: it forwards no packets (net.ipv4.ip_forward is 0): its Pods reach no other host',
     ]);
@@ -200,7 +200,7 @@ function other(name: string, change: Partial<Host> = {}, facts?: Partial<HostFac
 describe('the preflight check that compares a host with other hosts', () => {
   const known = { at: 1, nodeAddress: '10.0.0.1', system: '', architecture: '', cpus: 1, memoryMiB: 1, diskMiB: 1, machineId: 'ida' };
 
-  test('distinguishes one host with two names from two hosts made from the same image', () => {
+  test('the host check distinguishes one host with two names from two hosts made from the same image', () => {
     expect(judge({}, { others: [other('b', { hostKey: 'ssh-ed25519 KEYA root@a', facts: known })] })).toEqual([
       'failure host-key: it is host b under another name: host key, machine-id and address are the same',
     ]);
@@ -212,22 +212,22 @@ describe('the preflight check that compares a host with other hosts', () => {
     ]);
   });
 
-  test('reports an address that two hosts have in common, as behind NAT', () => {
+  test('the host check reports an address that two hosts have in common, as behind NAT', () => {
     expect(judge({}, { others: [other('b', { facts: { ...known, machineId: 'idb' } })] })).toEqual([
       'failure address: other hosts would reach it at 10.0.0.1, the same address as host b',
     ]);
   });
 
-  test('accepts the address of a machine that a provisioner made for another cluster, which may have a network of its own', () => {
+  test("the host check accepts an address shared with another cluster's provisioned machine, which may be in another network", () => {
     const ordered = { spec: '', cluster: 'other', machineId: 'i-1', since: 0, nodeLabels: {} };
     expect(judge({}, { others: [other('b', { ordered, facts: { ...known, machineId: 'idb' } })] })).toEqual([]);
   });
 
-  test('does not compare a host with itself', () => {
+  test('the host check does not compare a host with itself', () => {
     expect(judge({}, { others: [{ host: { ...host, facts: known } }] })).toEqual([]);
   });
 
-  test("compares a host's clock with most other hosts, so that a single wrong clock elsewhere does not count", () => {
+  test("the host check compares a host's clock with most other hosts, so that a single wrong clock elsewhere does not count", () => {
     const late = other('b', {}, { clock: installation.clock - 90_000 });
     const alsoLate = other('cc', {}, { clock: installation.clock - 91_000 });
     const clock = installation.clock - 90_000;
@@ -238,7 +238,7 @@ describe('the preflight check that compares a host with other hosts', () => {
     ]);
   });
 
-  test('the order of the other hosts does not change the findings', () => {
+  test('the findings of a host check do not depend on the order of the other hosts', () => {
     const anyOther = fc
       .record({
         name: fc.constantFrom('a', 'b', 'cc', 'ddd', 'eeee'),

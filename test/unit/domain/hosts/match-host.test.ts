@@ -11,12 +11,12 @@ const match = (described: Partial<DescribedHost>, entries: readonly HostEntry[])
 };
 
 describe('the package repository of a host', () => {
-  test('comes from the host list, which can also remove it', () => {
+  test("a host's package repository comes from the host list, which can also remove it", () => {
     expect(match({ packageRepository: current }, [entry('a', { packageRepository: old })])).toEqual(current);
     expect(match({ isWhole: true }, [entry('a', { packageRepository: old }), entry('b', { packageRepository: old })])).toBeUndefined();
   });
 
-  test('comes from the other hosts of the same pool if the host is added without one', () => {
+  test('a host that is added without a package repository gets that of the other hosts in its pool', () => {
     const others = [entry('b', { packageRepository: current }), entry('c', { pool: 'other', packageRepository: old })];
     expect(match({ pool: 'lab' }, others)).toEqual(current);
     expect(match({}, others)).toBeUndefined();

@@ -37,7 +37,7 @@ test('an apt source has the signing key for each suite, and no components for a 
   );
 });
 
-test("the shell does not expand anything in a repository's address", () => {
+test("the shell does not expand anything in a package repository's address", () => {
   const uri = "http://mirror/'$(false)`false`%s\\n";
   expect(writeSource({ uri }, debian)).toContain(`URIs: ${uri}\n`);
 });

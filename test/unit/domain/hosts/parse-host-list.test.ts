@@ -45,11 +45,11 @@ describe('a host list in CSV', () => {
       'quotes, blanks, numbers with a decimal part',
       `${header}\n "192.0.2.10" , 2222.0 ,"admin",Web_1,racks,a,"rack=7, disk=ssd",~/.ssh/id_ed25519,${fingerprint}=\n`,
     ],
-  ])('reads a CSV file with %s', (_, text) => {
+  ])('reads a CSV host list with %s', (_, text) => {
     expect(hostsOf(text)).toEqual([web]);
   });
 
-  test('reads a CSV file that has only addresses', () => {
+  test('reads a CSV host list that has only addresses', () => {
     expect(hostsOf('address\nNode1.example.com\n2001:DB8::1\n[2001:db8::2]\n')).toEqual([
       { address: 'node1.example.com' },
       { address: '2001:db8::1' },
@@ -57,7 +57,7 @@ describe('a host list in CSV', () => {
     ]);
   });
 
-  test('reads a CSV file with unknown columns, and returns their names', () => {
+  test('reads a CSV host list with unknown columns, and returns their names', () => {
     expect(parseHostList('serial,address,remarks\n4711,192.0.2.1,noisy\n')).toEqual({
       hosts: [{ address: '192.0.2.1', line: 2 }],
       unused: ['serial', 'remarks'],
@@ -98,11 +98,11 @@ describe('a host list in CSV', () => {
       'address,user\n192.0.2.1,ad\u2011min\n',
       ['2: user "ad‑min" is not the name of a user, and holds a no-break hyphen (U+2011)'],
     ],
-  ])('refuses a CSV file, and reports %s', (_, text, problems) => {
+  ])('refuses a CSV host list, and reports %s', (_, text, problems) => {
     expect(problemsOf(text)).toEqual(problems);
   });
 
-  test('refuses a private key in a CSV file without printing it', () => {
+  test('refuses a private key in a CSV host list without printing it', () => {
     const [problem = ''] = problemsOf('address,key file\n192.0.2.1,"-----BEGIN OPENSSH PRIVATE KEY-----\ncanary4711\n"\n');
     expect(problem).toBe('2: key file (hidden) is a private key, not a path');
   });
@@ -117,7 +117,7 @@ test.each([
 });
 
 describe('an Ansible inventory', () => {
-  test('reads an INI inventory with ranges, ports and comments', () => {
+  test('reads an Ansible INI inventory with ranges, ports and comments', () => {
     expect(
       hostsOf(
         '# our machines\nbastion.example.com ansible_user=jump   # ungrouped\n\n[web]\nnode[08:10].example.com:2222 Ansible_User="deploy"\n',
@@ -186,7 +186,7 @@ slipway_failure_domain=north
   };
 
   test.each(Object.entries(grouped))(
-    'reads an inventory as %s: inner variables override outer ones, and groups become labels',
+    'reads an Ansible inventory as %s: inner variables override outer ones, and groups become labels',
     (_, text) => {
       const common = { pool: 'everything', failureDomain: 'north' };
       expect(hostsOf(text)).toEqual([
@@ -204,7 +204,7 @@ slipway_failure_domain=north
     },
   );
 
-  test('reads a JSON inventory with a host in two groups', () => {
+  test('reads an Ansible JSON inventory with a host in two groups', () => {
     expect(hostsOf('{"a":{"hosts":{"192.0.2.1":null}},"b":{"hosts":{"192.0.2.1":{"ansible_user":"x"}}}}')).toEqual([
       { address: '192.0.2.1', user: 'x', labels: { 'group.a': 'true', 'group.b': 'true' } },
     ]);
@@ -221,7 +221,7 @@ slipway_failure_domain=north
       { _meta: meta, all: { children: ['ungrouped', 'kube-node'] }, 'kube-node': { hosts: ['node1', 'node2'] } },
     ],
     ['what older inventory scripts print', { _meta: meta, 'kube-node': ['node1', 'node2'] }],
-  ])('reads a JSON inventory whose groups list their hosts, such as %s', (_, inventory) => {
+  ])('reads an Ansible JSON inventory whose groups list their hosts, such as %s', (_, inventory) => {
     expect(hostsOf(JSON.stringify(inventory, undefined, 2))).toEqual(listed);
   });
 
@@ -233,18 +233,18 @@ slipway_failure_domain=north
     ],
     ['10.0.0.1 ansible_ssh_extra_args="-o ProxyJump=ann@192.0.2.10"\n', 1, 'ProxyJump'],
     ['10.0.0.1 ansible_ssh_args="-C -J ann@192.0.2.10"\n', 1, '-J'],
-  ])('refuses a whole inventory whose hosts are behind a jump host, as in %j', (text, line, option) => {
+  ])('refuses a whole Ansible inventory whose hosts are behind a jump host, as in %j', (text, line, option) => {
     expect(problemsOf(`gate ansible_host=192.0.2.10\n${text}`)).toEqual([
       `${line + 1}: the inventory uses a jump host (${option}), which Slipway does not support`,
     ]);
   });
 
-  test('accepts ssh arguments that use no jump host', () => {
+  test('an Ansible inventory may have ssh arguments that use no jump host', () => {
     const text = "10.0.0.1 ansible_ssh_common_args='-o ProxyJump=none -o StrictHostKeyChecking=no -o ControlPath=/tmp/a-Jb'\n";
     expect(hostsOf(text)).toEqual([{ address: '10.0.0.1' }]);
   });
 
-  test('reads groups that contain each other without looping', () => {
+  test('Ansible groups that contain each other are read without an endless loop', () => {
     expect(hostsOf('[a]\n192.0.2.1\n[a:children]\nb\n[b:children]\na\n')).toEqual([
       { address: '192.0.2.1', labels: { 'group.a': 'true', 'group.b': 'true' } },
     ]);
@@ -285,7 +285,7 @@ slipway_failure_domain=north
     ['a Markdown code fence that was copied into the file', '```ini\nweb1\n```\n', ['1: this line is a Markdown fence']],
     ['a file without hosts', '\n# nobody\n', ['1: the file names no host']],
     ['too many hosts', 'node[0001:1001]\n', ['1: there are 1001 hosts']],
-  ])('refuses an inventory, and reports %s', (_, text, problems) => {
+  ])('refuses an invalid Ansible inventory, and reports %s', (_, text, problems) => {
     expect(problemsOf(text)).toEqual(problems);
   });
 });

@@ -23,7 +23,7 @@ test('CNI files of other tools are set aside while a host is a Machine, and rest
   write('10-calico.conflist', '87-podman-bridge.conflist', 'old.conf');
   run(setNetworksAside(folder));
   expect(listed().filter((name) => /\.(conf|conflist|json)$/.test(name))).toEqual([]);
-  // Slipway repeats an attempt whose answer was lost, so the script must work twice.
+  // Slipway runs the script again if its answer was lost, so the script must be idempotent.
   run(setNetworksAside(folder));
   write('05-cilium.conflist', '90-slipway.conflist', 'calico-kubeconfig');
   mkdirSync(join(folder, 'multus.d'));
@@ -32,7 +32,7 @@ test('CNI files of other tools are set aside while a host is a Machine, and rest
   expect(listed()).toEqual(['87-podman-bridge.conflist']);
 });
 
-test('a check lists CNI files that a cluster has left behind, but not those of other tools', () => {
+test('the host check lists CNI files that a cluster has left behind, but not those of other tools', () => {
   write('10-calico.conflist', '87-podman-bridge.conflist', 'calico-kubeconfig');
   expect(run(forEachNetwork('echo "${file##*/}"', folder))).toBe('10-calico.conflist\n');
 });

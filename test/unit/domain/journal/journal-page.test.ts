@@ -16,12 +16,12 @@ describe("paging through a cluster's journal", () => {
     ['returns no more entries than exist, whatever is requested', { limit: 2, before: 99 }, 'e8 e9', 8],
     ['returns and counts only the entries of one operation', { limit: 2, operation: 'demo-create-1' }, 'e2 e3', 2],
     ['returns nothing for an unknown operation', { limit: 2, operation: 'demo-create-9' }, '', 0],
-  ])('%s', (_, wanted, expected, from) => {
+  ])('a journal page %s', (_, wanted, expected, from) => {
     const page = pageOf(journal, wanted);
     expect([ids(page), page.from]).toEqual([expected, from]);
   });
 
-  test('consecutive pages contain the whole journal, and none exceeds the payload limit', () => {
+  test("consecutive pages contain a cluster's whole journal, and none exceeds Temporal's payload limit", () => {
     const large = Array.from({ length: 120 }, (_, index) => sampleEntry(`e${index}`, { evidence: 'ä'.repeat(7_900) }));
     const seen: string[] = [];
     let before: number | undefined;
@@ -34,7 +34,7 @@ describe("paging through a cluster's journal", () => {
     expect(seen).toEqual(large.map(({ id }) => id));
   });
 
-  test('cuts texts longer than 8,000 characters', () => {
+  test('a journal page cuts texts longer than 8,000 characters', () => {
     const [entry] = pageOf([sampleEntry('e', { reason: 'r'.repeat(3_000_000), evidence: 'short' })], { limit: 1 }).entries;
     expect([entry?.reason.length, entry?.evidence]).toEqual([8_002, 'short']);
   });

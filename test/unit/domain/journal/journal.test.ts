@@ -39,7 +39,7 @@ describe('the journal of a cluster', () => {
     ]);
   });
 
-  test('the same state gives the same journal, and an entry keeps its ID when the cluster changes', () => {
+  test('the same cluster state gives the same journal, and an entry keeps its ID when the cluster changes', () => {
     const early = clusterWith([machine('cp-1', 'Provisioning')], {
       steps: [step('ProvisionMachine', { machine: 'cp-1', state: 'Done', endedAt: now })],
     });
@@ -62,7 +62,7 @@ describe('the journal of a cluster', () => {
     expect(journalOf(state).find(({ kind }) => kind === 'step')?.reason).toBe('a; b');
   });
 
-  test("a step's entry has its number of attempts and its newest forty phases", () => {
+  test("a step's journal entry has its number of attempts and its newest forty phases", () => {
     const phases = Array.from({ length: 45 }, (_, index) => ({ name: `phase ${index}`, startedAt: now + index, endedAt: now + index + 1 }));
     const ended = step('JoinWorker', { machine: 'w-1', state: 'Done', endedAt: now + 50, phases, attempts: 3 });
     const [entry] = journalOf(clusterWith([machine('w-1')], { steps: [ended] })).filter(({ kind }) => kind === 'step');
@@ -89,7 +89,7 @@ describe('the journal of a cluster', () => {
     ['cluster/demo/machine/cp-1/init', 'exited with 3'],
     ['cluster/demo/machine/cp-1/init: kubeadm init (attempt 3 of 3)', 'exited with 3'],
     ['cluster/demo/machine/w-1/provision', undefined],
-  ])("the journal attaches an operation's error at %j to no entry but that step's, and only if that step is Blocked", (at, expected) => {
+  ])("an operation's error at %j appears only in that step's journal entry, and only if the step is Blocked", (at, expected) => {
     const machines = [machine('cp-1', 'Bootstrapping'), machine('cp-12', 'Bootstrapping'), machine('w-1', 'Provisioned')];
     const steps = [
       ...['cp-1', 'cp-12'].map((name) => step('InitControlPlane', { machine: name, state: 'Blocked', endedAt: now })),
@@ -115,13 +115,13 @@ describe('the journal of a cluster', () => {
     ]);
   });
 
-  test("a command's entry lists the first forty changes that it made", () => {
+  test("a command's journal entry lists the first forty changes that it made", () => {
     const changes = Array.from({ length: 45 }, (_, index) => `spec.${index}: 1 → 3`);
     const [entry] = journalOf(changed(acceptedCluster(), { changes }));
     expect(entry?.changes).toEqual(changes.slice(0, 40));
   });
 
-  test('the entry of a failed operation has its error', () => {
+  test('the journal entry of a failed operation has its error', () => {
     const blocked = blockNewest(acceptedCluster(), {
       at: 'cluster/demo/infrastructure',
       error: 'Error',
@@ -146,7 +146,7 @@ describe('decisions about a Blocked operation', () => {
   };
   const blocked = blockNewest(acceptedCluster(), evidence);
 
-  test('the journal records who retried or skipped, and why', () => {
+  test('the journal records who resumed a Blocked operation with a retry or a skip, and why', () => {
     const retried = accepted(resume(blocked, { actor: 'bob@desk', how: 'retry' }, now + 1));
     const again = blockNewest(retried, evidence);
     const resumed = accepted(resume(again, { actor: 'eve@desk', how: 'skip', reason: 'the Pod may go' }, now + 2));

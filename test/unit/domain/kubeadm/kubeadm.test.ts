@@ -96,23 +96,23 @@ const readPatches = (patches: ReturnType<typeof startupProbePatches>) =>
 describe('kubeadm patches for the startup probes of static Pods', () => {
   const names = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
-  test("probe each component every second while it starts, for as long as kubeadm's timeout allows", () => {
+  test("the startup probes of static Pods check each component every second, for as long as kubeadm's timeout allows", () => {
     expect(readPatches(startupProbePatches())).toEqual(names.map((name) => startupProbeOf(name, 240)));
     const patient = startupProbePatches({ timeouts: { controlPlaneComponentHealthCheck: 600 } });
     expect(readPatches(patient)).toEqual(names.map((name) => startupProbeOf(name, 600)));
   });
 
-  test('returns no patches if the manifest names a patches folder', () => {
+  test('Slipway adds no kubeadm patches if the manifest names its own patches folder', () => {
     expect(startupProbePatches({ patches: '/etc/kubernetes/patches' })).toEqual([]);
   });
 });
 
 describe('kubeadm configuration', () => {
-  test.each(Object.entries(configs))('the configuration %s matches its golden file', async (name, config) => {
+  test.each(Object.entries(configs))('the kubeadm configuration %s matches its golden file', async (name, config) => {
     await expect(config).toMatchFileSnapshot(`../../../golden/kubeadm/${name}.yaml`);
   });
 
-  test("the configuration has the Machine's Kubernetes version, not the desired one", () => {
+  test("the kubeadm configuration has the Machine's Kubernetes version, not the desired one", () => {
     const config = renderInitConfig({ ...plain, machine: machine('cp-1', 'Provisioned', { version: 'v1.33.13' }), unusedToken });
     expect(config).toContain('kubernetesVersion: v1.33.13\n');
     expect(config).not.toContain(plain.desired.controlPlane.version);
@@ -139,7 +139,7 @@ describe('kubeadm configuration', () => {
     },
   );
 
-  test('does not override a zone label that the manifest sets', () => {
+  test("a Machine's failure domain does not override a zone label that the manifest sets for the kubelet", () => {
     const labelled = {
       ...full.desired.controlPlane.joinNodeRegistration,
       kubeletExtraArgs: { 'node-labels': 'a=b,topology.kubernetes.io/zone=mine' },
@@ -155,14 +155,14 @@ describe('kubeadm configuration', () => {
     expect(kubeadmOptions(others.desired, otherWorker, 'join')).toEqual({ apiServerPort: 6443, skipPhases: [] });
   });
 
-  test('throws an error for a worker whose MachineDeployment does not exist', () => {
+  test("rendering kubeadm's configuration throws an error for a worker whose MachineDeployment does not exist", () => {
     const stray = machine('w-1', 'Provisioned', { owner: 'gone' });
     expect(() => renderJoinConfig({ ...full, machine: stray })).toThrow(
       'Machine w-1 belongs to MachineDeployment gone, which the manifest lacks',
     );
   });
 
-  test('arguments are sorted by name, the last map wins, and several values of a name keep their order', () => {
+  test("kubeadm's extra arguments are sorted by name, the last map wins, and several values of a name keep their order", () => {
     const given = { 'service-account-issuer': ['https://new.example', 'https://old.example'] };
     expect(extraArgs({ v: '2', 'service-account-issuer': 'https://first.example' }, given)).toEqual([
       { name: 'service-account-issuer', value: 'https://new.example' },
@@ -173,7 +173,7 @@ describe('kubeadm configuration', () => {
 });
 
 describe('kubeadm scripts', () => {
-  test.each(stages)('the script of stage %s matches its golden file and has valid shell syntax', async (stage) => {
+  test.each(stages)('the kubeadm script of stage %s matches its golden file and has valid shell syntax', async (stage) => {
     await expect(script(stage)).toMatchFileSnapshot(`../../../golden/kubeadm/stage-${stage}.sh`);
     expect(execFileSync('sh', ['-n'], { input: script(stage, { verbosity: 5 }), encoding: 'utf8' })).toBe('');
   });
@@ -186,7 +186,7 @@ describe('kubeadm scripts', () => {
     },
   );
 
-  test('a restore skips the add-ons and the phases that the manifest skips', () => {
+  test("a restore from a backup skips kubeadm's add-ons and the phases that the manifest skips", () => {
     const text = script('restore', { skipPhases: ['show-join-command', 'addon'] });
     const runs = skipped(text);
     expect(runs).toHaveLength(3);
@@ -217,7 +217,7 @@ describe('kubeadm scripts', () => {
     expect(run.stdout).toMatch(/addon|refused/);
   });
 
-  test('the reset script matches its golden file, and does not remove the etcd member', async () => {
+  test('the kubeadm reset script matches its golden file, and does not remove the etcd member', async () => {
     await expect(resetScript()).toMatchFileSnapshot('../../../golden/kubeadm/reset.sh');
     expect(resetScript()).toContain('--skip-phases=remove-etcd-member');
   });
@@ -238,7 +238,7 @@ describe('kubeadm init, in three runs', () => {
   const runs = skipped(script('init'));
   const everything = new Set(runs.flatMap((left) => [...left]));
 
-  test('the three runs execute each phase once, except for kubelet-finalize, which would restart the kubelet', () => {
+  test('the three runs of kubeadm init execute each phase once, except for kubelet-finalize, which would restart the kubelet', () => {
     const done = [...everything].map((phase) => [phase, runs.filter((left) => !left.has(phase)).length]);
     expect(Object.fromEntries(done)).toEqual({ ...Object.fromEntries([...everything].map((phase) => [phase, 1])), 'kubelet-finalize': 0 });
   });
@@ -251,7 +251,7 @@ describe('kubeadm init, in three runs', () => {
     expect([first?.has('control-plane/apiserver'), first?.has('kubelet-start')]).toEqual([false, false]);
   });
 
-  test('the last run, which waits for the whole control plane, is left out if the manifest skips wait-control-plane', () => {
+  test('the last run of kubeadm init, which waits for the control plane, is left out if the manifest skips wait-control-plane', () => {
     expect(skipped(script('init', { skipPhases: ['wait-control-plane'] }))).toHaveLength(2);
   });
 
@@ -277,24 +277,23 @@ describe('the join of a control plane, in stages', () => {
   const everything = [...skipAllBut([], { version: machine('cp-1').version, alsoSkipped: [] })];
   const at = (phase: string) => runs.findIndex((left) => !left.has(phase));
 
-  test("a join runs each phase once and in kubeadm's order, except for two checks that Slipway does itself", () => {
+  test("a control plane's join runs each phase once and in kubeadm's order, except for two checks that Slipway does itself", () => {
     const done = runs.map((left) => everything.filter((phase) => !left.has(phase)));
-    // Slipway checks etcd's health before the etcd stage, and the API server's readiness in the last stage.
+    // Slipway skips kubeadm's phases check-etcd and wait-control-plane, because it checks etcd and the API server itself.
     const wanted = everything.filter((phase) => phase !== 'check-etcd' && phase !== 'wait-control-plane');
     expect(done.flat().toSorted()).toEqual(wanted.toSorted());
     for (const phases of done) expect(phases).toEqual(everything.filter((phase) => phases.includes(phase)));
   });
 
-  test('a join starts the API server only after etcd has joined', () => {
+  test("a control plane's join starts the API server only after etcd has joined", () => {
     expect(at('etcd-join')).toBeLessThan(at('control-plane-prepare/control-plane'));
     expect(at('control-plane-join/etcd')).toBe(at('etcd-join'));
     expect(at('kubelet-start')).toBeLessThan(at('etcd-join'));
-    // The phase kubelet-wait-bootstrap must come after the static Pod manifests, or it would wait for the API server before Slipway's check
-    // does.
+    // kubelet-wait-bootstrap must come after the static Pod manifests, or kubeadm would wait for the API server before Slipway checks it.
     expect(at('kubelet-wait-bootstrap')).toBeGreaterThan(at('control-plane-prepare/control-plane'));
   });
 
-  test('every run of a join skips the phases that the manifest skips, and uses its verbosity', () => {
+  test('every run of kubeadm join skips the phases that the manifest skips, and uses its verbosity', () => {
     const options = { skipPhases: ['preflight', 'control-plane-join/mark-control-plane'], verbosity: 5 };
     for (const stage of ['prepare', 'etcd', 'serve'] as const) {
       for (const left of skipped(script(stage, options))) expect([...left]).toEqual(expect.arrayContaining(options.skipPhases));

@@ -38,6 +38,6 @@ test.each([
     ['kube-apiserver: context deadline exceeded'],
   ],
   ["kubeadm's own error", '[preflight] Error: no such file or directory', 'repeat', []],
-] as const)("finds the cause of a failed kubeadm in the Machine's logs: %s", (_what, output, action, reasons) => {
+] as const)("Slipway finds the cause of a failed kubeadm in the Machine's logs: %s", (_what, output, action, reasons) => {
   expect(judgeLastWords(`curl: (7) Failed to connect\n${output}\n`)).toEqual({ action, reasons });
 });

@@ -19,7 +19,7 @@ const log = () => readFileSync(join(folder, 'log'), 'utf8');
 const network = 'test -e network || { touch network; echo "mirror.example.com cannot be reached"; false; }';
 
 describe.each(['sh', 'bash'])('preKubeadmCommands and postKubeadmCommands in %s', (shell) => {
-  test('a retry continues at the command that failed, with the variables and folder that earlier commands had set', () => {
+  test("a retry of the manifest's commands continues at the failed one, with the variables and folder that earlier ones had set", () => {
     const commands = [
       'mkdir mirror; cd mirror',
       'A="it\'s\nso"; export B=b',
@@ -37,13 +37,13 @@ describe.each(['sh', 'bash'])('preKubeadmCommands and postKubeadmCommands in %s'
     ['an if statement', ['if true; then', 'echo yes >>log', 'fi']],
     ['a here-document', ['cat >>log <<END', 'yes', 'END']],
     ['a line continued with a backslash', ['echo \\', 'yes >>log']],
-  ])('runs lines that only make sense together as one command: %s', (_what, commands) => {
+  ])('command lines of a manifest that only make sense together run as one command: %s', (_what, commands) => {
     expect(run(commands, { shell })).toEqual({ status: 0, said: '' });
     expect(log()).toBe('yes\n');
   });
 });
 
-test('the commands start again from the first one if they have changed', () => {
+test("a manifest's kubeadm commands start again from the first one if they have changed", () => {
   run(['echo one >>log', 'false']);
   run(['echo two >>log', 'true'], { hash: 'b' });
   expect(log()).toBe('one\ntwo\n');

@@ -20,7 +20,7 @@ describe('mounts and boot commands of a Machine', () => {
     await expect(`${renderMounts(mounts)}\n`).toMatchFileSnapshot('../../../golden/kubeadm/mounts.sh');
   });
 
-  test('creates and mounts each folder, with special characters in its path', () => {
+  test('the mount script creates and mounts each folder, even with special characters in its path', () => {
     expect(play(renderMounts(mounts))).toBe(
       ['mkdir [-p] [/scratch]', 'mount [/scratch]', 'mkdir [-p] [/data]', 'mount [/data]', "mkdir [-p] [/it's]", "mount [/it's]", ''].join(
         '\n',

@@ -42,7 +42,7 @@ describe('creating the users of a kubeadm configuration', () => {
   });
 
   test.each([[[everything]], [[hostile]], [[everything, hostile]], [[]]])(
-    'the script has valid shell syntax for ordinary users, names with shell characters, and no users (case %#)',
+    'the script that creates users has valid syntax for ordinary names, shell characters and no users (case %#)',
     (users) => {
       const script = renderUsers(
         users,
@@ -52,7 +52,7 @@ describe('creating the users of a kubeadm configuration', () => {
     },
   );
 
-  test('the shell expands nothing from the manifest, and no password hash is an argument', () => {
+  test('when users are created, the shell expands nothing from the manifest, and no password hash is a command argument', () => {
     const user: BootstrapUser = {
       name: "o'brien",
       shell: '/bin/$(false)',
@@ -71,7 +71,7 @@ describe('creating the users of a kubeadm configuration', () => {
     ]);
   });
 
-  test("locks a user's password unless lockPassword is false, as cloud-init does", () => {
+  test("a user's password is locked unless lockPassword is false, as in cloud-init", () => {
     const locks = [undefined, true, false].map((lockPassword) => {
       const user: BootstrapUser = { name: 'a', sshAuthorizedKeys: [], ...(lockPassword === undefined ? {} : { lockPassword }) };
       return renderUsers([user], ['$6$salt$hash']).includes("usermod --lock 'a'");

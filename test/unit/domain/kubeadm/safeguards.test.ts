@@ -54,12 +54,12 @@ describe("API server arguments from the user's manifest", () => {
   const guarded = (extraArgs: ExtraArgs) =>
     guardApiServer({ ...controlPlane, clusterConfiguration: { ...configuration, apiServer: { ...configuration.apiServer, extraArgs } } });
 
-  test("replace Slipway's audit log and admission configuration", () => {
+  test("the manifest's API server arguments replace Slipway's audit log and admission configuration", () => {
     const { files, extraVolumes, extraArgs } = guarded({ 'audit-log-path': '-', 'admission-control-config-file': '/own.yaml' });
     expect([files, extraVolumes, extraArgs['audit-policy-file']]).toEqual([[], [], undefined]);
   });
 
-  test("that enable or disable admission plugins are merged with Slipway's default plugins", () => {
+  test("API server arguments that enable or disable admission plugins are merged with Slipway's default plugins", () => {
     expect(guarded({}).extraArgs['enable-admission-plugins']).toBe('NodeRestriction,PodNodeSelector,PodTolerationRestriction');
     const { extraArgs } = guarded({ 'enable-admission-plugins': 'AlwaysPullImages', 'disable-admission-plugins': 'PodNodeSelector' });
     expect(extraArgs['enable-admission-plugins']).toBe('AlwaysPullImages,PodTolerationRestriction');

@@ -33,21 +33,21 @@ function run(
 }
 
 describe('the script that stops an old control plane', () => {
-  test('sends SIGTERM to all four control-plane processes', () => {
+  test('stopping an old control plane sends SIGTERM to all four control-plane processes', () => {
     expect(run('TERM')).toEqual({ status: 0, said: ['pkill -TERM', 'pkill -KILL'] });
     for (const process of ['kube-apiserver', 'kube-controller', 'kube-scheduler', 'etcd']) expect(run('TERM', process).status).toBe(0);
   });
 
-  test('sends SIGKILL to processes that SIGTERM does not end', () => {
+  test('stopping an old control plane sends SIGKILL to processes that SIGTERM does not end', () => {
     expect(run('KILL')).toEqual({ status: 0, said: ['pkill -TERM', 'pkill -KILL'] });
   });
 
-  test('fails if a process cannot be ended', () => {
+  test('stopping an old control plane fails if a process cannot be ended', () => {
     expect(run('never').status).not.toBe(0);
     for (const process of ['kube-controller', 'etcd']) expect(run('never', process).status).not.toBe(0);
   });
 
-  test('succeeds if no process is running', () => {
+  test('stopping an old control plane succeeds if no process is running', () => {
     expect(run('TERM', '')).toEqual({ status: 0, said: ['pkill -TERM'] });
   });
 });

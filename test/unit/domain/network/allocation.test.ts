@@ -14,7 +14,7 @@ import { formatIpv4, networksOverlap, parseIpv4Network } from '../../../../domai
 const seed = 'fa9d3c1e-3d8c-4d5e-9a41-1f1a7f4b9d11';
 
 describe('subnets of clusters', () => {
-  test('a seed always gives the same order of distinct /21 networks, outside of commonly used ranges', () => {
+  test('a seed always gives the same order of distinct /21 cluster subnets, outside of commonly used ranges', () => {
     const candidates = listSubnetCandidates(seed);
     expect(candidates).toEqual(listSubnetCandidates(seed));
     expect(candidates[0]).toMatch(/^172\.30\.\d+\.0\/21$/);
@@ -23,19 +23,19 @@ describe('subnets of clusters', () => {
     expect(withoutOverlaps(candidates, ['10.96.0.0/12', '10.244.0.0/16', '192.168.0.0/16', '172.17.0.0/16'])).toEqual(candidates);
   });
 
-  test('different seeds begin with different subnets', () => {
+  test("different seeds give different first candidates for a cluster's subnet", () => {
     const starts = new Set(Array.from({ length: 64 }, (_, index) => listSubnetCandidates(`${seed}-${index}`)[0]));
     expect(starts.size).toBeGreaterThan(20);
   });
 
-  test('removes all candidates that overlap with a network in use, whichever of both is larger', () => {
+  test("a candidate for a cluster's subnet is dropped if it overlaps with a network in use, whichever is larger", () => {
     expect(withoutOverlaps(['172.30.4.0/24', '172.30.5.0/24', '10.201.0.0/24'], ['172.30.4.128/25', '10.0.0.0/8'])).toEqual([
       '172.30.5.0/24',
     ]);
     expect(withoutOverlaps(['172.30.4.0/24'], ['0.0.0.0/0'])).toEqual([]);
   });
 
-  test('no remaining candidate overlaps with a network in use (property)', () => {
+  test('no remaining subnet candidate overlaps with a network in use (property)', () => {
     const network = fc
       .tuple(fc.constantFrom('172.30', '172.29', '10.201', '10.220', '192.168'), fc.nat(255), fc.nat(255), fc.integer({ min: 8, max: 32 }))
       .map(([pool, third, fourth, prefix]) => `${pool}.${third}.${fourth}/${prefix}`);
@@ -66,7 +66,7 @@ describe('addresses of Machines', () => {
     ]);
   });
 
-  test('returns fewer addresses than requested if the subnet is full', () => {
+  test('fewer Machine addresses than requested are allocated if the subnet is full', () => {
     const all = nextAddresses({ subnet: '172.30.4.0/24', taken: [], count: 1000 });
     expect([all.length, all.at(-1)]).toEqual([245, '172.30.4.254']);
     expect(nextAddresses({ subnet: '172.30.4.0/24', taken: all.slice(1), count: 2 })).toEqual(['172.30.4.10']);
@@ -78,7 +78,7 @@ describe('addresses of Machines', () => {
     expect(nextAddresses({ subnet, taken: [], count: 2 * LIMITS.machines + 1 })).toHaveLength(2 * LIMITS.machines + 1);
   });
 
-  test('never returns an address that is in use, nor the same address twice (property)', () => {
+  test('a Machine never gets an address that is in use, and no address is given twice (property)', () => {
     fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 10, max: 254 })), fc.nat(20), (used, count) => {
         const taken = used.map((last) => `172.30.4.${last}`);

@@ -42,7 +42,7 @@ function applyOne(state: SlotState, what: string): SlotState {
   }
 }
 
-/** True for a backend server that is in service and is to stay, whose sessions must not be interrupted. */
+/** True for an HAProxy server that is in service and still wanted. A change of backends must not interrupt its sessions. */
 function isKept(state: SlotState, wanted: readonly HaproxyBackend[]): boolean {
   const isWanted = wanted.some(({ address }) => address === state.address);
   return isWanted && (state.admin === 'ready' || (state.admin === 'drained' && state.health === 'up'));
@@ -60,7 +60,7 @@ describe("HAProxy's configuration and state files", () => {
     await expect(renderHaproxyServerState(slots)).toMatchFileSnapshot(`${golden}/haproxy-two-servers.state`);
   });
 
-  test('readSlots returns the slots that the configuration was rendered from', () => {
+  test("readSlots returns the server slots from which HAProxy's configuration was rendered", () => {
     expect(readSlots(renderHaproxyConfig({ frontendPort: 6443, slots }))).toEqual(slots);
   });
 
@@ -82,7 +82,7 @@ describe('servers of the running HAProxy', () => {
 2 other 1 cp-1 127.0.0.1 2 0 1 1 0 1 0 0 14 0 1 0 - 1 - 0 0 - - 0
 `;
 
-  test('reads the servers by the names of the columns', () => {
+  test("parseServersState reads HAProxy's servers by the names of the columns", () => {
     expect(parseServersState(answer)).toEqual([
       // Admin state 4 only records that the configuration said "disabled", so the server counts as ready.
       { slot: 'cp-1', address: '172.30.1.10', port: 6443, health: 'up', admin: 'ready' },
@@ -91,13 +91,13 @@ describe('servers of the running HAProxy', () => {
     ]);
   });
 
-  test.each(['', 'Permission denied\n', '1\n'])('finds no servers if HAProxy answers %j', (text) => {
+  test.each(['', 'Permission denied\n', '1\n'])('parseServersState finds no servers if HAProxy answers %j', (text) => {
     expect(parseServersState(text)).toEqual([]);
   });
 });
 
 describe("planning changes of HAProxy's backends", () => {
-  test('puts a new API server through drain and down, so that HAProxy checks it before it gets connections', () => {
+  test("a new API server goes through HAProxy's states drain and down, so that it is checked before it gets connections", () => {
     expect(planBackends(empty, [a]).commands).toEqual([
       'set server api-servers/cp-1 addr 172.30.4.10 port 6443',
       'set server api-servers/cp-1 state drain',
@@ -106,7 +106,7 @@ describe("planning changes of HAProxy's backends", () => {
     ]);
   });
 
-  test('drains a removed API server before it closes its sessions, and changes no other server', () => {
+  test('HAProxy drains a removed API server before it closes its sessions, and changes no other server', () => {
     const current = apply(empty, planBackends(empty, [a, b]).commands).map((state) => ({ ...state, health: 'up' as const }));
     const plan = planBackends(current, [b]);
     expect(plan.drain).toEqual(['set server api-servers/cp-1 state drain']);
@@ -118,7 +118,7 @@ describe("planning changes of HAProxy's backends", () => {
     expect([...plan.slots]).toEqual([['cp-2', b]]);
   });
 
-  test('puts an API server back that was set to maintenance by hand', () => {
+  test("an API server that was set to maintenance by hand is put back into HAProxy's service", () => {
     const current = apply(empty, planBackends(empty, [a]).commands);
     const byHand = apply(current, ['set server api-servers/cp-1 state maint']);
     expect(planBackends(byHand, [a]).commands).toEqual([
@@ -128,12 +128,12 @@ describe("planning changes of HAProxy's backends", () => {
     ]);
   });
 
-  test('refuses more API servers than there are slots', () => {
+  test('more API servers than HAProxy has server slots are refused', () => {
     const ten = Array.from({ length: 10 }, (_, index) => machine(10 + index));
     expect(() => planBackends(empty, ten)).toThrow(/slots for 9/);
   });
 
-  test('reaches the wanted servers from any state, keeps their slots, and never marks an unchecked server as up (property)', () => {
+  test('from any state, HAProxy reaches the wanted servers, keeps their slots, and never marks an unchecked one as up (property)', () => {
     const state = fc.record({
       last: fc.option(fc.integer({ min: 10, max: 20 })),
       health: fc.constantFrom('up' as const, 'down' as const),

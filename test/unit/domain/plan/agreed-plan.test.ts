@@ -85,7 +85,7 @@ const newcomer = (state: ClusterState, name: string): ClusterState => {
 };
 
 describe('a plan of steps', () => {
-  test("for an upgrade changes kubeadm's configuration, then control planes one by one, then add-ons and workers", async () => {
+  test("an upgrade's plan changes kubeadm's configuration, then control planes one by one, then add-ons and workers", async () => {
     const state = upgrading();
     const { steps, waiting } = projectNewest(state, healthyFacts(state));
     expect(waiting).toEqual([]);
@@ -95,7 +95,7 @@ describe('a plan of steps', () => {
     );
   });
 
-  test('has a hash that does not depend on the names of Machines', () => {
+  test("a plan's hash does not depend on the names of Machines", () => {
     const state = upgrading();
     const other = { ...state, machines: state.machines.map((each) => ({ ...each, name: each.name.replace('-', '-x-') })) };
     expect(hash(other)).toBe(hash(state));
@@ -115,7 +115,7 @@ describe('a plan of steps', () => {
         pods('cp-1', 'cp-2', 'cp-3'),
         ['demo-control-plane: APIServerPodHealthy: cp-1: it starts; cp-2: it starts; cp-3: it starts'],
       ],
-    ])('%s', ([, seen, waits]) => {
+    ])("an upgrade's plan %s", ([, seen, waits]) => {
       const state = upgrading();
       const projected = projectNewest(state, seen(healthyFacts(state)));
       expect(projected.waiting).toEqual([]);
@@ -134,7 +134,7 @@ describe('a plan of steps', () => {
       ['an etcd whose state is unknown', silent('etcd'), 'no answer'],
       ['static Pods whose state is unknown', silent('components'), 'no answer'],
       ['a Machine that is off', off('cp-2'), 'cp-2: it starts'],
-    ])('changes no Machine, and says why, if the cluster has %s', ([, seen, waiting]) => {
+    ])("an upgrade's plan changes no Machine, and says why, if the cluster has %s", ([, seen, waiting]) => {
       const state = upgrading();
       const projected = projectNewest(state, seen(healthyFacts(state)));
       expect(projected.steps.filter(({ kind }) => kind !== 'TakeBackup' && kind !== 'UploadConfig')).toEqual([]);
@@ -142,7 +142,7 @@ describe('a plan of steps', () => {
       expect(projected.waiting.flatMap(({ reasons }) => reasons).join('; ')).toContain(waiting);
     });
 
-    test("is complete and lists a wait if a pool's first new Machine is not available yet", () => {
+    test("an upgrade's plan is complete and lists a wait if a pool's first new Machine is not available yet", () => {
       const state = upgrading();
       const machines = state.machines.map((each) => (each.role === 'control-plane' ? { ...each, version: 'v1.34.4' } : each));
       const template = wantedTemplates({ ...state, machines }).workers.get('demo-md-0')?.hash ?? '';
@@ -156,7 +156,7 @@ describe('a plan of steps', () => {
       expect(orderOf(rolling.desired, projected.steps).hash).toBe(hash(rolling));
     });
 
-    test('has the same order, whichever control-plane Pods or Nodes are not ready yet', () => {
+    test("an upgrade's plan has the same order, whichever control-plane Pods or Nodes are not ready yet", () => {
       const state = upgrading();
       const agreed = hash(state);
       const some = fc.subarray(['cp-1', 'cp-2', 'cp-3']);
@@ -169,7 +169,7 @@ describe('a plan of steps', () => {
     });
   });
 
-  test('is compared with the confirmed plan, and the first step that differs is named', () => {
+  test('a new plan is compared with the confirmed plan, and the first step that differs is named', () => {
     const join = { kind: 'JoinWorker', change: 'none → b' } as const;
     const removal = { kind: 'RemoveMachine', change: 'a → none' } as const;
     const other = { kind: 'RemoveMachine', change: 'c → none' } as const;
@@ -182,7 +182,7 @@ describe('a plan of steps', () => {
     ]);
   });
 
-  test('that the user has confirmed allows its next step and the removal of a Machine that a user deletes, and stops other steps', () => {
+  test('a confirmed plan allows its next step and the removal of a Machine that a user deletes, and stops other steps', () => {
     const agreed = agreedTo();
     expect(followNewest(agreed, uploading).action).toBe('follow');
     expect(followNewest(agreed, removalOf('cp-1')).action).toBe('stop');
@@ -190,7 +190,7 @@ describe('a plan of steps', () => {
   });
 
   describe('that the user has confirmed for an upgrade', () => {
-    test('still applies after a user has a Machine replaced: the upgrade stops if its next step is not the confirmed one', () => {
+    test('a confirmed plan still applies after a user has a Machine replaced: the upgrade stops if its next step differs', () => {
       const begun = followed(agreedTo(), uploading);
       const replacing = replaced(begun, 'w-1');
       expect(currentOperation(replacing)?.verb).toBe('replace');
@@ -201,7 +201,7 @@ describe('a plan of steps', () => {
       });
     });
 
-    test('counts a Machine that a user replaces as one of its removals, unless the new Machine will be outdated too', () => {
+    test("a confirmed plan counts a user's Machine replacement as one of its removals, unless the new Machine will be outdated too", () => {
       const lane = 'machinedeployment/demo-md-0';
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
       // A worker replaced before the control plane is upgraded gets the old version again, so the plan still has to replace both workers.
@@ -224,7 +224,7 @@ describe('a plan of steps', () => {
           'a Blocked scale is repeated',
           () => scaled(blockNewest(scaled(underWay(), poolOwner, 5), { at: 'w-1', error: 'E', message: 'm', attempts: 1 }), poolOwner, 5),
         ],
-      ])('still enforces its order if %s', (_what, state) => {
+      ])('a confirmed upgrade plan still enforces its order if %s', (_what, state) => {
         expect(followNewest(state(), [{ kind: 'UpgradeAddons', reasons: [] }])).toMatchObject({
           action: 'stop',
           reasons: [expect.stringMatching(/the approved plan has RemoveMachine .*the current plan has UpgradeAddons/)],
@@ -232,12 +232,12 @@ describe('a plan of steps', () => {
         expect(left(followed(state(), removalOf('cp-1')), 'kubeadmcontrolplane/demo-control-plane')).toBe(2);
       });
 
-      test('allows the removal of an already upgraded control plane if that command is a rollout restart', () => {
+      test('after a rollout restart, a confirmed upgrade plan allows the removal of an already upgraded control plane', () => {
         const state = restarted(underWay(), controlPlaneOwner);
         expect(left(followed(state, removalOf('cp-4')), 'kubeadmcontrolplane/demo-control-plane')).toBe(3);
       });
 
-      test("does not enforce its order on the control plane if that command pauses the control plane's rollout", () => {
+      test("after a control plane's rollout is paused, a confirmed upgrade plan does not enforce its order on that control plane", () => {
         const paused = rolloutPaused(underWay(), controlPlaneOwner);
         const upload = { ...paused, operations: agreedTo().operations };
         expect(followNewest(upload, removalOf('cp-1')).action).toBe('follow');
@@ -245,12 +245,12 @@ describe('a plan of steps', () => {
       });
     });
 
-    test("allows a step that has already begun to run again after a Machine's replacement was requested", () => {
+    test("a confirmed plan lets a step that has begun run again after a Machine's replacement was requested", () => {
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
       expect(followNewest(replacing, uploading).action).toBe('follow');
     });
 
-    test('does not bind later operations once it has succeeded, but binds an apply that resumes the Blocked upgrade', () => {
+    test('a confirmed plan does not bind operations after its success, but binds an apply that resumes its Blocked upgrade', () => {
       const state = agreedTo();
       const done = withOperations(state, { phase: 'Succeeded' });
       expect(currentOperation(replaced(done, 'w-1'))?.plan).toBeUndefined();

@@ -12,7 +12,7 @@ const pool = Array.from({ length: 60 }, (_, index) => machine(`w-${index + 1}`, 
 const of = (kind: PlannedStep['kind'], name: string): PlannedStep => ({ kind, machine: name, reasons: [] });
 
 describe('limiting how many steps begin at once', () => {
-  test('begins at most `workersAtOnce` steps on workers at the same time', () => {
+  test('the cluster workflow begins at most `workersAtOnce` steps on workers at the same time', () => {
     const state = clusterWith([machine('cp-1', 'Running'), ...pool]);
     const planned = planSteps(state).start.filter(({ machine: name }) => name?.startsWith('w-'));
     const begun = beginAtOnce(state, planned);
@@ -27,13 +27,13 @@ describe('limiting how many steps begin at once', () => {
     expect(beginAtOnce(ended(20), planned)).toHaveLength(20);
   });
 
-  test('begins joins of workers before it creates new Machines', () => {
+  test('the cluster workflow begins joins of workers before it creates new Machines', () => {
     const state = clusterWith([machine('cp-1', 'Running'), ...pool]);
     const join = of('JoinWorker', 'w-60');
     expect(beginAtOnce(state, [...pool.slice(0, 59).map(({ name }) => of('ProvisionMachine', name)), join])).toContain(join);
   });
 
-  test('the limit for workers does not delay steps on the control plane or the cluster', () => {
+  test('the limit on simultaneous worker steps does not delay steps on the control plane or the cluster', () => {
     const others = [of('JoinControlPlane', 'cp-2'), { kind: 'InstallAddons', reasons: [] }] as const;
     const state = clusterWith([machine('cp-1', 'Running'), machine('cp-2', 'Provisioned'), ...pool]);
     expect(beginAtOnce(state, [...pool.map(({ name }) => of('ProvisionMachine', name)), ...others])).toEqual(
@@ -52,7 +52,7 @@ test('a small pool begins all planned steps at once', () => {
 describe("after a step on a worker Machine has ended, the cluster's workflow", () => {
   const hundred = Array.from({ length: 100 }, (_, index) => machine(`w-${index + 1}`, 'Pending'));
 
-  test("postpones reconciling only if no other worker's step could begin, and all 100 workers still join", () => {
+  test("the cluster workflow postpones reconciling only if no other worker's step could begin, and all 100 workers still join", () => {
     let state = clusterWith([machine('cp-1', 'Running'), ...hundred]);
     const turns = { made: 0, spared: 0 };
     for (let isTurn = true; ;) {
@@ -70,7 +70,7 @@ describe("after a step on a worker Machine has ended, the cluster's workflow", (
     expect(turns.spared).toBeGreaterThan(turns.made);
   });
 
-  test('reconciles at once if the step is Blocked or no worker is waiting to begin', () => {
+  test("the cluster workflow reconciles at once if a worker's step is Blocked or no worker is waiting to begin", () => {
     const many = clusterWith([machine('cp-1', 'Running'), ...hundred]);
     const begun = beginAtOnce(many, planSteps(many).start).reduce((before, step) => recordStarted(before, step, now), many);
     const [step] = begun.steps;
@@ -79,7 +79,7 @@ describe("after a step on a worker Machine has ended, the cluster's workflow", (
     expect(
       isForLater(begun, { ...report, outcome: { kind: 'blocked', evidence: { at: 'w-1', error: 'Error', message: 'no', attempts: 1 } } }),
     ).toBe(false);
-    // Once no worker is waiting to begin, the workflow handles a step's success report at once instead of deferring it.
+    // Once no worker Machine waits for its step to begin, the workflow handles a step's success at once instead of deferring it.
     const few = { ...begun, machines: begun.machines.slice(0, 1 + workersAtOnce) };
     const done = { ...report, outcome: { kind: 'done' } } as const;
     expect(isForLater(applyReport(few, done, now), done)).toBe(false);

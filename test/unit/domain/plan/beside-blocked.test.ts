@@ -21,7 +21,7 @@ import { withPools } from '../rollout/support/desired-changes.ts';
 const deletion = { actor: 'ada', at: now };
 const bad = { kubeletExtraArgs: { 'max-pods': '9' } };
 
-/** Three control planes and two pools of three workers, a-1 … and b-1 …. */
+/** Returns a cluster with three control planes and the pools "a" and "b", each of three workers (a-1, a-2 and so on). */
 function twoPools(): ClusterState {
   const whole = wholeCluster(3, 0);
   const pool = firstPool(whole.desired);
@@ -30,7 +30,7 @@ function twoPools(): ClusterState {
   return { ...whole, desired, machines: madeFrom(desired, [...whole.machines, ...workers]) };
 }
 
-/** An operation on the whole cluster changes the template of pool a, and is Blocked. */
+/** Returns a cluster with a Blocked operation on the whole cluster, which by default changes the template of pool "a". */
 function blocked(
   of: {
     readonly rolls?: readonly string[];
@@ -59,7 +59,7 @@ function withPhase(state: ClusterState, name: string, phase: MachinePhase): Clus
   return { ...state, machines: [...state.machines, ...madeFrom(state.desired, [machine(name, phase, { owner: name.slice(0, 1) })])] };
 }
 
-/** A person asks for the Machine's replacement while another operation is Blocked. */
+/** Returns the cluster's state after a user has requested the replacement of the named Machine. */
 function ask(state: ClusterState, name: string): ClusterState {
   const { role = 'worker', owner = '' } = state.machines.find((each) => each.name === name) ?? {};
   const scope = [{ role, name: owner, machine: name }];
@@ -162,19 +162,19 @@ describe('replacing Machines while another operation is Blocked', () => {
       state: without(blocked({ verb: 'create' }), 'b-1'),
     },
   ];
-  test.each(rows)('$name', ({ state, start = [], names = [] }) => {
+  test.each(rows)('while another operation is Blocked: $name', ({ state, start = [], names = [] }) => {
     expect(starts(state)).toEqual(start);
     expect(named(state)).toEqual(names);
   });
 
-  test('does not repair a pool that the Blocked operation is scaling up', () => {
+  test('Slipway does not repair a pool that a Blocked operation is scaling up', () => {
     const grown = { ...canary, desired: withPools({ replicas: 5 })(canary.desired) };
     expect(starts(withPhase(grown, 'b-7', 'Provisioned'))).toEqual([]);
     expect(named(grown)).toEqual([]);
     expect(named(without(grown, 'b-1'))).toEqual(['b']);
   });
 
-  test('replacing a Machine of an unaffected pool leaves the operation Blocked, and replacing one of the affected pool supersedes it', () => {
+  test('replacing a Machine supersedes a Blocked operation on its own pool, but not one on another pool', () => {
     expect(replacing(canary, 'b-1')).toMatchObject({ answer: { result: 'started' }, reasons: [expect.stringContaining('stays Blocked')] });
     expect(replacing(canary, 'cp-1')).toMatchObject({ answer: { result: 'started' }, reasons: [expect.stringContaining('stays Blocked')] });
     expect(replacing({ ...canary, paused: deletion }, 'b-1')).toMatchObject({
@@ -205,7 +205,7 @@ describe('for any combination of Blocked steps and lost Machines, the planner', 
     asked: fc.subarray(['a-1', 'a-2', 'b-1', 'b-2', 'cp-1', 'cp-2']),
   });
 
-  test("never restarts a Blocked step, creates a surplus Machine, or adds a control plane while another one's step is Blocked", () => {
+  test('the planner never restarts a Blocked step, creates a surplus Machine, or adds a control plane while another is Blocked', () => {
     fc.assert(
       fc.property(lot, ({ rolls, stuck, workers, gone, asked }) => {
         const base = blocked({

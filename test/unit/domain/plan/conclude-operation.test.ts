@@ -43,7 +43,7 @@ describe('when an operation changes its phase', () => {
       'Provisioning',
       true,
     ],
-  ])('%s becomes %s', (_name, to, before, cluster, ends) => {
+  ])('the phase of %s becomes %s', (_name, to, before, cluster, ends) => {
     const { after } = conclude(before);
     expect(currentOperation(after)).toMatchObject({ phase: to });
     expect(currentOperation(after)?.endedAt).toBe(ends ? later : undefined);
@@ -73,7 +73,7 @@ describe('an operation keeps its phase', () => {
     { name: 'if it is a Blocked delete', before: { verb: 'delete', phase: 'Blocked' } },
     { name: 'if it has ended', before: { phase: 'Succeeded', plan: finished } },
   ];
-  test.each(rows)('$name', ({ before }) => {
+  test.each(rows)('an operation keeps its phase: $name', ({ before }) => {
     const { after, before: state } = conclude(before);
     expect(after).toBe(state);
   });

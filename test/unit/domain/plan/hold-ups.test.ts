@@ -36,7 +36,7 @@ test('a preflight check keeps its timestamp until its status changes', () => {
   expect(clusterConditions(second).controlPlane.conditions).toEqual(clusterConditions(acceptedCluster()).controlPlane.conditions);
 });
 
-test('the cluster records since when a plan has been held up, and forgets it when the reason is gone', () => {
+test('the cluster records since when its next step has been held up, and forgets that when the reason is gone', () => {
   const first = recordHoldUps(acceptedCluster(), plan('EtcdMemberHealthy: no answer'), now);
   expect(first.holdUps).toEqual([{ subject: 'demo-control-plane', reasons: ['EtcdMemberHealthy: no answer'], recheck: true, since: now }]);
   expect(recordHoldUps(first, plan('EtcdMemberHealthy: no answer'), now + 5000)).toBe(first);

@@ -17,14 +17,14 @@ const made = (state: ClusterState, facts?: PlanFacts) =>
   createMachines(state, newestOperation(state), facts).flatMap(({ start }) => start.map(({ machine: name }) => name));
 
 describe('new Machines for a growing control plane', () => {
-  test("creates all new control-plane Machines at once after etcd's health was checked; workers do not wait for that check", () => {
+  test("new control-plane Machines are all created at once after etcd's health check, for which workers do not wait", () => {
     expect(createMachines(growing('scale'), newestOperation(growing('scale')), undefined)).toMatchObject([
       { start: [{ machine: 'w-1' }], needsFacts: true },
     ]);
     expect(made(growing('scale'), well)).toEqual(['w-1', 'cp-2', 'cp-3']);
   });
 
-  test('creates no control-plane Machine while etcd has an alarm, and says how to clear it', () => {
+  test('Slipway creates no control-plane Machine while etcd has an alarm, and says how to clear it', () => {
     expect(made(growing('scale'), withAlarm)).toEqual(['w-1']);
     expect(planSteps(growing('scale'), withAlarm).waiting).toContainEqual(
       expect.objectContaining({
@@ -35,11 +35,11 @@ describe('new Machines for a growing control plane', () => {
     );
   });
 
-  test("creates no control-plane Machine while etcd's health is unknown", () => {
+  test("Slipway creates no control-plane Machine while etcd's health is unknown", () => {
     expect(made(growing('scale'), { ...well, etcd: { known: false, reason: 'cp-1 does not answer', at: 0 } })).toEqual(['w-1']);
   });
 
-  test('creates all Machines of a new cluster at once, because it has no data to lose yet', () => {
+  test('Slipway creates all Machines of a new cluster at once, because it has no data to lose yet', () => {
     expect(made(growing('create'))).toEqual(['cp-2', 'cp-3', 'w-1']);
   });
 });

@@ -27,7 +27,7 @@ describe('naming new Machines', () => {
     expect(fc.check(check, { numRuns: 200 })).toMatchObject({ failed: false });
   });
 
-  test('a new Machine gets its name prefix, role and version from its owner', () => {
+  test('a new Machine gets its name prefix, role and version from its control plane or MachineDeployment', () => {
     const named = nameMissingMachines({ desired: desired(1, 1), existing: [], newUid: uuids(1) });
     expect(named).toMatchObject([
       {
@@ -40,12 +40,12 @@ describe('naming new Machines', () => {
     ]);
   });
 
-  test('the same sequence of UUIDs gives the same names, so that a replay repeats them', () => {
+  test('the same sequence of UUIDs gives the same Machine names, so that a replay repeats them', () => {
     const request = { desired: desired(3, 3), existing: [] };
     expect(nameMissingMachines({ ...request, newUid: uuids(7) })).toEqual(nameMissingMachines({ ...request, newUid: uuids(7) }));
   });
 
-  test('only missing Machines get names', () => {
+  test('names are generated only for the Machines that a cluster still lacks', () => {
     const request = { desired: desired(3, 2), newUid: uuids(1) };
     const existing = [machine('cp-1'), machine('w-1')];
     expect(nameMissingMachines({ ...request, existing }).map(({ owner }) => owner)).toEqual([
@@ -58,7 +58,7 @@ describe('naming new Machines', () => {
     ).toEqual([]);
   });
 
-  test('never returns a name that is in use, even if a UUID leads to one', () => {
+  test('a new Machine never gets a name that is in use, even if its UUID leads to one', () => {
     const same = '00000000-0000-4000-8000-000000000000';
     const existing = machine('w-1', 'Running', { name: `demo-md-0-${nameSuffix(same)}` });
     const sequence = [same, same, '11111111-0000-4000-8000-000000000000', same];
@@ -70,7 +70,7 @@ describe('naming new Machines', () => {
     expect(named?.name).toBe(`demo-md-0-${nameSuffix('11111111-0000-4000-8000-000000000000')}`);
   });
 
-  test('the random part of a name has no characters that are easily confused', () => {
+  test("the random part of a Machine's name has no characters that are easily confused", () => {
     const check = fc.property(fc.uuid(), (uuid) => /^[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(nameSuffix(uuid)));
     expect(fc.check(check)).toMatchObject({ failed: false });
   });
@@ -86,11 +86,11 @@ describe('naming new Machines', () => {
         .filter(({ role }) => role === 'control-plane')
         .map(({ failureDomain }) => failureDomain);
 
-    test('spreads control planes evenly over the failure domains that accept them', () => {
+    test('new control planes are spread evenly over the failure domains that accept them', () => {
       expect(domainsOf(5)).toEqual(['a', 'b', 'a', 'b', 'a']);
     });
 
-    test('places a new control plane in the domain with the fewest Machines that are not being removed, on a tie with the fewest in total', () => {
+    test('a new control plane goes to the failure domain with the fewest staying Machines, on a tie with the fewest in total', () => {
       const present = [machine('cp-1', 'Running', { failureDomain: 'a' }), machine('cp-2', 'Running', { failureDomain: 'b' })];
       expect(domainsOf(3, present)).toEqual(['a']);
       const leaving = machine('cp-1', 'Running', { failureDomain: 'a', deletion: { actor: 'ada', at: 1 } });

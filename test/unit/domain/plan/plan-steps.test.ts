@@ -22,7 +22,7 @@ type Row = {
   readonly waiting?: readonly string[];
 };
 
-/** A cluster during its create, with Machines in these phases, and with these steps. */
+/** Returns the state of a cluster that is being created, with the given Machine phases and steps. */
 const creating = (phases: Parameters<typeof machinesIn>[0], ...steps: readonly Step[]) => clusterWith(machinesIn(phases), { steps });
 const withAddons = (...of: Parameters<typeof creating>): ClusterState => ({ ...creating(...of), addonsReady: true });
 const inPhase = (state: ClusterState, phase: OperationPhase, verb: OperationVerb = 'create') => withOperations(state, { phase, verb });
@@ -216,7 +216,7 @@ function started(state: ClusterState): readonly string[] {
 }
 
 describe('planning the next steps of a cluster', () => {
-  test.each(rows)('$name', ({ state, action = 'start', start = [], waiting = [] }) => {
+  test.each(rows)('the planner chooses the next steps: $name', ({ state, action = 'start', start = [], waiting = [] }) => {
     const plan = planSteps(state);
     expect(
       plan.start.map(({ kind, machine: name, reasons }) => `${kind}${name === undefined ? '' : ` ${name}`}: ${reasons.join('; ')}`),

@@ -61,7 +61,7 @@ describe('previewing the steps of an operation', () => {
     ]);
   });
 
-  test('scaling down removes control planes from the failure domain that has most of them, even if others are older', () => {
+  test('scaling down removes control planes from the failure domain that has the most, even if others are older', () => {
     const state = running(5, 0);
     const failureDomains = ['a', 'b', 'c'].map((name) => ({ name, controlPlane: true }));
     const domains = ['a', 'b', 'c', 'b', 'b'];
@@ -92,7 +92,7 @@ describe('previewing the steps of an operation', () => {
     expect(new Set(joins).size).toBe(39);
   });
 
-  test('a plan has no steps while etcd does not answer, and says so', () => {
+  test('a previewed plan has no steps while etcd does not answer, and says so', () => {
     const state = scaled(running(3, 0), controlPlaneOwner, 1);
     const unknown = { ...healthyFacts(state.machines), etcd: { known: false as const, reason: 'no answer', at: 0 } };
     expect(projectNewest(state, unknown)).toMatchObject({

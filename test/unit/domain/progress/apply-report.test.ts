@@ -100,11 +100,11 @@ describe('reports of steps that change nothing', () => {
     ['a later attempt of the step than the recorded one', state, { ...running, generation: 2 }],
     ['an unknown step', state, { ...running, id: 'cluster/demo/machine/cp-9/init' }],
     ['a step that has ended', { ...state, steps: [{ ...running, state: 'Cancelled' as const }] }, running],
-  ])('ignores a report from %s', (_name, before, about) => {
+  ])('the cluster ignores a step report from %s', (_name, before, about) => {
     expect(report(before, about, { kind: 'done' })).toBe(before);
   });
 
-  test('records no step if there is no operation', () => {
+  test('the cluster records no started step if it has no operation', () => {
     const idle = { ...state, operations: [] };
     expect(recordStarted(idle, { kind: 'InstallAddons', reasons: [] }, now)).toBe(idle);
   });
@@ -183,7 +183,7 @@ describe('recording that a step has started', () => {
     expect(generations).toEqual([...new Set(generations)].toSorted((a, b) => a - b));
   });
 
-  test('a join that begins again leaves a Joined Machine as it is', () => {
+  test('starting the join step again does not change a Machine that is already Joined', () => {
     const state = recordStarted(clusterWith([machine('w-1', 'Joined')]), { kind: 'JoinWorker', machine: 'w-1', reasons: [] }, later);
     expect(state.machines[0]).toMatchObject({ phase: 'Joined', phaseSince: now });
   });

@@ -7,7 +7,7 @@ import { withOperations, clusterWith, machine, now, step } from '../support/clus
 
 const join = step('JoinWorker', { machine: 'w-1' });
 const stop = step('StopControlPlane', { startedAt: now + 2 });
-/** A recovery that was accepted after the sample join step had begun, and before the sample step that stops the old control plane. */
+/** A recovery from a backup, accepted after the sample JoinWorker step began and before the sample StopControlPlane step. */
 const recovery = { backup: { id: 'b-1', createdAt: now, kubernetesVersion: 'v1.34.4' }, acceptedAt: now + 1, lost: ['cp-1'] };
 const steps = [join, stop, step('JoinWorker', { machine: 'w-2', state: 'Done' })];
 
@@ -33,12 +33,12 @@ describe('which running steps are stopped', () => {
     expect(stepsToStop(during(operation))).toEqual(expected);
   });
 
-  test('never stops a step of the recovery itself, whichever operation continues it', () => {
+  test('a step of a recovery from a backup is never stopped, whichever operation continues the recovery', () => {
     const again = step('RestoreControlPlane', { machine: 'cp-2', operation: 'demo-recover-1', startedAt: now + 3 });
     expect(stepsToStop(during({ verb: 'recover', phase: 'Running' }, { steps: [join, again] }))).toEqual([join]);
   });
 
-  test('never stops the deletion of the whole cluster', () => {
+  test('the step that deletes the whole cluster is never stopped', () => {
     expect(stepsToStop(during({ verb: 'delete', phase: 'Running' }, { steps: [step('DeleteCluster')] }))).toEqual([]);
   });
 });

@@ -28,7 +28,7 @@ const evidence = {
 };
 const blocked: StepOutcome = { kind: 'blocked', evidence };
 
-/** An operation on the whole cluster has begun to remove one of two workers. */
+/** Returns a cluster whose scale-down has begun to remove the named Machine. The operation's scope is the whole cluster. */
 function removing(name = 'w-1'): ClusterState {
   const shrinking = scaled(wholeCluster(3, 2), poolOwner, 1);
   const operations = shrinking.operations.map(({ scope: _scope, ...operation }) => operation);
@@ -48,7 +48,7 @@ const retry = (state: ClusterState): ClusterState => accepted(resume(state, { ho
 const phaseOf = (state: ClusterState, name: string) => state.machines.find((each) => each.name === name)?.phase;
 
 describe('an abort that cancels the removal of a Machine', () => {
-  test.each([['w-1'], ['cp-2']])('returns the Machine %s to service if its Node was only cordoned and drained', (name) => {
+  test.each([['w-1'], ['cp-2']])('an abort returns the Machine %s to service if it was only cordoned and drained', (name) => {
     const stopped = ended(removing(name), blocked, 'cordon', 'drain');
     expect(aborting(stopped)).toMatchObject({
       answer: { result: 'started' },
@@ -58,12 +58,12 @@ describe('an abort that cancels the removal of a Machine', () => {
     expect(aborted.machines.find((each) => each.name === name)).toMatchObject({ phase: 'Running', phaseSince: now + 1, takenBack: true });
     expect(aborted.desired).toEqual(desired(3, 2));
     expect(planSteps(aborted, healthyFacts(aborted.machines)).start).toMatchObject([{ kind: 'UncordonNode', machine: name }]);
-    // The CLI shows these projected steps to the user before it sends the abort.
+    // The CLI shows the user a preview of an abort's steps before it sends the abort, so the preview must match the real plan.
     const { steps } = projectSteps(aborted, newestOperation(aborted).id, healthyFacts(aborted.machines));
     expect(steps).toMatchObject([{ kind: 'UncordonNode', machine: name }]);
   });
 
-  test('succeeds once the Node is uncordoned, and leaves no mark on the Machine', () => {
+  test("the abort of a Machine's removal succeeds once the Node is uncordoned, and leaves no mark on the Machine", () => {
     const aborted = abort(ended(removing(), blocked, 'cordon', 'drain'));
     const done = endSteps(startStep(aborted, 'UncordonNode', 'w-1'), { kind: 'done' }, [], now + 2);
     const plan = planSteps(done, healthyFacts(done.machines));
@@ -73,7 +73,7 @@ describe('an abort that cancels the removal of a Machine', () => {
     expect(rest.machines.find(({ name }) => name === 'w-1')).not.toHaveProperty('takenBack');
   });
 
-  test('keeps that Machine from being removed again while its Node is being uncordoned', () => {
+  test('after an aborted removal, a Machine is not removed again while its Node is being uncordoned', () => {
     const aborted = { ...abort(ended(removing(), blocked, 'cordon', 'drain')), desired: desired(3, 1) };
     const uncordoning = startStep(aborted, 'UncordonNode', 'w-1');
     expect(starts(uncordoning)).toEqual(['RemoveMachine w-2']);
@@ -97,7 +97,7 @@ describe('the postponed removal of a Machine', () => {
     }
   });
 
-  test('the Machine stays Deleting if an earlier attempt had already removed its load balancer backend', () => {
+  test('a Machine whose removal is postponed stays Deleting if an earlier attempt had removed its load balancer backend', () => {
     const far = ended(removing('cp-2'), blocked, 'cordon', 'drain', 'load balancer backend');
     const again = startStep(retry(far), 'RemoveMachine', 'cp-2');
     expect(phaseOf(ended(again, putOff, 'cordon', 'drain', 'preflight'), 'cp-2')).toBe('Deleting');
@@ -120,19 +120,19 @@ describe('aborting an operation does not cancel the removal of a Machine', () =>
       ['cordon', 'drain', 'infrastructure'],
     ],
     ['whose removal has made unknown progress', 'w-1', blocked, []],
-  ])('%s', (_name, machineName, outcome, phases) => {
+  ])('an abort still removes a Machine %s', (_name, machineName, outcome, phases) => {
     const stopped = ended(removing(machineName), outcome, ...phases);
     expect(sortRemovals(stopped, newestOperation(stopped))).toMatchObject({ back: [], tooFar: [{ name: machineName }] });
     expect(phaseOf(abort(blockNewest(stopped, evidence)), machineName)).toBe('Deleting');
   });
 
-  test('whose infrastructure an earlier attempt began to delete, even if the retry stopped at the drain', () => {
+  test('an abort still removes a Machine whose infrastructure an earlier attempt began to delete, even if the retry only drained', () => {
     const far = ended(removing(), blocked, 'cordon', 'drain', 'infrastructure');
     const again = ended(startStep(retry(far), 'RemoveMachine', 'w-1'), blocked, 'cordon', 'drain');
     expect(sortRemovals(again, newestOperation(again)).tooFar).toMatchObject([{ name: 'w-1' }]);
   });
 
-  test('whose removal step is still running', () => {
+  test('an abort still removes a Machine whose removal step is still running', () => {
     const running = startStep(ended(removing(), blocked, 'cordon', 'drain'), 'RemoveMachine', 'w-2');
     expect(sortRemovals(running, newestOperation(running))).toMatchObject({
       back: [{ name: 'w-1' }],
@@ -142,7 +142,7 @@ describe('aborting an operation does not cancel the removal of a Machine', () =>
     expect([phaseOf(abort(running), 'w-1'), phaseOf(abort(running), 'w-2')]).toEqual(['Running', 'Deleting']);
   });
 
-  test('that never joined', () => {
+  test('an abort still removes a Machine that never joined', () => {
     const unjoined = removing();
     const bootstrapping = { ...unjoined, machines: [...unjoined.machines, machine('w-3', 'Bootstrapping')] };
     const started = startStep(bootstrapping, 'RemoveMachine', 'w-3');

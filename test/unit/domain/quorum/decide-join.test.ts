@@ -56,13 +56,13 @@ describe('whether a control plane may join etcd', () => {
 });
 
 describe('matching etcd members to Machines', () => {
-  test("recognizes a Machine's etcd member by name, or by address if it has never started", () => {
+  test("Slipway recognizes a Machine's etcd member by name, or by address if it has never started", () => {
     expect(isMemberOf(member('cp-3'), joining)).toBe(true);
     expect(isMemberOf(unstarted('cp-3'), joining)).toBe(true);
     expect(isMemberOf(member('cp-2'), joining)).toBe(false);
   });
 
-  test('does not confuse addresses that begin with the same digits', () => {
+  test('matching etcd members to Machines does not confuse addresses that begin with the same digits', () => {
     const longer = member('cp-9', { peerUrls: [`https://${joining.address}0:2380`] });
     expect(isMemberOf(longer, joining)).toBe(false);
   });

@@ -16,13 +16,13 @@ const remediate: PreflightRequest = { kind: 'remediate', machine: cp2 };
 /** Returns three control planes. The etcd members of the named Machines do not answer. */
 const withDead = (...names: readonly string[]) =>
   view(running(3), { members: running(3).map(({ name }) => (names.includes(name) ? dead(name) : member(name))) });
-/** One control plane with this etcd version, which a Machine of Kubernetes v1.34.4 is to join. */
+/** Returns a single control plane with this etcd version, just before a Machine with Kubernetes v1.34.4 joins it. */
 const upgrading = (version?: string, imageTag?: string) =>
   view([cp1], { members: [member('cp-1', defined({ version }))], joining: { version: 'v1.34.4', ...defined({ imageTag }) } });
 const unknown = { known: false, reason: 'etcdctl: context deadline exceeded', at: now } as const;
 
 describe('preflight checks of the control plane', () => {
-  test('run in a fixed order before a control plane is added', () => {
+  test('preflight checks run in a fixed order before a control plane is added', () => {
     expect(preflight(view(running(3)), up).checks.map(({ type }) => type)).toEqual([
       'CertificatesAvailable',
       'NoMachineDeleting',
@@ -41,7 +41,7 @@ describe('preflight checks of the control plane', () => {
     ]);
   });
 
-  test('run in a fixed order before a healthy control plane is removed', () => {
+  test('preflight checks run in a fixed order before a healthy control plane is removed', () => {
     expect(preflight(view(running(3)), down).checks.map(({ type }) => type)).toEqual([
       'NoMachineDeleting',
       'NoChangeInFlight',
@@ -59,7 +59,7 @@ describe('preflight checks of the control plane', () => {
     ]);
   });
 
-  test('are fewer, in a fixed order, before a broken control plane is removed', () => {
+  test('preflight checks are fewer, in a fixed order, before a broken control plane is removed', () => {
     expect(preflight(view(running(3)), remediate).checks.map(({ type }) => type)).toEqual([
       'NoChangeInFlight',
       'MoreThanOneReplica',
@@ -197,7 +197,7 @@ describe('the preflight checks for adding or removing a control-plane Machine', 
       [],
     ],
   ];
-  test.each(rows)('%s', (_name, request, observed, waitsFor) => {
+  test.each(rows)('the preflight checks of a control-plane change: %s', (_name, request, observed, waitsFor) => {
     const result = preflight(observed, request);
     expect(result.checks.filter(({ status }) => status !== 'True').map(({ type }) => type)).toEqual(waitsFor);
     expect(result.action).toBe(waitsFor.length === 0 ? 'go' : 'wait');
@@ -210,7 +210,7 @@ function nodeExists(machines: readonly ControlPlaneMachine[]) {
 }
 
 describe('messages of failed preflight checks', () => {
-  test('a failed check names the Machines or members that cause it', () => {
+  test('a failed preflight check names the Machines or etcd members that cause it', () => {
     expect(preflight(view([cp1, broken, cp3], { members: [member('cp-1'), member('cp-2'), dead('cp-3')] }), up).reasons).toEqual([
       'APIServerPodHealthy: cp-2: APIServerPodHealthy is False',
       'EtcdMemberHealthy: cp-3: its etcd member does not answer',
@@ -219,7 +219,7 @@ describe('messages of failed preflight checks', () => {
     ]);
   });
 
-  test('a check is Unknown if one Machine could not be observed, but False if it fails on another Machine', () => {
+  test('a preflight check is Unknown if one Machine could not be observed, but False if it fails on another Machine', () => {
     const unobserved = controlPlane('cp-2', 'Running', { conditions: components({ NodeExists: 'Unknown' }) });
     expect(nodeExists([cp1, unobserved])).toMatchObject({
       status: 'Unknown',

@@ -45,7 +45,7 @@ describe("the safety of etcd membership changes agrees with Cluster API's table 
     },
   );
 
-  test('a member that does not answer can be removed', () => {
+  test('one of three etcd members can be removed safely if it is the one that does not answer', () => {
     const members = [dead('cp-1'), member('cp-2'), member('cp-3')];
     expect(targetMembershipSafe(members, { kind: 'remove', memberId: 'id-cp-1' }).safe).toBe(true);
   });
@@ -62,7 +62,7 @@ describe("the safety of etcd membership changes agrees with Cluster API's table 
     expect(targetMembershipSafe(members, { kind: 'remove', memberId: 'id-cp-4' }).safe).toBe(true);
   });
 
-  test('a member with an alarm counts as unhealthy', () => {
+  test('an etcd member with an alarm counts as unhealthy', () => {
     const members = [member('cp-1'), member('cp-2'), member('cp-3', { alarms: ['NOSPACE'] })];
     expect(targetMembershipSafe(members, { kind: 'remove', memberId: 'id-cp-1' }).safe).toBe(false);
   });
@@ -73,7 +73,7 @@ function inWords(members: readonly EtcdMember[]): string {
 }
 
 describe('how a membership change is described', () => {
-  test('gives the membership before and after the change, and names the unhealthy members', () => {
+  test('the verdict on an etcd membership change has the members before and after it, and names the unhealthy ones', () => {
     const members = [member('cp-1'), member('cp-2'), dead('cp-3')];
     expect(targetMembershipSafe(members, { kind: 'remove', memberId: 'id-cp-1' })).toEqual({
       safe: false,
@@ -86,7 +86,7 @@ describe('how a membership change is described', () => {
     ]);
   });
 
-  test('describes voters, learners, quorum and tolerated failures in words', () => {
+  test('an etcd membership is described in words with its voters, learners, quorum and tolerated failures', () => {
     expect(inWords(voters(1, 0))).toBe('1 voter, quorum 1, tolerates no failure');
     expect(inWords([...voters(3, 0), unstarted('cp-4')])).toBe('3 voters, 1 learner, quorum 2, tolerates 1 failure');
     expect(inWords(voters(5, 0))).toBe('5 voters, quorum 3, tolerates 2 failures');
@@ -94,7 +94,7 @@ describe('how a membership change is described', () => {
 });
 
 describe('whether etcd has lost its quorum', () => {
-  test('members that cannot write because of an alarm still form a majority', () => {
+  test('etcd members that cannot write because of an alarm still form a majority', () => {
     const full = [1, 2, 3].map((index) => member(`cp-${index}`, { healthy: false, alarms: ['NOSPACE'] }));
     expect(hasLostQuorum(full)).toBe(false);
     expect(hasLostQuorum([member('cp-1'), dead('cp-2'), dead('cp-3')])).toBe(true);
@@ -127,7 +127,7 @@ function hasHealthyMajority(members: readonly EtcdMember[]): boolean {
 }
 
 describe('for any combination of etcd members', () => {
-  test('an allowed removal always leaves a healthy majority', () => {
+  test('an allowed removal of an etcd member always leaves a healthy majority', () => {
     const check = fc.property(lists, fc.nat(), (members, pick) => {
       const victim = members[pick % members.length];
       const change = { kind: 'remove', memberId: victim?.id ?? '' } as const;
@@ -137,7 +137,7 @@ describe('for any combination of etcd members', () => {
     expect(fc.check(check, runs)).toMatchObject({ failed: false });
   });
 
-  test('an allowed addition leaves a healthy majority even if the new member fails at once', () => {
+  test('an allowed addition to etcd leaves a healthy majority even if the new member fails at once', () => {
     const check = fc.property(lists, (members) => {
       const { safe } = targetMembershipSafe(members, { kind: 'add' });
       return !safe || (members.length === 1 ? hasHealthyMajority(members) : hasHealthyMajority([...members, dead('cp-20')]));
@@ -145,7 +145,7 @@ describe('for any combination of etcd members', () => {
     expect(fc.check(check, runs)).toMatchObject({ failed: false });
   });
 
-  test('the failure tolerance reported for a removal is exactly the number of further members that may fail without losing the majority', () => {
+  test("the failure tolerance reported for an etcd member's removal is exactly how many more may fail without losing the majority", () => {
     const check = fc.property(lists, fc.nat(), (members, pick) => {
       const { safe, after } = targetMembershipSafe(members, { kind: 'remove', memberId: members[pick % members.length]?.id ?? '' });
       if (!safe) return true;
@@ -158,7 +158,7 @@ describe('for any combination of etcd members', () => {
     expect(fc.check(check, runs)).toMatchObject({ failed: false });
   });
 
-  test('a removal is refused only if it would break the majority or a learner is present, and always with a reason', () => {
+  test("an etcd member's removal is refused only if it would break the majority or a learner is present, and always with a reason", () => {
     const check = fc.property(lists, (members) => {
       const { safe, reasons } = targetMembershipSafe(members, { kind: 'remove', memberId: members[0]?.id ?? '' });
       const rest = members.slice(1);
@@ -169,7 +169,7 @@ describe('for any combination of etcd members', () => {
     expect(fc.check(check, runs)).toMatchObject({ failed: false });
   });
 
-  test('the quorum is the smallest majority', () => {
+  test("etcd's quorum is the smallest majority of its voters", () => {
     const check = fc.property(
       fc.integer({ min: 1, max: 99 }),
       (count) => quorumOf(count) * 2 > count && (quorumOf(count) - 1) * 2 <= count,

@@ -7,7 +7,7 @@ import { accepted, desired } from '../support/clusters.ts';
 import { backup, recovering, recoveredAt, running } from './recoveries.ts';
 
 describe('an accepted recovery from a backup', () => {
-  test('removes every control-plane Machine for good, and leaves the workers as they are', () => {
+  test('a recovery removes every control-plane Machine for good, and leaves the workers as they are', () => {
     const before = running(3, 2);
     const state = recovering(before);
     expect(state.recovery).toEqual({
@@ -24,7 +24,7 @@ describe('an accepted recovery from a backup', () => {
     expect(isInitialized(state)).toBe(false);
   });
 
-  test("makes the backup's specification a new revision", () => {
+  test("a recovery makes the backup's specification a new revision", () => {
     const before = running(3, 2);
     const state = recovering(before, { desired: desired(1, 4) });
     expect(state.desired).toEqual(desired(1, 4));
@@ -40,17 +40,17 @@ describe('an accepted recovery from a backup', () => {
     });
   });
 
-  test('installs the add-ons again if the backup was taken before they were installed', () => {
+  test('a recovery installs the add-ons again if the backup was taken before they were installed', () => {
     expect(recovering(running(1, 1), { beforeAddons: true }).addonsReady).toBe(false);
   });
 
-  test('from a backup taken during an upgrade, restores the version that ran then', () => {
+  test('a recovery from a backup taken during an upgrade restores the Kubernetes version that ran then', () => {
     const wanted = desired(3, 2);
     const midst = { ...wanted, controlPlane: { ...wanted.controlPlane, version: 'v1.35.0' } };
     expect(recovering(running(3, 2), { desired: midst }).desired.controlPlane.version).toBe('v1.34.4');
   });
 
-  test('runs although the cluster is paused, and the pause applies to what comes after it', () => {
+  test('a recovery runs although the cluster is paused, and the pause applies to what comes after it', () => {
     const bob = { actor: 'bob@laptop' };
     const state = recovering(accepted(pause(running(3, 0), { ...bob, paused: true }, recoveredAt)));
     expect(planSteps(state).start.map(({ kind }) => kind)).toEqual(['StopControlPlane']);

@@ -51,7 +51,7 @@ const sights: readonly Sight[] = [
 
 describe('adopting a cluster again after its workflow was lost', () => {
   test.each(sights)(
-    'looking for the provider machine and the Node of a Machine, the adoption finds %j: the recorded phase %s becomes %s',
+    'if an adoption finds %j of a Machine, its recorded phase %s becomes %s',
     (seen, recorded, expected) => {
       const found = adoptable([machine('cp-1', recorded)], {
         nodes: seen === 'Node and machine' ? ['cp-1'] : [],
@@ -72,13 +72,13 @@ describe('adopting a cluster again after its workflow was lost', () => {
     expect(planSteps(state).start.map(({ kind }) => kind)).toEqual(['InstallAddons']);
   });
 
-  test('adopting a cluster during its init continues on the same Machine', () => {
+  test('adopting a cluster during its kubeadm init continues on the same Machine', () => {
     const machines = [machine('cp-1', 'Provisioned'), machine('cp-2', 'Bootstrapping'), machine('cp-3', 'Provisioned')];
     const { start } = planSteps(adopt(adoptable(machines, { nodes: [] })));
     expect(start).toMatchObject([{ kind: 'InitControlPlane', machine: 'cp-2' }]);
   });
 
-  test('an adopted cluster keeps UID, host, revision and creation time of its record', () => {
+  test('an adopted cluster keeps UID, host, revision and creation time of its stored record', () => {
     const state = adopt(adoptable(whole));
     expect(state).toMatchObject({ identity: { uid: 'uid-demo' }, host: 'local', revision: 4, createdAt: now, phase: 'Provisioning' });
     expect(state.version).toBeGreaterThan(57);
@@ -105,8 +105,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
     const generations = lives.map(({ steps }) => steps[0]?.generation ?? 0);
     expect(generations).toEqual(generations.toSorted((a, b) => a - b));
     expect(new Set(generations).size).toBe(3);
-    // New steps need a generation (fencing number) above the stored state's version, because no step of the lost workflow can have had a
-    // higher one.
+    // New steps need a generation (fencing token) above the stored state's version, which no step of the lost workflow can have exceeded.
     expect(generations[0]).toBeGreaterThan(57);
   });
 });

@@ -36,7 +36,7 @@ describe('a new cluster from a backup is refused', () => {
     ['while the old cluster answers', { answers: true }, 'Conflict', 'cluster demo (UID uid-demo) still answers'],
     ['while the old cluster answers and is managed here', { answers: true, checked: checked('managed') }, 'Conflict', '--allow-clone'],
     ['while the old cluster is being recovered', { checked: checked('recovering') }, 'Conflict', 'is being recovered in place'],
-  ])('%s', (_when, facts, refusal, reason) => {
+  ])('a new cluster from a backup is refused %s', (_when, facts, refusal, reason) => {
     const decision = decide(facts);
     expect(decision).toMatchObject({ action: 'refuse', refusal });
     expect(decision.reasons.join('\n')).toContain(reason);
@@ -50,11 +50,11 @@ describe("making a new cluster from an old cluster's backup", () => {
     ['with --allow-clone although the old cluster answers', 'managed', true, true],
     ['with --allow-clone although the old cluster runs elsewhere', 'unknown', true, true],
     ['with --allow-clone although the old cluster is being recovered', 'recovering', false, true],
-  ])('is allowed %s', (_of, standing, answers, allowClone) => {
+  ])('a new cluster from a backup is allowed %s', (_of, standing, answers, allowClone) => {
     expect(decide({ checked: checked(standing), answers, allowClone }).action).toBe('recover');
   });
 
-  test('as a replacement tells the user what is restored, what is lost and what remains to do', () => {
+  test('replacing a cluster from its backup tells the user what is restored, what is lost and what remains to do', () => {
     expect(decide({ checked: checked('managed') }).reasons).toEqual([
       'cluster new is made from backup 20261120-130000-abcdef of cluster demo (UID uid-demo): 3 control-plane Machines and 2 workers, all new, with a network, an endpoint and SSH keys of its own',
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',
@@ -65,7 +65,7 @@ describe("making a new cluster from an old cluster's backup", () => {
     ]);
   });
 
-  test('as a clone warns that both clusters will run the same workloads', () => {
+  test('cloning a cluster from its backup warns that both clusters will run the same workloads', () => {
     const { reasons } = decide({
       checked: checked('managed', { backup: { ...checked().backup, desired: desired(1, 0) } }),
       answers: true,
@@ -81,7 +81,7 @@ describe("making a new cluster from an old cluster's backup", () => {
     ]);
   });
 
-  test('keeps the old certificate authorities and service-account keys for a replacement, but not for a clone', () => {
+  test('a replacement from a backup keeps the old certificate authorities and service-account keys, but a clone does not', () => {
     expect([keysFor({ allowClone: false }), keysFor({ allowClone: true })]).toEqual(['kept', 'own']);
   });
 });

@@ -25,7 +25,7 @@ function lost(facts: Partial<LostCluster> = {}): LostCluster {
 }
 
 describe('the state of a lost cluster, rebuilt from its backup', () => {
-  test('has the Machines that still exist, as the backup records them', () => {
+  test("a lost cluster's rebuilt state has the Machines that still exist, as the backup records them", () => {
     const { machines } = lost();
     expect(stateOfLostCluster(lost(), who).machines).toEqual(machines);
     const some = stateOfLostCluster(lost({ found: ['cp-2', 'w-1'].map(found) }), who);
@@ -33,13 +33,13 @@ describe('the state of a lost cluster, rebuilt from its backup', () => {
     expect(stateOfLostCluster(lost({ found: [] }), who).machines).toEqual([]);
   });
 
-  test('a pause of the lost cluster still applies', () => {
+  test("a pause still applies after a lost cluster's state is rebuilt from its backup", () => {
     const sayings = { paused: { actor: 'ada@laptop', at: 1, reason: 'the audit' } };
     expect(stateOfLostCluster(lost({ sayings }), who)).toMatchObject(sayings);
     expect(stateOfLostCluster(lost(), who).paused).toBeUndefined();
   });
 
-  test('removes Machines that the backup does not know or that were not finished', () => {
+  test('the recovery of a lost cluster removes Machines that the backup does not know or that were not finished', () => {
     const half = lost().machines.map((one) => (one.name === 'w-2' ? { ...one, phase: 'Bootstrapping' as const } : one));
     const state = stateOfLostCluster(lost({ machines: half, found: [...lost().found, found('w-9'), found('cp-9')] }), who);
     const left = state.machines
@@ -76,7 +76,7 @@ describe('template hashes of restored Machines', () => {
   ];
 
   test.each(['cp-1', 'w-1'] as const)(
-    'gives %s the template hash of its own specification after secret references have changed',
+    'the restored Machine %s still matches its template after secret references have changed',
     (name) => {
       const made = (of: DesiredCluster) => machine(name, 'Running', { template: hashes(of)[name], createdAt: now });
       expect(hashes(older.before)[name]).not.toBe(hashes(older.now)[name]);

@@ -26,13 +26,13 @@ users:
 const to = 'https://172.30.9.2:6443';
 
 describe('moving a kubeconfig to a new API address', () => {
-  test('replaces the API address in a kubeconfig, and nothing else', () => {
+  test('moving a kubeconfig to a new API address changes nothing but that address', () => {
     const moved = moveKubeconfig(kubeProxy, to) ?? '';
     expect(parse(moved)).toEqual(parse(kubeProxy.replace('https://172.30.4.2:6443', to)));
     expect(moveKubeconfig(moved, to)).toBeUndefined();
   });
 
-  test.each(['', 'null', '[]', 'clusters: none', 'kind: Config'])('leaves the text %j as it is, because it is no kubeconfig', (text) => {
+  test.each(['', 'null', '[]', 'clusters: none', 'kind: Config'])('moving the API address ignores %j, which is no kubeconfig', (text) => {
     expect(moveKubeconfig(text, to)).toBeUndefined();
   });
 });
@@ -60,7 +60,7 @@ describe('moving containers to a new API address', () => {
       undefined,
     ],
     ['changes nothing in a Pod template without containers', {}, undefined],
-  ])('%s', (_which, spec, expected) => {
+  ])("moving a cluster's endpoint %s", (_which, spec, expected) => {
     expect(moveContainers(spec, move)).toEqual(expected);
   });
 });

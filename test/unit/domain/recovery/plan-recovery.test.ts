@@ -48,7 +48,7 @@ describe('during a recovery, until the restored API server answers', () => {
     ['before any Machine is created', state, ['StopControlPlane']],
     ['when a Machine is ready and the old control plane still runs', withNew, ['StopControlPlane']],
     ['when a Machine is ready', stopped(withNew), ['RestoreControlPlane cp-4']],
-  ])('only steps of the recovery begin: %s', (_when, given, expected) => {
+  ])('until the restored API server answers, only steps of the recovery begin: %s', (_when, given, expected) => {
     expect(planSteps(given).start.map(({ kind, machine: name = '' }) => `${kind} ${name}`.trim())).toEqual(expected);
   });
 });
@@ -93,7 +93,7 @@ describe('removal of the old control plane', () => {
   const begin = (state: ClusterState): ClusterState =>
     planSteps(state, facts).start.reduce((before, step) => recordStarted(before, step, recoveredAt), state);
 
-  test('lost control planes are removed side by side once the restored one serves, without checks of etcd', () => {
+  test('in a recovery, lost control planes are removed side by side once the restored one serves, without checks of etcd', () => {
     const removals = planSteps(withNew).start.filter(({ kind }) => kind === 'RemoveMachine');
     expect(removals.map(({ machine: name }) => name)).toEqual(['cp-1', 'cp-2', 'cp-3']);
     for (const removal of removals) expect(removal).not.toHaveProperty('expectedMembers');
@@ -101,7 +101,7 @@ describe('removal of the old control plane', () => {
     expect(planLostMachines(running(3, 0))).toEqual([]);
   });
 
-  test('no control plane joins before the lost ones are gone, but new ones are prepared meanwhile', () => {
+  test('in a recovery, no control plane joins before the lost ones are gone, but new ones are prepared meanwhile', () => {
     const removing = begin(withNew);
     expect(next(removing)).toEqual(['PrepareControlPlane cp-5', 'PrepareControlPlane cp-6']);
     const prepared = end(begin(removing), 'PrepareControlPlane');
@@ -109,7 +109,7 @@ describe('removal of the old control plane', () => {
     expect(next(end(prepared, 'RemoveMachine'))).toEqual(['JoinControlPlane cp-5']);
   });
 
-  test('at most seven lost control planes are removed at a time', () => {
+  test('in a recovery, at most seven lost control planes are removed at a time', () => {
     const lost = Array.from({ length: 9 }, (_, index) => machine(`cp-${index + 20}`, 'Deleting'));
     const many = at({ ...withNew, machines: lost }, { lost: lost.map(({ name }) => name) });
     expect(planLostMachines(many)).toHaveLength(7);
@@ -143,7 +143,7 @@ describe('workers of a restored cluster', () => {
     ['stay if they have not joined yet', state, workers.map((one) => ({ ...one, phase: 'Bootstrapping' as const })), [], []],
     ['are not checked before the API answers', recovering(running(3, 2)), workers, [], []],
     ['are not checked without a recovery', running(3, 2), workers, [], []],
-  ])('%s', (_what, given, staying, nodes, expected) => {
+  ])('workers of a restored cluster %s', (_what, given, staying, nodes, expected) => {
     expect(strandedWorkers(given, staying, nodes).map(({ machine: name, reasons }) => `${name}: ${reasons.join()}`)).toEqual(expected);
   });
 

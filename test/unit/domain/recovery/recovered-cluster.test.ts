@@ -20,7 +20,7 @@ const kinds = (state: ClusterState): readonly string[] =>
   planSteps(state).start.map(({ kind, machine: name = '' }) => `${kind} ${name}`.trim());
 
 describe("a new cluster made from another cluster's backup", () => {
-  test('starts with an identity of its own and no Machines', () => {
+  test('a new cluster from a backup starts with an identity of its own and no Machines', () => {
     const state = made();
     expect(state).toMatchObject({
       identity: { installation: 'here', name: 'new', uid: 'uid-new' },
@@ -40,14 +40,14 @@ describe("a new cluster made from another cluster's backup", () => {
     expect(currentOperation(state)).toMatchObject({ id: 'new-recover-1', verb: 'recover', phase: 'Running', changes: ['told'] });
   });
 
-  test('keeps the patch schedule, with its next time after the recovery', () => {
+  test('a new cluster from a backup keeps the OS patch schedule, with its next run after the recovery', () => {
     const patchSchedule = { cron: '0 * * * *', actor: 'ada@laptop', nextAt: 0 };
     const changeRequest = { actor: 'ada@laptop', changes: [], now: Date.UTC(2026, 0, 1, 10, 30) };
     const state = recoveredCluster({ placement, restorable: backup(), from, patchSchedule, changeRequest });
     expect(state.patchSchedule).toEqual({ ...patchSchedule, nextAt: Date.UTC(2026, 0, 1, 11) });
   });
 
-  test('has the steps of an ordinary create, except that its first control plane is restored', () => {
+  test('a new cluster from a backup has the steps of an ordinary create, except that its first control plane is restored', () => {
     const bare = made();
     expect(kinds(bare)).toEqual(['EnsureInfrastructure']);
     const named = addMachines(
@@ -59,7 +59,7 @@ describe("a new cluster made from another cluster's backup", () => {
     expect(kinds(provisioned)).toEqual(['RestoreControlPlane cp-1']);
   });
 
-  test('from a backup taken during an upgrade, begins with the version that ran then, also for its workers', () => {
+  test('a new cluster from a backup taken during an upgrade begins with the version that ran then, also for its workers', () => {
     const midst = withVersion(desired(3, 2), 'v1.35.0');
     const machineDeployments = ['v1.35.0', 'v1.33.13'].map((version, index) => ({ ...firstPool(midst), name: `pool-${index}`, version }));
     const state = made({ desired: { ...midst, machineDeployments } });
@@ -67,7 +67,7 @@ describe("a new cluster made from another cluster's backup", () => {
     expect(state.desired.machineDeployments.map(({ version }) => version)).toEqual(['v1.34.4', 'v1.33.13']);
   });
 
-  test('refuses an abort, because there is nothing to go back to, and suggests a delete', () => {
+  test('creating a cluster from a backup cannot be aborted, because there is no earlier state; a delete is suggested', () => {
     const decision = resume(inPhase(made(), 'Blocked'), { how: 'abort', actor: 'ada@laptop' }, recoveredAt);
     expect(decision).toMatchObject({ action: 'refuse', reasons: [expect.stringContaining('slipway delete cluster new')] });
   });

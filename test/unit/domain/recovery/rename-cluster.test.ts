@@ -22,14 +22,14 @@ describe("renaming a cluster's specification", () => {
       named('masters', 'demolition', 'web-demo'),
       ['masters', 'demolition', 'web-demo'],
     ],
-  ])('%s', (_what, cluster, expected) => {
+  ])('renaming a cluster %s', (_what, cluster, expected) => {
     const { name, controlPlane, machineDeployments } = renameCluster(cluster, 'new');
     expect([name, controlPlane.name, ...machineDeployments.map((deployment) => deployment.name)]).toEqual(['new', ...expected]);
     expect(nameProblems(cluster, 'new')).toEqual([]);
     expect(renameCluster(renameCluster(cluster, 'new'), 'demo')).toEqual(cluster);
   });
 
-  test('health checks follow their renamed control planes and MachineDeployments', () => {
+  test('when a cluster is renamed, its MachineHealthChecks refer to the renamed control plane and MachineDeployments', () => {
     const owners = [
       { role: 'control-plane', name: 'masters' },
       { role: 'worker', name: 'demo-md-0' },
@@ -56,7 +56,7 @@ describe("renaming a cluster's specification", () => {
       'new',
       ['two MachineDeployments would be called new-md'],
     ],
-  ])('%s', (_what, cluster, name, expected) => {
+  ])('renaming a cluster %s', (_what, cluster, name, expected) => {
     expect(nameProblems(cluster, name)).toEqual(expected);
   });
 });

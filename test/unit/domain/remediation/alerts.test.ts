@@ -33,7 +33,7 @@ describe('alerts from Alertmanager', () => {
     ['alert/NodeRAIDDegraded', 'sets the Machine aside for manual repair', 'breakfix'],
     ['alert/NodeRAIDDiskFailure', 'sets the Machine aside for manual repair', 'breakfix'],
     ['alert/NodeClockSkewDetected', 'causes no repair', 'none'],
-  ])('the signal %s %s', (signal, _effect, action) => {
+  ])('the remediation signal %s %s', (signal, _effect, action) => {
     const seen = signal.startsWith('alert/KubeNode') ? { ...atRest, health } : atRest;
     expect(decide(hear(seen, { firing: [alert(signal, 'w-1')] }), 'w-1', now).action).toBe(action);
   });
@@ -68,7 +68,7 @@ describe('alerts from Alertmanager', () => {
     expect(beginRemediations({ ...atRest, alerts: firing }, now + 99 * hour).alerts).toMatchObject([{ heardAt: now + 99 * hour }]);
   });
 
-  test('ignores alerts for another cluster with the same name and for Machines that are gone', () => {
+  test('a cluster ignores alerts for another cluster with the same name and for Machines that are gone', () => {
     const firing = [alert('alert/KubeNodeNotReady', 'w-1')];
     expect(recordAlerts(atRest, report({ uid: 'another', firing }), now)).toBe(atRest);
     expect(hear(atRest, { firing: [alert('alert/KubeNodeNotReady', 'w-9')] })).toBe(atRest);
@@ -77,7 +77,7 @@ describe('alerts from Alertmanager', () => {
     expect(hear(without, { firing: [alert('alert/KubeNodeNotReady', 'w-2')] }).alerts).toHaveLength(1);
   });
 
-  test('keeps only the newest of a thousand alerts', () => {
+  test('a cluster keeps only the newest of a thousand alerts', () => {
     const firing = Array.from({ length: 1000 }, (_, index) => alert('alert/DiskSlow', 'w-1', now, String(index)));
     const { alerts = [] } = hear(atRest, { firing });
     expect(alerts.length).toBeLessThan(300);
@@ -86,7 +86,7 @@ describe('alerts from Alertmanager', () => {
 
   const recovered = restarted('w-1', now, now + minute);
 
-  test('an alert from before the end of a successful restart causes no repair, but a newer one does', () => {
+  test("an alert from before the end of a Machine's successful restart causes no repair, but a newer one does", () => {
     const repaired = { ...atRest, remediations: [recovered] };
     const stale = hear(repaired, { firing: [alert('alert/KubeNodeNotReady', 'w-1', now + 30 * second)] }, now + 5 * minute);
     expect(decide(stale, 'w-1', now + 5 * minute).action).toBe('none');
@@ -131,7 +131,7 @@ describe('finding the Machine that an alert belongs to', () => {
     ['none if several Machines match', { instance: `${machine('w-1').address}:9100` }, undefined],
     ['none if the label node names an unknown Node, whatever other labels say', { node: 'theirs', instance: 'w-1' }, undefined],
     ['none without a matching label', { job: 'kubelet' }, undefined],
-  ])('%s', (_how, labels, name) => {
+  ])('matching an alert to a Machine: %s', (_how, labels, name) => {
     expect(find(labels)?.machine.name).toBe(name);
   });
 });

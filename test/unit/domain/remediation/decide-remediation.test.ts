@@ -60,7 +60,7 @@ describe('deciding on the remediation of a Machine', () => {
     ['sets a Machine with a read-only file system aside for a person', tells('ReadonlyFilesystem=True', 'w-1'), 'breakfix', /Readonly/],
     ['ignores a Node condition that is known to clear by itself', tells('MemoryPressure=True', 'w-1'), 'none', /./],
     ['does nothing for a healthy Machine', undefined, 'none', /./],
-  ])('%s', (_what, health, action, reason) => {
+  ])('remediation %s', (_what, health, action, reason) => {
     const decision = decide({ ...atRest, ...defined({ health }) }, 'w-1');
     expect(decision.action).toBe(action);
     expect(decision.reasons.join()).toMatch(reason);
@@ -92,7 +92,7 @@ describe('deciding on the remediation of a Machine', () => {
     ['if Slipway could not restart it', { notHelped: 'it does not answer' }, tells('Ready=Unknown', 'w-1')],
     ['if it is rebooted twice within an hour', {}, tells('Ready=Unknown', 'w-1')],
     ['if it was switched off again', {}, stopped('w-1')],
-  ])('a server has five minutes to boot before it is replaced, %s', (_when, result, health) => {
+  ])('an SSH host has five minutes to boot before it is replaced, %s', (_when, result, health) => {
     const machines = atRest.machines.map((machine) => ({ ...machine, infrastructure: { extraMounts: [], ssh: {} } }));
     const remediations = [remediation('w-1', [{ rung: 'restart', at: now, endedAt: now, ...result }])];
     const state = { ...atRest, machines, health, remediations };
@@ -113,7 +113,7 @@ describe('deciding on the remediation of a Machine', () => {
     });
   });
 
-  test('symptoms that date from before the end of a repair get time to disappear', () => {
+  test("a Machine's symptoms that date from before the end of a repair get time to disappear", () => {
     const state = { ...atRest, health: stopped('w-1'), remediations: [restarted('w-1', now, now + 10 * second)] };
     expect(decide(state, 'w-1')).toMatchObject({ action: 'wait', until: now + 55 * second });
   });
@@ -192,7 +192,7 @@ describe('limits on remediation', () => {
     expect(decision).toHaveProperty('waitsFor', expect.stringMatching(/./));
   });
 
-  test('a restart is not delayed by Machines that are joining, because it removes none', () => {
+  test('remediation restarts a Machine even while others are joining, because a restart removes no Machine', () => {
     const growing = withPhases({ 'w-1': 'Provisioned', 'w-2': 'Provisioned', 'w-3': 'Bootstrapping' });
     expect(decide({ ...growing, health: tells('Ready=Unknown', 'w-4') }, 'w-4')).toMatchObject({ action: 'restart' });
   });
@@ -251,11 +251,11 @@ describe('a Machine that cannot be started again', () => {
       'cp-1',
       'reprovision',
     ],
-  ])('%s', (_what, state, name, action) => {
+  ])('a Machine that cannot be started again %s', (_what, state, name, action) => {
     expect(decide(state, name, now + minute).action).toBe(action);
   });
 
-  test('is replaced during an outage of the API server if a person asks for the replacement', () => {
+  test('a Machine that cannot be started is replaced during an API server outage if a person asks for that', () => {
     const state = afterFailedRestart('w-1', poolOwner, { unseen });
     const [machine] = state.machines.filter(({ name }) => name === 'w-1');
     expect(machine && decideRemediation(state, machine, now + minute, true).action).toBe('reprovision');
@@ -281,22 +281,22 @@ describe('with two unhealthy control planes, the second', () => {
   test.each<readonly [string, Partial<ClusterState>]>([
     ['while the first one is being replaced', { remediations: [first, notHelped] }],
     ['until the replacement of the first one has joined', { remediations: [notHelped], machines: [...others, newcomer] }],
-  ])('is not replaced %s', (_when, facts) => {
+  ])('a second unhealthy control plane is not replaced %s', (_when, facts) => {
     expect(decide({ ...atRest, health, ...facts }, 'cp-2', now + 10 * minute)).toMatchObject({ action: 'wait' });
   });
 
-  test('does not delay the replacement of the first one', () => {
+  test('a second unhealthy control plane does not delay the replacement of the first one', () => {
     const steps = [step('JoinControlPlane', { machine: 'cp-4' })];
     const state = { ...withCheck(atRest, { owners: [controlPlaneOwner] }), machines: [...others, newcomer], steps };
     expect(goneAfter({ ...state, remediations: [first] }, 10 * minute)).toEqual(['cp-4']);
   });
 
-  test('is replaced after the replacement of the first one votes', () => {
+  test("a second unhealthy control plane is replaced once the first one's replacement is an etcd voter", () => {
     const machines = [...others, { ...newcomer, phase: 'Running' as const }];
     expect(decide({ ...atRest, health, machines, remediations: [notHelped] }, 'cp-2', now + 10 * minute).action).toBe('reprovision');
   });
 
-  test('is replaced first if its etcd member is down, because etcd accepts no new member then', () => {
+  test('a second unhealthy control plane is replaced first if its etcd member is down, because etcd accepts no new member then', () => {
     const state = { ...atRest, health: stopped('cp-2'), machines: [...others, newcomer], remediations: [first, notHelped] };
     expect(decide(state, 'cp-2', now + 10 * minute)).toMatchObject({ action: 'reprovision' });
   });
@@ -310,7 +310,7 @@ describe('a repair whose restart has not helped', () => {
     ['ends as Recovered once the Node is Ready', undefined, 'Recovered'],
     ['does not end while the API server does not answer', { lost: [], unseen: 'no answer' }, 'Waiting'],
     ['does not end while the Node is not Ready, even if no rule covers that', notAskedFor, 'Waiting'],
-  ])('%s', (_what, health, phase) => {
+  ])('a repair whose restart has not helped %s', (_what, health, phase) => {
     const state = { ...atRest, desired: { ...atRest.desired, ...eager }, remediations: [failed], ...defined({ health }) };
     expect(beginRemediations(state, now + minute).remediations?.[0]?.phase).toBe(phase);
   });
@@ -323,7 +323,7 @@ describe('a repair that replaces a Machine', () => {
     beginRemediations({ ...gone, machines: [...gone.machines, { ...machineNamed('w-6'), phase, phaseSince: now + minute }] }, now + minute)
       .remediations?.[0]?.phase;
 
-  test('ends when the Node of the new Machine is Ready', () => {
+  test('a repair by replacement ends when the Node of the new Machine is Ready', () => {
     expect((['Pending', 'Bootstrapping', 'Joined', 'Running'] as const).map(phaseWith)).toEqual([
       'Replacing',
       'Replacing',
@@ -332,7 +332,7 @@ describe('a repair that replaces a Machine', () => {
     ]);
   });
 
-  test('stays open while its replacement is itself replaced, and ends when the last new Machine runs', () => {
+  test('a repair stays open while its new Machine is itself replaced, and ends when the last new Machine runs', () => {
     const remediations = [...(gone.remediations ?? []), remediation('w-6', [{ rung: 'reprovision', at: now + 10 * minute }])];
     const phases = (phase: MachinePhase) =>
       beginRemediations(
@@ -345,12 +345,12 @@ describe('a repair that replaces a Machine', () => {
     ]);
   });
 
-  test('ends as Removed if its control plane or pool has enough Machines without a new one', () => {
+  test('a repair by replacement ends as Removed if its control plane or pool has enough Machines without a new one', () => {
     const machines = [...gone.machines, machineNamed('w-0', 'Running')];
     expect(beginRemediations({ ...gone, machines }, now + minute).remediations).toMatchObject([{ phase: 'Removed' }]);
   });
 
-  test('is called off if a person has cancelled the operation that creates the new Machine', () => {
+  test('a repair by replacement is called off if a person has cancelled the operation that creates the new Machine', () => {
     const cancelled = withOperations(gone, { phase: 'Cancelled' });
     expect(beginRemediations(cancelled, now + minute).remediations).toMatchObject([{ phase: 'CalledOff' }]);
   });
@@ -394,11 +394,11 @@ describe('a new Machine whose Node has not registered', () => {
       [],
     ],
     ['no longer times out once the Node registers, Ready or not', { ...checked(), health: tells('Ready=False', 'w-1') }, 100 * minute, []],
-  ])('%s', (_what, state, ms, gone) => {
+  ])('a new Machine without a Node %s', (_what, state, ms, gone) => {
     expect(goneAfter(state, ms)).toEqual(gone);
   });
 
-  test('the startup timeout stops while a join switches its host on and installs software, and begins again after that', () => {
+  test("a Node's startup timeout stops while the join switches its host on and installs software, and begins again after that", () => {
     const report = { stepId: step('JoinWorker', { machine: 'w-1' }).id, generation: 1, phases: [] };
     const installing = applyReport(checked(), { ...report, outcome: { kind: 'provisioning' } }, now);
     expect(goneAfter(installing, 20 * minute)).toEqual([]);
@@ -406,7 +406,7 @@ describe('a new Machine whose Node has not registered', () => {
     expect([goneAfter(installed, 30 * minute - 1), goneAfter(installed, 30 * minute)]).toEqual([[], ['w-1']]);
   });
 
-  test('the startup timeout ends when the health watch sees a Node, even before the join has reported', () => {
+  test("a Machine's startup timeout ends when the health watch sees its Node, even before the join has reported", () => {
     const machines = [machineNamed('w-1', 'Bootstrapping')];
     const conditions = [{ type: 'Ready', status: 'False', reason: '', message: '' }] as const;
     const value = [{ name: 'w-1', labels: {}, annotations: {}, taints: [], conditions }];
@@ -414,7 +414,7 @@ describe('a new Machine whose Node has not registered', () => {
     expect(goneAfter(recordHealth(checked(), { uid: atRest.identity.uid, lost: [], nodes }, now), 15 * minute)).toEqual([]);
   });
 
-  test("can be replaced on a user's request after ten minutes, which stops its join", () => {
+  test("a new Machine without a Node can be replaced on a user's request after ten minutes, which stops its join", () => {
     const request = { machine: 'w-1', actor: 'ada@laptop' };
     expect(remediate(checked(), request, now + minute).action).toBe('refuse');
     expect(stepsToStop(accepted(remediate(checked(), request, now + 10 * minute)))).toMatchObject([{ machine: 'w-1' }]);
@@ -431,7 +431,7 @@ describe('a new Machine whose Node has not registered', () => {
     expect(goneAfter(joining, 6 * minute)).toEqual(['cp-1']);
   });
 
-  test('after the startup timeout the join is stopped, and a timer wakes the workflow for it', () => {
+  test("after a Machine's startup timeout its join is stopped, and a timer wakes the workflow for that", () => {
     const scaling = startOperation(checked(), { verb: 'scale', actor: 'ada@laptop', onFailure: 'block', scope: [poolOwner], now });
     const state = { ...scaling, steps: [step('JoinWorker', { machine: 'w-1', operation: 'demo-scale-2' })] };
     expect(nextRemediation(state, now)).toBe(now + 10 * minute);

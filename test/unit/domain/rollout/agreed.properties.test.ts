@@ -81,7 +81,7 @@ function upgrading(etcd: string | undefined): World {
 }
 
 const steps = (count: number): readonly Event[] => Array.from({ length: count }, () => ({ kind: 'step', pick: 0 }));
-/** Events by which workers are replaced twice: by a restart during the upgrade, and by the upgrade itself. */
+/** Events that replace the workers twice: once for a rollout restart during an upgrade, and once for the upgrade itself. */
 const restartedOnTheWay: readonly Event[] = [
   ...steps(5),
   { kind: 'restart', owner: pool },

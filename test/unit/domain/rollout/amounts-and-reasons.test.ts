@@ -72,7 +72,7 @@ describe('whether and why a Machine is outdated', () => {
       [],
     ],
   ];
-  test.each(rows)('%s', (_why, facts, changeRequest, reasons) => {
+  test.each(rows)('whether and why a Machine is outdated: %s', (_why, facts, changeRequest, reasons) => {
     expect(outdatedReasons(machine('w-1', 'Running', facts), by(changeRequest))).toEqual(reasons);
   });
 });
@@ -111,7 +111,7 @@ describe('the template of new Machines', () => {
     expect(hashOf(withPools({ version: newer })(cluster))).not.toBe(hashOf());
   });
 
-  test('a hash does not depend on the order of keys or on undefined values', () => {
+  test("a template's hash does not depend on the order of keys or on undefined values", () => {
     expect(canonicalHash({ a: 1, b: [{ c: 2, d: undefined }] })).toBe(canonicalHash({ b: [{ c: 2 }], a: 1 }));
     expect(canonicalHash([1, 2])).not.toBe(canonicalHash([2, 1]));
   });

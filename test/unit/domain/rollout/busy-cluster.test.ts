@@ -35,7 +35,7 @@ function changeOf(field: FieldExample): Change {
   };
 }
 
-/** Other operations, one of which is still running when the test applies its changed manifest. */
+/** Operations that may be running when the test applies its changed manifest. Each test case uses one of them. */
 const others: Readonly<Record<string, Happening>> = {
   'a control plane is replaced': { kind: 'replace', pick: 0 },
   'a worker is replaced': { kind: 'replace', pick: 3 },

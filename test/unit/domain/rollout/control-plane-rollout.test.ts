@@ -53,7 +53,7 @@ function joined(state: ClusterState, name: string, phase: Machine['phase'] = 'Ru
   return { ...state, machines: [...state.machines, sampleMachine(name, phase, facts)] };
 }
 
-/** All three control planes have been replaced. */
+/** Returns the state after cp-4, cp-5 and cp-6 have replaced the three old control planes. */
 const replaced = (state: ClusterState): ClusterState =>
   joined(joined(joined(without(state, 'cp-1', 'cp-2', 'cp-3'), 'cp-4'), 'cp-5'), 'cp-6');
 const uploaded = (state: ClusterState): ClusterState =>
@@ -117,7 +117,7 @@ describe('the wanted number of control planes during a rollout of three replicas
       0,
     ],
     ['with maxSurge 0, stays at three while the rollout is paused', paused(none), 3, 0],
-  ])('%s', (_moment, state, target, surge) => {
+  ])('in a rollout, the wanted number of control planes %s', (_moment, state, target, surge) => {
     expect(counts(state)).toEqual({ target, surge });
   });
 });
@@ -156,11 +156,11 @@ describe('scaling a control plane down to one while its upgrade is paused', () =
       ['cp-4', 'cp-5'],
     ],
     ['removes the last old Machine if a user deletes it by name', withMachine(paused(twoNew), 'cp-3', { deletion }), ['cp-3', 'cp-4']],
-  ])('%s', (_moment, state, names) => {
+  ])('a scale-down during a paused upgrade %s', (_moment, state, names) => {
     expect(shrink(scaled(state))).toEqual(names);
   });
 
-  test('waits for an etcd member that does not answer, until a user deletes its Machine', () => {
+  test('a scale-down during a paused upgrade waits for an etcd member that does not answer, until a user deletes its Machine', () => {
     const next = (state: ClusterState) => starts(state, withMember(factsOf(worldAt(twoNew)), 'cp-3', { healthy: false }));
     expect(next(scaled(paused(twoNew)))).toEqual([]);
     expect(next(withMachine(scaled(paused(twoNew)), 'cp-3', { deletion }))).toEqual(['RemoveMachine cp-3']);
@@ -183,13 +183,13 @@ describe('while a rollout removes an old control-plane Machine', () => {
     ['the next new Machine is already created', facts, true],
     ["the next new Machine is created even if the old one's etcd member has stopped", unhealthy('cp-1'), true],
     ['no new Machine is created if another etcd member is unhealthy, because it could not join', unhealthy('cp-2'), false],
-  ])('%s', (_moment, seen, isMade) => {
+  ])('while a rollout removes a control plane, %s', (_moment, seen, isMade) => {
     const { start, surge = [] } = planSteps(backedUp, seen);
     expect(surge.map(({ role, count, ahead }) => [role, count, ahead])).toEqual(isMade ? [['control-plane', 1, true]] : []);
     expect(start).toEqual([]);
   });
 
-  test('the next control plane is prepared during a removal, and joins after it', () => {
+  test('a rollout prepares the next control plane while it removes an old one, and joins it afterwards', () => {
     const next = joined(backedUp, 'cp-5', 'Provisioned');
     expect(startedIn(next)).toEqual(['PrepareControlPlane cp-5']);
     const prepared = { ...next, steps: [...next.steps, step('PrepareControlPlane', { machine: 'cp-5', state: 'Done' })] };
@@ -213,7 +213,7 @@ describe('before a control plane with a newer etcd joins', () => {
     ["no etcd version is checked if only the Machines' image changes", unseen({}, withControlPlane(image('b'))).state, []],
     ['the members are checked if only the etcd tag changes', unseen({}, tagged('3.6.5-0')).state, ['cp-1', 'cp-2', 'cp-3']],
     ['no etcd version is checked if the etcd imageTag stays within 3.5', unseen({}, tagged('3.5.40-0')).state, []],
-  ])('%s', (_moment, state, names) => {
+  ])('before a newer etcd may join, %s', (_moment, state, names) => {
     expect(namesOf(etcdToBeSeen(state))).toEqual(names);
   });
 
@@ -264,7 +264,7 @@ describe('before a control plane with a newer etcd joins', () => {
 describe('configuration stored in the cluster', () => {
   const up = upgrading();
 
-  test("uploads kubeadm's configuration once before the rollout, and again after an undo", () => {
+  test("Slipway uploads kubeadm's configuration once before the rollout, and again after an undo", () => {
     expect(upload(worldOf(wanted(3, [])).state)).toBeUndefined();
     expect(upload(up)).toBe('UploadConfig');
     expect(upload(uploaded(up))).toBeUndefined();
@@ -272,17 +272,17 @@ describe('configuration stored in the cluster', () => {
     expect(upload(also(up, { kind: 'undo' }))).toBeUndefined();
   });
 
-  test("uploads kubeadm's configuration again if the running upload has other content", () => {
+  test("Slipway uploads kubeadm's configuration again if the running upload has other content", () => {
     expect(upload({ ...uploaded(up), steps: [step('UploadConfig', { brings: 'other' })] })).toBe('UploadConfig');
   });
 
-  test('a paused rollout uploads no configuration until a repair needs it', () => {
+  test('a paused rollout uploads no kubeadm configuration until a repair needs it', () => {
     const held = paused(up);
     expect(upload(held)).toBeUndefined();
     expect(upload(joined(without(held, 'cp-1'), 'cp-4', 'Provisioned'))).toBe('UploadConfig');
   });
 
-  test('upgrades the add-ons after the last old control plane is gone', () => {
+  test('a rollout upgrades the add-ons after the last old control plane is gone', () => {
     expect(planUpgradeAddons(up)).toBeUndefined();
     expect(planUpgradeAddons(uploaded(without(joined(up, 'cp-4'), 'cp-1')))).toBeUndefined();
     const done = uploaded(replaced(up));
@@ -302,7 +302,7 @@ describe('configuration stored in the cluster', () => {
     expect(addonImageSources(recordPublished(joining, { kind: 'UpgradeAddons', brings: addons }), 'cp-7')).toEqual([]);
   });
 
-  test('updates labels of Nodes in place, but not while a join with the old labels runs', () => {
+  test('Slipway updates labels of Nodes in place, but not while a join with the old labels runs', () => {
     const labels = withPools({ machineMetadata: { labels: { tier: 'gold' }, annotations: {} } });
     const state = upgrading({}, labels);
     expect(planInPlace(state, newestOperation(state)).start).toMatchObject([{ kind: 'UpdateNodes' }]);
@@ -318,7 +318,7 @@ describe('configuration stored in the cluster', () => {
     ]);
   });
 
-  test('sets node-problem-detector up and removes it without replacing Machines', () => {
+  test('Slipway sets node-problem-detector up and removes it without replacing Machines', () => {
     const asked = upgrading({}, (before) => ({ ...before, remediation: { problemDetector: { monitors: [] } } }));
     // Removes `detector` from the record of the cluster's published configuration, as in the state of an older release.
     const { detector: _absent, ...published } = publishedBefore(asked);
@@ -331,7 +331,7 @@ describe('configuration stored in the cluster', () => {
     expect(planInPlace({ ...done, desired }, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector', brings: 'none' }]);
   });
 
-  test("the record of the uploaded configuration is not changed by an upload without content or by a Machine's removal", () => {
+  test("the record of kubeadm's uploaded configuration is not changed by an empty upload or by a Machine's removal", () => {
     expect(recordPublished(up, { kind: 'UploadConfig' })).toBe(up);
     expect(recordPublished(up, { kind: 'RemoveMachine', brings: 'x' })).toBe(up);
     expect(publishedBefore(worldOf(wanted(1, [])).state)).toEqual(wantedPublished(wanted(1, []), wanted(1, []).controlPlane));
@@ -356,11 +356,11 @@ describe('order of a rollout, pauses and gates', () => {
       paused(upgrading({}, (before) => withPools(image('b'))(withControlPlane({ version: newer })(before)))),
       [],
     ],
-  ])('%s', (_moment, state, reasons) => {
+  ])("in a cluster's rollout, %s", (_moment, state, reasons) => {
     expect(turn(state)).toEqual(reasons);
   });
 
-  test('creates new workers while the add-ons are upgraded, and removes old ones afterwards', () => {
+  test('a rollout creates new workers while the add-ons are upgraded, and removes old ones afterwards', () => {
     const upgradingAddons = uploaded(replaced(up));
     expect(startedIn(upgradingAddons)).toEqual(['UpgradeAddons', `new ${pool}`]);
     const template = wantedTemplates(upgradingAddons).workers.get(pool)?.hash ?? '';
@@ -374,7 +374,7 @@ describe('order of a rollout, pauses and gates', () => {
     ]);
   });
 
-  test('a pause applies to one control plane or MachineDeployment, and its reason names the user', () => {
+  test('a rollout pause applies to one control plane or MachineDeployment, and its reason names the user', () => {
     const held = paused(up);
     expect(pauseReasons(held, { role: 'control-plane', name: controlPlane })).toEqual(['its rollout is paused by ada@laptop']);
     expect(pauseReasons(held, { role: 'worker', name: pool })).toEqual([]);
@@ -382,7 +382,7 @@ describe('order of a rollout, pauses and gates', () => {
     expect(outdatedControlPlanes(held).size).toBe(3);
   });
 
-  test('an approval at a gate covers the approved change, and a later template change needs a new one', () => {
+  test("a rollout's approval covers the approved change, and a later template change needs a new one", () => {
     const gated = asking(up, 'control-plane');
     expect(gateReasons(up, 'control-plane')).toEqual([]);
     expect(gateReasons(gated, 'control-plane')).toEqual([expect.stringContaining('slipway approve cluster/demo --gate control-plane')]);
@@ -419,7 +419,7 @@ describe('joins of workers during a rollout or scale-down', () => {
     expect(withheld(withMachine(byHand, 'w-2', { phase: 'Joined' }), false)).toEqual([]);
   });
 
-  test('no surplus worker joins before it is decided which ones are removed', () => {
+  test('in a scale-down, no surplus worker joins before the planner has chosen which workers to remove', () => {
     const fewer = upgrading({}, withPools({ replicas: 1 }));
     expect(withheld(withMachine(fewer, 'w-2', { phase: 'Provisioned' }), true)).toEqual(['w-2']);
   });
@@ -428,7 +428,7 @@ describe('joins of workers during a rollout or scale-down', () => {
 test('a rollout chooses the failure domain of a new control plane as if the outdated ones were already gone', () => {
   const failureDomains = ['a', 'b', 'c'].map((name) => ({ name, controlPlane: true }));
   const start = happen(worldOf({ ...wanted(3, []), failureDomains }), want('', withControlPlane(image('b')))).state;
-  // cp-4 has replaced cp-1 in failure domain a, so the next one goes to b, although a, b and c have one each.
+  // Each failure domain has one control plane, but only that in "a" is up to date, so the next new one goes to "b".
   const state = withMachine(joined(without(start, 'cp-1'), 'cp-4'), 'cp-4', { failureDomain: 'a' });
   const surge = [{ owner: controlPlane, role: 'control-plane' as const, count: 1 }];
   const request = { desired: state.desired, existing: state.machines, surge, newUid: countingUids() };

@@ -101,7 +101,7 @@ const together: readonly Row[] = [
 const tables: Readonly<Record<string, readonly Row[]>> = { canary, rolling, order, together };
 
 describe.each(Object.entries(tables))('the rollout of a MachineDeployment', (_name, rows) => {
-  test.each(rows)('%s', (_moment, machines, wanted, create, remove) => {
+  test.each(rows)("a MachineDeployment's rollout: %s", (_moment, machines, wanted, create, remove) => {
     const decision = decideWorkerRollout(pool(machines), wanted);
     expect({ create: decision.create, remove: decision.remove.map(({ machine }) => machine) }).toEqual({ create, remove });
     expect(decision.action).toBe(create > 0 || remove.length > 0 ? 'proceed' : 'wait');

@@ -39,7 +39,7 @@ const waitsOf = (state: ClusterState): readonly string[] =>
   planSteps(state, healthyFacts(state.machines)).waiting.map(({ role, reasons }) => `${role}: ${reasons.join()}`);
 
 describe('a control plane and a pool with the same name', () => {
-  test('are paused and resumed separately', () => {
+  test('a control plane and a pool with the same name are paused and resumed separately', () => {
     const held = rolloutPaused(rolling(), pool);
     expect(resultOf(pauseRollout(held, { owner: controlPlane, paused: true, actor: 'ada@laptop' }, now))).toBe('started');
     expect(planSteps(held, healthyFacts(held.machines)).start.map(({ kind }) => kind)).toEqual(['TakeBackup']);
@@ -49,12 +49,12 @@ describe('a control plane and a pool with the same name', () => {
     expect(one.rollouts?.paused?.map(({ role }) => role)).toEqual(['worker']);
   });
 
-  test('get surge Machines separately', () => {
+  test('a control plane and a pool with the same name get surge Machines separately', () => {
     const { surge = [] } = planSteps(rolloutPaused(rolling(), controlPlane), healthyFacts(rolling().machines));
     expect(surge.map(({ owner, role }) => `${role}/${owner}`)).toEqual(['worker/demo']);
   });
 
-  test('have separate sequences of steps in a plan', () => {
+  test('a control plane and a pool with the same name have separate sequences of steps in a plan', () => {
     const state = rolling();
     const { lanes } = orderOf(state.desired, projectNewest(state, healthyFacts(state.machines)).steps);
     expect(Object.keys(lanes).toSorted()).toEqual(['kubeadmcontrolplane/demo', 'machinedeployment/demo']);
@@ -66,7 +66,7 @@ describe('a control plane and a pool with the same name', () => {
     ]);
   });
 
-  test('show separate reasons for what holds them up', () => {
+  test('a control plane and a pool with the same name show separate reasons for what holds them up', () => {
     const paused = rolloutPaused(rolling(), pool);
     const held = recordHoldUps(paused, planSteps(rolloutPaused(paused, controlPlane), healthyFacts(paused.machines)), now);
     const conditions = rolloutStatus(held, { known: true, value: [], at: now }).owners.map((owner) =>
@@ -80,7 +80,7 @@ describe('state that an earlier release stored with names of control planes and 
   const state = rolling();
   const stored: Omit<RolloutPause, 'role'> = { owner: name, actor: 'ada@laptop', at: now };
 
-  test('a stored pause applies to both the control plane and the pool with that name', () => {
+  test('a pause that an earlier release stored by name alone applies to both the control plane and the pool with that name', () => {
     const rollouts = asStored<NonNullable<ClusterState['rollouts']>>({}, { paused: [stored, { ...stored, owner: 'gone' }] });
     const upgraded = upgradeState({ ...state, rollouts });
     expect(upgraded.rollouts?.paused).toEqual([
@@ -91,7 +91,7 @@ describe('state that an earlier release stored with names of control planes and 
     expect(upgradeState(upgraded)).toBe(upgraded);
   });
 
-  test('a stored plan that the user has confirmed is converted to the current format', () => {
+  test('a confirmed plan that an earlier release has stored is converted to the current format', () => {
     const { desired } = happen(worldOf(wanted(1, [{ replicas: 1 }])), { kind: 'want', what: '', desired: withPools(image('b')) }).state;
     const order = orderOf(desired, [
       { kind: 'UploadConfig', reasons: [], round: 1 },
@@ -102,7 +102,7 @@ describe('state that an earlier release stored with names of control planes and 
     expect(currentOperation(upgradeState(old))?.plan).toEqual(order);
   });
 
-  test('state that is already in the current format is not changed', () => {
+  test('loading a cluster state that is already in the current format does not change it', () => {
     expect(upgradeState(state)).toBe(state);
   });
 });

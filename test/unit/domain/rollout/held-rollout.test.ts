@@ -21,7 +21,7 @@ describe.each([
 ])('while the rollout of %s is paused', (_name, owner, change) => {
   const paused = rest(worldOf(wanted(3, [{ replicas: 3 }])), { kind: 'pause', owner }, want('', change));
 
-  test('a replaced Machine gets the old template, and the replacement succeeds', () => {
+  test("while a rollout is paused, a Machine's replacement gets the old template and succeeds", () => {
     expect(stands(paused)).toEqual(['create Succeeded', 'apply Running']);
     const index = paused.state.machines.findIndex((machine) => machine.owner === owner);
     const replaced = rest(paused, { kind: 'replace', pick: index });
@@ -31,7 +31,7 @@ describe.each([
     expect(replaced.state.holdUps).toMatchObject([{ subject: owner, reasons: ['its rollout is paused by ada@laptop'] }]);
   });
 
-  test('after the resume, the paused operation rolls the new template out to all Machines', () => {
+  test('when a paused rollout is resumed, its operation rolls the new template out to all Machines', () => {
     const replaced = rest(rest(paused, { kind: 'replace', pick: 0 }), { kind: 'unpause', owner });
     expect(stands(replaced)).toEqual(['create Succeeded', 'apply Succeeded', 'replace Succeeded']);
     expect(updated(replaced)).toHaveLength(6);

@@ -26,7 +26,7 @@ test('a scale succeeds with the old version while the upgrade waits for a paused
   expect(versions(grown)).toEqual([older, older, older, older]);
 });
 
-test('resuming the control plane also upgrades the workers that wait for it, during other operations too', () => {
+test("resuming a control plane's rollout also upgrades the workers that wait for it, even during other operations", () => {
   const scaling = scale(leftBehind(), 2);
   const done = rest(settle(happen(scaling, { kind: 'unpause', owner: controlPlane })));
   expect(operations(done).toSorted()).toEqual(['apply Succeeded', 'create Succeeded', 'scale Succeeded']);

@@ -58,7 +58,7 @@ describe('the status of a rollout', () => {
     expect(owners[0]).toMatchObject({ complete: false, waitsFor: ['could not check which Nodes are Ready: no answer'] });
   });
 
-  test("a pool's status names the control plane that it waits for, and its first new Machine until that is available", () => {
+  test("a pool's rollout status names the control plane that it waits for, and its first new Machine until that is available", () => {
     const rolling = rollTo(older, newer);
     expect(ownerOf(rolling, 'demo-md-0')).toMatchObject({
       updated: 0,
@@ -72,7 +72,7 @@ describe('the status of a rollout', () => {
     expect(ownerOf(canary, 'demo-md-0')).not.toHaveProperty('canary');
   });
 
-  test('lists what the rollout waits for: configuration that is not uploaded yet, a Blocked operation, or a pause of the cluster', () => {
+  test("a rollout's status lists what it waits for: a configuration upload, a Blocked operation, or a pause of the cluster", () => {
     const published = { ...older, published: { config: 'before', addons: 'before', nodes: 'before' } };
     expect(rolloutStatus(published, nodesOf(published))).toMatchObject({
       complete: false,
@@ -127,7 +127,7 @@ describe('the conditions of a rollout', () => {
       'controlPlane',
       ['RollingOut True HeldUp'],
     ],
-  ] as const)('%s', (_what, state, owner, expected) => {
+  ] as const)("a rollout's conditions %s", (_what, state, owner, expected) => {
     expect(conditionsOf(state, owner)).toEqual(expected);
   });
 

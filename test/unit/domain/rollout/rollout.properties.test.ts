@@ -107,7 +107,7 @@ describe('regressions that random rollouts have found', () => {
 });
 
 describe('a control plane whose etcd is too old for the next version', () => {
-  test('first gets a newer etcd 3.5 and then the wanted version, whatever else happens', () => {
+  test('a control plane with too old an etcd first gets a newer etcd 3.5 and then the wanted version, whatever else happens', () => {
     const check = fc.property(
       clusters,
       happenings,
@@ -140,7 +140,7 @@ describe('a template whose Nodes never become Ready', () => {
   });
   const bad: Happening = { kind: 'want', what: 'image bad', desired: withPools(image('bad')) };
 
-  test('is rolled out to at most one Machine of each pool, and an undo restores the cluster', () => {
+  test('a template whose Nodes never become Ready reaches at most one Machine of each pool, and an undo restores the cluster', () => {
     const check = fc.property(clusters, picks, fc.nat({ max: 99 }), (cluster, steps, luck) => {
       const start: World = { ...worldOf(clusterOf(cluster)), badImages: ['bad'] };
       const stuck = [bad, ...steps].reduce((world, event) => settle(happen(world, event)), start);

@@ -145,7 +145,7 @@ const stories: Readonly<Record<string, Story>> = {
 };
 
 describe('scripted rollout scenarios', () => {
-  test.each(Object.entries(stories))('the log of the scenario %j matches its golden file', async (name, story) => {
+  test.each(Object.entries(stories))('the log of the rollout scenario %j matches its golden file', async (name, story) => {
     await expect(tell(story)).toMatchFileSnapshot(`../../../golden/domain/rollout/${name}.txt`);
   });
 });

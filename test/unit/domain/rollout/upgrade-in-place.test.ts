@@ -40,7 +40,7 @@ type Shape = {
   readonly controlPlane?: Partial<DesiredControlPlane>;
 };
 
-/** A cluster at rest on hosts. Its Machines are called OWNER-bbbbb, OWNER-ccccc and so on. */
+/** Returns an idle cluster on SSH hosts. Its Machines have names like generated ones, such as "demo-md-0-bbbbb". */
 function onHosts({ controlPlanes = 1, workers = 1, version = from, lone, adopted, pool, controlPlane }: Shape = {}): ClusterState {
   const state = wholeCluster(controlPlanes, workers, version);
   const infrastructure = { ssh: {}, extraMounts: [] };
@@ -158,7 +158,7 @@ describe('whether a Machine on an SSH host is replaced or upgraded in place', ()
       ['RemoveMachine', 'has not installed'],
       ['RemoveMachine', 'has not installed'],
     ],
-  ])('%s', (_what, shape, change, free, ...ways) => {
+  ])('on SSH hosts, %s', (_what, shape, change, free, ...ways) => {
     const state = onHosts(shape);
     const steps = planOf(upgraded(state, change), free).filter(
       ({ from: before, machine }) => before !== undefined && !machine?.includes('new'),
@@ -174,7 +174,7 @@ describe('whether a Machine on an SSH host is replaced or upgraded in place', ()
     expect(planOf(upgraded({ ...state, machines })).map(({ kind }) => kind)).not.toContain('UpgradeMachine');
   });
 
-  test('nothing starts until the free hosts are counted, and a host that becomes free later does not change the choice', () => {
+  test('an upgrade on hosts starts only after the free hosts are counted, and a host freed later does not change its method', () => {
     const state = upgraded(onHosts({ controlPlanes: 3 }));
     expect(planSteps(state)).toMatchObject({ action: 'observe' });
     expect(pass(state, { ...factsOf(state), freeHosts: { known: false, reason: 'no store', at: later } }).steps).toEqual([]);
@@ -191,7 +191,7 @@ describe('whether a Machine on an SSH host is replaced or upgraded in place', ()
 });
 
 describe('the order of an upgrade in place', () => {
-  test('is a backup, each minor version for the control plane, the add-ons, and each minor version for the workers', () => {
+  test('an in-place upgrade does a backup, the control plane, the add-ons and then the workers, one minor version at a time', () => {
     const state = upgraded(onHosts({ lone: true, version: oldest }));
     const steps = planOf(state);
     expect(steps.map(({ kind, role, to: target }) => [kind, role, target?.split('/')[0]].join(' ').trim())).toEqual([
@@ -207,7 +207,7 @@ describe('the order of an upgrade in place', () => {
     expect(versionsOnTheWay(state.desired, steps)).toEqual([from]);
   });
 
-  test('upgrades control planes one at a time, and marks the last one as the point after which no undo is possible', () => {
+  test('an in-place upgrade takes control planes one at a time, and marks the last one as the point of no return', () => {
     const steps = planOf(upgraded(onHosts({ controlPlanes: 3, workers: 0 }))).filter(({ kind }) => kind === 'UpgradeMachine');
     expect(new Set(steps.map(({ round }) => round)).size).toBe(3);
     expect(steps.map(({ reasons }) => reasons.join().includes('point of no return'))).toEqual([false, false, true]);
@@ -218,12 +218,12 @@ describe('the order of an upgrade in place', () => {
     [{ maxSurge: 3 }, [1, 1, 1, 1, 1]],
     [{ maxUnavailable: 2 }, [1, 2, 2]],
     [{ strategy: 'OnDelete' }, []],
-  ])('upgrades five workers with the rollout settings %j in batches of the sizes %j', (rollout, sizes) => {
+  ])('five workers with the rollout settings %j are upgraded in place in batches of %j', (rollout, sizes) => {
     const steps = planOf(upgraded(onHosts({ workers: 5, pool: { rollout } }))).filter(({ role }) => role === 'worker');
     expect([...Map.groupBy(steps, ({ round }) => round).values()].map(({ length }) => length)).toEqual(sizes);
   });
 
-  test('waits while another member of etcd does not answer', () => {
+  test('an in-place upgrade waits while another member of etcd does not answer', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ controlPlanes: 3 }))), { kind: 'done' });
     const facts = factsOf(state);
     const silent = withMember(facts, 'demo-control-plane-ddddd', { healthy: false });
@@ -232,7 +232,7 @@ describe('the order of an upgrade in place', () => {
     expect(plan.waiting[0]?.reasons.join()).toContain('ddddd: its etcd member does not answer');
   });
 
-  test('upgrades no worker while another one is not Ready', () => {
+  test('an in-place upgrade upgrades no worker while another one is not Ready', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ workers: 3 })), 2), { kind: 'done' });
     const sick = state.machines.findLast(({ version }) => version === from)?.name ?? '';
     const plan = planSteps(state, withNode(factsOf(state), sick, { ready: 'False' }));
@@ -243,7 +243,7 @@ describe('the order of an upgrade in place', () => {
     });
   });
 
-  test('removes the surplus of a scale-down instead of upgrading it', () => {
+  test('an in-place upgrade removes the surplus Machines of a scale-down instead of upgrading them', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ workers: 3 })), 2), { kind: 'done' });
     const steps = planOf(scaled(state, poolOwner, 2, later));
     expect(steps.map(({ kind }) => kind).toSorted()).toEqual(['RemoveMachine', 'UpgradeMachine']);
@@ -253,7 +253,7 @@ describe('the order of an upgrade in place', () => {
 describe('the record of a Machine that is upgraded in place', () => {
   const running = untilUpgrade(upgraded(onHosts({ lone: true })));
 
-  test('has the new version, template and date of certificates when the step is done', () => {
+  test("after an in-place upgrade, a Machine's record has the new version, template and certificate date", () => {
     const [machine] = end(running, { kind: 'done' }).machines;
     const [made] = madeFrom(running.desired, onHosts({ lone: true }).machines);
     expect(machine).toEqual({ ...made, upgradedAt: later });
@@ -266,19 +266,19 @@ describe('the record of a Machine that is upgraded in place', () => {
     ['reports a long drain', { kind: 'waiting' }, beforeKubeadm, 1],
     ['is blocked in kubeadm', blocked, inKubeadm, 1],
     ['is terminated', blocked, [], 1],
-  ])('keeps its version if the step %s', (_what, outcome, phases, marks) => {
+  ])('a Machine keeps its version if its in-place upgrade step %s', (_what, outcome, phases, marks) => {
     const state = end(running, outcome, phases);
     expect(state.machines[0]?.version).toBe(from);
     expect(marked(state)).toHaveLength(marks);
   });
 
-  test('stays marked as half upgraded if a retry stops before kubeadm', () => {
+  test('a Machine stays marked as half upgraded if a retry of its in-place upgrade stops before kubeadm', () => {
     const retried = pass(accepted(resume(end(running, blocked, inKubeadm), { how: 'retry', actor }, later)));
     expect(runningSteps(retried).map(({ kind }) => kind)).toEqual(['UpgradeMachine']);
     expect(marked(end(retried, blocked, beforeKubeadm))).toHaveLength(1);
   });
 
-  test('makes the planner start an UncordonNode step if the upgrade step could not uncordon the Node itself', () => {
+  test('the planner starts an UncordonNode step if an in-place upgrade could not uncordon the Node itself', () => {
     expect(planSteps(end(running, blocked, [...beforeKubeadm, { name: 'uncordon', startedAt: later, failed: true }])).start).toMatchObject([
       { kind: 'UncordonNode' },
     ]);
@@ -299,7 +299,7 @@ describe('aborting or superseding an upgrade in place', () => {
       'accept',
     ],
     ['refused if kubeadm upgrade has failed on the last of three control planes', { controlPlanes: 3 }, 3, inKubeadm, 'refuse'],
-  ])('an abort is %s', (_what, shape, count, phases, action) => {
+  ])('the abort of an in-place upgrade is %s', (_what, shape, count, phases, action) => {
     const before = onHosts(shape);
     const state = end(untilUpgrade(upgraded(before), count), blocked, phases);
     const decision = resume(state, { how: 'abort', actor }, later);
@@ -308,7 +308,7 @@ describe('aborting or superseding an upgrade in place', () => {
     expect(applying(state, before.desired).reasons.join().includes('point of no return')).toBe(action === 'refuse');
   });
 
-  test('an abort replaces the control planes on which kubeadm has run, and no others', () => {
+  test('aborting an in-place upgrade replaces the control planes on which kubeadm has run, and no others', () => {
     const state = end(untilUpgrade(upgraded(onHosts({ controlPlanes: 3 })), 2), blocked, inKubeadm);
     const steps = planOf(accepted(resume(state, { how: 'abort', actor }, later))).filter(({ from: before }) => before !== undefined);
     expect(steps.map(({ kind, machine }) => `${kind} ${machine?.slice(-5)}`).toSorted()).toEqual([
@@ -317,7 +317,7 @@ describe('aborting or superseding an upgrade in place', () => {
     ]);
   });
 
-  test('stops a running upgrade that a newer manifest does not want', () => {
+  test('a running in-place upgrade is stopped if a newer manifest does not want it', () => {
     const state = untilUpgrade(upgraded(onHosts({ controlPlanes: 3 })));
     expect(stepsToStop(state)).toEqual([]);
     expect(stepsToStop(upgraded(state, withFlag(state)))).toMatchObject([{ kind: 'UpgradeMachine' }]);
@@ -334,12 +334,12 @@ describe('during an upgrade in place of a control plane, remediation', () => {
     ['is not held back for a worker', running, 3, false, 'is not held'],
     ['is held back for a Machine whose upgrade has stopped halfway', halfway, 0, false, 'has stopped halfway'],
     ['is allowed for a Machine whose upgrade has stopped halfway if a user requests it', halfway, 0, true, 'is not held'],
-  ])('%s', (_what, state, index, asked, reason) => {
+  ])("during a control plane's in-place upgrade, remediation %s", (_what, state, index, asked, reason) => {
     const holds = state.machines.map((machine) => findHold(state, { machine, signal: 'NodeNotReady', rung: 'restart', asked }, later));
     expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
   });
 
-  test('that a user requests is refused for the Machine that is being upgraded', () => {
+  test("a user's remediation request is refused for a Machine that is being upgraded in place", () => {
     expect(remediate(running, { machine: marked(running)[0]?.name ?? '', actor }, later)).toMatchObject({ action: 'refuse' });
   });
 });

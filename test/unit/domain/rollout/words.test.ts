@@ -35,14 +35,14 @@ describe('a pause of one control plane or MachineDeployment', () => {
     });
   });
 
-  test('is forgotten when that control plane or MachineDeployment is removed', () => {
+  test('a rollout pause is forgotten when its control plane or MachineDeployment is removed', () => {
     expect(rollTo(pause(whole, true), { ...whole.desired, machineDeployments: [] }).rollouts?.paused).toEqual([]);
     expect(rollTo(pause(whole, true), withVersion(whole.desired, 'v1.34.4')).rollouts?.paused).toHaveLength(1);
   });
 });
 
 describe('journal entries of rollout commands', () => {
-  test("each pause and resume is one journal entry, which the cluster's state drops once the journal has stored it", () => {
+  test("each rollout pause and resume is one journal entry, which the cluster's state drops once the journal has stored it", () => {
     const said = pause(pause(pause(whole, true), false, 'Monday'), true);
     const words = journalOf(said).filter(({ id }) => id.includes('/word-'));
     expect(words.map(({ id, action, reason }) => [id, action, reason])).toEqual([
@@ -69,7 +69,7 @@ describe('approving a rollout that waits at an approval gate', () => {
   const rolling = rollTo(gated, withVersion(gated.desired, 'v1.34.4'));
   const waiting = recordHoldUps(rolling, planSteps(rolling, healthyFacts(rolling.machines)), now);
 
-  test('refuses an approval if the manifest has no such gate or no rollout waits there', () => {
+  test('a rollout approval is refused if the manifest has no such gate or no rollout waits there', () => {
     expect(approve(whole, request, now)).toMatchObject({
       action: 'refuse',
       refusal: 'Conflict',
@@ -107,7 +107,7 @@ describe('approving a rollout that waits at an approval gate', () => {
     expect(gateReasons(rollTo(back, waiting.desired), 'control-plane')).toHaveLength(1);
   });
 
-  test('an approval still counts if only replicas change', () => {
+  test("a rollout's approval still counts if only replicas change", () => {
     const approved = accepted(approve(waiting, request, now + 90_000));
     const grown = withPools({ replicas: 4 })(waiting.desired);
     expect(gateReasons(rollTo(approved, grown), 'control-plane')).toEqual([]);

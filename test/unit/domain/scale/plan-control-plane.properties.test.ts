@@ -6,7 +6,7 @@ import { hasMajority, isUp, votersOf, type World } from './support/world.ts';
 import { howMany } from '../../../how-many.ts';
 import { findCounterexample, testRules } from '../support/properties.ts';
 
-/** Properties that hold after each action of Slipway, whatever fails and however often the wanted size changes. */
+/** Property tests of scaling a control plane. They must hold after each action, whatever fails and however often the replicas change. */
 
 const runs = { numRuns: howMany(100) };
 

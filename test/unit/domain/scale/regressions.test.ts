@@ -8,7 +8,7 @@ import { now } from '../support/clusters.ts';
 import { hasJoined } from '../../../../domain/state/machine.ts';
 import { defined } from '../../../../api/defined.ts';
 
-/** Known bugs of other projects, and how Slipway decides in the same situation. Each test is one moment of such a bug. */
+/** Each test recreates one moment of a known bug in another project, such as Cluster API, and checks Slipway's decision there. */
 
 const next = (observed: ControlPlaneView, replicas: number) => planControlPlane(observed, { replicas, failureDomains: [] }).next;
 const free = (observed: ControlPlaneView, replicas: number) => planControlPlane(observed, { replicas, failureDomains: [] }).free;
@@ -39,24 +39,24 @@ test('while etcd has an alarm, the reason for waiting says how to clear it', () 
 describe('a join that failed leaves its learner behind (CAPI#13221, #13667)', () => {
   const [ready, halfway] = [controlPlane('cp-3', 'Provisioned'), controlPlane('cp-4', 'Bootstrapping')];
 
-  test("if the learner's Machine is gone, the learner is removed before another Machine joins", () => {
+  test('if a failed join has left an etcd learner whose Machine is gone, the learner is removed before another Machine joins', () => {
     expect(next(led([cp1, ready], unstarted('cp-2')), 3)).toMatchObject({ action: 'removeMember', memberId: 'id-cp-2' });
   });
 
-  test("if the learner's Machine still exists, its join continues before any other", () => {
+  test('if the Machine of a leftover etcd learner still exists, its join continues before any other', () => {
     expect(next(led([cp1, ready, halfway], unstarted('cp-4')), 3)).toMatchObject(joins('cp-4'));
   });
 
-  test("if the learner's Machine is to be removed, the learner is removed first", () => {
+  test('if the Machine of a leftover etcd learner is to be removed, the learner is removed first', () => {
     expect(next(led([cp1, { ...halfway, deletion }], unstarted('cp-4')), 1)).toMatchObject(removes('cp-4', 'removeMember'));
   });
 
-  test('if a voter has died meanwhile, the learner is removed before that voter', () => {
+  test('if etcd has a leftover learner and a dead voter, the learner is removed first', () => {
     const observed = led([cp1, cp2, { ...cp3, gone: true }, halfway], dead('cp-3'), unstarted('cp-4'));
     expect(next(observed, 3)).toMatchObject({ action: 'removeMember', memberId: 'id-cp-4' });
   });
 
-  test('removes an outdated control plane that stopped half-way through its join before it creates another', () => {
+  test('the planner removes an outdated control plane that stopped half-way through its join before it creates another', () => {
     expect(next(led([cp1, cp2, { ...halfway, outdated: true }], member('cp-4')), 3)).toMatchObject(removes('cp-4'));
   });
 });
@@ -83,7 +83,7 @@ describe('a broken control plane that is to be replaced and is still an etcd vot
       joins('cp-4'),
     ],
     ['stays as one of two voters, even if no replacement can join yet', [second, cp3], waits],
-  ])('%s', (_moment, machines, decision) => {
+  ])('a broken control plane that still votes in etcd %s', (_moment, machines, decision) => {
     const members = machines.filter(hasJoined).map(({ name }) => member(name, { leader: name === 'cp-3' }));
     expect(next(view(machines, { members }), 3)).toMatchObject(decision);
   });
@@ -92,20 +92,20 @@ describe('a broken control plane that is to be replaced and is still an etcd vot
 describe('the removal of a control plane that stopped half-way (CAPI#4365)', () => {
   const machines = [cp1, cp2, controlPlane('cp-3', 'Deleting')];
 
-  test('continues by removing the etcd member if that still exists, else by deleting the Machine', () => {
+  test('an interrupted control-plane removal continues by removing the etcd member if it still exists, else the Machine', () => {
     expect(next(led(machines, member('cp-3')), 1)).toMatchObject(removes('cp-3', 'removeMember'));
     expect(next(led(machines), 1)).toMatchObject(removes('cp-3', 'deleteMachine'));
   });
 
-  test("moves the leadership again if the Machine's member has become leader again", () => {
+  test("an interrupted control-plane removal moves etcd's leadership again if its member has become leader again", () => {
     expect(next(led([controlPlane('cp-1', 'Deleting'), cp2, cp3], leading), 1)).toMatchObject(removes('cp-1', 'moveLeader'));
   });
 
-  test('waits if another etcd member has died since', () => {
+  test('an interrupted control-plane removal waits if another etcd member has died meanwhile', () => {
     expect(next(led(machines, dead('cp-2'), member('cp-3')), 3)).toMatchObject(waits);
   });
 
-  test('is finished before another Machine joins if the scale is reverted (3 → 1 → 3)', () => {
+  test('an interrupted control-plane removal is finished before another Machine joins if the scale is reverted (3 → 1 → 3)', () => {
     expect(next(led([...machines, controlPlane('cp-4', 'Provisioned')]), 3)).toMatchObject(removes('cp-3'));
   });
 });
@@ -124,7 +124,7 @@ describe("an etcd member whose name differs from its Machine's (CAPI#4239)", () 
     expect(next(view([cp1, cp2, controlPlane('cp-3', 'Deleting')], { members }), 1)).toMatchObject(removes('cp-3', 'removeMember'));
   });
 
-  test('removes no voter if neither names nor addresses of members match the Machines (kind#1689, kind#2045)', () => {
+  test('no etcd voter is removed if neither names nor addresses of members match the Machines (kind#1689, kind#2045)', () => {
     const strangers = [1, 2, 3].map((index) =>
       member(`cp-${index}`, { name: `old-${index}`, peerUrls: [`https://172.18.0.${index}:2380`] }),
     );
@@ -138,33 +138,33 @@ describe("an etcd member whose name differs from its Machine's (CAPI#4239)", () 
 describe('scaling a control plane up, and back down seconds later (CAPI#11772)', () => {
   const newer = controlPlane('cp-2', 'Bootstrapping', { outdated: true });
 
-  test('waits until the running join of the new control plane has ended', () => {
+  test('reverting a scale-up waits until the running join of the new control plane has ended', () => {
     expect(next({ ...led([cp1, newer]), inFlight: joining('cp-2') }, 1)).toMatchObject({
       ...waits,
       checks: [{ type: 'NoChangeInFlight' }],
     });
   });
 
-  test("removes the new control plane's learner or voting member before its Machine", () => {
+  test("reverting a scale-up removes the new control plane's learner or voting member before its Machine", () => {
     expect(next(led([cp1, newer], unstarted('cp-2')), 1)).toMatchObject(removes('cp-2', 'removeMember'));
     expect(next(led([cp1, newer], member('cp-2')), 1)).toMatchObject(removes('cp-2', 'removeMember'));
   });
 
-  test('first moves the leadership if the new control plane leads etcd', () => {
+  test('reverting a scale-up first moves the leadership if the new control plane leads etcd', () => {
     expect(next(led([cp1, newer], member('cp-1'), member('cp-2', { leader: true })), 1)).toMatchObject(removes('cp-2', 'moveLeader'));
   });
 
-  test('waits if the new control plane votes and has died, because etcd has no majority', () => {
+  test('reverting a scale-up waits if the new control plane votes and has died, because etcd has no majority', () => {
     const observed = led([cp1, newer], dead('cp-1'), dead('cp-2'));
     expect(next(observed, 1)).toMatchObject({ ...waits, checks: [{ type: 'EtcdHasQuorum', status: 'False' }] });
   });
 
-  test('1 → 3 → 1: the scale is not done before the unused new Machines are gone', () => {
+  test('scaling a control plane 1 → 3 → 1 is not done before the unused new Machines are gone', () => {
     const observed = led([cp1, controlPlane('cp-2', 'Provisioned')]);
     expect(next(observed, 1)).toMatchObject({ action: 'wait', reasons: ['cp-2 must be removed first'] });
   });
 
-  test('1 → 3: prepares all new control planes at once, also during a join, and the first prepared one joins next', () => {
+  test('scaling 1 → 3 prepares all new control planes at once, also during a join, and the first prepared one joins next', () => {
     const newcomers = [
       controlPlane('cp-2', 'Provisioned'),
       controlPlane('cp-3', 'Provisioned', { prepared: true }),
@@ -182,7 +182,7 @@ describe('scaling a control plane up, and back down seconds later (CAPI#11772)',
     expect(next(unprepared, 3)).toMatchObject({ action: 'wait', reasons: ['cp-2 is prepared first'] });
   });
 
-  test('prepares no control plane while the API server does not answer, or after the scale was reverted', () => {
+  test('a scale-up prepares no control plane while the API server does not answer, or after the scale was reverted', () => {
     const both = [cp1, controlPlane('cp-2', 'Provisioned')];
     expect(actions(led(both), 3)).toContain('prepare');
     expect(actions(view(both, { members: [dead('cp-1')] }), 3)).not.toContain('prepare');
@@ -190,7 +190,7 @@ describe('scaling a control plane up, and back down seconds later (CAPI#11772)',
     expect(actions(led(both), 1)).toEqual(['discard']);
   });
 
-  test('1 → 3 → 1: at once removes a Machine on which kubeadm has not run, even while another one joins', () => {
+  test('scaling a control plane 1 → 3 → 1 at once removes a Machine on which kubeadm has not run, even while another one joins', () => {
     const observed = view([cp1, controlPlane('cp-2', 'Bootstrapping'), controlPlane('cp-3', 'Provisioned')], {
       members: [leading],
       inFlight: joining('cp-2'),
@@ -200,7 +200,7 @@ describe('scaling a control plane up, and back down seconds later (CAPI#11772)',
 });
 
 describe("concurrent changes of etcd's membership (CAPI#8250)", () => {
-  test.each([1, 3, 5])("no change begins while a member is being removed, with the control plane's replicas set to %i", (replicas) => {
+  test.each([1, 3, 5])("no change of etcd's membership begins during a member's removal, with %i replicas wanted", (replicas) => {
     const observed = view([...running(3), controlPlane('cp-4', 'Provisioned')], { inFlight: [{ machine: 'cp-3', change: 'remove' }] });
     expect(next(observed, replicas)).toMatchObject({
       action: 'wait',
@@ -213,33 +213,33 @@ describe('replacing a control plane whose etcd member votes (k0smotron#1481)', (
   const old = controlPlane('cp-1', 'Running', { deletion });
   const conditions = components({ APIServerPodHealthy: 'False' });
 
-  test('the old voter stays while its replacement does not exist yet', () => {
+  test('an etcd voter that is to be replaced stays while its replacement does not exist yet', () => {
     expect(next(led([old]), 1)).toMatchObject(waits);
   });
 
-  test('the unfinished join of the replacement continues, whether its member is a learner or votes', () => {
+  test('the unfinished join of a replacement control plane continues, whether its etcd member is a learner or votes', () => {
     const machines = [old, controlPlane('cp-2', 'Bootstrapping')];
     expect(next(led(machines, learner('cp-2')), 1)).toMatchObject(joins('cp-2'));
     expect(next(led(machines, member('cp-2')), 1)).toMatchObject(joins('cp-2'));
   });
 
-  test('the old voter stays while the API server of its replacement is starting', () => {
+  test('an etcd voter that is being replaced stays while the API server of its replacement is starting', () => {
     expect(next(led([old, controlPlane('cp-2', 'Joined', { conditions })]), 1)).toMatchObject(waits);
   });
 
-  test("the old voter stays while another control plane's API server is unhealthy", () => {
+  test("an etcd voter that is being replaced stays while another control plane's API server is unhealthy", () => {
     const observed = led([old, cp2, cp3, controlPlane('cp-4', 'Running', { conditions })]);
     expect(next(observed, 3)).toMatchObject({ ...waits, reasons: ['APIServerPodHealthy: cp-4: APIServerPodHealthy is False'] });
   });
 
-  test("the old voter hands etcd's leadership to its healthy replacement, and is removed afterwards", () => {
+  test('an etcd voter that is being replaced hands the leadership to its healthy replacement, and is removed afterwards', () => {
     expect(next(led([old, cp2]), 1)).toMatchObject(removes('cp-1', 'moveLeader'));
     expect(next(led([old, cp2], member('cp-1'), member('cp-2', { leader: true })), 1)).toMatchObject(removes('cp-1', 'removeMember'));
   });
 });
 
 describe('joins that kubeadm left unfinished', () => {
-  test('a member promoted before it started (kubeadm#3287) counts as unhealthy, and its join continues', () => {
+  test('an etcd member promoted before it started (kubeadm#3287) counts as unhealthy, and its join continues', () => {
     const early = member('cp-4', { name: '', healthy: false });
     const observed = led([...running(3), controlPlane('cp-4', 'Bootstrapping'), controlPlane('cp-5', 'Provisioned')], early);
     expect(next(observed, 5)).toMatchObject(joins('cp-4'));
@@ -294,7 +294,7 @@ describe('faults of etcd and of machines', () => {
     expect(next(observed, replicas)).toMatchObject(decision);
   });
 
-  test("removes no healthy voter while etcd's leader is unknown", () => {
+  test("the planner removes no healthy voter while etcd's leader is unknown", () => {
     const observed = view(running(3));
     expect(planRemoval(observed, cp1)).toMatchObject({ stage: 'wait', reasons: ["EtcdLeaderKnown: etcd's leader is unknown"] });
   });

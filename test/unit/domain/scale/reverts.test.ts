@@ -3,7 +3,7 @@ import { isFull } from '../../../how-many.ts';
 import { isDone, ticks, untilDone, worldOf } from './support/happenings.ts';
 import { hasMajority, votersOf, type World } from './support/world.ts';
 
-/** Changes the replicas a second time at each moment of scaling a control plane, while its running step continues or is given up. */
+/** Interrupts the scaling of a control plane with a second scale, at every possible moment. The running step continues or is given up. */
 describe.each([
   [1, 3, 1],
   [3, 1, 3],
@@ -17,7 +17,7 @@ describe.each([
   test.each([
     ['the running step continues', false],
     ['the running step is stopped', true],
-  ])("keeps etcd's majority and reaches the final size, whenever the second scale comes, if %s", (_name, isGivenUp) => {
+  ])("two overlapping control-plane scales keep etcd's majority and reach the final size if %s", (_name, isGivenUp) => {
     for (const moment of moments) {
       const majorities: boolean[] = [];
       const watch = ({ after }: { readonly after: World }) => majorities.push(hasMajority(after));

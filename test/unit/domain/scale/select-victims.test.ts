@@ -82,7 +82,7 @@ describe('the control-plane Machine that a scale-down removes first', () => {
       view(trio({ 'cp-2': marked }), { etcd: { known: false, reason: '', at: now } }),
       ['cp-2', 'it is marked to be removed first'],
     ],
-  ])('%s', (_name, observed, [name, reason, age = 'the oldest']) => {
+  ])('the control plane to remove first %s', (_name, observed, [name, reason, age = 'the oldest']) => {
     expect(choose(observed)).toEqual([name, reason, age]);
   });
 
@@ -106,18 +106,18 @@ describe('the control-plane Machine that a scale-down removes first', () => {
       'cp-3',
       'is in failure domain z, which the cluster does not have; the oldest there',
     ],
-  ])('is %s', (_name, machines, name, reason) => {
+  ])('the control plane to remove first is %s', (_name, machines, name, reason) => {
     expect(choose(view(machines), domains)).toEqual([name, 'no other rule prefers a Machine', reason]);
   });
 
-  test('is undefined if there are no Machines', () => expect(choose(view([]))).toEqual([]));
+  test('no control plane is chosen for removal if there are no Machines', () => expect(choose(view([]))).toEqual([]));
 
-  test('is the first by name among those of the same age', () => {
+  test('among control planes of the same age, a scale-down removes the first by name', () => {
     const twins = [controlPlane('cp-2', 'Running', { createdAt: now }), controlPlane('cp-1', 'Running', { createdAt: now })];
     expect(choose(view(twins))[0]).toBe('cp-1');
   });
 
-  test('is chosen anew for each removal, so that the rest stay spread over the failure domains', () => {
+  test('the control plane to remove is chosen anew each time, so that the rest stay spread over the failure domains', () => {
     const observed = view(placed('a', 'b', 'c', 'a', 'b'));
     const victims = selectControlPlaneVictims(observed, { candidates: observed.machines, failureDomains: domains, count: 4 });
     expect(victims.map(({ machine: victim }) => victim.failureDomain)).toEqual(['a', 'b', 'a', 'b']);
@@ -134,11 +134,11 @@ describe('the failure domain for the next Machine', () => {
     ],
     ['does not count outdated Machines, and on a tie prefers an empty domain', placed('a').map((each) => ({ ...each, ...outdated })), 'b'],
     ['returns the first domain if all are equal', [], 'a'],
-  ])('%s', (_name, machines, expected) => {
+  ])("the choice of a Machine's failure domain %s", (_name, machines, expected) => {
     expect(nextFailureDomain(domains, machines)).toBe(expected);
   });
 
-  test('returns no failure domain if the cluster has none', () => {
+  test('a new Machine gets no failure domain if the cluster has none', () => {
     expect(nextFailureDomain([], running(3))).toBeUndefined();
   });
 });
@@ -163,14 +163,14 @@ describe('which workers a scale-down removes', () => {
     ['Oldest', ['w-1', 'w-2', 'w-3']],
     ['Newest', ['w-3', 'w-2', 'w-1']],
     ['Random', ['w-3', 'w-1', 'w-2']],
-  ])('removes workers in the order of deletePolicy %s', (deletePolicy, names) => {
+  ])('a scale-down removes workers in the order of deletePolicy %s', (deletePolicy, names) => {
     const victims = selectWorkerVictims(three, { count: 3, deletePolicy });
     expect(victims.map((victim) => victim.machine.name)).toEqual(names);
     expect(victims[0]?.reasons).toEqual([`deletion.order ${deletePolicy}`]);
   });
 
   test.each<DeletePolicy>(['Oldest', 'Newest', 'Random'])(
-    'removes unhealthy workers and those with the delete-machine annotation first, before deletePolicy %s applies',
+    'a scale-down removes unhealthy workers and those annotated delete-machine before deletePolicy %s applies',
     (deletePolicy) => {
       const machines = [
         worker('w-1'),
@@ -209,7 +209,7 @@ describe('which workers a scale-down removes', () => {
     expect(selectWorkerVictims(three, { count, deletePolicy: 'Oldest' })).toHaveLength(length);
   });
 
-  test('the order of the list does not change which workers are removed', () => {
+  test('the order in which workers are listed does not change which ones a scale-down removes', () => {
     const machines = Array.from({ length: 8 }, (_, index) => worker(`w-${index + 1}`, index % 3 === 0 ? { createdAt: now } : {}));
     const policies = fc.constantFrom<DeletePolicy>('Oldest', 'Newest', 'Random');
     const check = fc.property(

@@ -8,7 +8,7 @@ describe('validating the identity for a client certificate', () => {
     ['Zoë van Dyck', ['kubeadm:cluster-admins']],
     ['x'.repeat(64), Array.from({ length: 20 }, (_, index) => `group-${index}`)],
     ['systematic', ['system']],
-  ])('accepts the user %j with the groups %j', (user, groups) => {
+  ])('a client certificate may have the user %j with the groups %j', (user, groups) => {
     expect(findIdentityProblem({ user, groups })).toBeUndefined();
   });
 
@@ -24,7 +24,7 @@ describe('validating the identity for a client certificate', () => {
     ['system:serviceaccount:kube-system:default', [], 'reserved by Kubernetes'],
     ['ada', ['viewers', 'system:masters'], '"system:masters" is a group reserved by Kubernetes'],
     ['ada', Array.from({ length: 21 }, (_, index) => `group-${index}`), 'too many'],
-  ])('refuses the user %j with the groups %j, and the message contains %j', (user, groups, problem) => {
+  ])('a client certificate for the user %j with the groups %j is refused with %j', (user, groups, problem) => {
     expect(findIdentityProblem({ user, groups })).toContain(problem);
   });
 });

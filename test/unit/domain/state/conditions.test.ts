@@ -31,11 +31,11 @@ describe('summarizing conditions', () => {
     ['False if one condition is False, even if another is Unknown', [yes, no, unsure], 'False'],
     ['Unknown if one condition is Unknown and none is False', [yes, unsure], 'Unknown'],
     ['True if there are no conditions', [], 'True'],
-  ] satisfies readonly (readonly [string, readonly Condition[], Condition['status']])[])('the summary is %s', (_, parts, status) => {
+  ] satisfies readonly (readonly [string, readonly Condition[], Condition['status']])[])('conditions sum up to %s', (_, parts, status) => {
     expect(summarize('Ready', parts).status).toBe(status);
   });
 
-  it('names the conditions that are not True, each message once, and takes the newest time', () => {
+  it('a summary condition names the conditions that are not True, each message once, and takes the newest time', () => {
     const other = condition('D', 'False', { reason: 'Worse', message: 'it broke', since: 5 });
     expect(summarize('Ready', [yes, no, other, unsure])).toEqual({
       type: 'Ready',
@@ -46,7 +46,7 @@ describe('summarizing conditions', () => {
     });
   });
 
-  it('takes over the reason if only one condition is not True', () => {
+  it('a summary condition takes over the reason if only one of its conditions is not True', () => {
     expect(summarize('Ready', [yes, no])).toMatchObject({ reason: 'Bad', message: 'B: it broke', since: 3 });
   });
 });
@@ -65,7 +65,7 @@ describe('the conditions of a Machine', () => {
     });
   });
 
-  it('conditions are Unknown, not False, if nothing could be observed', () => {
+  it("a Machine's conditions are Unknown, not False, if nothing could be observed", () => {
     expect(statuses(running, unknownObservation('no answer', at(1)))).toEqual({
       Ready: 'Unknown ReadyUnknown',
       InfrastructureReady: 'Unknown NotObserved',
@@ -82,7 +82,7 @@ describe('the conditions of a Machine', () => {
     },
   );
 
-  it('the matching condition is False if the machine is gone or stopped, has no Node, or has no working load balancer backend', () => {
+  it("a Machine's condition is False if it is gone or stopped, has no Node, or has no working load balancer backend", () => {
     const { name } = running;
     expect(statuses(running, { ...good, machines: seen([]) })['InfrastructureReady']).toBe('False Absent');
     expect(statuses(running, { ...good, machines: seen([{ name, state: 'stopped' }]) })['InfrastructureReady']).toBe('False Stopped');
@@ -126,7 +126,7 @@ describe('the conditions of a cluster', () => {
     });
   });
 
-  it('Available is Unknown without an observation', () => {
+  it("a cluster's Available condition is Unknown without an observation", () => {
     expect(available(clusterConditions(runningState()))).toBe('Available Unknown');
   });
 

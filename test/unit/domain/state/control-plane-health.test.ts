@@ -34,45 +34,45 @@ describe('judging the health of a control plane', () => {
     ['no running Machine is reported as lost', running(), []],
     ['a stopped Machine is reported as lost', running(b), stopped(b)],
     ['a Machine that is gone is reported as lost', seen(running().value.slice(1)), [{ name: a, state: 'absent' }]],
-  ])('while the API server answers, the quorum counts as intact, and %s', (_, infrastructure, lost) => {
+  ])("while the API server answers, etcd's quorum counts as intact, and %s", (_, infrastructure, lost) => {
     const report = judge({ infrastructure, apiServer: seen(true) });
     expect([report.lost, report.quorumLost]).toEqual([lost, undefined]);
   });
 
-  test("while the API does not answer, etcd's own report decides about the quorum", () => {
+  test("while the API server does not answer, etcd's own report decides whether it has a quorum", () => {
     expect(judge({ etcd: { members: members(b, c), refused: [] } }).quorumLost).toContain('majority');
     expect(judge({ etcd: { members: members(c), refused: [b] } }).quorumLost).toBeUndefined();
   });
 
-  test('the quorum is lost if two of three are stopped and the third has no majority', () => {
+  test("etcd's quorum is lost if two of three control planes are stopped and the third has no majority", () => {
     const report = judge({ infrastructure: running(a, b), apiServer: unknown, etcd: { refused: [c] } });
     expect(report).toMatchObject({ lost: stopped(a, b), quorumLost: expect.stringContaining('2 of 3 Machines do not run') });
   });
 
-  test('the quorum is lost if all Machines run, but no etcd member answers', () => {
+  test("etcd's quorum is lost if all Machines run, but no etcd member answers", () => {
     const report = judge({ etcd: { refused: [a, b, c] } });
     expect(report).toMatchObject({ lost: [], quorumLost: expect.stringContaining('3 of 3 members do not answer') });
   });
 
-  test('if Machines could not be observed, no new loss of the quorum is reported, and earlier losses are kept', () => {
+  test("if Machines could not be observed, no new loss of etcd's quorum is reported, and earlier losses are kept", () => {
     expect(judge({ apiServer: unknown, etcd: { refused: [a] } }).quorumLost).toBeUndefined();
     const before: HealthReport = { uid, lost: [{ name: a, state: 'absent' }], quorumLost: 'before' };
     expect(judge({ infrastructure: unknown, apiServer: unknown, etcd: { refused: [] } }, before)).toMatchObject(before);
   });
 
-  test.each(['absent', 'stopped'] as const)('reports a worker whose machine is %s as lost', (state) => {
+  test.each(['absent', 'stopped'] as const)('the health check reports a worker whose machine is %s as lost', (state) => {
     const worker = sampleMachine('demo-md-0-x', 'Running');
     const facts = { infrastructure: seen([...running().value, { name: worker.name, state }]), apiServer: seen(true) };
     expect(judgeControlPlane(clusterOf([...machines, worker]), facts, well).lost).toEqual([{ name: worker.name, state }]);
   });
 
-  test('does not report Machines that are being created or deleted as lost', () => {
+  test('the health check does not report Machines that are being created or deleted as lost', () => {
     const others = [sampleMachine('demo-control-plane-new', 'Provisioned'), sampleMachine('demo-control-plane-old', 'Deleting')];
     const facts = { infrastructure: running(), apiServer: seen(true) };
     expect(judgeControlPlane(clusterOf([...machines, ...others]), facts, well)).toEqual(well);
   });
 
-  test('two health reports are the same if only their messages differ', () => {
+  test('two health reports count as equal if only their messages differ', () => {
     expect(isSameHealth({ uid, lost: [], quorumLost: 'one' }, { uid, lost: [], quorumLost: 'another' })).toBe(true);
     expect(isSameHealth(well, { ...well, lost: [{ name: 'x', state: 'absent' }] })).toBe(false);
   });
@@ -110,14 +110,14 @@ describe('health reports stored by a cluster', () => {
     ]);
   });
 
-  test('the cluster forgets a fault when a report no longer has it', () => {
+  test('the cluster forgets a fault when a health report no longer has it', () => {
     const told = recordHealth(state, lost, 1_000);
     expect(recordHealth(told, report({}), 2_000).health).toBeUndefined();
     expect(forgetQuorumLost(told).health).toEqual({ lost: told.health?.lost });
     expect(currentNotices(recordHealth(told, report({}), 2_000), 0)).toEqual([]);
   });
 
-  test('shows no notice for a Machine that is being replaced, and ignores reports of another cluster', () => {
+  test('a cluster shows no notice for a Machine that is being replaced, and ignores health reports of another cluster', () => {
     const told = recordHealth(state, report({ lost: lost.lost }), 1_000);
     expect(currentNotices(withMachine(told, a, { phase: 'Deleting' }), 0)).toEqual([]);
     expect(recordHealth(state, { ...lost, uid: 'another' }, 1_000)).toBe(state);
@@ -156,17 +156,17 @@ describe('a health report of drift that arrives after a repair has ended', () =>
   const driftAfter = (report: Partial<HealthReport>, of: ClusterState = repaired) =>
     recordHealth(of, { ...well, drift, ...report }, 2000).health?.drift;
 
-  test('is ignored if the drift was observed before the repair ended', () => {
+  test('a drift report is ignored if the drift was observed before its repair ended', () => {
     expect(repaired.operations).not.toEqual([]);
     expect(driftAfter({ lookedAt: 999 })).toBeUndefined();
   });
 
-  test('is recorded if the drift was observed after the repair, or at an unknown time', () => {
+  test('a drift report is recorded if the drift was observed after its repair, or at an unknown time', () => {
     expect(driftAfter({ lookedAt: 1001 })).toEqual(drift);
     expect(driftAfter({})).toEqual(drift);
   });
 
-  test('does not overwrite newer drift if it was observed before the repair ended', () => {
+  test('a drift report from before the end of a repair does not overwrite newer drift', () => {
     const later = [{ part: 'endpoint', reason: 'the load balancer does not forward to a' }] as const;
     const told = recordHealth(repaired, { ...well, drift: later, lookedAt: 1500 }, 1600);
     expect(driftAfter({ lookedAt: 999 }, told)).toEqual(later);

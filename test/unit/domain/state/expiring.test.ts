@@ -32,11 +32,11 @@ describe('warnings about expiring certificates', () => {
     ],
     ['does not warn of a new Machine whose certificates are issued for only 30 days', machine(30), { certificateDays: 30 }, false],
     ['warns of a certificate authority that has expired', authority(-1), {}, true],
-  ])('%s', ([, end, facts, isNews]) => {
+  ])('Slipway %s', ([, end, facts, isNews]) => {
     expect(findExpiring([end], { now, ...facts })).toEqual(isNews ? [end] : []);
   });
 
-  test('lists the certificate that expires first at the top', () => {
+  test('expiring certificates are listed with the earliest expiry first', () => {
     expect(findExpiring([authority(100), machine(5)], { now })).toEqual([machine(5), authority(100)]);
   });
 });
@@ -49,7 +49,7 @@ describe('a cluster whose certificates expire soon', () => {
   const report = judgeControlPlane(state, facts, before);
   const told = recordHealth(state, report, now);
 
-  test('gets the condition CertificatesCurrent=False and one notice, and its Available condition does not change', () => {
+  test("expiring certificates set a cluster's CertificatesCurrent to False and cause one notice, but do not change Available", () => {
     const message = 'the certificate authority "kubernetes" expires on 2027-04-01 UTC, and so do all certificates that it has signed';
     expect(clusterConditions(told).controlPlane.conditions).toContainEqual(
       expect.objectContaining({ type: 'CertificatesCurrent', status: 'False', message }),
@@ -62,7 +62,7 @@ describe('a cluster whose certificates expire soon', () => {
     expect(forgetQuorumLost(told)).toBe(told);
   });
 
-  test('keeps the warning while expiry dates cannot be read, and removes it after a renewal', () => {
+  test('a certificate warning stays while expiry dates cannot be read, and is removed after a renewal', () => {
     expect(isSameHealth(judgeControlPlane(state, { infrastructure: unseen, apiServer: unseen }, report), report)).toBe(true);
     const renewed = judgeControlPlane(state, { ...facts, expiring: [] }, report);
     expect(isSameHealth(renewed, report)).toBe(false);

@@ -21,20 +21,20 @@ describe("a cluster's state is persisted at once", () => {
     ['when the specification changes', { ...recorded, revision: recorded.revision + 1 }],
     ['when the cluster is paused', { ...recorded, paused: { actor: 'ada@laptop', at: now } }],
     ['when the last running step ends', end(end(recorded, 'w-1'), 'w-2')],
-  ])('%s', (_what, state) => {
+  ])("a cluster's state is persisted at once %s", (_what, state) => {
     expect(mustBeRecorded(state, recorded)).toBe(true);
   });
 
-  test("when a step ends while a Machine's removal, which may wait for a user, is still running", () => {
+  test("a cluster's state is persisted at once when a step ends during a Machine's removal, which may wait for a user", () => {
     const draining = { ...recorded, steps: [...recorded.steps, step('RemoveMachine', { machine: 'w-0' })] };
     expect(mustBeRecorded(end(draining, 'w-1'), draining)).toBe(true);
   });
 
-  test('when it has never been persisted before', () => {
+  test("a cluster's state is persisted at once if it has never been persisted before", () => {
     expect(mustBeRecorded(recorded, undefined)).toBe(true);
   });
 
-  test('but not when only one of several provisioning steps ends', () => {
+  test("a cluster's state is not persisted at once when only one of several provisioning steps ends", () => {
     expect(mustBeRecorded(end(recorded, 'w-1'), recorded)).toBe(false);
   });
 });

@@ -168,7 +168,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
 ];
 
 describe('the explanation of what a cluster waits for', () => {
-  test.each(cases)('for %s, it says what waits and why, and suggests only commands that work', async (_name, state, what, why, first) => {
+  test.each(cases)('for %s, the status says what waits and why, with commands that work', async (_name, state, what, why, first) => {
     const waits = findWaits({ state }, later);
     const wait = waits.find((each) => what.test(each.what));
     expect(wait?.why.join('\n')).toMatch(why);
@@ -189,26 +189,26 @@ describe('the explanation of what a cluster waits for', () => {
     ['a Machine that stays unhealthy after a mass failure', storm, /^the other Machines to recover by themselves$/, false],
     ['repairs that the manifest turns off', { ...silent('w-1'), desired: off }, /^a manifest that turns remediation on$/, true],
     ['a paused cluster', { ...silent('w-1'), paused }, /^$/, true],
-  ])('for a repair held back by %s, it says what has to happen first and whether a person is needed', (_name, state, waitsFor, person) => {
+  ])('for a repair held back by %s, the status says what must happen first and if a person is needed', (_name, state, waitsFor, person) => {
     const wait = findWaits({ state }, later).find(({ kind }) => kind === 'RepairHeld');
     expect(wait?.waitsFor ?? '').toMatch(waitsFor);
     expect(wait?.person ?? false).toBe(person);
   });
 
-  test('does not advise deleting a cluster without backups while its control planes run', () => {
+  test("a cluster's status does not advise deleting a cluster without backups while its control planes run", () => {
     const controlPlane = { ...whole.desired.controlPlane, infrastructure: { extraMounts: [], inMemory: {} } };
     const state = { ...whole, desired: { ...whole.desired, controlPlane }, health: { lost: [], quorumLost } };
     const backups = { type: 'BackupsHealthy', status: 'False', reason: 'NoBackup', message: '' } as const;
     expect(findWaits({ state, backups }, later)[0]?.next).toEqual([expect.stringMatching(/^slipway describe machine cp-1 /)]);
   });
 
-  test('lists no waits if the cluster is healthy or steps are running', () => {
+  test("a cluster's status lists no waits if the cluster is healthy or steps are running", () => {
     expect(findWaits({ state: whole }, later)).toEqual([]);
     expect(findWaits({ state: scaled(whole, poolOwner, 6) }, later)).toEqual([]);
     expect(findWaits({ state: { ...whole, steps: [step('RestartMachine', { machine: 'w-1' })] } }, later)).toEqual([]);
   });
 
-  test('says until when the cluster waits if only time has to pass', () => {
+  test("a cluster's status says until when the cluster waits if only time has to pass", () => {
     const returning = { machines: ['w-1'], since: now };
     expect(findWaits({ state: { ...whole, health: { lost: [], unseen: kubeletsReport, returning } } }, now)).toMatchObject([
       { kind: 'RepairHeld', until: now + 75_000 },
@@ -229,7 +229,7 @@ describe('commands that refusals and errors suggest', () => {
     ],
     ['a retry names none of two Blocked operations', twoBlocked, resume(twoBlocked, { how: 'retry', actor: 'ada' }, later)],
     ['a second recovery is asked for while one is Blocked', blockedRecovery, recover(blockedRecovery, { backup, actor: 'ada' }, later)],
-  ])('work when %s', async (_name, state, { reasons }) => {
+  ])('the commands that a refusal suggests work when %s', async (_name, state, { reasons }) => {
     const [command = ''] = /slipway resume operation \S+ --retry/.exec(reasons.join('\n')) ?? [];
     expect(await tryCommand(state, command, later)).toBe('resumed resume');
   });
@@ -248,7 +248,7 @@ describe('notifications about problems that block no operation', () => {
   test.each([
     ['an old backup', { ...whole, backupStale: { since: now, reasons: ['the newest is 3 days old'] } }, 'BackupStale', 'show'],
     ['certificates that expire', { ...whole, health: { lost: [], expiring } }, 'CertificatesExpire', 'started replace'],
-  ])('suggest a command that works: %s', async (_name, state, kind, result) => {
+  ])('a notification about a problem suggests a command that works: %s', async (_name, state, kind, result) => {
     const notice = currentNotices(state, later).find((each) => each.kind === kind);
     expect(await tryCommand(state, notice?.next?.[0] ?? '', later)).toBe(result);
   });
@@ -272,7 +272,7 @@ describe('notifications about long waits', () => {
     expect(nextNotice(held, now + 5 * minute)).toBeUndefined();
   });
 
-  test('a check that has failed for ten minutes causes a notice for a control plane, but not for a pool', () => {
+  test('a preflight check that has failed for ten minutes causes a notice for a control plane, but not for a pool', () => {
     const poolStarts = { subject: poolOwner.name, role: poolOwner.role, reasons: ['w-6 is Joined'], since: now };
     const rolling = { ...upgrading, holdUps: [memberSilent, poolStarts] };
     expect(currentNotices(rolling, later - 1)).toEqual([]);

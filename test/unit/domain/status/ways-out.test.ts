@@ -13,7 +13,7 @@ const stoppedAt = (phase: string): Evidence => ({
 });
 
 describe('suggested commands for a Blocked operation', () => {
-  test('suggest --skip only if the phase that failed can be skipped', () => {
+  test('Slipway suggests --skip for a Blocked operation only if the phase that failed can be skipped', () => {
     expect(nextForBlocked('demo', { verb: 'replace', evidence: stoppedAt('drain') })).toEqual([
       'slipway resume cluster demo --retry   (tries again from where it stopped)',
       'slipway resume cluster demo --skip   (continues without: drain)',
@@ -24,19 +24,19 @@ describe('suggested commands for a Blocked operation', () => {
     expect(nextForBlocked('demo', { verb: 'scale' }).join('\n')).not.toContain('--skip');
   });
 
-  test('say which removals an abort cancels and which ones it completes', () => {
+  test('the advice for a Blocked operation says which removals an abort cancels and which ones it completes', () => {
     const [back, tooFar] = [machine('w-1', 'Deleting'), machine('w-2', 'Deleting')];
     expect(nextForBlocked('demo', { verb: 'scale' }, { removals: { back: [back], running: [], tooFar: [tooFar] } }).at(-1)).toBe(
       'slipway resume cluster demo --abort   (restores the earlier specification; the removal of w-1 is taken back; the removal of w-2 can only be finished)',
     );
   });
 
-  test('do not suggest --abort if there is no earlier state to restore', () => {
+  test('Slipway does not suggest --abort for a Blocked operation if there is no earlier state to restore', () => {
     expect(nextForBlocked('demo', { verb: 'delete' })).toHaveLength(1);
     expect(nextForBlocked('demo', { verb: 'create' }).join('\n')).toContain('slipway delete cluster demo');
   });
 
-  test('say that a wait for a free host ends by itself, but that a step on a host needs a person', () => {
+  test('the advice for a Blocked operation says that a wait for a free host ends by itself, but a step on a host needs a person', () => {
     const evidence = {
       at: 'cluster/demo: allocating addresses and ports',
       error: 'NoHostError',

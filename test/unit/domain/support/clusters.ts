@@ -17,7 +17,7 @@ const small = parseManifest(
   generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 }),
 );
 
-/** A generated specification with these numbers of Machines. Even numbers are allowed, because a create passes through them. */
+/** Returns a cluster's specification with these numbers of Machines. Even control-plane counts are allowed: they occur during a create. */
 export function desired(controlPlanes = 1, workers = 1): DesiredCluster {
   if (!small.ok) throw new Error(JSON.stringify(small.problems));
   const { controlPlane, machineDeployments, ...rest } = small.cluster;
@@ -48,7 +48,7 @@ export function machine(name: string, phase: MachinePhase = 'Pending', facts: Pa
   };
 }
 
-/** Pending Machines cp-1 … and w-1 …, as many as the two numbers say. */
+/** Returns Pending control-plane Machines (cp-1, cp-2 …) and Pending workers (w-1, w-2 …). */
 export function pendingMachines(controlPlanes: number, workers: number): readonly Machine[] {
   return [...numbered('cp', controlPlanes), ...numbered('w', workers)];
 }
@@ -69,13 +69,12 @@ export function acceptedCluster(
   );
 }
 
-/** A cluster during its create, with network and keys, and with the given Machines. */
+/** Returns the state of a cluster that is being created: its network and keys exist, and it has the given Machines. */
 export function clusterWith(machines: readonly Machine[], facts: Partial<ClusterState> = {}): ClusterState {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane').length;
   return { ...acceptedCluster({ controlPlanes, workers: machines.length - controlPlanes }), infrastructureReady: true, machines, ...facts };
 }
 
-/** Machines with these names and phases. */
 export function machinesIn(phases: Readonly<Record<string, MachinePhase>>): readonly Machine[] {
   return Object.entries(phases).map(([name, phase]) => machine(name, phase));
 }
@@ -88,7 +87,7 @@ export function without(state: ClusterState, ...names: readonly string[]): Clust
   return { ...state, machines: state.machines.filter(({ name }) => !names.includes(name)) };
 }
 
-/** Changes all operations of a cluster. */
+/** Returns the cluster's state with the given fields set on every operation. */
 export function withOperations(state: ClusterState, facts: Partial<Operation>): ClusterState {
   return { ...state, operations: state.operations.map((operation) => ({ ...operation, ...facts })) };
 }
@@ -98,7 +97,7 @@ export function firstPool({ machineDeployments: [pool] }: DesiredCluster): Desir
   return pool;
 }
 
-/** Returns a generator of UIDs for `nameMissingMachines`, which reads their first ten digits. */
+/** Returns a generator of UIDs that differ in their first ten digits, the part from which Machine names are made. */
 export function countingUids(): () => string {
   let count = 0;
   return () => `${String((count += 1)).padStart(10, '0')}${'0'.repeat(22)}`;

@@ -19,7 +19,7 @@ export function startStep(state: ClusterState, kind: StepKind, machine: string, 
   return recordStarted(state, { kind, machine, reasons: [] }, at);
 }
 
-/** Lets all running steps report this outcome. `passed` lists their phases; a bare name stands for a phase that succeeded. */
+/** Ends all running steps with this outcome. `passed` lists the phases that they ran; a name alone means that the phase succeeded. */
 export function endSteps(
   state: ClusterState,
   outcome: StepOutcome,

@@ -30,7 +30,7 @@ describe('deciding on a change of the Kubernetes version', () => {
     ['v1.34.4', 'v2.0.0', 'any', 'refuse', []],
     ['v1.34.4', 'latest', 'any', 'refuse', []],
   ])(
-    'from %s to %s, if Slipway knows the releases %j, the decision is %j, with upgrades to %j',
+    'for Kubernetes %s to %s with the known releases %j, the decision is %j, with upgrades to %j',
     ([current, wanted, known, action, hops]) => {
       expect(decideVersionChange({ current, wanted, known })).toMatchObject({ action, hops });
     },
@@ -65,7 +65,7 @@ describe('deciding on a change of the Kubernetes version', () => {
       REAL,
       'v1.33.13 is older than v1.34.4: a control plane can be downgraded only with slipway rollout undo, to an earlier revision',
     ],
-  ])('from %s to %s, if Slipway knows the releases %j, the user is told: %s', ([current, wanted, known, reason]) => {
+  ])('for Kubernetes %s to %s with the known releases %j, the user is told: %s', ([current, wanted, known, reason]) => {
     expect(decideVersionChange({ current, wanted, known }).reasons).toEqual([reason]);
   });
 });
@@ -132,11 +132,11 @@ describe('validating the Kubernetes versions of a cluster', () => {
       machines(['v1.30.1'], ['v1.30.1']),
       'keep',
     ],
-  ])('accepts %s', ([, wanted, had, action]) => {
+  ])('the Kubernetes version check accepts %s', ([, wanted, had, action]) => {
     expect(decide(wanted, had).action).toBe(action);
   });
 
-  test('refuses a new cluster of an unknown version', () => {
+  test('refuses a new cluster of an unknown Kubernetes version', () => {
     const reasons = ['KubeadmControlPlane', 'MachineDeployment'].map((kind) =>
       says(new RegExp(`^${kind}.*does not know Kubernetes v1.40.0`)),
     );
@@ -151,7 +151,7 @@ describe('validating the Kubernetes versions of a cluster', () => {
     });
   });
 
-  test('refuses workers newer than the control plane', () => {
+  test('refuses workers with a newer Kubernetes version than the control plane', () => {
     const reason = `${DEPLOYMENT}: v1.34.4 must not be newer than the control plane, which is v1.33.13; use v1.33.13 or older, or raise the KubeadmControlPlane's spec.version`;
     expect(decide(cluster(old, next), machines([old]))).toMatchObject({ action: 'refuse', reasons: [reason] });
   });
@@ -166,7 +166,7 @@ describe('validating the Kubernetes versions of a cluster', () => {
     expect(decide(cluster(old, old), machines([old, next]))).toMatchObject({ action: 'refuse', reasons });
   });
 
-  test('lists all problems at once, each with its object', () => {
+  test('the Kubernetes version check lists all problems at once, each with its object', () => {
     const { reasons } = decide(cluster(old, next), machines([next], [next]));
     expect(reasons.map((reason) => reason.split(':')[0])).toEqual([CONTROL_PLANE, DEPLOYMENT]);
   });

@@ -21,7 +21,7 @@ const cluster = (controlPlane: string, ...pools: readonly string[]): DesiredClus
   };
 };
 
-/** A cluster whose control plane and only pool are to have this version. */
+/** Returns the specification of a cluster whose control plane and only pool both have this Kubernetes version. */
 const to = (version: string): DesiredCluster => cluster(version, version);
 
 /** Makes Machines from a list of versions such as "1.33.13 1.34.4". */
@@ -170,7 +170,7 @@ describe('the Kubernetes version of new Machines', () => {
       'v1.34.4',
       ['v1.33.13'],
     ],
-  ])('%s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
+  ])('the Kubernetes version of new Machines %s', ([, wanted, controlPlanes, workers, controlPlane, pools]) => {
     const versions = wantedTemplates(facts(wanted, controlPlanes, workers));
     expect(versions.controlPlane.version).toBe(controlPlane);
     expect([...versions.workers.values()].map(({ version }) => version)).toEqual(pools);
@@ -185,7 +185,7 @@ describe('the Kubernetes version of new Machines', () => {
     });
   });
 
-  test('names the worker whose old version holds the control plane back', () => {
+  test("if an old worker holds the control plane's upgrade back, the reason names that worker", () => {
     const held = facts(to('v1.37.0'), '1.36.0', '1.33.13 1.36.0');
     expect(controlPlaneVersion(held)).toEqual({
       version: 'v1.36.0',
@@ -262,7 +262,7 @@ describe('the Kubernetes version of new Machines', () => {
         '3.5.24',
         'v1.33.13 held refused',
       ],
-    ])('%s', ([, wanted, controlPlanes, etcd, answer]) => {
+    ])('the version of a new control plane %s', ([, wanted, controlPlanes, etcd, answer]) => {
       const versions = etcd.split(' ');
       const machines = list('cp', controlPlanes).map((each, index) => ({
         ...each,
@@ -273,7 +273,7 @@ describe('the Kubernetes version of new Machines', () => {
       expect([found.version, ...flags].join(' ')).toBe(answer);
     });
 
-    test('the reason names the member with the old etcd, and says what to do if the upgrade is refused', () => {
+    test('if an old etcd holds an upgrade back, the reason names the member, and says what to do if the upgrade is refused', () => {
       const machines = list('cp', '1.33.13').map((each) => ({ ...each, etcd: '3.5.24' }));
       const reasonsOf = (wanted: DesiredCluster) => controlPlaneVersion({ desired: wanted, machines, known: 'any' }).reasons.join();
       expect(reasonsOf(v134)).toBe(
@@ -302,7 +302,7 @@ const machinesOf = ({ controlPlanes, workers }: World): VersionFacts['machines']
 const replace = (versions: readonly string[], version: string): readonly (readonly string[])[] =>
   versions.flatMap((had, index) => (had === version ? [] : [versions.with(index, version)]));
 
-/** Returns the model after each possible next replacement. */
+/** Returns every cluster state that can result from replacing one more outdated Machine. */
 const nextWorlds = (wanted: DesiredCluster, world: World): readonly World[] => {
   const { controlPlane, workers } = wantedTemplates({ desired: wanted, machines: machinesOf(world) });
   return [

@@ -29,13 +29,13 @@ describe('the preflight check EtcdUpgradeSafe', () => {
     ['v1.37.3', undefined, ['3.6.17', undefined], 'Unknown'],
     ['v1.12.0', undefined, ['3.5.35'], 'Unknown'],
   ])(
-    'for an upgrade to Kubernetes %s (etcd imageTag: %s), with etcd members at the versions %j, has the status %s',
+    'for Kubernetes %s (etcd imageTag: %s) and etcd members at %j, the check EtcdUpgradeSafe is %s',
     ([version, imageTag, versions, status]) => {
       expect(etcdUpgradeSafe(members(...versions), { version, imageTag })).toMatchObject({ type: 'EtcdUpgradeSafe', status });
     },
   );
 
-  test('the message names the members that are too old, and what Slipway does about them', () => {
+  test('the check EtcdUpgradeSafe names the etcd members that are too old, and what Slipway does about them', () => {
     const [named] = members('3.5.24');
     const unnamed = { id: '8e9e05c52164694d', name: '', version: '3.5.20' };
     if (named === undefined) throw new Error('There is one');
@@ -56,7 +56,7 @@ describe('the preflight check EtcdUpgradeSafe', () => {
     ['v1.99.0', undefined, '3.7.4'],
     ['v1.34.4', '3.5.24-0', '3.5.24'],
     ['v1.12.0', undefined, undefined],
-  ])('assumes for Kubernetes %s (etcd imageTag: %s) that the etcd version is %s', ([version, imageTag, etcd]) => {
+  ])('Slipway assumes for Kubernetes %s (etcd imageTag: %s) that the etcd version is %s', ([version, imageTag, etcd]) => {
     expect(etcdOf({ version, imageTag })).toBe(etcd);
   });
 

@@ -24,7 +24,7 @@ export function controlPlane(name: string, phase: MachinePhase = 'Running', fact
   return { name, address, phase, createdAt, conditions: phase === 'Running' ? components() : [], ...facts };
 }
 
-/** The healthy voting member of the Machine `name`. */
+/** Returns a healthy, voting etcd member for the named Machine. */
 export function member(name: string, facts: Partial<EtcdMember> = {}): EtcdMember {
   return { id: `id-${name}`, name, peerUrls: [`https://${machine(name).address}:2380`], learner: false, healthy: true, ...facts };
 }
@@ -51,7 +51,7 @@ export function view(
   return { machines, etcd: { known: true, value: members, at: now }, certificates: 'True', inFlight: [], ...rest };
 }
 
-/** Running control planes cp-1, cp-2 and so on. */
+/** Returns `count` running control-plane Machines, named cp-1, cp-2 and so on. */
 export function running(count: number): readonly ControlPlaneMachine[] {
   return Array.from({ length: count }, (_, index) => controlPlane(`cp-${index + 1}`));
 }

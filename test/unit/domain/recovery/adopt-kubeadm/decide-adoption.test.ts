@@ -29,7 +29,7 @@ function described(facts: KubeadmFacts) {
 }
 
 describe('adoption of a cluster made with kubeadm', () => {
-  test('the adopted cluster gets a manifest that describes it without differences', async () => {
+  test('an adopted kubeadm cluster gets a manifest that describes it without differences', async () => {
     const { manifest, desired, differences } = described(sampleFacts);
     await expect(manifest).toMatchFileSnapshot(golden('adopted-manifest.yaml'));
     expect(differences).toEqual([]);
@@ -50,7 +50,7 @@ describe('adoption of a cluster made with kubeadm', () => {
     });
   });
 
-  test('the cluster keeps its name unless the user gives another', () => {
+  test('an adopted kubeadm cluster keeps its name unless the user gives another', () => {
     expect([nameOf(sampleFacts), nameOf(sampleFacts, 'prod'), nameOf({ hosts: [] })]).toEqual(['kubernetes', 'prod', 'kubernetes']);
   });
 
@@ -64,7 +64,7 @@ describe('adoption of a cluster made with kubeadm', () => {
     ['adopt-kubeadm', sampleFacts],
     ['adopt-kubeadm-refused', { ...withSettings({ apiServer: audited }), hosts: sampleFacts.hosts.slice(0, 4) }],
     ['adopt-kubeadm-silent', { hosts: [sampleHost(4)] }],
-  ])('the report %s matches its golden files', async (name, facts) => {
+  ])('the adoption report %s matches its golden files', async (name, facts) => {
     const report = reportAdoption(facts, { name: 'lab', adoption: decide(facts) });
     await expect(renderKubeadmReport(report, { now, colors: plain })).toMatchFileSnapshot(golden(`${name}.txt`));
     await expect(`${JSON.stringify(report, undefined, 2)}\n`).toMatchFileSnapshot(golden(`${name}.json`));
@@ -72,7 +72,7 @@ describe('adoption of a cluster made with kubeadm', () => {
 });
 
 describe("the adoption of a kubeadm cluster's settings", () => {
-  test("adopts settings that a manifest can express, from any version of kubeadm's configuration", () => {
+  test("an adoption takes over the settings that a manifest can express, from any version of kubeadm's configuration", () => {
     const { desired, differences } = described({
       ...withCluster({
         configuration: {
@@ -103,7 +103,7 @@ describe("the adoption of a kubeadm cluster's settings", () => {
     expect(differences).toEqual([expect.stringContaining('kube-apiserver --audit-log-path on rack-1, rack-2, rack-3')]);
   });
 
-  test('leaves out only those settings that a manifest refuses, and names them', () => {
+  test('an adoption leaves out only those kubeadm settings that a manifest refuses, and names them', () => {
     const extraArgs = [
       { name: 'anonymous-auth', value: 'false' },
       { name: 'audit-log-path', value: '/var/log/a' },
@@ -117,7 +117,7 @@ describe("the adoption of a kubeadm cluster's settings", () => {
     ]);
   });
 
-  test('names labels and runtimes that only some Nodes have', () => {
+  test('an adoption names labels and container runtimes that only some Nodes have', () => {
     const { differences } = described(
       withNodes(sampleNode(4, { labels: { disk: 'ssd', rack: 'a' } }), sampleNode(1, { runtime: 'cri-o://1.34.0' })),
     );
@@ -148,7 +148,7 @@ test('adopted control planes without taints keep accepting Pods', () => {
   expect(described(untainted).desired.controlPlane.joinNodeRegistration.taints).toEqual([]);
 });
 
-test('a single control plane whose own address is the endpoint is recorded as having no separate endpoint', () => {
+test('on adoption, a single control plane whose own address is the endpoint is recorded as having no separate endpoint', () => {
   const { controlPlaneEndpoint: _endpoint, ...silent } = configuration;
   const facts = {
     ...withCluster({ configuration: silent, nodes: [sampleNode(1), sampleNode(4)], members: sampleCluster.members.slice(0, 1) }),

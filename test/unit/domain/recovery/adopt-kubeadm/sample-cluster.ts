@@ -127,7 +127,7 @@ export function withCluster(change: Partial<KubeadmCluster>): KubeadmFacts {
   return { ...sampleFacts, cluster: { ...sampleCluster, ...change } };
 }
 
-/** The sample cluster, with other fields in kubeadm's ClusterConfiguration. */
+/** Returns the sample kubeadm cluster with these fields of its ClusterConfiguration overridden. */
 export function withSettings(fields: KubeadmCluster['configuration']): KubeadmFacts {
   return withCluster({ configuration: { ...sampleCluster.configuration, ...fields } });
 }

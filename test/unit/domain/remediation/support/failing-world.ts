@@ -54,7 +54,7 @@ export type FailingWorld = {
   readonly state: ClusterState;
   readonly now: number;
   readonly made: Readonly<Record<string, number>>;
-  /** Faults by name of the Machine. */
+  /** Current fault of each broken Machine, by Machine name. */
   readonly faults: ReadonlyMap<string, Trouble>;
   /** Whether each of the next new Machines joins, hangs or dies, in the order of their creation. */
   readonly fates: readonly Fate[];
@@ -64,7 +64,7 @@ export type FailingWorld = {
   readonly calls: readonly (Notice & { readonly calledAt: number; readonly endedAt?: number })[];
 };
 
-/** `started` runs before Slipway begins a step on a Machine, `looked` after each health check. */
+/** Test hooks: `started` runs before the simulation begins a step on a Machine, and `looked` after each health check. */
 export type Check = {
   readonly started: (before: FailingWorld, planned: PlannedStep, machine: Machine) => void;
   readonly looked: (world: FailingWorld) => void;
@@ -88,7 +88,7 @@ export function failingWorld(
   return { state: { ...whole, desired: { ...whole.desired, remediation } }, now, made, faults: new Map(), fates: fatesOfNew, calls: [] };
 }
 
-/** Adds a fault to a Machine, but never to so many control planes that no remediation could help. */
+/** Gives a healthy Machine a fault. Control planes are candidates only while at least three are healthy, so that etcd keeps its quorum. */
 export function breakFor(world: FailingWorld, { fault, pick }: { readonly fault: Fault; readonly pick: number }): FailingWorld {
   const well = world.state.machines.filter((machine) => machine.phase === 'Running' && !world.faults.has(machine.name));
   const controlPlanes = well.filter(({ role }) => role === 'control-plane');

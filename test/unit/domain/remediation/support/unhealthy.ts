@@ -56,7 +56,7 @@ export function restarted(machine: string, at: number, endedAt: number): Remedia
   return remediation(machine, [{ rung: 'restart', at, endedAt }], { endedAt, phase: 'Recovered' });
 }
 
-/** Returns the cluster after `attempt` replacements in a row, the last of which, w-1, is gone as well. */
+/** Returns the cluster after remediation has replaced a Machine `attempt` times in a row, and the last replacement, w-1, is gone too. */
 export function afterReplacements(state: ClusterState, attempt: number): ClusterState {
   const tried = [{ rung: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }] as const;
   return {

@@ -7,11 +7,10 @@ import { wantedTemplates } from '../../../../../domain/rollout/wanted-templates.
 import { withOperations, pendingMachines, clusterWith, machine, now } from '../../support/clusters.ts';
 import { mapOwners } from '../../../../../domain/state/owner.ts';
 
-/** Owner references of the sample cluster. */
 export const controlPlaneOwner = { role: 'control-plane', name: 'demo-control-plane' } as const;
 export const poolOwner = { role: 'worker', name: 'demo-md-0' } as const;
 
-/** A cluster at rest with Machines cp-1 … and w-1 …, all made from the current templates. */
+/** Returns an idle, fully created cluster whose Machines (cp-1, w-1 and so on) all match the current templates. */
 export function wholeCluster(controlPlanes = 3, workers = 2, version = 'v1.34.4'): ClusterState {
   const state = clusterWith(pendingMachines(controlPlanes, workers).map(({ name }) => machine(name, 'Running')));
   const desired = withVersion(state.desired, version);
@@ -23,7 +22,7 @@ export function withVersion(desired: DesiredCluster, version: string): DesiredCl
   return mapOwners(desired, (wanted) => ({ ...wanted, version }));
 }
 
-/** Returns the Machines as if they had been made from the templates of `desired`. */
+/** Returns the Machines with the Kubernetes version and template hash that the specification `desired` asks for. */
 export function madeFrom(desired: DesiredCluster, machines: readonly Machine[]): readonly Machine[] {
   const { controlPlane, workers } = wantedTemplates({ desired, machines: [] });
   return machines.map((each) => {

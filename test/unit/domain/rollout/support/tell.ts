@@ -19,13 +19,13 @@ export type Story = {
   /** Random seed that decides in which order steps end, and how long they take. */
   readonly seed: number;
   readonly badImages?: readonly string[];
-  /** etcd version of every control plane at the beginning; undefined: the one of its Kubernetes version. */
+  /** Initial etcd version of all control planes. If undefined, each has the etcd that its Kubernetes version ships. */
   readonly etcd?: string;
 };
 
 const longest = 400;
 
-/** The last lines written to the rollout's log, so that they are not repeated. */
+/** What the rollout's log has last reported about waits, counts and Machines, so that it prints only changes. */
 type Said = { waits: string; counts: string; machines: ReadonlySet<string> };
 
 export function tell({ cluster, first, later = [], seed, badImages = [], etcd }: Story): string {

@@ -28,7 +28,7 @@ export type World = {
   readonly nodes: Readonly<Record<string, { readonly ready: boolean; readonly since: number }>>;
   /** Images that yield Nodes which never become Ready. */
   readonly badImages: readonly string[];
-  /** etcd versions by Machine, where they differ from the one of its Kubernetes version. */
+  /** etcd version by Machine name, for Machines that do not run the etcd that their Kubernetes version ships. */
   readonly etcd?: Readonly<Record<string, string>>;
 };
 

@@ -91,7 +91,7 @@ function toMachine(world: World, { kind, pick: picked }: { readonly kind: keyof 
   return { ...world, machines };
 }
 
-/** A cluster at rest with that many control-plane Machines. */
+/** Returns a simulated, idle control plane of `replicas` Machines. */
 export function worldOf(replicas: number, facts: Partial<World> = {}): World {
   return ticks({ ...emptyWorld, replicas, ...facts }, { count: 10 * replicas });
 }
@@ -112,7 +112,7 @@ export function untilDone(world: World, run: Omit<Parameters<typeof ticks>[1], '
   return current;
 }
 
-/** Switches all Machines on that were only switched off. */
+/** Switches on every simulated Machine that is switched off, and lets etcd answer again. */
 export function wakeAll(world: World): World {
   const machines = world.machines.map((machine) => (machine.power === 'off' ? { ...machine, power: 'on' as const } : machine));
   return elect({ ...world, machines, blind: false }, 0);

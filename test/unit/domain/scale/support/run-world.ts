@@ -108,7 +108,7 @@ function advance(world: World, { step, luck }: { readonly step: RunningStep; rea
       return go('add', withMachine(world, name, { phase: 'Bootstrapping' }));
     case 'add': {
       if (mine !== undefined) return go('start');
-      // etcd's default: at most one learner, and none while a voter is down.
+      // By default, etcd refuses a new learner while it has another learner or a voter is down.
       if (world.members.some(({ learner }) => learner) || !votersOf(world).every((member) => isUp(world, member))) return ended;
       const member = { id: `id-${name}`, machine: name, started: false, learner: true };
       return go('start', { ...world, members: [...world.members, member] });

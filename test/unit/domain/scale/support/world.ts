@@ -12,9 +12,9 @@ import { now } from '../../support/clusters.ts';
 export type World = {
   readonly machines: readonly WorldMachine[];
   readonly members: readonly WorldMember[];
-  /** ID of the leading member; undefined: none leads. */
+  /** ID of etcd's leader, or undefined if there is none. */
   readonly leader: string | undefined;
-  /** The running step and the action that it takes next. */
+  /** The step that is running in the simulation, with its next action; undefined if none is running. */
   readonly step: RunningStep | undefined;
   readonly replicas: number;
   readonly initialized: boolean;
@@ -67,7 +67,7 @@ export function isUp(world: Pick<World, 'machines'>, member: WorldMember): boole
   return world.machines.some(({ name, power }) => name === member.machine && power === 'on');
 }
 
-/** Counts the majority without functions of the planner. */
+/** True if a majority of etcd's voters is up. It uses no function of the planner, so that it does not share its bugs. */
 export function hasMajority(world: World): boolean {
   const voting = votersOf(world);
   return voting.filter((member) => isUp(world, member)).length * 2 > voting.length;
