@@ -18,9 +18,7 @@ export async function upgradeAddons(input: StepInput): Promise<StepReport> {
     if (machine === undefined) throw malformed(input, `names no control-plane Machine of ${version}`);
     const older = machines.filter((candidate) => hasJoined(candidate) && candidate.version !== version);
     if (older.length > 0) {
-      await run.skippable('add-on images', ({ remote }) =>
-        remote.carryAddonImages({ ...clusterScope(input), from: [machine], to: older }),
-      );
+      await run.skippable('add-on images', ({ remote }) => remote.carryAddonImages({ ...clusterScope(input), from: [machine], to: older }));
     }
     await repeatKubeadm(input, ({ generation, suffix }) =>
       run.phase(`${upgradePartNames.addons}${suffix}`, ({ remote }, retries) =>

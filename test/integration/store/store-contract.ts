@@ -86,7 +86,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(await store.get('log')).toBeUndefined();
     });
 
-    test("listing a store returns exactly the keys with the prefix, sorted", async () => {
+    test('listing a store returns exactly the keys with the prefix, sorted', async () => {
       const key = fc.array(fc.constantFrom('a', 'b', 'ab', 'a-b', 'a.b', '0'), { minLength: 1, maxLength: 3 });
       const keys = fc.uniqueArray(
         key.map((parts) => `${parts.join('/')}/end`),
@@ -117,7 +117,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       await expect(store.delete(key)).rejects.toThrow(StoreKeyError);
     });
 
-    test.each(['../', 'a/../', '/', 'a//', 'A'])("listing a store refuses the invalid key prefix %j", async (prefix) => {
+    test.each(['../', 'a/../', '/', 'a//', 'A'])('listing a store refuses the invalid key prefix %j', async (prefix) => {
       await expect((await open()).list(prefix)).rejects.toThrow(StoreKeyError);
     });
   });

@@ -50,16 +50,13 @@ const sights: readonly Sight[] = [
 ];
 
 describe('adopting a cluster again after its workflow was lost', () => {
-  test.each(sights)(
-    'if an adoption finds %j of a Machine, its recorded phase %s becomes %s',
-    (seen, recorded, expected) => {
-      const found = adoptable([machine('cp-1', recorded)], {
-        nodes: seen === 'Node and machine' ? ['cp-1'] : [],
-        provisioned: seen === 'nothing' ? [] : ['cp-1'],
-      });
-      expect(adopt(found).machines.map(({ phase }) => phase)).toEqual([expected]);
-    },
-  );
+  test.each(sights)('if an adoption finds %j of a Machine, its recorded phase %s becomes %s', (seen, recorded, expected) => {
+    const found = adoptable([machine('cp-1', recorded)], {
+      nodes: seen === 'Node and machine' ? ['cp-1'] : [],
+      provisioned: seen === 'nothing' ? [] : ['cp-1'],
+    });
+    expect(adopt(found).machines.map(({ phase }) => phase)).toEqual([expected]);
+  });
 
   test('adopting a complete cluster only applies the network add-on again', () => {
     const state = adopt(adoptable(whole));

@@ -75,14 +75,11 @@ describe('template hashes of restored Machines', () => {
     { before: withFile('uid/2'), now: withFile('uid/b') },
   ];
 
-  test.each(['cp-1', 'w-1'] as const)(
-    'the restored Machine %s still matches its template after secret references have changed',
-    (name) => {
-      const made = (of: DesiredCluster) => machine(name, 'Running', { template: hashes(of)[name], createdAt: now });
-      expect(hashes(older.before)[name]).not.toBe(hashes(older.now)[name]);
-      expect(keepTemplates([made(older.before), made(newer.before)], [newer, older])).toEqual([made(older.now), made(newer.now)]);
-      const unknown = machine(name, 'Running', { template: 'of nothing that is known' });
-      expect(keepTemplates([unknown, machine(name)], [newer, older])).toEqual([unknown, machine(name)]);
-    },
-  );
+  test.each(['cp-1', 'w-1'] as const)('the restored Machine %s still matches its template after secret references have changed', (name) => {
+    const made = (of: DesiredCluster) => machine(name, 'Running', { template: hashes(of)[name], createdAt: now });
+    expect(hashes(older.before)[name]).not.toBe(hashes(older.now)[name]);
+    expect(keepTemplates([made(older.before), made(newer.before)], [newer, older])).toEqual([made(older.now), made(newer.now)]);
+    const unknown = machine(name, 'Running', { template: 'of nothing that is known' });
+    expect(keepTemplates([unknown, machine(name)], [newer, older])).toEqual([unknown, machine(name)]);
+  });
 });
