@@ -1,3 +1,4 @@
+import { keepConfiguration } from './install-script.ts';
 /** Package updates that are pending on a host or were just installed, and whether the host needs a reboot. */
 export type SystemUpdates = {
   /** Names of the packages with an update. */
@@ -18,7 +19,7 @@ printf 'Package: kubeadm kubelet kubectl\\nPin: version *\\nPin-Priority: -1\\n\
 [ ! -e /etc/apt/preferences ] || cat /etc/apt/preferences >>${preferences}
 upgrade() {
   apt-get -o Dir::Etc::Preferences=${preferences} -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=600 \\
-    -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold --yes --with-new-pkgs "$@" upgrade
+    ${keepConfiguration} --yes --with-new-pkgs "$@" upgrade
 }`;
 
 const listPackages = `simulated=$(upgrade --simulate)

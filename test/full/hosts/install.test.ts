@@ -78,6 +78,13 @@ describe('packages that a host lacks', () => {
     expect(await inHost(ownSources)).toBe(before);
   });
 
+  test("containerd is installed on a host that still has its owner's config.toml, and that file is kept", async () => {
+    await inHost("rm -rf /etc/containerd; mkdir /etc/containerd; echo '# mine' >/etc/containerd/config.toml");
+    await install(signed());
+    await expectInstalled();
+    expect(await inHost('cat /etc/containerd/config.toml.before-slipway')).toBe('# mine');
+  });
+
   test('packages that a host lacks are installed completely once a disk that was full has space again', async () => {
     const full = /its disk is full, installing .* did not finish: .*the next attempt continues from there/;
     // Fills the disk at each step of the installation: downloaded packages, installed packages, Slipway's programs and images.
