@@ -12,7 +12,9 @@ export function createAdoptActivities({ host, records, provider, workload }: Ser
       const signal = cancellationSignal();
       const record = await records.findByName(request.name);
       if (record === undefined) {
-        throw new ClusterNotFoundError(`the store holds no cluster ${request.name} to adopt`);
+        throw new ClusterNotFoundError(
+          `the store holds no cluster ${request.name} to adopt. For a cluster that was made with kubeadm, use: slipway adopt kubeadm`,
+        );
       }
       const { identity, allocation } = record;
       const machines = await provider.machines.list(identity, signal);

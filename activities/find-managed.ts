@@ -5,6 +5,6 @@ import type { ClusterLookup } from './temporal/lookups.ts';
 /** @throws ClusterNotFoundError if no workflow manages a cluster of this name */
 export async function findManaged(clusters: ClusterLookup, name: string): Promise<ClusterState> {
   const state = await clusters.find(name);
-  if (state === undefined) throw new ClusterNotFoundError(`there is no cluster ${name} under management. Nothing was changed.`);
+  if (state === undefined) throw new ClusterNotFoundError(`Slipway manages no cluster named ${name}. Nothing was changed.`);
   return state;
 }

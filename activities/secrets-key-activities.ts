@@ -23,7 +23,7 @@ export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: 
       const keys = await secrets.ensureSecretsKeys(cluster.uid, key);
       const config = renderEncryptionConfig(keys, use === 'write' ? key : keyBefore(keys, key));
       const signal = cancellationSignal();
-      reportProgress({ phase: `key ${key}`, waitingFor: 'the API servers, which read their keys once a minute' });
+      reportProgress({ phase: `key ${key}`, waitingFor: 'the API servers to reload their encryption keys, which they do once a minute' });
       await untilAllEnded(
         machines.map((machine) => {
           const server = `https://${machine.address}:${apiServerPort}`;

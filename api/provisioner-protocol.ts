@@ -15,10 +15,10 @@ const ofPool = {
   parameters: values.describe("The pool's parameters. In a CreateRequest, those of the machine template replace them key by key."),
   tags: z
     .record(z.string(), z.string())
-    .describe('Put all of them on what you make. What the request is about is whatever carries all of them.'),
+    .describe('Put all of these tags on every resource that you create. The request applies to the resources that have all of them.'),
 };
 const cluster = z.object({ name: word, uid: word, apiServerPort: port, podCIDR: word });
-const shared = values.describe('`shared` of the answer to the PrepareRequest; empty if there was none.');
+const shared = values.describe('The `shared` values that the program returned for the PrepareRequest; empty if it returned none.');
 const order = word.describe('ID of the order, and value of the tag `slipway-order`. It is a valid host name: use it to name the machine.');
 
 export const provisionerRequestSchema = z.discriminatedUnion('kind', [
@@ -38,7 +38,7 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
     shared,
     order,
     role: z.enum(['control-plane', 'worker', 'load-balancer']),
-    failureDomain: word.optional().describe("The Machine's failure domain, else the parameter `zone`. Missing: any."),
+    failureDomain: word.optional().describe("The Machine's failure domain, else the parameter `zone`. If it is missing, use any zone."),
     userData: z.string().describe('For cloud-init: the line `#cloud-config`, then JSON. It holds a private key.'),
   }),
   z.object({ kind: z.literal('DeleteRequest'), ...ofPool, order }),
@@ -51,7 +51,9 @@ export const provisionerAnswerSchemas = {
   PrepareRequest: z.object({
     apiVersion,
     kind: z.literal('PrepareAnswer'),
-    shared: values.optional().describe('Comes back in later requests for this cluster, such as the ID of its network. No secrets.'),
+    shared: values
+      .optional()
+      .describe('Values that Slipway passes to later requests for this cluster, such as the ID of its network. Must not contain secrets.'),
     endpoint: z
       .object({
         host: address.describe('Address at which clients reach the API servers.'),
@@ -80,7 +82,7 @@ export const provisionerRefusalSchema = z.object({
   apiVersion,
   kind: z.literal('Refusal'),
   reason: z.enum(['NoCapacity', 'QuotaExceeded']),
-  message: z.string().describe("The cloud's own words. Slipway shows them to users."),
+  message: z.string().describe("The cloud's own error message. Slipway shows it to users."),
 });
 
 export type ProvisionerRequest = z.output<typeof provisionerRequestSchema>;

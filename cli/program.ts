@@ -13,7 +13,7 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
   const [first, second] = words.filter((word) => !word.startsWith('-'));
   const program = new Command('slipway');
   program
-    .description('Creates, grows, repairs, upgrades, backs up and recovers Kubernetes clusters with durable workflows.')
+    .description('Creates, scales, remediates, upgrades, backs up and recovers Kubernetes clusters with durable workflows.')
     .version(cliVersion(), '--version', 'print the version')
     .helpCommand('help [command]', "show a command's arguments and flags; `help exit-codes` lists the exit codes")
     .showSuggestionAfterError()

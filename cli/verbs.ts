@@ -97,7 +97,7 @@ export const verbs: readonly Verb[] = [
     summary: "let Temporal's Web UI show compressed and encrypted payloads",
     load: () => import('./commands/codec-server.ts'),
   },
-  { verb: 'demo', summary: 'create the demo cluster and prove that it works', load: () => import('./commands/demo.ts') },
+  { verb: 'demo', summary: 'create the demo cluster and check that it works', load: () => import('./commands/demo.ts') },
   { verb: 'completion', summary: 'print the completion script of a shell', load: () => import('./commands/completion.ts') },
   { verb: 'version', summary: 'print versions', load: () => import('./commands/version.ts') },
 ];

@@ -55,7 +55,7 @@ export async function claimNamespace(request: {
   if (owner !== host && request.admitsHosts !== true) {
     throw new ForeignHostError(
       `the clusters of Temporal's namespace ${namespace} and of store ${storeId} belong to provider host ${owner}, and this worker is configured for host ${host}. ` +
-        `Nothing was started. Where their machines are, set SLIPWAY_HOST=${owner}; another host can join after a worker of host ${owner} has started with a store on PostgreSQL.`,
+        `Nothing was started. If their machines run on this host, set SLIPWAY_HOST=${owner}. To add another host, first start a worker of host ${owner} with a store on PostgreSQL.`,
     );
   }
   const usedKey = claimed[payloadKey] ?? '';

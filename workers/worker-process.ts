@@ -45,7 +45,11 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   await activities.join();
 
   const alerts =
-    config.alerts && (await receiveAlerts(config.alerts, { take: activities.takeAlerts, failed: warnOf('alerts could not be passed on') }));
+    config.alerts &&
+    (await receiveAlerts(config.alerts, {
+      take: activities.takeAlerts,
+      failed: warnOf('alerts could not be forwarded to their clusters'),
+    }));
 
   const common = {
     connection: temporal.native,
@@ -112,7 +116,7 @@ async function endWithoutKey(
   { file, signal }: { readonly file: string; readonly signal: AbortSignal },
 ): Promise<void> {
   if (!(await untilGone(file, { signal }))) return;
-  Runtime.instance().logger.error("the store's key has been removed: this worker ends", { file });
+  Runtime.instance().logger.error("the store's key has been removed, so this worker stops", { file });
   stopWorkers(workers);
 }
 

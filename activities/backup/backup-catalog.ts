@@ -63,7 +63,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
     // delete it as the wrong backup.
     if (backupKeyOf(header.cluster, header.id) !== key) {
       const found = `backup ${header.id} of cluster ${header.cluster.name} (UID ${header.cluster.uid})`;
-      throw new ForeignBackupError(key, found, 'the backup that its file name stands for');
+      throw new ForeignBackupError(key, found, 'the backup in its file name');
     }
     const damaged = isMarked ? await readDamage(destination, key, signal) : undefined;
     return { ...toListed(header, bytes), ...defined({ damaged }) };

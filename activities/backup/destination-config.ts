@@ -19,7 +19,7 @@ export type DestinationConfig =
 const BUCKET = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 const PREFIX = /^([A-Za-z0-9._-]+(\/[A-Za-z0-9._-]+)*)?$/;
 const FORMS =
-  'use an absolute path, or s3://BUCKET/PREFIX?region=REGION&endpoint=URL, of which all but the bucket may be left out; credentials come from the AWS environment or files';
+  'use an absolute path, or s3://BUCKET/PREFIX?region=REGION&endpoint=URL, where only the bucket is required; credentials come from the AWS environment or files';
 
 /**
  * Parses the value of SLIPWAY_BACKUPS. @throws Error that explains what is wrong and lists valid forms, without quoting

@@ -87,7 +87,7 @@ async function readMissingCapabilities(docker: Dockerode, request: LimitsRequest
   const needed = requiredCapabilities.filter((name) => missing.includes(name));
   if (needed.length === 0) return missing;
   throw new EngineNotSuitableError(
-    `the Docker engine's host does not grant containers ${needed.join(' and ')}, which a Kubernetes node needs. Nothing was created. Run the engine on a host that is not itself confined.`,
+    `the Docker engine's host does not grant containers ${needed.join(' and ')}, which a Kubernetes node needs. Nothing was created. Run the engine on a host that is not itself a restricted container.`,
   );
 }
 

@@ -46,8 +46,8 @@ export function checkHostKey(
     what: `${where} is not known yet, and shows the host key ${fingerprint}`,
     next: [
       `compare on the host itself: ${onHost}`,
-      `if it is the same: the command again with --fingerprint ${fingerprint}`,
-      'in a network that you trust: with --trust-on-first-use',
+      `if it is the same, repeat the command with --fingerprint ${fingerprint}`,
+      'in a network that you trust, repeat the command with --trust-on-first-use',
     ],
   };
 }
@@ -75,7 +75,9 @@ export async function refuseCopy(
   return {
     kind: 'conflict',
     what: `host ${host.name} still answers at ${old}, where cluster ${claim.cluster.name} reaches it, and ${other} shows the same host key`,
-    next: ['if that is a copy of it: on the copy, sudo rm /etc/ssh/ssh_host_*; sudo ssh-keygen -A; sudo systemctl restart ssh'],
+    next: [
+      'if the second host is a clone of the first, give the clone new host keys: sudo rm /etc/ssh/ssh_host_*; sudo ssh-keygen -A; sudo systemctl restart ssh',
+    ],
   };
 }
 

@@ -96,7 +96,7 @@ export class HostNotBackError extends Error {
 
   constructor(host: string, seconds: number) {
     super(
-      `host ${host} was restarted, and does not answer ${seconds} s later. Its power was not touched. Check its console: it may be waiting for input.`,
+      `host ${host} was restarted, and does not answer ${seconds} s later. Slipway did not power-cycle it. Check its console: it may be waiting for input.`,
     );
   }
 }

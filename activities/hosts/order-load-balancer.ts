@@ -49,7 +49,7 @@ export async function findOrderedEndpoint(
   { pool }: Ordered,
 ): Promise<{ readonly host: string } & Required<Pick<ClusterAllocation, 'loadBalancer'>>> {
   const endpoint = (await inventory.pools.findUse(pool, cluster.uid))?.prepared?.endpoint;
-  if (endpoint === undefined) throw new NoHostError(cluster.name, `the provisioner of pool ${pool} has prepared no endpoint`);
+  if (endpoint === undefined) throw new NoHostError(cluster.name, `the provisioner of pool ${pool} has not created the cluster's endpoint`);
   const { host, virtualAddress } = endpoint;
   const hosts = await listCarriers(inventory, cluster);
   return { host: host.toLowerCase(), loadBalancer: { hosts, virtualAddress, virtualRouterID: defaultRouterID(virtualAddress) } };

@@ -78,5 +78,7 @@ function commandScript(path: string, commands: readonly string[], state: string)
 async function reveal(value: SecretValue, resolve: (ref: string) => Promise<string>): Promise<string> {
   if ('ref' in value) return resolve(value.ref);
   // Cannot happen, because admitCluster replaces every secret by a reference before a workflow sees it.
-  throw new Error(`a value under ${bootstrapFolder} was not admitted: it is ${'sealed' in value ? 'still sealed' : 'in plain text'}`);
+  throw new Error(
+    `a value under ${bootstrapFolder} was not replaced with a reference to a stored secret: it is ${'sealed' in value ? 'still sealed' : 'in plain text'}`,
+  );
 }

@@ -26,7 +26,7 @@ export class SettingRefusedError extends Error {
 
   constructor({ machine, command, reasons }: { readonly machine: string; readonly command: string; readonly reasons: readonly string[] }) {
     super(
-      `${command} on Machine ${machine} cannot succeed, and is not tried again: a Kubernetes component refuses its settings.\n${reasons.map((reason) => scrub(reason)).join('\n')}\nCorrect the setting in the manifest, and apply that.`,
+      `${command} on Machine ${machine} cannot succeed, so Slipway does not retry it: a Kubernetes component refuses its settings.\n${reasons.map((reason) => scrub(reason)).join('\n')}\nCorrect the setting in the manifest, and apply that.`,
     );
   }
 }

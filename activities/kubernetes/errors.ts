@@ -59,7 +59,7 @@ export class DrainImpossibleError extends Error {
   constructor(node: string, reasons: readonly string[]) {
     const why = reasons.slice(0, shown).map((reason) => reason.replace(/\.$/, ''));
     super(
-      `Node ${node} cannot be drained: ${why.join('; ')}. It is cordoned, and its other Pods are as they were. Change the budgets and retry, or skip the drain.`,
+      `Node ${node} cannot be drained: ${why.join('; ')}. It is cordoned, and its other Pods are unchanged. Change the PodDisruptionBudgets and retry, or skip the drain.`,
     );
   }
 }

@@ -68,7 +68,7 @@ export async function signClientCertificate(request: {
 
 function assertLifetime(request: { readonly now: number; readonly notAfter: number }, caEnds: number): void {
   if (!Number.isFinite(request.notAfter) || request.notAfter <= request.now) {
-    throw new CertificateLifetimeError('a client certificate must end after now; give a lifetime greater than zero');
+    throw new CertificateLifetimeError('a client certificate must expire in the future; give a lifetime greater than zero');
   }
   if (request.notAfter <= caEnds) return;
   throw new CertificateLifetimeError(

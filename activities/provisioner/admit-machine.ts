@@ -36,7 +36,7 @@ export async function admitMachine(
     } else if (fingerprint !== parsePinnedHostKey(hostKey.publicKey).fingerprint) {
       return {
         outcome: 'notYet',
-        reason: `it shows the host key ${fingerprint}, not that of its user data; does its image run cloud-init?`,
+        reason: `it shows the host key ${fingerprint}, not the one that Slipway put into its user data; check that its image runs cloud-init`,
       };
     }
   } catch (error) {

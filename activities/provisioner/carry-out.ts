@@ -133,7 +133,7 @@ async function admit(order: Order, context: PoolContext): Promise<void> {
   const { inventory, pool, signal, now, pauseMs } = context;
   const { machine } = order;
   const { setback: before, ...rest } = order;
-  if (machine === undefined) throw new TypeError(`order ${order.id} is made, and has no machine`);
+  if (machine === undefined) throw new TypeError(`order ${order.id} is marked as created, but records no machine`);
   // Skips adding the host if a Machine has already claimed it, which happens if a worker was killed right after adding it.
   const isClaimed = (await inventory.listOf(order.cluster)).some(({ host }) => host.name === order.id);
   const admission = isClaimed ? ({ outcome: 'added' } as const) : await admitMachine(context, { pool, order, machine }, signal);

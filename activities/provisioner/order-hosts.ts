@@ -25,7 +25,7 @@ export async function requireHosts(inventory: Inventory, cluster: ClusterIdentit
   if (action === 'held') {
     throw new NotProvisionedError(`${why}. Slipway keeps trying. To change the pool: slipway host import -f FILE`);
   }
-  await Promise.all(discard.map((name) => discardHost(inventory, name, 'it makes room for another machine')));
+  await Promise.all(discard.map((name) => discardHost(inventory, name, 'the pool needs room for another machine')));
   for (const pool of new Set([...wanted.values()].map((found) => found.pool))) {
     const specs = order.filter((each) => each.pool === pool).map(({ spec }) => ({ spec }));
     // Stores the orders before recording that the cluster uses the pool. In between, decidePool would otherwise see a cluster without
@@ -71,7 +71,7 @@ export async function untilCleanedUp(inventory: Inventory, cluster: ClusterIdent
       .find((setback) => isLasting(setback) && setback.at > since);
     if (failed !== undefined) {
       throw new NotProvisionedError(
-        `${failed.message}. What is left of cluster ${cluster.name} still costs, and Slipway keeps trying to remove it. To change the pool: slipway host import -f FILE`,
+        `${failed.message}. Your provider still charges for what is left of cluster ${cluster.name}, and Slipway keeps trying to remove it. To change the pool: slipway host import -f FILE`,
       );
     }
     await delay(500, undefined, { signal });

@@ -30,7 +30,7 @@ export async function tendPools(deps: Deps): Promise<void> {
         await lead({ store, signal, leaseMs }, (led) => keepPools({ ...deps, signal: led }));
       }
     } catch (error) {
-      if (!signal.aborted) log('warn', 'tending the pools of provisioners failed', { reason: String(error) });
+      if (!signal.aborted) log('warn', 'the periodic check of provisioner pools failed', { reason: String(error) });
       waitMs = everyMs * 10;
     }
     await delay(waitMs, undefined, { signal }).catch(() => undefined);

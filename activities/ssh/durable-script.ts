@@ -21,7 +21,7 @@ export function renderDurableScript(command: DurableCommand, directory = OPERATI
   const { operation, generation, script, undoes = [], timeoutSeconds } = command;
   for (const name of [operation, ...undoes]) {
     if (!OPERATION.test(name)) {
-      throw new RangeError(`an operation is named by lowercase letters, digits and dashes, not ${JSON.stringify(name)}`);
+      throw new RangeError(`the name of an operation must consist of lowercase letters, digits and dashes, not ${JSON.stringify(name)}`);
     }
   }
   if (!Number.isSafeInteger(generation) || generation < 0) {

@@ -110,7 +110,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
       const { uid, installation, name } = record.identity;
       if (installation !== store.id && (await store.get(takenOverKey(uid))) === undefined) {
         throw new RecordConflictError(
-          `cluster ${name} (UID ${uid}) belongs to store ${installation}, this is store ${store.id}. Nothing was ` +
+          `cluster ${name} (UID ${uid}) belongs to store ${installation}, but this worker uses store ${store.id}. Nothing was ` +
             'changed. Start the worker with the store that the cluster was made with.',
         );
       }

@@ -154,7 +154,7 @@ const RULES = [
     validations: [
       {
         expression: '!has(object.spec.nodeName)',
-        message: "a tenant's Pod may not set nodeName, because that passes by the taints of Nodes",
+        message: "a tenant's Pod may not set nodeName, because that bypasses the taints of Nodes",
       },
       {
         expression: "!object.spec.?priorityClassName.orValue('').startsWith('system-')",

@@ -45,7 +45,7 @@ const OTHER_TOOLS: Readonly<Record<string, string>> = {
   'anywhere.eks.amazonaws.com': GENERATE,
   'kubeadm.k8s.io': 'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane',
   'kubelet.config.k8s.io': 'write its fields as kubeletExtraArgs, below nodeRegistration',
-  'kustomize.config.k8s.io': 'use what it builds: "kubectl kustomize FOLDER" prints that',
+  'kustomize.config.k8s.io': 'build it first, and use the output: kubectl kustomize FOLDER',
 };
 
 /** Returns the advice for a file of another tool; undefined if the API group belongs to no known tool. */
@@ -53,7 +53,7 @@ export const findOtherTool = (group: string): string | undefined => (Object.hasO
 
 /** Files of other tools that have no kind, recognised by one of their top-level fields. */
 const WITHOUT_KIND: readonly (readonly [field: string, message: string, expected: string])[] = [
-  ['resources', 'is missing: this looks like a Kustomization', 'use what it builds: "kubectl kustomize FOLDER" prints that'],
+  ['resources', 'is missing: this looks like a Kustomization', 'build it first, and use the output: kubectl kustomize FOLDER'],
   ['services', 'is missing: this looks like a file of Docker Compose', GENERATE],
   ['all', 'is missing: this looks like an Ansible inventory', 'import its hosts into the inventory: slipway host import -f FILE'],
   ['_meta', 'is missing: this looks like an Ansible inventory', 'import its hosts into the inventory: slipway host import -f FILE'],

@@ -29,10 +29,10 @@ const INT32 = 2 ** 31 - 1;
 
 const maxRetry = integer({ min: 0, max: INT32, expected: 'use a whole number, 0 or more' })
   .optional()
-  .describe('How often Slipway replaces a replacement that fails too, before it waits for a person. Default: 3.');
+  .describe('How many times Slipway retries a remediation whose new Machine fails too, before it waits for a person. Default: 3.');
 
 const RETRY_PERIOD = {
-  description: 'How long to wait before a failed replacement is replaced.',
+  description: 'How long Slipway waits before it retries a remediation whose new Machine has failed.',
   default: `${DEFAULT_REMEDIATION.retryPeriodSeconds}s`,
 };
 const HEALTHY_PERIOD = { description: 'A replacement that fails after this time counts as a new failure, not as a retry.', default: '1h' };

@@ -90,7 +90,7 @@ export const machineDeploymentSchema = object({
     strategy: strategy.optional(),
     machineNamingStrategy: deploymentNaming.optional(),
     minReadySeconds,
-    revisionHistoryLimit: onlyNumber(1, 'the length of the history cannot be chosen'),
+    revisionHistoryLimit: onlyNumber(1, 'the number of revisions that Slipway keeps cannot be set'),
     progressDeadlineSeconds,
     rolloutAfter,
   }),

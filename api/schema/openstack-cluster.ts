@@ -74,7 +74,9 @@ const mtu = integer({ min: 0, max: 65_535, expected: 'use an MTU such as 1450' }
   .describe('MTU of the network that Slipway makes.');
 const routerIPs = notSupported("Slipway does not choose the router's address", 'make the router yourself, and name it in router');
 const fixedIP = address.optional().describe("The endpoint's address in the cluster's subnet. Default: a free one.");
-const floatingIP = address.optional().describe("The endpoint's floating IP. It stays if the project had it before. Default: a new one.");
+const floatingIP = address
+  .optional()
+  .describe("The endpoint's floating IP. If the project already had it, it is not deleted with the cluster. Default: a new one.");
 const KEEPS_SECURITY = 'the ports of machines keep their security groups, because the machines may have floating IPs';
 
 const commonFields = {
@@ -87,7 +89,7 @@ const commonFields = {
     }),
     'a cluster has one subnet',
   ).describe(
-    `The subnet that Slipway makes, with a network and a router. Without it, \`network\` and \`subnets\`: ${DEFAULT_OPENSTACK_CIDR}.`,
+    `The subnet that Slipway makes, with a network and a router. Default, unless \`network\` or \`subnets\` is set: ${DEFAULT_OPENSTACK_CIDR}.`,
   ),
   router: resourceSelector.describe('An existing router for the subnet that Slipway makes.'),
   network: resourceSelector.describe('An existing network.'),

@@ -73,7 +73,7 @@ const commonFields = {
   })
     .optional()
     .describe('Boots from a volume, which is deleted with the server.'),
-  sshKeyName: optionalWord.describe("A key pair for your own logins. Slipway's does not depend on it."),
+  sshKeyName: optionalWord.describe('A key pair for your own logins. Slipway logs in with its own key.'),
   ports: atMostOne(port, 'Slipway gives a server only one network port').describe("Default: a port in the cluster's subnet."),
   securityGroups: securityGroups.describe("Existing groups that machines get beside the cluster's own."),
   serverGroup: byName.describe("An existing server group. Default for control planes: the cluster's own, with `soft-anti-affinity`."),

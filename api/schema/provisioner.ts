@@ -49,7 +49,7 @@ export const parameters = checked(
 
 const variable = object({
   name: text(checkVariable).describe('Name of the variable.'),
-  value: text(checkVariableValue).optional().describe('Its value. Put passwords into a Secret instead.'),
+  value: text(checkVariableValue).optional().describe('Value of the variable. Put passwords into a Secret instead.'),
   valueFrom: object({
     secretKeyRef: object({
       name: text(checkObjectName).describe('Name of a Secret of the manifest.'),
@@ -65,23 +65,27 @@ const machines = (min: number) => integer({ min, max: LIMITS.hosts, expected: `u
 
 export const provisioner = object({
   command: text(checkCommand).describe("The program: an absolute path on the worker's host, or a name from its PATH."),
-  args: list(text(checkArgument), { max: LIMITS.powerArguments }).optional().describe('Arguments of the program. No shell reads them.'),
+  args: list(text(checkArgument), { max: LIMITS.powerArguments })
+    .optional()
+    .describe('Arguments of the program. They are passed directly, without a shell.'),
   env: list(variable, { max: LIMITS.variables, key: ({ name }) => name })
     .optional()
     .describe("Added to the worker's environment. Stored encrypted."),
-  parameters: parameters.optional().describe('Any map. The program gets it with each request.'),
-  minMachines: machines(0)
-    .optional()
-    .meta({ description: 'Machines that each cluster of the pool keeps, idle ones included.', default: DEFAULT_PROVISIONER.minMachines }),
+  parameters: parameters.optional().describe('Free-form settings that the program gets with each request.'),
+  minMachines: machines(0).optional().meta({
+    description: 'Minimum number of machines for each cluster of the pool, including idle ones.',
+    default: DEFAULT_PROVISIONER.minMachines,
+  }),
   maxMachines: machines(1)
     .optional()
     .meta({ description: 'Maximum number of machines in the pool, for all clusters together.', default: DEFAULT_PROVISIONER.maxMachines }),
   idleTimeout: text(checkDuration)
     .optional()
-    .meta({ description: 'How long a machine is kept without a Machine.', default: DEFAULT_PROVISIONER.idleTimeout }),
-  timeout: text(checkDuration, checkCallTimeout)
-    .optional()
-    .meta({ description: 'For one call of the program, and for a new machine to answer SSH.', default: DEFAULT_PROVISIONER.timeout }),
+    .meta({ description: 'How long an unused machine is kept before the program deletes it.', default: DEFAULT_PROVISIONER.idleTimeout }),
+  timeout: text(checkDuration, checkCallTimeout).optional().meta({
+    description: 'Timeout for one call of the program, and for a new machine to answer SSH.',
+    default: DEFAULT_PROVISIONER.timeout,
+  }),
 }).superRefine(({ minMachines = 0, maxMachines = DEFAULT_PROVISIONER.maxMachines }, context) => {
   if (minMachines <= maxMachines) return;
   addWrong(context, ['minMachines'], { message: `is above maxMachines, ${maxMachines}`, expected: 'lower it, or raise maxMachines' });

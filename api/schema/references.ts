@@ -5,7 +5,7 @@ import { checkNamespace, checkObjectName } from '../validation/names.ts';
 import { checked, notSupported, object, text } from './fields.ts';
 import { quoteAll } from '../validation/wrong.ts';
 
-const NOT_PART = 'a reference names its object by kind and name';
+const NOT_PART = 'Slipway finds the referenced object by kind and name only';
 
 /** Checks the kind in a reference. All allowed kinds are in the same API group. */
 const kindField = (kinds: readonly Kind[]) =>

@@ -14,7 +14,7 @@ const readSwitch = (value: unknown): unknown => (typeof value === 'boolean' ? (v
 
 /** Remediation signals for which a rule may not choose a restart, each with the reason. */
 const NOT_RESTARTED: Readonly<Record<string, string>> = {
-  MachineGone: 'there is nothing left to restart',
+  MachineGone: 'the machine no longer exists, so it cannot be restarted',
   NodeGone: 'a restart alone would bring the Node back without its labels and taints',
 };
 

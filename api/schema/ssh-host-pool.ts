@@ -37,7 +37,7 @@ const sshKeySecretRef = object({ name: text(checkObjectName) }).optional();
 
 const command = checked(
   list(text(checkArgument), { max: LIMITS.powerArguments }),
-  notEmpty('name a program, and its arguments one by one'),
+  notEmpty('write a list: the program first, then each argument'),
 );
 const power = object({
   on: command.describe('Switches a host on, as in `[ipmitool, -H, "{name}-bmc", -f, /etc/slipway/bmc-password, power, "on"]`.'),

@@ -26,7 +26,7 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
     'cloud-provider': LEAVE_OUT,
     kubeconfig: LEAVE_OUT,
     'bootstrap-kubeconfig': LEAVE_OUT,
-    config: 'write a file to /etc/kubernetes and use postKubeadmCommands, or set single arguments',
+    config: 'write a file to /etc/kubernetes and use postKubeadmCommands, or set each option as an argument of its own',
     'container-runtime-endpoint': LEAVE_OUT,
     'register-with-taints': 'use nodeRegistration.taints',
     'cluster-dns': LEAVE_OUT,
@@ -36,7 +36,7 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
   },
   'kube-apiserver': {
     'advertise-address': LEAVE_OUT,
-    'anonymous-auth': 'leave it out: the load balancer asks /readyz without credentials',
+    'anonymous-auth': 'leave it out: the load balancer checks /readyz without credentials',
     'secure-port': NETWORK,
     'service-cluster-ip-range': NETWORK,
     'etcd-servers': LEAVE_OUT,

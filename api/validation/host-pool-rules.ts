@@ -18,7 +18,7 @@ export const checkHostPools = (resources: readonly Resource[]): readonly Manifes
 
 const NO_NAME: Wrong = {
   reason: 'Required value',
-  message: 'is missing: an IPv6 address cannot be the name',
+  message: 'is missing: a host with an IPv6 address needs a name',
   expected: 'write a name such as "node-1"',
 };
 const SAME_ADDRESS: Wrong = {

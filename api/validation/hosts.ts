@@ -23,14 +23,14 @@ export const checkEndpointHost: Check<string> = (host) => {
   const isAddress = ipaddr.IPv4.isValidFourPartDecimal(host);
   if (isAddress ? OWN_RANGES.has(ipaddr.IPv4.parse(host).range()) : host.toLowerCase() === 'localhost') {
     return {
-      message: 'is an address at which each machine would reach only itself',
+      message: 'is a local address, at which each machine would reach only itself',
       expected: 'write an address by which all machines reach the API servers',
     };
   }
   if (isAddress || (isDnsSubdomain(host.toLowerCase()) && !/^[\d.]+$/.test(host))) return undefined;
   return {
     message: 'is neither an IPv4 address nor a DNS name',
-    expected: 'write "192.0.2.10" or "api.example.com", and the port into port',
+    expected: 'write "192.0.2.10" or "api.example.com", and put the port into the field port',
   };
 };
 

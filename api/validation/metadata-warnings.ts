@@ -24,7 +24,7 @@ const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION];
  */
 const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined => {
   if (kind === 'MachineDeployment' && Object.values(GROUP_ANNOTATIONS).some((prefix) => key.startsWith(prefix))) return undefined;
-  if (/(^|\.)cluster\.x-k8s\.io\//.test(key)) return notUsed("annotations that steer Cluster API's controllers have no effect");
+  if (/(^|\.)cluster\.x-k8s\.io\//.test(key)) return notUsed("annotations for Cluster API's controllers have no effect");
   if (!key.startsWith('slipway.dev/') || (kind === 'Cluster' && OF_CLUSTER.includes(key))) return undefined;
   if (key === EXTENDED_RESOURCES_ANNOTATION) {
     return notUsed('Slipway reads this annotation only on a template of Machines', 'put it into the metadata of the template');

@@ -35,9 +35,7 @@ const checkNetworkAddon = ({ document }: Resource<'Cluster'>): readonly Manifest
   const value = textAt(document, path);
   if (value === undefined || NETWORK_ADDON_VALUES.some((known) => known === value)) return [];
   const expected = `use ${quoteAll(NETWORK_ADDON_VALUES)}, or leave it out`;
-  return [
-    problemAt(document, path, { reason: 'Unsupported value', message: 'is not a valid choice of who installs the Pod network', expected }),
-  ];
+  return [problemAt(document, path, { reason: 'Unsupported value', message: 'is not a valid setting for the network add-on', expected })];
 };
 
 const DAY_MS = 24 * 60 * 60 * 1000;

@@ -115,10 +115,14 @@ function registerSchedule(command: Command): void {
     .option('--keep <rule>', 'which backups to keep: "3" for the newest three, or any of "last=4,hourly=24,daily=7"', keepArgument)
     .option(
       '--max-age <duration>',
-      'backups count as unhealthy if the newest is older (default: a little more than the time between two)',
+      "backups count as unhealthy if the newest is older than this (default: a little more than the schedule's interval)",
       durationArgument,
     )
-    .option('--catchup-window <duration>', 'skip a missed backup that is later than this (default: the time between two)', durationArgument)
+    .option(
+      '--catchup-window <duration>',
+      "skip a missed backup that is later than this (default: the schedule's interval)",
+      durationArgument,
+    )
     .option('--pause', 'take no scheduled backups until --resume')
     .option('--resume', 'resume a paused schedule')
     .option('--trigger', 'take a backup now, unless one is running')

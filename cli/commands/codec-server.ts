@@ -11,7 +11,7 @@ export function register(command: Command): void {
   command
     .description(
       "Lets Temporal's Web UI and CLI show compressed and encrypted payloads, with the keys of SLIPWAY_PAYLOAD_KEYS_FILE.\n" +
-        'Listens on 127.0.0.1 until Ctrl-C, for every user of this host. Run it where your browser runs.',
+        'Listens on 127.0.0.1 until Ctrl-C; every user of this host can connect. Run it where your browser runs.',
     )
     .option('--port <port>', 'port on 127.0.0.1 to listen on', '8234')
     .option('--origin <url...>', 'address of the Web UI (default: the one that slipway up started)')

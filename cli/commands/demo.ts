@@ -25,7 +25,7 @@ const examples = fileURLToPath(new URL('../../examples/', import.meta.url));
 export function register(command: Command): void {
   addApplyFlags(command)
     .description(
-      'Starts what is missing, creates the cluster of examples/demo.yaml, deploys a small workload on it that proves its\n' +
+      'Starts what is missing, creates the cluster of examples/demo.yaml, deploys a small workload on it that tests its\n' +
         'network, and leaves everything running. Can be run again.',
     )
     .action(async (flags: ApplyFlags) => {

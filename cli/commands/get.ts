@@ -33,7 +33,10 @@ export function register(command: Command): void {
     .option('--blocked', 'operations: only those that wait for a person to decide')
     .option('-w, --watch', 'after listing, keep showing changes until Ctrl-C')
     .option('--timeout <duration>', 'with --watch: end after this long ("90s", "10m")', durationArgument)
-    .option('-f, --filename <file>', 'kubeconfig: write it there (mode 0600) instead of to standard output; with --merge: merge into it')
+    .option(
+      '-f, --filename <file>',
+      'kubeconfig: write it to this file (mode 0600) instead of to standard output; with --merge: merge into it',
+    )
     .option('--merge', "kubeconfig: merge it into your own, by kubectl's rules: the files of $KUBECONFIG, or ~/.kube/config")
     .option('--keep-context', 'with --merge: leave current-context as it is')
     .option('--user <name>', 'kubeconfig: for this user instead of an administrator; RBAC decides what the user may do')
@@ -56,7 +59,7 @@ export function register(command: Command): void {
       if (kind === 'kubeconfig' && flags.output !== 'table' && flags.output !== 'yaml') {
         throw new UsageError({
           what: `-o ${flags.output} does not apply to kubeconfig, which is always YAML`,
-          next: ['kubectl --kubeconfig FILE config view --raw -o json   (the same as JSON, of a file that -f wrote)'],
+          next: ['kubectl --kubeconfig FILE config view --raw -o json   (converts a kubeconfig that -f wrote to JSON)'],
         });
       }
       if (kind === 'kubeconfig') return (await import('../kubeconfig/get-kubeconfig.ts')).writeKubeconfig(names, flags);

@@ -130,7 +130,7 @@ function registerUse(command: Command): void {
     .summary('remove an unused host from the inventory')
     .description(
       'Removes an unused host from the inventory, and deletes its stored SSH key. Nothing is changed on the host.\n' +
-        'A machine that a provisioner created is deleted, even if no cluster knows it. pool/NAME removes an unused provisioner.',
+        'A machine that a provisioner created is deleted, even if it belongs to no cluster. pool/NAME removes an unused provisioner.',
     )
     .argument(...host)
     .option(...reasonFlag)

@@ -25,7 +25,7 @@ export function register(command: Command): void {
       '--allow-clone',
       'with --from: the old cluster keeps running, and the new one gets its own certificate authorities and service-account keys',
     )
-    .option('--key <file>', 'file from slipway backup key export, for an installation that lacks the key; the installation stores it')
+    .option('--key <file>', 'import the backup key from this file (written by slipway backup key export), if this installation lacks it')
     .option('-y, --yes', 'do not ask for confirmation')
     .option(...reasonFlag)
     .action((name: string, { from, allowClone, ...flags }: RecoverFlags & { readonly from?: string; readonly allowClone?: true }) => {

@@ -35,7 +35,7 @@ function nextStep({ components }: LocalStatus): string {
   const failing = components.filter(({ healthy }) => !healthy).map(({ name }) => name);
   if (failing.every((name) => name === 'docker')) {
     const chosen = process.env['DOCKER_HOST'];
-    return chosen === undefined || chosen === '' ? 'slipway setup' : `start the Docker engine at ${chosen}   (DOCKER_HOST names it)`;
+    return chosen === undefined || chosen === '' ? 'slipway setup' : `start the Docker engine at ${chosen}   (the address in DOCKER_HOST)`;
   }
   if (failing.every((name) => name.startsWith('host/'))) return `slipway up   (on ${failing.join(', ')})`;
   return failing.includes('simulator') ? 'slipway up --simulator' : 'slipway up';

@@ -14,7 +14,7 @@ import { writeData, writeStory } from '../terminal.ts';
 type CopyFlags = { readonly from?: string; readonly to?: string; readonly output: OutputFormat };
 
 export function register(command: Command): void {
-  command.description('Works on the store, which keeps manifests, machines, secrets and the journal. Needs neither Temporal nor a worker.');
+  command.description('Manages the store, which keeps manifests, machines, secrets and the journal. Needs neither Temporal nor a worker.');
   command
     .command('copy')
     .summary('copy the store to a directory or a PostgreSQL database')
@@ -29,12 +29,12 @@ export function register(command: Command): void {
   command
     .command('key')
     .summary("manage the key that encrypts the store's secrets")
-    .description("The key that the store's secrets are encrypted with. All workers of a store need the same.")
+    .description("The key that the store's secrets are encrypted with. All workers of a store need the same key.")
     .command('generate')
     .summary('write a key for a new store')
     .description(
       'Writes a key for a new store to a file that only you can read: for SLIPWAY_STORE_KEY_FILE, or for a secret manager.\n' +
-        'A store that a worker has used accepts no new key.',
+        'The key cannot be changed once a worker has used the store.',
     )
     .requiredOption('-f, --file <file>', 'the file to create')
     .action(async ({ file }: { readonly file: string }) => {
@@ -61,7 +61,7 @@ async function copy(flags: CopyFlags): Promise<void> {
     { kind: 'copy', from, to },
     'the source is unchanged, and so is any store that already was at the destination',
   );
-  if (answer.kind !== 'copied') throw new TypeError(`the store's tool answered a copy with "${answer.kind}"`);
+  if (answer.kind !== 'copied') throw new TypeError(`the program that copies the store gave the unexpected answer "${answer.kind}"`);
   if (flags.output === 'json' || flags.output === 'yaml') return writeValue(answer.copy, flags.output);
   const { id, count, bytes, digest } = answer.copy;
   writeData(`copied store ${id} from ${from.shown} to ${to.shown}\nboth have ${count} values (${formatBytes(bytes)}), ${digest}`);

@@ -7,7 +7,9 @@ import { cliVersion } from '../version.ts';
 
 export function register(command: Command): void {
   command
-    .description('Prints the versions of Slipway, of Node and of what set-up builds. `slipway status` shows those that run.')
+    .description(
+      'Prints the versions of Slipway, of Node.js and of the tools that `slipway setup` builds. `slipway status` shows the running versions.',
+    )
     .addOption(outputOption())
     .action(async (flags: { readonly output: OutputFormat }) => {
       const value = {

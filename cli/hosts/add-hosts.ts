@@ -86,7 +86,7 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
       ...(refusals.some(({ kind }) => kind === 'unknown')
         ? [
             'compare the host keys on the hosts (ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), and put them into the file',
-            'in a network that you trust: the same command with --trust-on-first-use',
+            'in a network that you trust, repeat the command with --trust-on-first-use',
           ]
         : []),
       'fix the problems listed above, then run the command again: hosts that were already added stay',

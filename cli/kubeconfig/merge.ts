@@ -45,7 +45,7 @@ export async function mergeKubeconfig(request: {
     () => {
       const documents = involved.map(readKubeconfig);
       const home = documents.find(({ path }) => path === destination);
-      if (home === undefined) throw new Error('the destination is one of the files');
+      if (home === undefined) throw new Error('the kubeconfig to merge into is not among the files that were read');
       for (const section of ['clusters', 'users', 'contexts'] as const) copyEntries({ section, news, documents, home });
       const context = currentContext(news);
       if (!keepContext) setCurrentContext(home, context);

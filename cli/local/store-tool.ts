@@ -14,7 +14,10 @@ export async function runStoreTool(request: StoreToolRequest, unchanged: string)
     child.once('message', (message: StoreToolAnswer) => resolve(message));
     child.once('error', reject);
     child.once('close', (code, signal) =>
-      resolve({ kind: 'failed', message: `the program that works on the store ended unexpectedly (${signal ?? `exit status ${code}`})` }),
+      resolve({
+        kind: 'failed',
+        message: `the helper process that accesses the store ended unexpectedly (${signal ?? `exit status ${code}`})`,
+      }),
     );
     child.send(request);
   });

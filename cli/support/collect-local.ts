@@ -16,7 +16,7 @@ export async function collectLocal(bundle: Bundle): Promise<void> {
   bundle.add({ path: 'status.json', content: `${JSON.stringify(await observeStatus(home), undefined, 2)}\n` });
   for (const name of ['temporal', 'worker'] as const) {
     const log = readRecord(home, name)?.log;
-    if (log === undefined) bundle.miss(`logs/${name}.log`, 'slipway up has not started it on this host');
+    if (log === undefined) bundle.miss(`logs/${name}.log`, 'this process was not started by slipway up on this host');
     else addTail(bundle, `logs/${name}.log`, log);
   }
 }

@@ -9,7 +9,7 @@ export function findBackupRefusal(state: ClusterState): string | undefined {
   const { name } = state.identity;
   const operation = state.operations.find((candidate) => candidate.verb === 'recover' && isOpen(candidate));
   if (operation !== undefined) {
-    return `cluster ${name} is being recovered (operation ${operation.id}), so its current state is not worth a backup`;
+    return `cluster ${name} is being recovered (operation ${operation.id}), so it cannot be backed up until the recovery has ended`;
   }
   if (state.phase === 'Deleting') return `cluster ${name} is being deleted`;
   return isInitialized(state) ? undefined : `cluster ${name} has no control plane yet`;

@@ -38,10 +38,10 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   if (against.length > 0) return refuse('Conflict', ...against);
   const { back, running, tooFar } = sortRemovals(state, operation);
   const reasons = [
-    'back to the specification from before the operation',
+    'Slipway restores the specification from before the operation',
     ...back.map(({ name }) => `the removal of Machine ${name} is cancelled: it had not got past the drain`),
-    ...running.map(({ name }) => `the removal of Machine ${name} is completed: it has already begun`),
-    ...tooFar.map(({ name }) => `the removal of Machine ${name} is completed: it has gone too far to be cancelled`),
+    ...running.map(({ name }) => `the removal of Machine ${name} continues: it has already begun`),
+    ...tooFar.map(({ name }) => `the removal of Machine ${name} continues: it has gone too far to be cancelled`),
   ];
   const since = begunAt(state, operation);
   const decided =

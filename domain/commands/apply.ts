@@ -95,8 +95,8 @@ function applySame(state: ClusterState, request: ApplyRequest, now: number): Dec
     case 'Superseded':
     case 'Succeeded':
       return accept(takeOverFields(state, request.desired), 'unchanged', {
-        reasons: ['the cluster is as the manifest asks'],
-        message: `cluster ${state.identity.name} is unchanged: it is as the manifest asks (revision ${state.revision})`,
+        reasons: ['the cluster matches the manifest'],
+        message: `cluster ${state.identity.name} is unchanged: it matches the manifest (revision ${state.revision})`,
       });
   }
 }

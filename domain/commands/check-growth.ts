@@ -37,8 +37,8 @@ function checkAddresses(subnet: string, before: DesiredCluster, after: DesiredCl
   const [room, most] = [countMachineAddresses(subnet), mostMachines(after)];
   if (most <= room || most <= mostMachines(before)) return undefined;
   return (
-    `the cluster would have up to ${most} Machines at a time, with those that maxSurge adds while others are replaced; ` +
-    `its machine network ${subnet} has addresses for ${room}. It cannot be changed: clusters that are created now have a larger one`
+    `the cluster would have up to ${most} Machines at a time, including those that maxSurge adds during a rollout; ` +
+    `its machine network ${subnet} has addresses for ${room}. The network cannot be changed: use fewer replicas or a lower maxSurge, or create a new cluster, which gets a larger network`
   );
 }
 

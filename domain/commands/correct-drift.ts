@@ -23,7 +23,7 @@ export function correctDrift(state: ClusterState, now: number): ClusterState {
 function uncordonPatched(state: ClusterState, now: number): ClusterState {
   const machine = leftCordoned(state).find((each) => operationOfOwner(state, ownerOf(each)) === undefined);
   if (machine === undefined) return state;
-  const reason = `a patch could not uncordon Node ${machine.name}`;
+  const reason = `a host patch could not uncordon Node ${machine.name}`;
   const scope = [{ ...ownerOf(machine), machine: machine.name }];
   return startAutomatic(state, { verb: 'repair', scope, reason, now });
 }

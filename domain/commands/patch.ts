@@ -23,7 +23,7 @@ export function patch(state: ClusterState, request: PatchRequest, now: number): 
   if (open !== undefined) {
     return refuse(
       'Conflict',
-      `operation ${open.id} is ${open.phase}: a cluster has one patch at a time. slipway cancel ${open.id} ends it`,
+      `operation ${open.id} is ${open.phase}: only one host patch can run in a cluster at a time. To end it: slipway cancel ${open.id}`,
     );
   }
   const serving = state.machines.filter((machine) => hasJoined(machine) && isStaying(machine));
@@ -52,7 +52,7 @@ function refuseImages({ identity, desired }: ClusterState): Refusal | undefined 
   if (abilitiesOf(desired.controlPlane.infrastructure).takesPatches === true) return undefined;
   return refuse(
     'ChangeNotSupported',
-    `cluster ${identity.name} has no hosts: its Machines get their system from an image. slipway rollout restart replaces them`,
+    `cluster ${identity.name} has no hosts to patch: its Machines get their operating system from an image. To replace them: slipway rollout restart`,
   );
 }
 

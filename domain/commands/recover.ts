@@ -47,7 +47,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
   const controlPlanes = controlPlanesOf(machines).map(({ name }) => name);
   const reasons = [
     lostWrites(backup),
-    `control-plane Machines ${controlPlanes.join(', ')} are put out of service and replaced`,
+    `control-plane Machines ${controlPlanes.join(', ')} are stopped and replaced`,
     ...compareDesired(state.desired, backup.desired).map((change) => `back to the backup: ${describeChange(change)}`),
     ...(paused === undefined
       ? []

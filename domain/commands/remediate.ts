@@ -119,7 +119,7 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
   }
   if (!mayRemediate(state)) {
     const busy = state.paused === undefined ? 'being created, recovered or deleted' : 'paused';
-    return refuse('Conflict', `cluster ${state.identity.name} is ${busy}: nothing is remediated meanwhile`);
+    return refuse('Conflict', `cluster ${state.identity.name} is ${busy}, so no Machine can be remediated now`);
   }
   if (isStepRunning(state, machine, ['UpgradeMachine'])) {
     return refuse('Conflict', `Machine ${name} is being upgraded: try again when that has ended`);

@@ -31,7 +31,7 @@ export function restart(state: ClusterState, request: RestartRequest, now: numbe
   if (after !== undefined && after > now) {
     return refuse(
       'Conflict',
-      `the manifest already replaces ${name} ${describeTimeLeft(after, now)} (${describeDateTime(after)}): remove spec.rollout.after from it first`,
+      `the manifest already schedules a rollout of ${name} ${describeTimeLeft(after, now)} (${describeDateTime(after)}): remove spec.rollout.after from it first`,
     );
   }
   const desired = withAfter(state.desired, owner, now);

@@ -68,7 +68,7 @@ export function checkEncryption(desired: DesiredCluster, state?: ClusterState): 
   }
   return isReadyForKey(state, desired)
     ? undefined
-    : `${field}.secretsKey cannot change while Machines are made or replaced. Apply the other changes first, and wait for their end`;
+    : `${field}.secretsKey cannot change while Machines are made or replaced. Apply the other changes first, and wait until they are complete`;
 }
 
 /** True if every API server has Slipway's encryption keys for Secrets, and no abort could bring back API servers without these keys. */

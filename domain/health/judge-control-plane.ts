@@ -142,5 +142,5 @@ function judgeQuorum(
   const needed = quorumOf(all);
   if (all === 0 || all - down.size >= needed) return before.quorumLost;
   const stopped = lost.length === 0 ? '' : `${lost.length} of ${all} Machines do not run, `;
-  return `etcd has lost its majority: ${stopped}${down.size} of ${all} members do not answer, and ${needed} must`;
+  return `etcd has lost its majority: ${stopped}${down.size} of ${all} members do not answer, and a majority needs ${needed}`;
 }

@@ -146,7 +146,7 @@ function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly Pool
 function whyUseless(order: Order, { pool, hosts }: PoolFacts): string | undefined {
   if (order.phase !== 'ready') return undefined;
   const entry = hosts.get(order.id);
-  if (entry === undefined) return 'the inventory has lost its host';
+  if (entry === undefined) return 'its host is no longer in the inventory';
   if (entry.claim !== undefined) return entry.claim.cluster.uid === order.cluster.uid ? undefined : 'its removal has begun';
   if (isQuarantined(entry.host)) return entry.host.quarantined?.reason ?? 'it has failed a check';
   return pool.listing?.missing.includes(order.id) === true ? 'the provisioner does not list it' : undefined;

@@ -184,7 +184,7 @@ function* judgeLeftovers({ cluster: { files, networks, server } }: HostFacts, { 
       : fail(
           'cluster',
           `it belongs to another cluster, ${server} (${some})`,
-          `To take that cluster over, as it is: slipway adopt kubeadm. Else: ${reset}`,
+          `To take that cluster over unchanged: slipway adopt kubeadm. Otherwise: ${reset}`,
         );
   } else if (networks.length > 0) {
     // `kubeadm reset` does not delete CNI configuration files, so they can outlive their cluster.

@@ -77,7 +77,7 @@ export function judgeReach(trials: readonly ReachTrial[], { node, pods }: Cluste
       const report = isNeeded && from.some(({ pool }) => pool === host.pool) ? fail : warn;
       yield report(
         'reach',
-        `${ports} cannot be reached from ${nameHosts(from)}: ${isNeeded ? 'they cannot be in one cluster' : 'it cannot be their control plane'}`,
+        `${ports} cannot be reached from ${nameHosts(from)}: ${isNeeded ? 'these hosts cannot be in the same cluster' : 'this host cannot be a control plane for them'}`,
         "Allow these connections in the host's firewall, and in the network between the hosts.",
       );
     }

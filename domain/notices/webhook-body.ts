@@ -67,7 +67,7 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
     case 'QuorumLost':
       return 'etcd has lost its majority';
     case 'APISilent':
-      return 'the API server does not answer requests for Nodes';
+      return 'the API server does not answer requests to list Nodes';
     case 'MachineLost':
       return `Machine ${subject} does not run`;
     case 'Breakfix':

@@ -244,6 +244,8 @@ function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, up
   if (busy !== undefined) return { start: [], waiting: [{ subject: machine.name, reasons: [`${busy.id} ends first`] }] };
   const result = preflight(view, { kind: 'upgrade', machine });
   if (result.action !== 'go') return { start: [], waiting: [controlPlaneWait(state, result)] };
-  const warning = endsWayBack(state, machine.name, next.upgrade.version) ? ['point of no return: the start of kubeadm upgrade here'] : [];
+  const warning = endsWayBack(state, machine.name, next.upgrade.version)
+    ? ['point of no return: once kubeadm upgrade starts on this Machine, the upgrade cannot be undone']
+    : [];
   return { start: [{ ...next, reasons: [...next.reasons, ...warning] }], waiting: [] };
 }

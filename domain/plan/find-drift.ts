@@ -51,7 +51,7 @@ function findAway({ name }: Machine, { infrastructure, nodes }: Facts): readonly
   if (state === 'absent') return [{ name, how: 'is gone: its container or host no longer exists', isOff: true }];
   if (state === 'stopped') return [{ name, how: 'is switched off', isOff: true }];
   if (!nodes.known || nodes.value.some((node) => node.name === name)) return [];
-  return [{ name, how: 'runs, and has no Node any more', isOff: false }];
+  return [{ name, how: 'is running, but its Node no longer exists', isOff: false }];
 }
 
 function replace({ name }: Away): string {

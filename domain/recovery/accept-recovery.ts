@@ -59,7 +59,7 @@ export function lossesOfLost(
   const { controlPlane, machineDeployments } = backup.desired;
   const workers = machineDeployments.reduce((sum, { replicas }) => sum + replicas, 0);
   return [
-    `this installation does not manage cluster ${backup.cluster.name}: it takes it over from the backup (UID ${backup.cluster.uid}); no other installation may manage it any more`,
+    `this installation does not manage cluster ${backup.cluster.name} yet, and takes it over from the backup (UID ${backup.cluster.uid}); make sure that no other installation still manages it`,
     lostWrites(backup),
     `the remaining control-plane Machines are stopped; the cluster gets ${controlPlane.replicas} new ones, and ${workers} workers, including those from the backup that still run`,
   ];

@@ -25,8 +25,8 @@ export function planFirstMachine(state: ClusterState, machine: string): PlannedS
   const { backup, from } = recovery;
   const reason =
     from === undefined
-      ? `etcd's data and the keys of backup ${backup.id} start the cluster again`
-      : `etcd's data of backup ${backup.id}, of cluster ${from.cluster.name}, starts the cluster`;
+      ? `the cluster restarts from the etcd snapshot and the keys of backup ${backup.id}`
+      : `the cluster starts from the etcd snapshot in backup ${backup.id} of cluster ${from.cluster.name}`;
   return { kind: 'RestoreControlPlane', machine, reasons: [reason] };
 }
 

@@ -32,7 +32,7 @@ export function remediationConditions(state: ClusterState, machine: Machine, now
 function unconfirmedAlerts(state: ClusterState, { name }: Machine): readonly Condition[] {
   const alerts = (state.alerts ?? []).filter((alert) => alert.machine === name && isUnconfirmed(state, alert));
   if (alerts.length === 0) return [];
-  const message = `${alerts.map((alert) => alert.message).join('; ')}: Slipway does not see that Node ${name} is not Ready, and does nothing`;
+  const message = `${alerts.map((alert) => alert.message).join('; ')}: Slipway cannot confirm that Node ${name} is not Ready, so it starts no remediation`;
   return [condition('HealthCheckSucceeded', 'True', { reason: 'AlertNotConfirmed', message })];
 }
 

@@ -59,7 +59,7 @@ export function decideRemediation(
     return {
       action: 'wait',
       reasons: found.map(({ signal }) => signal.message),
-      waitsFor: 'a while, because many problems end by themselves',
+      waitsFor: "the rule's delay to pass, because many problems end by themselves",
       until: dueAt,
     };
   }

@@ -122,7 +122,9 @@ function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted)
   const voting = controlPlanes.filter((each) => isStaying(each) && hasJoined(each)).length;
   if (rung === 'restart' || !hasJoined(machine) || voting >= replicas) return undefined;
   return {
-    reasons: [`only ${voting} of ${replicas} control-plane Machines have joined: etcd needs each of them until another votes`],
+    reasons: [
+      `only ${voting} of ${replicas} control-plane Machines have joined: none of them can be removed until another has joined etcd`,
+    ],
     waitsFor: `${replicas} control-plane Machines to have joined`,
   };
 }
@@ -210,7 +212,7 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
       reasons: [
         `maxInFlight of ${describeOwner(owner)} is ${maxInFlight}, so Slipway remediates none of its Machines: ${goAhead(machine)}`,
       ],
-      waitsFor: 'a person to start the remediation, or another maxInFlight',
+      waitsFor: 'a person to start the remediation, or to raise maxInFlight',
       person: true,
     };
   }

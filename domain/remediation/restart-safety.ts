@@ -15,5 +15,7 @@ export function whyNoPowerCycle(machine: Machine, etcd: Observed<readonly EtcdMe
   const own = voters.find((member) => isMemberOf(member, machine));
   if (own === undefined || !isSound(own) || voters.length === 1) return [];
   const others = voters.filter((member) => member !== own && isSound(member)).length;
-  return others >= quorumOf(voters.length) ? [] : [`etcd needs the member of ${machine.name}: only ${others} of the others are healthy`];
+  return others >= quorumOf(voters.length)
+    ? []
+    : [`etcd would lose its majority without ${machine.name}: only ${others} of the other members are healthy`];
 }

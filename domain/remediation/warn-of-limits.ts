@@ -42,7 +42,7 @@ function limitOf(
 ): { readonly max: number; readonly said: string; readonly advice: string } | undefined {
   if (unhealthyRange !== undefined) {
     const { min, max } = unhealthyRange;
-    return { max, said: `unhealthyInRange [${min}-${max}]`, advice: 'let the range end at 1 or more' };
+    return { max, said: `unhealthyInRange [${min}-${max}]`, advice: 'set the upper end of the range to 1 or more' };
   }
   if (maxUnhealthy === undefined) return undefined;
   const max = amountOf(maxUnhealthy, count, Math.floor);

@@ -40,7 +40,9 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const stuck = fixed === undefined ? etcdStuckReasons(state) : [fixed];
   if (stuck.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons: stuck }, stuck };
   const unseen = [
-    ...etcdToBeSeen(state).map(({ name }) => `the etcd version of ${name} is unknown, and a newer etcd is about to join it`),
+    ...etcdToBeSeen(state).map(
+      ({ name }) => `the etcd version of ${name} is unknown, and must be checked before a member with a newer etcd joins`,
+    ),
     ...(needsHostCount(state, { role, name: subject }) ? [hostsNotCounted] : []),
   ];
   return unseen.length === 0
@@ -93,7 +95,7 @@ export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined 
   const wanted = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
   const isWhole = controlPlanesOf(state.machines).every((machine) => hasJoined(machine) && isStaying(machine));
   if (publishedBefore(state).config !== wanted.config || !isWhole) return undefined;
-  return { kind: 'UpgradeAddons', brings: wanted.addons, reasons: ['every control-plane Machine is of the new version'] };
+  return { kind: 'UpgradeAddons', brings: wanted.addons, reasons: ['every control-plane Machine runs the new version'] };
 }
 
 /** True if all control-plane Machines are up to date, but kube-proxy and CoreDNS have not been upgraded yet. */
@@ -131,7 +133,7 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
     steps.push({ kind: 'ConfigureDetector', brings: detector, reasons: ['a change of node-problem-detector needs no new Machine'] });
   }
   if ((before.secretsKey ?? '0') !== secretsKey) {
-    steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['running API servers can load another key'] });
+    steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['a new encryption key needs no new Machine'] });
   }
   // Updates Nodes only after other operations' running joins have ended, because a join gives its Node the labels and taints from when it
   // started.

@@ -87,8 +87,8 @@ function isOf(version: string, minor: KubernetesVersion): boolean {
 function explain(state: ClusterState, from: KubernetesVersion, to: KubernetesVersion): readonly string[] {
   const newer = state.desired.machineDeployments.filter(({ version }) => minorsBetween(to, readVersion(version)) > 0);
   return [
-    `the control plane cannot go back to ${describeMinor(to)}: no member of etcd is of that version any more, and the point of no return was the removal of the last one`,
-    `still possible: another patch of ${describeMinor(from)}, by slipway apply`,
+    `the control plane cannot go back to ${describeMinor(to)}: the point of no return was the removal of the last control-plane Machine of that version`,
+    `still possible: another patch release of ${describeMinor(from)}, by slipway apply`,
     ...newer.map(
       ({ name }) => `still possible: slipway rollout undo machinedeployment/${name}: kubelets may be older than the control plane`,
     ),
@@ -99,6 +99,6 @@ function explain(state: ClusterState, from: KubernetesVersion, to: KubernetesVer
 function describeSnapshot({ identity, operations }: ClusterState): string {
   const snapshot = operations.findLast((operation) => operation.snapshot !== undefined)?.snapshot;
   return snapshot === undefined
-    ? `cluster ${identity.name} has no snapshot from before the upgrade: the older version needs a new cluster`
-    : `the snapshot taken before is ${snapshot}: a cluster restored from it loses what was written since`;
+    ? `cluster ${identity.name} has no snapshot from before the upgrade: to run the older version, create a new cluster`
+    : `the snapshot from before the upgrade is ${snapshot}: a cluster restored from it loses what was written since`;
 }

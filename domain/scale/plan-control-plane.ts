@@ -40,7 +40,7 @@ export function planControlPlane(view: ControlPlaneView, goal: ControlPlaneGoal)
   const wrong = checkControlPlaneReplicas(goal.replicas);
   if (wrong !== undefined) return stop(`replicas ${goal.replicas}: ${wrong.message}; ${wrong.expected}`);
   if (view.machines.every((machine) => machine.gone === true || !mayHaveJoined(machine))) {
-    return stop('no control-plane Machine that has joined is left: only a backup brings the cluster back');
+    return stop('all control-plane Machines that had joined are gone: restore the cluster from a backup with slipway recover');
   }
   const sorted = sortMachines(view, goal);
   return { free: planFreeSteps(view, sorted), next: planQuorumStep(view, sorted, goal) };

@@ -25,7 +25,7 @@ const tiers: readonly Tier[] = [
   { reason: 'it fails a health check', holds: ({ sick }) => sick === true },
   { reason: 'the operation that created it was aborted', holds: ({ madeInVain }) => madeInVain === true },
   { reason: 'it is outdated', holds: isOutdated },
-  { reason: 'no other rule prefers a Machine', holds: ({ takenBack }) => takenBack !== true },
+  { reason: 'no Machine has a stronger reason to be removed', holds: ({ takenBack }) => takenBack !== true },
   { reason: 'its removal was cancelled, but no other Machine can be removed', holds: () => true },
 ];
 

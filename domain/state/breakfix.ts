@@ -23,5 +23,7 @@ export function existingMachines({ machines, breakfix = [] }: WithTickets): read
 
 /** Returns why a Machine is in breakfix. If a provisioner made its host, adds that the host still costs money. */
 export function explainTicket({ machine: { ordered }, reason }: BreakfixTicket): string {
-  return ordered === undefined ? reason : `${reason}; its machine of pool ${ordered.pool} keeps running, and still costs`;
+  return ordered === undefined
+    ? reason
+    : `${reason}; its machine of pool ${ordered.pool} keeps running, and your provider still charges for it`;
 }

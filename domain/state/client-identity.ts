@@ -30,7 +30,7 @@ export function findIdentityProblem({ user, groups }: ClientIdentity): string | 
 /** Returns why Slipway refuses a certificate with this lifetime, or undefined if it allows it. */
 export function findLifetimeProblem(ttlMs: number): string | undefined {
   if (ttlMs >= clientLifetimes.minimum && ttlMs <= clientLifetimes.maximum) return undefined;
-  return 'the lifetime must be from 10m to 8760h (a year): a certificate cannot be revoked, and clocks differ';
+  return 'the lifetime must be from 10m to 8760h (a year): a longer one is unsafe, because certificates cannot be revoked, and a shorter one may fail if clocks differ';
 }
 
 function nameProblem(what: 'user' | 'group', name: string): string | undefined {

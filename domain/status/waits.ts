@@ -77,7 +77,7 @@ function apiWaits(seen: Seen): readonly Waiting[] {
       kind: 'APISilent',
       subject: desired.controlPlane.name,
       what: 'everything that needs the API server',
-      why: [`the API server does not answer requests for Nodes: ${unseen}`],
+      why: [`the API server does not answer requests to list Nodes: ${unseen}`],
       waitsFor: 'the API server to answer again',
       since,
       next: lookAtApiServer(seen.state),
@@ -120,7 +120,7 @@ function blockedWait(state: ClusterState, operation: Operation): Waiting {
 function stoppedHosts(state: ClusterState, operation: Operation): readonly string[] {
   if (operation.verb !== 'patch') return [];
   const left = machinesToPatch(state, operation).length;
-  return [`No other host is patched meanwhile, also not by schedule. Hosts left in this patch: ${left}`];
+  return [`No other host is patched meanwhile, not even by the schedule. Hosts left in this patch: ${left}`];
 }
 
 /** True if a Blocked operation needs a person's decision. A create with --on-failure=undo or retain usually continues by itself. */

@@ -50,7 +50,7 @@ function nextForMachineDown(state: ClusterState, { evidence }: Operation): reado
 
 /** Returns the CLI command that lets a Machine's removal skip the phase in which it waits, such as the drain. */
 export function nextForRemoval(cluster: string, machine: string, phase: string): string {
-  return `slipway resume cluster ${cluster} --skip --machine ${machine}   (continues without: ${phase})`;
+  return `slipway resume cluster ${cluster} --skip --machine ${machine}   (skips the phase: ${phase})`;
 }
 
 type Known = {
@@ -74,7 +74,7 @@ export function nextForBlocked(
   const goOn = [
     ...(lacksHost(evidence) ? ['slipway host list   (the operation continues by itself once a host is free)'] : []),
     `${resume} --retry   (tries again from where it stopped)`,
-    ...(step !== undefined && phase !== undefined && isSkippable(phase) ? [`${resume} --skip   (continues without: ${phase})`] : []),
+    ...(step !== undefined && phase !== undefined && isSkippable(phase) ? [`${resume} --skip   (skips the phase: ${phase})`] : []),
   ];
   switch (verb) {
     case 'delete':
@@ -150,7 +150,7 @@ function commandsToGoOn(state: ClusterState, { verb, scope = [] }: Operation): r
 function outlook(removals: Removals | undefined): readonly string[] {
   if (removals === undefined) return [];
   return [
-    ...removals.back.map(({ name }) => `the removal of ${name} is taken back`),
-    ...[...removals.running, ...removals.tooFar].map(({ name }) => `the removal of ${name} can only be finished`),
+    ...removals.back.map(({ name }) => `the removal of ${name} is cancelled`),
+    ...[...removals.running, ...removals.tooFar].map(({ name }) => `the removal of ${name} can no longer be cancelled`),
   ];
 }

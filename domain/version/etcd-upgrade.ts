@@ -63,12 +63,12 @@ export function etcdUpgradeSafe(members: readonly MemberVersion[], target: Targe
   if (comes === undefined) {
     return condition(type, 'Unknown', {
       reason: 'TargetNotKnown',
-      message: `which etcd comes with Kubernetes ${target.version} is not known (image tag ${target.imageTag ?? 'not set'})`,
+      message: `Slipway does not know the etcd version of Kubernetes ${target.version} (image tag ${target.imageTag ?? 'not set'})`,
     });
   }
   const tooOld = membersTooOld(members, comes);
   if (tooOld.length > 0) {
-    const message = `etcd of ${describe(tooOld)} is too old for a member of 3.${comes} to join: Machines with ${firstSafeRelease(tooOld[0]?.version ?? '')} come first`;
+    const message = `etcd of ${describe(tooOld)} is too old for a member of 3.${comes} to join: the control plane must get etcd ${firstSafeRelease(tooOld[0]?.version ?? '')} first`;
     return condition(type, 'False', { reason: 'MembersTooOld', message });
   }
   const silent = members.filter(({ version }) => version === undefined);

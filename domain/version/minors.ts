@@ -14,7 +14,9 @@ export function describeMinor({ major, minor }: Pick<KubernetesVersion, 'major' 
 export function readVersion(text: string): KubernetesVersion {
   const version = parseVersion(text);
   if (version === undefined) {
-    throw new RangeError(`${JSON.stringify(text)} is not a Kubernetes version: it should have been refused when it came in`);
+    throw new RangeError(
+      `${JSON.stringify(text)} is not a Kubernetes version: validation should have refused it, so this is a bug in Slipway`,
+    );
   }
   return version;
 }

@@ -36,7 +36,7 @@ export function decideOlderEtcdFirst(request: {
   const version = newestVersion(joined) ?? next;
   const first = firstSafeRelease(tooOld[0]?.etcd ?? '');
   const names = tooOld.map(({ name, etcd }) => `${name} (${etcd})`).join(', ');
-  const why = `etcd of ${names} is too old to be upgraded to 3.${comes}: ${first} has to come first`;
+  const why = `etcd of ${names} is too old to be upgraded to 3.${comes}: it must be updated to ${first} first`;
   const against = impossible(wanted, { version, comes, first });
   if (against !== undefined) return { action: 'refuse', reasons: [`${why}, and ${against}`] };
   return { action: 'roll', version, reasons: [`${why}, with new control planes of ${version}`] };
@@ -52,11 +52,11 @@ function impossible(
   { infrastructure, clusterConfiguration }: DesiredControlPlane,
   { version, comes, first }: { readonly version: string; readonly comes: number; readonly first: string },
 ): string | undefined {
-  const advice = `apply an etcd.local.imageTag of ${first} with ${version}, if the Machines can have that image, and then this manifest`;
+  const advice = `first apply ${version} with etcd.local.imageTag ${first}, if the Machines can get that image; then apply this manifest`;
   const { customImage } = infrastructure;
   if (customImage !== undefined) return `customImage ${customImage} is an image of a later version: ${advice}`;
   const repository = clusterConfiguration.etcd.imageRepository ?? clusterConfiguration.imageRepository;
-  if (repository !== undefined) return `which tags imageRepository ${repository} has is not known: ${advice}`;
+  if (repository !== undefined) return `Slipway does not know which tags imageRepository ${repository} has: ${advice}`;
   const own = etcdOf({ version });
   const isOlderMinor = (etcdMinorOf({ version }) ?? comes) < comes;
   if (own !== undefined && isOlderMinor && !isTooOldFor(own, comes)) return undefined;

@@ -62,7 +62,7 @@ test('a cluster is recovered in a new installation from a backup, the exported b
     recover('--key', key),
   );
   expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
-  expect(recovered.stderr).toMatch(/does not manage cluster .*: it takes it over from the backup/);
+  expect(recovered.stderr).toMatch(/does not manage cluster .* yet, and takes it over from the backup/);
   const sound = await expectSound(after, cluster);
   expect(sound.uid).toBe(uid);
   expect(sound.machines.map(({ name }) => name)).toContain(worker);

@@ -350,9 +350,7 @@ describe('a removal that is Blocked', () => {
     world.failing.clear();
     await resume(name, 'abort');
     const state = await until(name, (seen) => operationEnded(seen) && currentOperation(seen)?.phase === 'Succeeded');
-    expect(operationOf(state).changes).toContain(
-      `the removal of Machine ${leaving?.name} is completed: it has gone too far to be cancelled`,
-    );
+    expect(operationOf(state).changes).toContain(`the removal of Machine ${leaving?.name} continues: it has gone too far to be cancelled`);
     expect(namesOf(state, 'worker')).toHaveLength(2);
     expect(namesOf(state, 'worker')).not.toContain(leaving?.name);
     expect(countCalls(world, 'uncordonNode')).toBe(0);

@@ -21,7 +21,9 @@ const { concludeSeed } = proxyActivities<Activities>(persistent);
 export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoverLostResult> {
   const { name, checked } = input;
   // Checks again whether the backed-up cluster still answers, because time has passed since the user confirmed the recovery.
-  const answers = await onHost(checked.host, { summary: 'does the cluster in the backup answer?' }).quick.isSourceServing(checked);
+  const answers = await onHost(checked.host, { summary: 'check whether the backed-up cluster still answers' }).quick.isSourceServing(
+    checked,
+  );
   const decision = decideRecoverOnto({ ...input, answers });
   if (decision.action === 'refuse') throw refusal(decision.refusal, decision.reasons);
   const uid = uuid4();

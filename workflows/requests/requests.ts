@@ -49,7 +49,9 @@ export async function showBackupSchedule({ cluster }: { readonly cluster: string
 /** Checks a backup before a new cluster is created from it. `answers` is true if the backed-up cluster's API server still answers. */
 export async function checkSource(input: Parameters<Requests['checkSource']>[0]) {
   const checked = await reading.checkSource(input);
-  const answers = await onHost(checked.host, { summary: 'does the cluster in the backup answer?' }).quick.isSourceServing(checked);
+  const answers = await onHost(checked.host, { summary: 'check whether the backed-up cluster still answers' }).quick.isSourceServing(
+    checked,
+  );
   return { checked, answers };
 }
 

@@ -46,7 +46,9 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
     // If one of the manifest's preKubeadmCommands fails, the retry continues at that command. A second failure may leave changes that a
     // reset does not remove, so the Machine is created again. A Machine being restored is kept, because the backup is on it.
     if (reset?.failed === 'before' && attempt > 1 && bootstrap !== 'restore') {
-      await run.phase('remove what a command of the manifest left', ({ quick }) => quick.deleteMachine({ ...task, madeAgain: true }));
+      await run.phase('delete the machine after failed preKubeadmCommands', ({ quick }) =>
+        quick.deleteMachine({ ...task, madeAgain: true }),
+      );
       await provisionAgain(input, run);
     }
   };

@@ -12,8 +12,8 @@ export async function rotateSecretsKey(input: StepInput): Promise<StepReport> {
     const { controlPlane, network } = input.desired;
     const machines = joinedControlPlanes(input.machines).filter(isStaying);
     const request = { ...clusterScope(input), machines, key: controlPlane.secretsKey ?? 0, apiServerPort: network.apiServerPort };
-    await phase('API servers read with the key', ({ remote }) => remote.loadSecretsKey({ ...request, use: 'read' }));
-    await phase('API servers write with the key', ({ remote }) => remote.loadSecretsKey({ ...request, use: 'write' }));
+    await phase('let API servers decrypt with the new key', ({ remote }) => remote.loadSecretsKey({ ...request, use: 'read' }));
+    await phase('let API servers encrypt with the new key', ({ remote }) => remote.loadSecretsKey({ ...request, use: 'write' }));
     await phase('Secrets rewritten', ({ delivery }) => delivery.rewriteSecrets(clusterScope(input)));
   });
 }

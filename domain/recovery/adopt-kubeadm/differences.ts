@@ -57,7 +57,7 @@ export function* findDifferences(cluster: KubeadmCluster, hosts: readonly Kubead
   for (const [name, { single }] of described.owners) {
     if (single.length === 0) continue;
     yield {
-      message: `not all Machines of ${name} have these, and new ones will not: ${single.join(', ')}`,
+      message: `not all Machines of ${name} have these labels or kubelet flags, and new Machines will not get them: ${single.join(', ')}`,
       next: 'No action is needed, unless Pods select Nodes by these labels.',
     };
   }

@@ -77,7 +77,7 @@ function* explainSilence({ hosts, unanswered }: KubeadmFacts, known: readonly Ob
   if (unanswered !== undefined) {
     yield {
       message: `the API server does not answer: ${unanswered}`,
-      next: 'On that host: sudo kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes. What has expired there: sudo kubeadm certs check-expiration',
+      next: 'On that host: sudo kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes. To find expired certificates: sudo kubeadm certs check-expiration',
     };
   } else if (known.length < hosts.length) {
     yield {

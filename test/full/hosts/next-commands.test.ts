@@ -31,7 +31,7 @@ const withNameServer = (script: string) =>
 test('an unknown SSH host can be added with the fingerprint that the error suggests', async () => {
   const { stderr } = await installed().run(wordsOf(add(0, 'old')));
   const [, compare = ''] = /on the host itself: (.*)/.exec(stderr) ?? [];
-  const [, fingerprint = ''] = /again with --fingerprint (\S+)/.exec(stderr) ?? [];
+  const [, fingerprint = ''] = /repeat the command with --fingerprint (\S+)/.exec(stderr) ?? [];
   expect(await onFirstHost(compare)).toContain(` ${fingerprint} `);
   await succeed(`${add(0, 'old')} --fingerprint ${fingerprint}`);
   expect(await follow('host check')).toEqual(['host check --all']);

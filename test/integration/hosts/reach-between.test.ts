@@ -51,14 +51,14 @@ describe.runIf(process.platform === 'linux')('the connectivity check between the
         host: 'b',
         check: 'reach',
         severity: 'warning',
-        message: `TCP ${api} cannot be reached from host a: it cannot be their control plane`,
+        message: `TCP ${api} cannot be reached from host a: this host cannot be a control plane for them`,
         next: expect.any(String),
       },
       {
         host: 'c',
         check: 'reach',
         severity: 'failure',
-        message: `UDP ${pods} cannot be reached from host a: they cannot be in one cluster`,
+        message: `UDP ${pods} cannot be reached from host a: these hosts cannot be in the same cluster`,
         next: expect.any(String),
       },
     ]);

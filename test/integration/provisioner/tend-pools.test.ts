@@ -118,7 +118,9 @@ test('a provisioned machine whose SSH host key differs from the one in its user 
   await cloud.claim(1);
   await expect.poll(cloud.view, patient).toMatchObject({ machines: [{ state: 'starting' }] });
   cloud.world.skippedMs = 20_000;
-  await expect.poll(() => cloud.claim(1), patient).toMatch(/^NotProvisionedError: .*not ready within 20s.*not that of its user data/);
+  await expect
+    .poll(() => cloud.claim(1), patient)
+    .toMatch(/^NotProvisionedError: .*not ready within 20s.*not the one that Slipway put into its user data/);
   await expect.poll(cloud.machines, patient).toEqual([]);
   expect(await cloud.inventory.list()).toEqual([]);
 });

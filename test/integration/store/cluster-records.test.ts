@@ -68,7 +68,7 @@ test('the store refuses a different cluster record under the same version, becau
 test('the store refuses the record of a cluster that belongs to another store', async () => {
   const { records, store } = await openTestStore();
   await expect(records.save(sampleRecord({ installation: 'other', version: 1 }))).rejects.toThrow(
-    `cluster demo (UID uid-1) belongs to store other, this is store ${store.id}`,
+    `cluster demo (UID uid-1) belongs to store other, but this worker uses store ${store.id}`,
   );
   expect(await store.list('clusters/')).toEqual([]);
 });

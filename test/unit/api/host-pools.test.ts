@@ -114,7 +114,7 @@ test.for<readonly [string, string, RegExp]>([
   [
     'an IPv6 host without a name',
     host({ address: 'fd00::11' }),
-    /hosts\[0\]\.name: Required value: is missing: an IPv6 address cannot be the name/,
+    /hosts\[0\]\.name: Required value: is missing: a host with an IPv6 address needs a name/,
   ],
   ['a name in capitals', host({ name: 'Node-1' }), /name: .*must be a DNS-1123 subdomain/],
   ['an invalid user name', host({ user: '-oProxyCommand=x' }), /user: .*is not the name of a user/],

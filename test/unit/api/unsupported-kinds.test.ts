@@ -92,7 +92,7 @@ describe('the configuration file of another tool is refused as a manifest', () =
     ['k0sctl.k0sproject.io/v1beta1', 'Cluster', '"slipway generate cluster NAME" prints a manifest to begin with'],
     ['kubeadm.k8s.io/v1beta4', 'ClusterConfiguration', 'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane'],
     ['kubelet.config.k8s.io/v1beta1', 'KubeletConfiguration', 'write its fields as kubeletExtraArgs, below nodeRegistration'],
-    ['kustomize.config.k8s.io/v1beta1', 'Kustomization', 'use what it builds: "kubectl kustomize FOLDER" prints that'],
+    ['kustomize.config.k8s.io/v1beta1', 'Kustomization', 'build it first, and use the output: kubectl kustomize FOLDER'],
   ])("another tool's configuration file (%s %s) is refused as a manifest", ([apiVersion = '', kind = '', expected = '']) => {
     expect(problemsIn(`${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\n`)).toMatchObject([
       { document: 9, path: 'apiVersion', value: `"${apiVersion}"`, message: 'configures another tool', expected },

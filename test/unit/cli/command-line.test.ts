@@ -147,7 +147,7 @@ describe('slipway generate', () => {
     ],
     [
       ['demo', '-i', 'ssh', '--control-plane-endpoint', '127.0.0.1'],
-      '--control-plane-endpoint: Invalid value: "127.0.0.1": is an address at which each machine would reach only itself',
+      '--control-plane-endpoint: Invalid value: "127.0.0.1": is a local address, at which each machine would reach only itself',
     ],
     [['demo', '--control-plane-endpoint', '192.0.2.10'], '--control-plane-endpoint: Forbidden: '],
   ])('"generate cluster" refuses the arguments %j, and names the invalid one', async (args, message) => {

@@ -151,7 +151,7 @@ describe('progress lines about waiting steps', () => {
       ),
     ).toEqual([
       'demo-md-0-bbbbb remove: waits for Pod web-1: PodDisruptionBudget web',
-      'next for demo-md-0-bbbbb: npx slipway resume cluster demo --skip --machine demo-md-0-bbbbb   (continues without: drain)',
+      'next for demo-md-0-bbbbb: npx slipway resume cluster demo --skip --machine demo-md-0-bbbbb   (skips the phase: drain)',
     ]);
   });
 

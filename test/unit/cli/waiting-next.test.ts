@@ -39,10 +39,10 @@ describe('suggested commands for a removal that waits', () => {
 
   it("Slipway suggests --skip if a PodDisruptionBudget or a volume delays a Machine's removal longer than usual", () => {
     expect(commands(removing(5, budget))).toEqual([]);
-    expect(commands(removing(15, budget))).toEqual([`${skip}   (continues without: drain)`]);
+    expect(commands(removing(15, budget))).toEqual([`${skip}   (skips the phase: drain)`]);
     expect(commands(removing(15, 'Pod shop/web-1 to end'))).toEqual([]);
-    expect(commands(removing(40, 'Pod shop/web-1 to end'))).toEqual([`${skip}   (continues without: drain)`]);
-    expect(commands(removing(40, 'pvc-1', { phase: 'volumes detached' }))).toEqual([`${skip}   (continues without: volumes detached)`]);
+    expect(commands(removing(40, 'Pod shop/web-1 to end'))).toEqual([`${skip}   (skips the phase: drain)`]);
+    expect(commands(removing(40, 'pvc-1', { phase: 'volumes detached' }))).toEqual([`${skip}   (skips the phase: volumes detached)`]);
   });
 
   it.each([

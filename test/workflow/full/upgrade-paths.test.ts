@@ -70,7 +70,7 @@ test('if etcd is too old for the next Kubernetes version, the upgrade first repl
   expect(await planOf(env(), ofOwnImage)).toMatchObject({
     action: 'refuse',
     refusal: 'ChangeNotSupported',
-    reasons: [expect.stringContaining('apply an etcd.local.imageTag of 3.5.26 or a later 3.5 with v1.33.13')],
+    reasons: [expect.stringContaining('first apply v1.33.13 with etcd.local.imageTag 3.5.26 or a later 3.5')],
   });
 
   const plan = await planOf(env(), wanted);

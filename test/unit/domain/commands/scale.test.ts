@@ -39,7 +39,7 @@ describe('the scale command', () => {
       refusal: 'Invalid',
       reasons: [
         expect.stringContaining(
-          'up to 246 Machines at a time, with those that maxSurge adds while others are replaced; its machine network 172.30.4.0/24 has addresses for 245',
+          'up to 246 Machines at a time, including those that maxSurge adds during a rollout; its machine network 172.30.4.0/24 has addresses for 245',
         ),
       ],
     });

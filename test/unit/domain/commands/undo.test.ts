@@ -46,7 +46,7 @@ describe('undo and abort of a minor-version upgrade of the control plane', () =>
     const text = decision.reasons.join('\n');
     for (const part of [
       'cannot go back to v1.33',
-      'another patch of v1.34',
+      'another patch release of v1.34',
       'slipway rollout undo machinedeployment/demo-md-0',
       'demo-20261120-120000',
     ]) {

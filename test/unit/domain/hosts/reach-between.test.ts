@@ -48,11 +48,11 @@ test('a blocked port between hosts is a failure or a warning, depending on which
   const hosts = [see('a'), see('b'), see('c')];
   expect(judge(hosts, [])).toEqual([]);
   expect(judge(hosts, ['c a UDP 8472', 'b a UDP 8472', 'a b TCP 2379'])).toEqual([
-    'failure a: UDP 8472 cannot be reached from hosts b, c: they cannot be in one cluster',
-    'warning b: TCP 2379 cannot be reached from host a: it cannot be their control plane',
+    'failure a: UDP 8472 cannot be reached from hosts b, c: these hosts cannot be in the same cluster',
+    'warning b: TCP 2379 cannot be reached from host a: this host cannot be a control plane for them',
   ]);
   expect(judge([see('a'), see('b', {}, { pool: 'elsewhere' })], ['b a TCP 10250'])).toEqual([
-    'warning a: TCP 10250 cannot be reached from host b: they cannot be in one cluster',
+    'warning a: TCP 10250 cannot be reached from host b: these hosts cannot be in the same cluster',
   ]);
 });
 

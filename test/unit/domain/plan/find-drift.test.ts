@@ -35,7 +35,7 @@ test.each([
   [
     'lists a worker whose Node was deleted, and suggests replacing it',
     seen({ nodes: ['cp-1'] }),
-    [{ of: 'w-1', how: 'runs, and has no Node any more', next: [replace('w-1')] }],
+    [{ of: 'w-1', how: 'is running, but its Node no longer exists', next: [replace('w-1')] }],
   ],
   [
     'suggests a recovery from a backup if all Machines are gone',

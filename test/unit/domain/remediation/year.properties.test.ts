@@ -162,7 +162,7 @@ test('remediation does not restart a running control plane if etcd would lose it
   if (first === undefined || second === undefined) throw new Error('there are three');
   const members = state.machines.map(({ name }) => ({ id: name, name, peerUrls: [], learner: false, healthy: name !== second.name }));
   expect(whyNoPowerCycle(first, { known: true, value: members, at: 0 })).toEqual([
-    expect.stringContaining('etcd needs the member of cp-1'),
+    expect.stringContaining('etcd would lose its majority without cp-1'),
   ]);
   expect(whyNoPowerCycle(second, { known: true, value: members, at: 0 })).toEqual([]);
   expect(whyNoPowerCycle(first, { known: false, reason: 'no answer', at: 0 })).toEqual([expect.stringContaining('no answer')]);

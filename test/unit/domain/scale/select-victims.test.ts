@@ -33,11 +33,11 @@ function placed(...places: readonly (string | undefined)[]): readonly ControlPla
 
 describe('the control-plane Machine that a scale-down removes first', () => {
   test.each<readonly [string, ControlPlaneView, readonly string[]]>([
-    ['is the oldest, if all else is equal', view(running(3)), ['cp-1', 'no other rule prefers a Machine']],
+    ['is the oldest, if all else is equal', view(running(3)), ['cp-1', 'no Machine has a stronger reason to be removed']],
     [
       "is the oldest, even if it is etcd's leader",
       view(running(3), { members: [member('cp-1', { leader: true }), member('cp-2'), member('cp-3')] }),
-      ['cp-1', 'no other rule prefers a Machine'],
+      ['cp-1', 'no Machine has a stronger reason to be removed'],
     ],
     ['is an outdated one rather than the oldest', view(trio({ 'cp-2': outdated })), ['cp-2', 'it is outdated']],
     [
@@ -107,7 +107,7 @@ describe('the control-plane Machine that a scale-down removes first', () => {
       'is in failure domain z, which the cluster does not have; the oldest there',
     ],
   ])('the control plane to remove first is %s', (_name, machines, name, reason) => {
-    expect(choose(view(machines), domains)).toEqual([name, 'no other rule prefers a Machine', reason]);
+    expect(choose(view(machines), domains)).toEqual([name, 'no Machine has a stronger reason to be removed', reason]);
   });
 
   test('no control plane is chosen for removal if there are no Machines', () => expect(choose(view([]))).toEqual([]));

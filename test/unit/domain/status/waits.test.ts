@@ -96,7 +96,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
     'an API server that does not answer, while etcd has its majority',
     { ...whole, health: { lost: [], unseen: 'connect ETIMEDOUT', apiSilentSince: now } },
     /everything that needs the API server/,
-    /does not answer requests for Nodes: connect ETIMEDOUT/,
+    /does not answer requests to list Nodes: connect ETIMEDOUT/,
     'show',
   ],
   [

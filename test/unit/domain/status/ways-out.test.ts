@@ -16,7 +16,7 @@ describe('suggested commands for a Blocked operation', () => {
   test('Slipway suggests --skip for a Blocked operation only if the phase that failed can be skipped', () => {
     expect(nextForBlocked('demo', { verb: 'replace', evidence: stoppedAt('drain') })).toEqual([
       'slipway resume cluster demo --retry   (tries again from where it stopped)',
-      'slipway resume cluster demo --skip   (continues without: drain)',
+      'slipway resume cluster demo --skip   (skips the phase: drain)',
       'slipway resume cluster demo --abort   (restores the earlier specification)',
     ]);
     expect(nextForBlocked('demo', { verb: 'apply', evidence: stoppedAt('add-ons rolled out') }).join('\n')).toContain('--skip');
@@ -27,7 +27,7 @@ describe('suggested commands for a Blocked operation', () => {
   test('the advice for a Blocked operation says which removals an abort cancels and which ones it completes', () => {
     const [back, tooFar] = [machine('w-1', 'Deleting'), machine('w-2', 'Deleting')];
     expect(nextForBlocked('demo', { verb: 'scale' }, { removals: { back: [back], running: [], tooFar: [tooFar] } }).at(-1)).toBe(
-      'slipway resume cluster demo --abort   (restores the earlier specification; the removal of w-1 is taken back; the removal of w-2 can only be finished)',
+      'slipway resume cluster demo --abort   (restores the earlier specification; the removal of w-1 is taken back; the removal of w-2 can no longer be cancelled)',
     );
   });
 

@@ -277,10 +277,10 @@ describe('the Kubernetes version of new Machines', () => {
       const machines = list('cp', '1.33.13').map((each) => ({ ...each, etcd: '3.5.24' }));
       const reasonsOf = (wanted: DesiredCluster) => controlPlaneVersion({ desired: wanted, machines, known: 'any' }).reasons.join();
       expect(reasonsOf(v134)).toBe(
-        'etcd of cp-1 (3.5.24) is too old to be upgraded to 3.6: 3.5.26 or a later 3.5 has to come first, with new control planes of v1.33.13',
+        'etcd of cp-1 (3.5.24) is too old to be upgraded to 3.6: it must be updated to 3.5.26 or a later 3.5 first, with new control planes of v1.33.13',
       );
       expect(reasonsOf(withImage(v134, 'mine:1'))).toContain(
-        'customImage mine:1 is an image of a later version: apply an etcd.local.imageTag of 3.5.26 or a later 3.5 with v1.33.13',
+        'customImage mine:1 is an image of a later version: first apply v1.33.13 with etcd.local.imageTag 3.5.26 or a later 3.5',
       );
     });
   });

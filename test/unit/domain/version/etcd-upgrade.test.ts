@@ -40,7 +40,7 @@ describe('the preflight check EtcdUpgradeSafe', () => {
     const unnamed = { id: '8e9e05c52164694d', name: '', version: '3.5.20' };
     if (named === undefined) throw new Error('There is one');
     expect(etcdUpgradeSafe([named, unnamed], { version: 'v1.34.4' }).message).toBe(
-      'etcd of cp-1 (3.5.24), member 8e9e05c52164694d (3.5.20) is too old for a member of 3.6 to join: Machines with 3.5.26 or a later 3.5 come first',
+      'etcd of cp-1 (3.5.24), member 8e9e05c52164694d (3.5.20) is too old for a member of 3.6 to join: the control plane must get etcd 3.5.26 or a later 3.5 first',
     );
     expect(etcdUpgradeSafe([{ id: 'id', name: 'cp-1' }], { version: 'v1.34.4' }).message).toBe(
       'the etcd version of cp-1 is unknown, so no member of 3.6 may join yet',
