@@ -144,7 +144,7 @@ test('all machines of a cluster are created on demand by a provisioner, and none
 
   await succeed(['remediate', 'machine', repaired.node, '--action', 'breakfix', '--reason', 'a test']);
   const last = await untilMoved();
-  expect(await succeed(['get', 'breakfix'])).toContain('still costs');
+  expect(await succeed(['get', 'breakfix'])).toContain('still charges for it');
   expect(await containers()).toContain(repaired.machine);
 
   await kubectl('delete', 'deployment', 'web');

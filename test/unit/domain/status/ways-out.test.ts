@@ -27,7 +27,7 @@ describe('suggested commands for a Blocked operation', () => {
   test('the advice for a Blocked operation says which removals an abort cancels and which ones it completes', () => {
     const [back, tooFar] = [machine('w-1', 'Deleting'), machine('w-2', 'Deleting')];
     expect(nextForBlocked('demo', { verb: 'scale' }, { removals: { back: [back], running: [], tooFar: [tooFar] } }).at(-1)).toBe(
-      'slipway resume cluster demo --abort   (restores the earlier specification; the removal of w-1 is taken back; the removal of w-2 can no longer be cancelled)',
+      'slipway resume cluster demo --abort   (restores the earlier specification; the removal of w-1 is cancelled; the removal of w-2 can no longer be cancelled)',
     );
   });
 
