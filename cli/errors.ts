@@ -140,6 +140,13 @@ export function onlyFor<Handled, T>(
   };
 }
 
+/** Returns a function for a promise's `catch` that replaces the advice of a ConflictError, and throws every error again. */
+export function adviseOnConflict(...next: readonly string[]): (error: unknown) => never {
+  return onlyFor(ConflictError, ({ facts: { what, cause } }) => {
+    throw new ConflictError({ what, unchanged: 'nothing was changed', next, cause });
+  });
+}
+
 /** Returns the code of an operating system error, for example "ENOENT" or "EEXIST". */
 export function errnoOf(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;

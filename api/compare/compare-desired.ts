@@ -174,3 +174,19 @@ const viewHealthCheck = ({ name: _name, owners, nodeConditions, maxUnhealthy, un
   ...defined({ unhealthyLessThanOrEqualTo: maxUnhealthy }),
   ...(unhealthyRange === undefined ? {} : { unhealthyInRange: `[${unhealthyRange.min}-${unhealthyRange.max}]` }),
 });
+
+/**
+ * Describes a changed field, for example "KubeadmControlPlane/demo-cp.spec.replicas: 1 → 3". Contains no secrets,
+ * because the specification has only references to them.
+ */
+export function describeChange({ field, from, to }: DesiredChange): string {
+  return `${field}: ${describeValue(from)} → ${describeValue(to)}`;
+}
+
+export function describeImpossible({ field, from, to }: DesiredChange): string {
+  return `${field} cannot be changed once the cluster exists (from ${describeValue(from)} to ${describeValue(to)})`;
+}
+
+export function describeValue(value: unknown): string {
+  return value === undefined ? 'unset' : JSON.stringify(value);
+}

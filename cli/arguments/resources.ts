@@ -99,3 +99,16 @@ export function requireName(name: string): string {
 export function parseHost(text: string): string {
   return requireName(text.replace(/^hosts?\//, ''));
 }
+
+/**
+ * Returns the name of the cluster in the ID of an operation, such as "demo-create-1".
+ * @throws UsageError
+ */
+export function clusterOfOperation(operationId: string): string {
+  const name = /^(.+)-[a-z]+-\d+$/.exec(operationId)?.[1];
+  if (name !== undefined) return name;
+  throw new UsageError({
+    what: `"${operationId}" is not an operation ID, such as demo-create-1`,
+    next: ['slipway get operations', `slipway get operations --cluster ${operationId}   (if that is a cluster's name)`],
+  });
+}

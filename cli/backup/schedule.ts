@@ -1,15 +1,7 @@
-import {
-  DEFAULT_BACKUP_SCHEDULE,
-  describeTime,
-  inTimeZone,
-  usualLimits,
-  type BackupRetention,
-  type BackupSchedule,
-} from '../../api/backup-schedule.ts';
+import { describeTime, type BackupRetention } from '../../api/backup-schedule.ts';
 import { defined } from '../../api/defined.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import type { BackupScheduleView, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
 import { currentActor, currentCaller } from '../actor.ts';
@@ -20,8 +12,7 @@ import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
 import { renderFields } from '../render/table.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
 import { askBackups } from './request.ts';
 
@@ -40,12 +31,8 @@ export type ScheduleFlags = {
 
 const MINUTE_MS = 60_000;
 
-/** Change of a backup schedule that the command line asks for. `set` keeps the settings that are not given. */
-type ScheduleChange =
-  | Exclude<ScheduleRequest, { readonly kind: 'set' }>
-  | { readonly kind: 'set'; readonly given: Partial<BackupSchedule> }
-  | { readonly kind: 'show' }
-  | { readonly kind: 'trigger' };
+/** What the flags of `slipway backup schedule` ask for. */
+type ScheduleChange = ScheduleRequest | { readonly kind: 'show' } | { readonly kind: 'trigger' };
 
 /**
  * Changes a cluster's backup schedule if the flags ask for it, and prints the schedule. The cluster workflow stores the settings and
@@ -53,53 +40,22 @@ type ScheduleChange =
  */
 export async function changeSchedule(cluster: string, flags: ScheduleFlags): Promise<void> {
   const change = readChange(flags);
-  const schedule = await withTemporal(async (session) => {
-    if (change.kind === 'show') {
-      return askBackups(session, 'showBackupSchedule', { cluster });
-    }
-    const input = { cluster, change: await keepWithCluster(session, cluster, change), actor: currentActor() };
-    return askBackups(session, 'changeBackupSchedule', input);
+  const { schedule, message } = await withTemporal(async (session) => {
+    if (change.kind === 'show') return { schedule: await askBackups(session, 'showBackupSchedule', { cluster }), message: undefined };
+    const ask = (question: ScheduleQuestion) =>
+      askBackups(session, 'changeBackupSchedule', { cluster, change: question, actor: currentActor() });
+    if (change.kind === 'trigger') return { schedule: await ask(change), message: undefined };
+    const answer = await sendCommand(session, { cluster, command: 'schedule', request: { change, ...currentCaller() } });
+    // A pause or a removal that leaves the cluster's record unchanged goes to the Temporal Schedule, which may come from the manifest.
+    const isStored = change.kind === 'set' || answer.result === 'changed';
+    return { schedule: await ask(isStored ? { kind: 'show', settled: true } : change), message: answer.message };
   });
   if (flags.output === 'json' || flags.output === 'yaml') return writeValue(schedule === undefined ? null : view(schedule), flags.output);
   if (change.kind === 'trigger') writeStory('a backup starts now, unless one is already running');
   if (schedule !== undefined) return writeData(describe(schedule));
-  if (change.kind === 'remove') return writeStory('the backup schedule is removed; existing backups are kept');
+  if (message !== undefined) return writeStory(message);
   writeStory(`cluster ${cluster} has no backup schedule`);
   writeStory(renderNext([`slipway backup schedule cluster/${cluster} --cron "*/10 * * * *"`]));
-}
-
-/**
- * Sends a change of the backup schedule to the cluster workflow, which stores it.
- * @returns the request that the caller sends to the Temporal Schedule next: "show" if the cluster workflow has made the change
- */
-async function keepWithCluster(session: TemporalSession, cluster: string, change: ScheduleChange): Promise<ScheduleQuestion> {
-  if (change.kind === 'show' || change.kind === 'trigger') return change;
-  const changeRequest: ScheduleRequest =
-    change.kind === 'set' ? { kind: 'set', schedule: completeSchedule(change.given, await fetchCluster(session, cluster)) } : change;
-  const { result } = await sendCommand(session, { cluster, command: 'schedule', request: { change: changeRequest, ...currentCaller() } });
-  return change.kind === 'set' || result === 'changed' ? { kind: 'show', settled: true } : change;
-}
-
-/**
- * Merges new settings into the existing backup schedule. A paused schedule stays paused, and settings that are not given stay
- * as they are. If maximum age and catch-up window were the defaults for the old cron expression, they become those for the new
- * one.
- */
-export function completeSchedule(
-  given: Partial<BackupSchedule>,
-  { backupSchedule: kept }: Pick<ClusterState, 'backupSchedule'>,
-): BackupSchedule {
-  const { timeZone: before, ...former }: Omit<BackupSchedule, 'name'> = kept?.schedule ?? DEFAULT_BACKUP_SCHEDULE;
-  const [usualBefore, usual] = [usualLimits(former.cron), usualLimits(given.cron ?? former.cron)];
-  const { timeZone = before, ...rest } = given;
-  return {
-    name: 'command',
-    ...former,
-    ...(former.maxAgeMs === usualBefore.maxAgeMs ? { maxAgeMs: usual.maxAgeMs } : {}),
-    ...(former.catchupWindowMs === usualBefore.catchupWindowMs ? { catchupWindowMs: usual.catchupWindowMs } : {}),
-    ...rest,
-    ...inTimeZone(timeZone),
-  };
 }
 
 /**
@@ -125,7 +81,7 @@ export function readChange({ cron, timeZone, keep, maxAge, catchupWindow, ...fla
       throw new UsageError({ what: `${flag} must be at least a minute`, unchanged: 'nothing was sent' });
     }
   }
-  return { kind: 'set', given: { ...time, ...defined({ keep, maxAgeMs: maxAge, catchupWindowMs: catchupWindow }) } };
+  return { kind: 'set', schedule: { ...time, ...defined({ keep, maxAgeMs: maxAge, catchupWindowMs: catchupWindow }) } };
 }
 
 function describe({ keep, maxAgeMs, catchupWindowMs, source, scheduleId, pausedNow, note, next, ...schedule }: BackupScheduleView): string {

@@ -1,4 +1,4 @@
-import { WithStartWorkflowOperation } from '@temporalio/client';
+import { WithStartWorkflowOperation, WorkflowNotFoundError } from '@temporalio/client';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
@@ -23,10 +23,10 @@ import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
 import { renderNext } from '../render/next.ts';
 import { renderPlan } from '../render/plan.ts';
 import { shellWord } from '../render/shell-word.ts';
-import { isManaged } from '../temporal/clusters.ts';
 import { deliverToCluster } from '../temporal/deliver-update.ts';
+import { translateFailure } from '../temporal/failures.ts';
 import { requestMetadata, runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import { withTemporal, type TemporalSession, withDeadline } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
 import { requestPlan } from './change-after-plan.ts';
 import { sealSecrets } from './seal-secrets.ts';
@@ -188,15 +188,9 @@ async function sendApply(
       ...requestMetadata(clusterWorkflowId(desired.name)),
     });
   const request = { desired, placement, ...onFailureOrDefault(flags), ...currentCaller(), ...changeRequest };
-  return deliverToCluster(session, {
-    cluster: desired.name,
-    send: (updateId) =>
-      session.client.executeUpdateWithStart(commandUpdate('apply'), {
-        args: [request],
-        updateId,
-        startWorkflowOperation: startOperation(),
-      }),
-  });
+  return deliverToCluster(session, desired.name, (updateId) =>
+    session.client.executeUpdateWithStart(commandUpdate('apply'), { args: [request], updateId, startWorkflowOperation: startOperation() }),
+  );
 }
 
 /**
@@ -225,4 +219,15 @@ export function tellNextCommands({ name: cluster, controlPlane }: DesiredCluster
       ? [`slipway watch cluster ${cluster}`, `slipway describe cluster ${cluster}`]
       : [`slipway describe cluster ${cluster}`, ...access, `slipway delete cluster ${cluster}`];
   writeStory(renderNext(commands));
+}
+
+/** Returns whether a cluster of that name is managed. Needs no worker, only Temporal. */
+async function isManaged(session: TemporalSession, name: string): Promise<boolean> {
+  try {
+    const { status } = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(name)).describe());
+    return status.name === 'RUNNING';
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw translateFailure(error, { session });
+  }
 }

@@ -2,7 +2,6 @@ import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
 import type { FollowFlags } from '../flags.ts';
-import { noSuchCluster } from '../temporal/clusters.ts';
 import { deliverToCluster } from '../temporal/deliver-update.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
@@ -18,11 +17,7 @@ export async function sendCommand<Name extends CommandName>(
   { cluster, command, request }: SentCommand<Name>,
 ): Promise<CommandAccepted> {
   const handle = session.client.getHandle(clusterWorkflowId(cluster));
-  return deliverToCluster(session, {
-    cluster,
-    notFound: noSuchCluster(session, cluster),
-    send: (updateId) => handle.executeUpdate(commandUpdate(command), { args: [request], updateId }),
-  });
+  return deliverToCluster(session, cluster, (updateId) => handle.executeUpdate(commandUpdate(command), { args: [request], updateId }));
 }
 
 /**

@@ -5,7 +5,7 @@ import { parseOneResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { UsageError } from '../errors.ts';
 import { reasonFlag } from '../flags.ts';
-import { findMachineCluster } from '../temporal/clusters.ts';
+import { findMachineCluster } from '../machine/machine-reference.ts';
 import { withTemporal } from '../temporal/session.ts';
 
 export function register(command: Command): void {

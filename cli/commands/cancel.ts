@@ -1,10 +1,9 @@
 import type { Command } from 'commander';
 import { currentCaller } from '../actor.ts';
-import { parseNameOf } from '../arguments/resources.ts';
+import { parseNameOf, clusterOfOperation } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { onlyFor, OperationCancelledError } from '../errors.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
-import { clusterOfOperation } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { currentCaller } from '../actor.ts';
 import { parseOneResource } from '../arguments/resources.ts';
-import { replaceMachine } from '../change/change-after-plan.ts';
+import { replaceMachine } from '../change/replace-machine.ts';
 import { followAnswer, sendCommand } from '../change/send-command.ts';
 import { askToConfirm } from '../confirm.ts';
 import { UsageError } from '../errors.ts';

@@ -5,7 +5,7 @@ import { currentCaller } from '../actor.ts';
 import { parseNameOf } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
-import { findMachineCluster } from '../temporal/clusters.ts';
+import { findMachineCluster } from '../machine/machine-reference.ts';
 import { withTemporal } from '../temporal/session.ts';
 
 type RemediateFlags = FollowFlags & { readonly action?: RemediationAction; readonly rung?: RemediationAction; readonly cluster?: string };

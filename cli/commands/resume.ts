@@ -1,13 +1,12 @@
 import type { Command } from 'commander';
 import type { ResumeHow } from '../../domain/commands/resume.ts';
 import { currentCaller } from '../actor.ts';
-import { parseOneResource } from '../arguments/resources.ts';
+import { parseOneResource, clusterOfOperation } from '../arguments/resources.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { carryOut, sendCommand } from '../change/send-command.ts';
 import { findWaits } from '../describe/find-waits.ts';
-import { ConflictError, UsageError } from '../errors.ts';
+import { UsageError, adviseOnConflict } from '../errors.ts';
 import { addFollowFlags, reasonFlag } from '../flags.ts';
-import { clusterOfOperation } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
@@ -52,13 +51,9 @@ export function register(command: Command): void {
 
 async function unpause(session: TemporalSession, cluster: string): Promise<void> {
   const request = { paused: false, ...currentCaller() };
-  const { result, message } = await sendCommand(session, { cluster, command: 'pause', request });
-  if (result !== 'unchanged') return writeStory(message);
-  throw new ConflictError({
-    what: message,
-    unchanged: 'nothing was changed',
-    next: ['for a Blocked operation, add --retry, --skip or --abort', `slipway describe cluster ${cluster}`],
-  });
+  const advise = adviseOnConflict('for a Blocked operation, add --retry, --skip or --abort', `slipway describe cluster ${cluster}`);
+  const { message } = await sendCommand(session, { cluster, command: 'pause', request }).catch(advise);
+  writeStory(message);
 }
 
 /** Returns which of --retry, --skip and --abort the user chose for a Blocked operation. undefined means "resume a paused cluster". */

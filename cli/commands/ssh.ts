@@ -2,9 +2,8 @@ import type { Command } from 'commander';
 import { requireName } from '../arguments/resources.ts';
 import { reasonFlag } from '../flags.ts';
 import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
-import { machineWithShell } from '../machine/machine-reference.ts';
+import { machineWithShell, findMachineCluster } from '../machine/machine-reference.ts';
 import { parseMachineAccess, runSsh } from '../machine/ssh-session.ts';
-import { findMachineCluster } from '../temporal/clusters.ts';
 import { askSealed } from '../temporal/sealed-answers.ts';
 import { withTemporal } from '../temporal/session.ts';
 

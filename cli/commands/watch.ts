@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
-import { parseNameOrResource } from '../arguments/resources.ts';
+import { parseNameOrResource, clusterOfOperation } from '../arguments/resources.ts';
 import { durationArgument } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
-import { clusterOfOperation, fetchCluster } from '../temporal/clusters.ts';
+import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 

@@ -2,10 +2,10 @@ import { describeMachineConditions } from '../../domain/status/machine-condition
 import { NotFoundError } from '../errors.ts';
 import { describeMachineWork } from '../follow/activity-text.ts';
 import { fetchProgress } from '../follow/progress.ts';
+import { findMachineCluster } from '../machine/machine-reference.ts';
 import { observeCluster } from './observe-cluster.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { renderMachine } from '../render/machine.ts';
-import { findMachineCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData } from '../terminal.ts';
 import { viewMachineConditions } from '../views/description-view.ts';

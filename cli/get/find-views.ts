@@ -1,9 +1,9 @@
 import type { ClusterView, MachineView, OperationView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
-import { pluralOf, type ResourceKind } from '../arguments/resources.ts';
+import { pluralOf, type ResourceKind, clusterOfOperation } from '../arguments/resources.ts';
 import { NotFoundError, onlyFor } from '../errors.ts';
-import { clusterOfOperation, fetchCluster, listClusters } from '../temporal/clusters.ts';
+import { fetchCluster, listClusters } from '../temporal/clusters.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
 export type View = ClusterView | MachineView | OperationView | RemediationView | BreakfixView;

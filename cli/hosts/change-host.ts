@@ -1,6 +1,6 @@
 import { currentActor } from '../actor.ts';
 import { parseHost, requireName } from '../arguments/resources.ts';
-import { replaceMachine } from '../change/change-after-plan.ts';
+import { replaceMachine } from '../change/replace-machine.ts';
 import { ConflictError, NotFoundError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';

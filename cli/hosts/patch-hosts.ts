@@ -17,7 +17,8 @@ export type PatchFlags = ChangeFlags & { readonly machine?: readonly string[] };
 
 export async function patchHosts(cluster: string, flags: PatchFlags): Promise<void> {
   const request = { ...defined({ machines: flags.machine }), ...currentCaller() };
-  await withTemporal((session) => changeAfterPlan(session, { cluster, command: 'patch', request, what: 'a patch' }, flags));
+  const alwaysAsks = { question: `Patch the hosts of cluster ${cluster}?`, harm: 'drains Nodes and may reboot their hosts' };
+  await withTemporal((session) => changeAfterPlan(session, { cluster, command: 'patch', request, what: 'a patch', alwaysAsks }, flags));
 }
 
 export type PatchScheduleFlags = { readonly cron?: string; readonly timeZone?: string; readonly remove?: true };
@@ -28,17 +29,16 @@ export async function changePatchSchedule(cluster: string, flags: PatchScheduleF
   if (cron === undefined && timeZone !== undefined) {
     throw new UsageError({ what: '--time-zone needs --cron', unchanged: 'nothing was sent' });
   }
-  const { patchSchedule } = await withTemporal(async (session) => {
-    if (cron !== undefined || flags.remove === true) {
-      const schedule = cron === undefined ? undefined : { cron, ...inTimeZone(timeZone) };
-      await sendCommand(session, { cluster, command: 'schedulePatches', request: { ...currentCaller(), ...defined({ schedule }) } });
-    }
-    return fetchCluster(session, cluster);
+  const { patchSchedule, answer } = await withTemporal(async (session) => {
+    const request = { ...currentCaller(), ...(cron === undefined ? {} : { schedule: { cron, ...inTimeZone(timeZone) } }) };
+    const isChange = cron !== undefined || flags.remove === true;
+    const sent = isChange ? await sendCommand(session, { cluster, command: 'schedulePatches', request }) : undefined;
+    return { answer: sent, patchSchedule: (await fetchCluster(session, cluster)).patchSchedule };
   });
   if (patchSchedule === undefined) {
+    if (answer !== undefined) return writeStory(answer.message);
     writeStory(`cluster ${cluster} has no schedule for patches`);
-    if (flags.remove !== true) writeStory(renderNext([`slipway host patch-schedule cluster/${cluster} --cron "0 3 * * sat"`]));
-    return;
+    return writeStory(renderNext([`slipway host patch-schedule cluster/${cluster} --cron "0 3 * * sat"`]));
   }
   const { nextAt, actor } = patchSchedule;
   const next = `${describeTimeLeft(nextAt, Date.now())} (${describeDateTime(nextAt)})`;

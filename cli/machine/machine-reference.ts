@@ -3,6 +3,8 @@ import { sshReach } from '../../domain/network/reach.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { MachineReference } from '../../workflows/contracts/request-contracts.ts';
 import { NotFoundError, NotSupportedError } from '../errors.ts';
+import { fetchCluster, findClusters } from '../temporal/clusters.ts';
+import type { TemporalSession } from '../temporal/session.ts';
 
 /**
  * Returns the reference to a Machine by its name.
@@ -25,5 +27,24 @@ export function machineWithShell(state: ClusterState, name: string): MachineRefe
     what: `Machine ${name} is simulated: it has no shell`,
     unchanged: 'nothing was run',
     next: [`slipway describe machine ${name}`],
+  });
+}
+
+/**
+ * Returns the cluster of a Machine.
+ * @throws NotFoundError
+ */
+export async function findMachineCluster(
+  session: TemporalSession,
+  request: { readonly machine: string; readonly cluster: string | undefined },
+): Promise<ClusterState> {
+  const { machine } = request;
+  const cluster =
+    request.cluster ?? (await findClusters(session, ({ machines }) => machines.some(({ name }) => name === machine)))[0]?.cluster.name;
+  const state = cluster === undefined ? undefined : await fetchCluster(session, cluster);
+  if (state?.machines.some(({ name }) => name === machine) === true) return state;
+  throw new NotFoundError({
+    what: `there is no Machine "${machine}"${request.cluster === undefined ? '' : ` in cluster "${request.cluster}"`}`,
+    next: [`slipway get machines${request.cluster === undefined ? '' : ` --cluster ${request.cluster}`}`],
   });
 }

@@ -1,8 +1,8 @@
-import { recover } from '../../domain/commands/recover.ts';
+import { defined } from '../../api/defined.ts';
+import { recover, attachToRecovery } from '../../domain/commands/recover.ts';
 import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
-import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
-import { isOpen } from '../../domain/state/operation.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentActor, currentCaller } from '../actor.ts';
@@ -29,11 +29,17 @@ const unchanged = 'the cluster was not touched';
  * request goes to its workflow. For a cluster unknown to Temporal, the recovery starts a new workflow.
  */
 export async function recoverCluster(name: string, flags: RecoverFlags): Promise<void> {
-  await followRecovery(
-    name,
-    flags,
-    async (session, wanted) => (wanted.state && findUnderWay(wanted.state, flags)) ?? begin(session, wanted, flags),
-  );
+  await followRecovery(name, flags, async (session, wanted) => {
+    const attached = wanted.state && attachToRecovery(wanted.state, { backupId: backupIdOf(flags), hasKey: wanted.key !== undefined });
+    if (attached === undefined) return begin(session, wanted, flags);
+    writeStory(attached.message);
+    return attached.operationId;
+  });
+}
+
+/** Returns the ID that --backup names; undefined for the newest backup. */
+function backupIdOf({ backup }: RecoverFlags): string | undefined {
+  return backup === 'newest' ? undefined : backup;
 }
 
 /** The cluster to recover, its state if it is managed, and the content of the file that --key names. */
@@ -54,21 +60,6 @@ export async function followRecovery(
 }
 
 /**
- * Returns the operation of a running recovery from the same backup, so that a repeated `slipway recover` follows it instead of starting
- * another.
- */
-function findUnderWay(state: ClusterState, { key, backup }: RecoverFlags): string | undefined {
-  const { recovery } = state;
-  const operation = currentOperation(state);
-  if (operation === undefined || !isOpen(operation)) return undefined;
-  if (key === undefined || recovery === undefined || (backup !== undefined && backup !== 'newest' && backup !== recovery.backup.id)) {
-    return undefined;
-  }
-  writeStory(`a recovery from backup ${recovery.backup.id} is already running: operation ${operation.id}`);
-  return operation.id;
-}
-
-/**
  * Starts the recovery of a cluster from its own backup.
  * @returns the ID of its operation; undefined if the user declined
  */
@@ -78,7 +69,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
   const input = {
     cluster: name,
     ...(state === undefined ? {} : { uid: state.identity.uid }),
-    ...(flags.backup === undefined || flags.backup === 'newest' ? {} : { id: flags.backup }),
+    ...defined({ id: backupIdOf(flags) }),
     ...(key === undefined ? {} : { key: await sealKey(session, key), actor }),
   };
   const request = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
@@ -88,7 +79,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
   const question = `Recover cluster ${name} from backup ${backup.id}?`;
   if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
   const { etcdRevision: _revision, bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
-  const { operationId } = await (state === undefined
+  const answer: { readonly operationId: string; readonly message?: string } = await (state === undefined
     ? runWorkflow(session, {
         type: workflowTypes.recoverLost,
         input: { name, uid: backup.cluster.uid, backup: restorable, changes, ...currentCaller() },
@@ -104,8 +95,8 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
         command: 'recover',
         request: { backup: restorable, seenRevision: state.revision, ...currentCaller() },
       }));
-  writeStory(`cluster ${name}: operation ${operationId} started`);
-  return operationId;
+  writeStory(answer.message ?? `cluster ${name}: operation ${answer.operationId} started`);
+  return answer.operationId;
 }
 
 /** Adds to a DeletedClusterError the advice to recover the backup into a new cluster. Returns other errors unchanged. */

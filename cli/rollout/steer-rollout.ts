@@ -3,7 +3,7 @@ import { currentCaller } from '../actor.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { sendCommand } from '../change/send-command.ts';
-import { ConflictError, NotFoundError } from '../errors.ts';
+import { NotFoundError, adviseOnConflict } from '../errors.ts';
 import { fetchCluster, findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
@@ -19,9 +19,9 @@ export async function pauseRollout(owner: Owner, flags: { readonly paused: boole
   await withTemporal(async (session) => {
     const cluster = await findOwnerCluster(session, owner, flags.cluster);
     const request = { owner, paused, ...currentCaller() };
-    const { result, message } = await sendCommand(session, { cluster, command: 'pauseRollout', request });
-    if (paused || result !== 'unchanged') return writeStory(message);
-    throw new ConflictError({ what: message, unchanged: 'nothing was changed', next: [`slipway rollout status ${describeOwner(owner)}`] });
+    const advise = adviseOnConflict(`slipway rollout status ${describeOwner(owner)}`);
+    const { message } = await sendCommand(session, { cluster, command: 'pauseRollout', request }).catch(advise);
+    writeStory(message);
   });
 }
 

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { translateFailure, whyUpdateFailed } from './failures.ts';
-import type { Attempt } from './no-answer.ts';
+import { whyUpdateFailed } from './failures.ts';
 import { hasWorker as anyWorker } from './run-workflow.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
-import { isStuck, stuckCluster } from './stuck.ts';
+import { isStuck, explainFailedCommand } from './cluster-failures.ts';
 
 const UPDATE_TIMEOUT_MS = 60_000;
 
@@ -18,6 +18,8 @@ const UPDATE_TIMEOUT_MS = 60_000;
 const RESEND_MAX_MS = 30_000;
 /** Total milliseconds for which an update is sent again if no answer arrives while workers poll. */
 const SILENT_MAX_MS = 180_000;
+/** Milliseconds to wait for Temporal's workflow list to show a change. SQL visibility takes milliseconds, Elasticsearch up to 2 s. */
+const LISTED_MAX_MS = 3_000;
 const PAUSE_MS = 200;
 const PAUSE_MAX_MS = 2_000;
 
@@ -42,24 +44,17 @@ export async function deliverUpdate<Answer>(delivery: Delivery<Answer>): Promise
     try {
       return await delivery.send(updateId);
     } catch (error) {
-      if (!(await isWorthAnother(whyUpdateFailed(error), { ...delivery, elapsedMs: Date.now() - startedAt }))) throw error;
+      if (!(await shouldResend(error, delivery, Date.now() - startedAt))) throw error;
     }
     await pause(Math.min(PAUSE_MAX_MS, PAUSE_MS * 2 ** (attempt - 1)));
   }
 }
 
-type Asked = Pick<Delivery<unknown>, 'isOpen' | 'hasWorker'> & { readonly elapsedMs: number };
-
 /** Returns whether to send a failed update again; false if Temporal cannot say whether the workflow is open or a worker polls. */
-async function isWorthAnother(why: ReturnType<typeof whyUpdateFailed>, { isOpen, hasWorker, elapsedMs }: Asked): Promise<boolean> {
-  switch (why) {
-    case 'answer':
-      return false;
-    case 'closingRun':
-      return elapsedMs < RESEND_MAX_MS && isOpen().catch(() => false);
-    case 'silence':
-      return elapsedMs < SILENT_MAX_MS && hasWorker().catch(() => false);
-  }
+async function shouldResend(error: unknown, { isOpen, hasWorker }: Delivery<unknown>, elapsedMs: number): Promise<boolean> {
+  const why = whyUpdateFailed(error);
+  if (why === 'closingRun') return elapsedMs < RESEND_MAX_MS && isOpen().catch(() => false);
+  return why === 'silence' && elapsedMs < SILENT_MAX_MS && hasWorker().catch(() => false);
 }
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
@@ -70,9 +65,9 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
  */
 export async function deliverToCluster(
   session: TemporalSession,
-  request: Pick<Attempt, 'notFound'> & { readonly cluster: string; readonly send: (updateId: string) => Promise<CommandAccepted> },
+  cluster: string,
+  send: Delivery<CommandAccepted>['send'],
 ): Promise<CommandAccepted> {
-  const { cluster, send, ...facts } = request;
   const handle = session.client.getHandle(clusterWorkflowId(cluster));
   try {
     const accepted = await deliverUpdate({
@@ -83,25 +78,9 @@ export async function deliverToCluster(
     await untilListed(session, cluster);
     return accepted;
   } catch (error) {
-    if (whyUpdateFailed(error) === 'silence' && (await isStuck(session, cluster))) throw stuckCluster(cluster, error);
-    const unchanged =
-      whyUpdateFailed(error) === 'silence'
-        ? 'it is unknown whether the cluster has accepted the command; "slipway describe cluster" shows that'
-        : 'the cluster is unchanged';
-    throw translateFailure(error, {
-      session,
-      where: `cluster ${cluster}`,
-      unchanged,
-      next: [`slipway describe cluster ${cluster}`],
-      ...facts,
-    });
+    throw await explainFailedCommand(session, cluster, error);
   }
 }
-
-/**
- * Milliseconds to wait for Temporal's workflow list to show a change. SQL visibility takes milliseconds, Elasticsearch up to two seconds.
- */
-const patienceMs = 3_000;
 
 /**
  * Waits until Temporal's workflow list contains the current state of a cluster. The list is updated late, and the user should not see the
@@ -110,25 +89,18 @@ const patienceMs = 3_000;
 async function untilListed(session: TemporalSession, cluster: string): Promise<void> {
   const { client } = session;
   const workflowId = clusterWorkflowId(cluster);
-  const listed = async (): Promise<string | undefined> => {
-    for await (const { memo } of client.list({ query: `WorkflowId = '${workflowId}' AND ExecutionStatus = 'Running'` })) {
-      return summaryText(memo);
-    }
-    return undefined;
-  };
   const isListed = async (): Promise<boolean> => {
     const { status, memo } = await client.getHandle(workflowId).describe();
-    return status.name !== 'RUNNING' || summaryText(memo) === (await listed());
+    if (status.name !== 'RUNNING') return true;
+    for await (const listed of client.list({ query: `WorkflowId = '${workflowId}' AND ExecutionStatus = 'Running'` })) {
+      return isDeepStrictEqual(readClusterSummary(listed.memo), readClusterSummary(memo));
+    }
+    return false;
   };
-  const end = Date.now() + patienceMs;
+  const end = Date.now() + LISTED_MAX_MS;
   try {
-    while (!(await withDeadline(session, isListed, patienceMs)) && Date.now() < end) await delay(25);
+    while (!(await withDeadline(session, isListed, LISTED_MAX_MS)) && Date.now() < end) await delay(25);
   } catch {
     // The command was already accepted, so a failure to read Temporal's workflow list is ignored.
   }
-}
-
-/** Returns the cluster summary in a workflow's memo as JSON; "none" if it has none because the cluster is changing. */
-function summaryText(memo: Readonly<Record<string, unknown>> | undefined): string {
-  return JSON.stringify(readClusterSummary(memo)) ?? 'none';
 }

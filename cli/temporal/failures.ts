@@ -16,9 +16,8 @@ import {
   VersionNotAvailableError,
   type ErrorFacts,
 } from '../errors.ts';
-import { noWorker, tooMany, tooSlow, type Attempt } from './no-answer.ts';
+import { noWorker, tooMany, tooSlow, type Attempt, unreachable } from './no-answer.ts';
 import { grpcCode } from './refusal.ts';
-import { unreachable } from './session.ts';
 
 type ErrorClass = new (facts: ErrorFacts) => CliError;
 

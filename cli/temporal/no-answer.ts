@@ -1,9 +1,10 @@
-import { NoWorkerError, type ErrorFacts } from '../errors.ts';
-import type { TemporalSession } from './session.ts';
+import { NoWorkerError, type ErrorFacts, TemporalUnreachableError } from '../errors.ts';
+import { findProxy, hostOf } from './proxies.ts';
+import type { TemporalTarget } from './target.ts';
 
 /** Context of a request for its error messages: the workflow ID, what stays unchanged, and what the user can do next. */
 export type Attempt = Pick<ErrorFacts, 'where' | 'unchanged' | 'next'> & {
-  readonly session: Pick<TemporalSession, 'target'>;
+  readonly session: { readonly target: TemporalTarget };
   readonly notFound?: ErrorFacts;
 };
 
@@ -50,3 +51,29 @@ function notYet(attempt: Attempt, facts: Pick<ErrorFacts, 'what' | 'next' | 'cau
 function whereOf({ where, session: { target } }: Pick<Attempt, 'where' | 'session'>): string {
   return `${where === undefined ? '' : `${where}, `}Temporal at ${target.address}, namespace ${target.namespace}`;
 }
+
+/** Returns the error for a Temporal server that does not answer. `how` continues the headline. */
+export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): TemporalUnreachableError {
+  const proxy = findProxy(target.address);
+  const through = proxy === undefined ? '' : ` through the proxy ${proxy.proxy} (${proxy.variable})`;
+  return new TemporalUnreachableError({
+    what: `Temporal at ${target.address} does not answer${through}${how}`,
+    where: `${target.address}${decidedBy[target.origin]}, namespace ${target.namespace}`,
+    unchanged: 'clusters keep running; nothing was sent',
+    next: [
+      ...(proxy === undefined
+        ? []
+        : [`if Temporal can be reached without the proxy: export no_proxy="$no_proxy,${hostOf(target.address)}"`]),
+      ...(target.origin === 'local'
+        ? ['run the same command again   (Temporal is running, but answers late on a busy host)', 'slipway down, then slipway up']
+        : [`check the address${target.connection.tls ? ', the certificates' : ''} and the network, then run the command again`]),
+    ],
+    cause,
+  });
+}
+
+const decidedBy = {
+  environment: ' (from TEMPORAL_ADDRESS or the profile)',
+  local: ' (started by slipway up)',
+  worker: ' (the server that the local worker uses)',
+} as const satisfies Record<TemporalTarget['origin'], string>;

@@ -11,8 +11,8 @@ import { currentActor, currentCaller } from '../actor.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';
 import { translateFailure } from './failures.ts';
-import { noWorker, type Attempt } from './no-answer.ts';
-import { unreachable, withDeadline, type TemporalSession, sinceMs } from './session.ts';
+import { noWorker, type Attempt, unreachable } from './no-answer.ts';
+import { withDeadline, type TemporalSession, sinceMs } from './session.ts';
 import { isDenied } from './refusal.ts';
 
 const POLLER_CHECK_MS = 1_000;
@@ -81,18 +81,12 @@ export async function runWorkflow<Type extends WorkflowType>(
       if (!isRead(type) || !isDenied(error)) throw error;
       return startAsReader<ResultOf<Type>>(session, type, input);
     });
-    try {
-      return await Promise.race([
-        session.connection.withDeadline(Date.now() + timeoutMs + 5_000, () =>
-          session.connection.withAbortSignal(abort.signal, () => handle.result()),
-        ),
-        failWithoutWorker(session, attempt, abort.signal),
-      ]);
-    } catch (error) {
+    const result = withDeadline(session, () => session.connection.withAbortSignal(abort.signal, () => handle.result()), timeoutMs + 5_000);
+    return await Promise.race([result, failWithoutWorker(session, attempt, abort.signal)]).catch(async (error: unknown) => {
       // Terminates the request's workflow, because the CLI no longer waits for its result.
       await withDeadline(session, () => handle.terminate('the caller has gone'), 2_000).catch(() => undefined);
       throw error;
-    }
+    });
   } catch (error) {
     throw translateFailure(error, { ...attempt, session });
   } finally {
@@ -121,14 +115,12 @@ async function failWithoutWorker(session: TemporalSession, attempt: Omit<Attempt
  * @throws TemporalUnreachableError
  */
 export async function hasWorker(session: TemporalSession, pid?: number, queue = controlTaskQueue): Promise<boolean> {
-  const answer = await withDeadline(session, () =>
-    session.connection.workflowService.describeTaskQueue({
-      namespace: session.target.namespace,
-      taskQueue: { name: queue },
-    }),
-  ).catch((error: unknown) => {
-    throw unreachable(session.target, error);
-  });
+  const request = { namespace: session.target.namespace, taskQueue: { name: queue } };
+  const answer = await withDeadline(session, () => session.connection.workflowService.describeTaskQueue(request)).catch(
+    (error: unknown) => {
+      throw unreachable(session.target, error);
+    },
+  );
   // Temporal lists a killed worker as a poller for another minute, so the local worker is ignored if its process has ended.
   const local = readRecord(localHome(), 'worker');
   const ended = local === undefined || isRunning(local) ? undefined : local.pid;

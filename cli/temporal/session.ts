@@ -1,19 +1,16 @@
 import type { Connection, WorkflowClient, WorkflowClientInterceptor } from '@temporalio/client';
 import { payloadConverter } from '../../api/encrypted-payloads.ts';
-import { TemporalUnreachableError } from '../errors.ts';
 import { writeTrace } from '../terminal.ts';
 import { tryConnection, untilAnswered } from './listening.ts';
+import { unreachable } from './no-answer.ts';
 import { loadPayloadKeys } from './payload-keys.ts';
-import { findProxy, hostOf, isThisHost } from './proxies.ts';
+import { hostOf, isThisHost } from './proxies.ts';
 import { explainRefusal } from './refusal.ts';
 import { renewedToken, resolveTarget, type TemporalTarget } from './target.ts';
 
 /** Longest time to connect to a server on another host, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 5_000;
-/**
- * Longest time to wait for a server on this host that accepts connections but does not answer, because the host may be
- * busy. In milliseconds.
- */
+/** Longest time to wait for a server on this host that accepts connections but is too busy to answer, in milliseconds. */
 const BUSY_MAX_MS = 60_000;
 const CALL_TIMEOUT_MS = 10_000;
 
@@ -38,17 +35,15 @@ export async function withTemporal<T>(work: (session: TemporalSession) => Promis
   }
 }
 
-/**
- * Connects to Temporal. `patienceMs`: how long to wait for a server on this host that accepts connections but does not
- * answer.
- */
+/** Connects to Temporal. `patienceMs`: how long to wait for a server on this host that accepts connections but does not answer. */
 export async function openSession(
   target: TemporalTarget,
   { patienceMs = BUSY_MAX_MS }: { readonly patienceMs?: number } = {},
 ): Promise<TemporalSession> {
   const dataConverter = payloadConverter(loadPayloadKeys());
-  // Tries a plain connection first, because gRPC would retry a refused one until its timeout.
-  const isDirect = isReachedDirectly(target);
+  // Tries a plain connection first, because gRPC would retry a refused one until its timeout. A server on another host is not tried,
+  // because it may only be reachable through a proxy, which gRPC uses.
+  const isDirect = target.origin === 'local' || isThisHost(hostOf(target.address));
   const refusal = isDirect ? await tryConnection(target.address) : undefined;
   if (refusal !== undefined) throw unreachable(target, refusal);
   const startedAt = performance.now();
@@ -84,53 +79,20 @@ export async function withDeadline<T>(session: TemporalSession, call: () => Prom
   return session.connection.withDeadline(Date.now() + ms, call);
 }
 
-export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): TemporalUnreachableError {
-  const proxy = findProxy(target.address);
-  const through = proxy === undefined ? '' : ` through the proxy ${proxy.proxy} (${proxy.variable})`;
-  return new TemporalUnreachableError({
-    what: `Temporal at ${target.address} does not answer${through}${how}`,
-    where: `${target.address}${decidedBy[target.origin]}, namespace ${target.namespace}`,
-    unchanged: 'clusters keep running; nothing was sent',
-    next: [
-      ...(proxy === undefined
-        ? []
-        : [`if Temporal can be reached without the proxy: export no_proxy="$no_proxy,${hostOf(target.address)}"`]),
-      ...(target.origin === 'local'
-        ? ['run the same command again   (Temporal is running, but answers late on a busy host)', 'slipway down, then slipway up']
-        : [`check the address${target.connection.tls ? ', the certificates' : ''} and the network, then run the command again`]),
-    ],
-    cause,
-  });
-}
-
-const decidedBy = {
-  environment: ' (from TEMPORAL_ADDRESS or the profile)',
-  local: ' (started by slipway up)',
-  worker: ' (the server that the local worker uses)',
-} as const satisfies Record<TemporalTarget['origin'], string>;
-
-/**
- * Returns whether the server can be tested with a plain connection. A server on another host may only be reachable
- * through a proxy, which gRPC uses.
- */
-function isReachedDirectly({ origin, address }: TemporalTarget): boolean {
-  return origin === 'local' || isThisHost(hostOf(address));
-}
-
 /** Returns the time since a value of performance.now(), for example "12 ms". */
 export function sinceMs(startedAt: number): string {
   return `${Math.round(performance.now() - startedAt)} ms`;
 }
 
 /** With -v, prints for each request its kind, the workflow and the duration, but never its content. */
-export const tracingInterceptor: WorkflowClientInterceptor = {
+const tracingInterceptor: WorkflowClientInterceptor = {
   startWithDetails: (input, next) => traced(`start ${input.workflowType} (${input.options.workflowId})`, () => next(input)),
-  query: (input, next) => traced(`query ${input.queryType} (${idOf(input)})`, () => next(input)),
-  startUpdate: (input, next) => traced(`update ${input.updateName} (${idOf(input)})`, () => next(input)),
+  query: (input, next) => traced(`query ${input.queryType} (${input.workflowExecution.workflowId})`, () => next(input)),
+  startUpdate: (input, next) => traced(`update ${input.updateName} (${input.workflowExecution.workflowId})`, () => next(input)),
   startUpdateWithStart: (input, next) =>
     traced(`update ${input.updateName} with start (${input.workflowStartOptions.workflowId})`, () => next(input)),
-  describe: (input, next) => traced(`describe (${idOf(input)})`, () => next(input)),
-  terminate: (input, next) => traced(`terminate (${idOf(input)})`, () => next(input)),
+  describe: (input, next) => traced(`describe (${input.workflowExecution.workflowId})`, () => next(input)),
+  terminate: (input, next) => traced(`terminate (${input.workflowExecution.workflowId})`, () => next(input)),
 };
 
 async function traced<T>(what: string, call: () => Promise<T>): Promise<T> {
@@ -140,8 +102,4 @@ async function traced<T>(what: string, call: () => Promise<T>): Promise<T> {
   } finally {
     writeTrace(`${what}: ${sinceMs(startedAt)}`);
   }
-}
-
-function idOf(input: { readonly workflowExecution: { readonly workflowId?: string | null } }): string {
-  return input.workflowExecution.workflowId ?? '';
 }

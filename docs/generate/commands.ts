@@ -20,7 +20,7 @@ export async function printCommands(): Promise<string> {
     parts: [
       'The same as `slipway help COMMAND`. How commands work: [cli.md](../cli.md).\n',
       'With every command:\n',
-      table(HEAD, program.options.map(optionRow)),
+      table(HEAD, optionRows(program)),
       ...commands.flatMap((command) => describeCommand(command, 'slipway')),
       '## Exit codes\n',
       table(
@@ -44,11 +44,12 @@ function describeCommand(command: Command, parent: string): readonly string[] {
   const explained = command.registeredArguments
     .filter(({ description }) => description !== '')
     .map((argument) => [code(showArgument(argument)), cell(argument.description)]);
+  const rows = [...explained, ...optionRows(command)];
   return [
     `## ${name}\n`,
     `\`\`\`\n${usage.join(' ')}\n\`\`\`\n`,
     describeText(command.description()),
-    ...(explained.length + command.options.length === 0 ? [] : [table(HEAD, [...explained, ...command.options.map(optionRow)])]),
+    ...(rows.length === 0 ? [] : [table(HEAD, rows)]),
     ...inner,
   ];
 }
@@ -59,6 +60,11 @@ function describeText(text: string): string {
   const examples = lines.filter((line) => line.startsWith('  ')).map((line) => line.trim());
   const told = lines.filter((line) => !line.startsWith('  ')).join('\n');
   return examples.length === 0 ? `${told}\n` : `${told}\n\n\`\`\`\n${examples.join('\n')}\n\`\`\`\n`;
+}
+
+/** Returns a table row for each flag that the command's help shows. */
+function optionRows({ options }: Command): readonly (readonly string[])[] {
+  return options.filter(({ hidden }) => !hidden).map(optionRow);
 }
 
 function optionRow(option: Option): readonly string[] {

@@ -78,9 +78,9 @@ export type BackupResult = {
 /** Progress of a running backup, as its workflow returns it to a query. */
 export type BackupProgress = { readonly id: string; readonly phases: readonly PhaseRecord[] };
 
-/** A command's change to the backup schedule that is stored with the cluster. */
+/** A command's change to the backup schedule that is stored with the cluster. `set` keeps the settings that are not given. */
 export type ScheduleRequest =
-  | { readonly kind: 'set'; readonly schedule: BackupSchedule }
+  | { readonly kind: 'set'; readonly schedule: Partial<BackupSchedule> }
   | { readonly kind: 'remove' }
   | { readonly kind: 'pause'; readonly paused: boolean };
 

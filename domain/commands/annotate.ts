@@ -1,7 +1,8 @@
 import { defined } from '../../api/defined.ts';
+import { recordRolloutControl } from '../rollout/hold-rollout.ts';
 import { knownAnnotations, withAnnotations } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { recordRolloutControl, accept, refuse, type Caller, type Decision } from './command.ts';
+import { accept, refuse, type Caller, type Decision } from './command.ts';
 import { changeMachine } from '../state/update-state.ts';
 
 export type AnnotationChange = {

@@ -1,31 +1,20 @@
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { whyIrreplaceable } from '../network/only-address.ts';
 import { addonsHash, publishedBefore } from '../rollout/published.ts';
-import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
-import { findObstacle } from '../rollout/upgrade-way.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
-import { startOperation } from '../state/accept-command.ts';
-import { currentChange, currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { startOperation, type OperationStart } from '../state/accept-command.ts';
+import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { storedName } from './merge-apply.ts';
-import type { AgreedPlan, OnFailure, OperationVerb } from '../state/operation.ts';
+import type { AgreedPlan, OperationVerb, Operation } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOfControlPlane, findDesired, type Owner, kindOf } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
 import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
-import { checkEncryption } from './settle-safeguards.ts';
 
-export type ChangeRequest = {
-  readonly actor: string;
-  readonly reason?: string;
-  readonly onFailure: OnFailure;
-  readonly changes: readonly string[];
-  readonly plan?: AgreedPlan;
-  readonly now: number;
-};
+export type ChangeRequest = Omit<OperationStart, 'verb' | 'scope' | 'unpatched'>;
 
 /**
  * Refuses to change the given control plane or MachineDeployments while the cluster is being recovered, created or adopted, or while an
@@ -49,35 +38,6 @@ export function mayChange(state: ClusterState, owners: readonly Owner[]): Refusa
     }
   }
   return undefined;
-}
-
-/** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
-export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
-  const cluster = `cluster ${state.identity.name}`;
-  if (state.phase === 'Deleting') return refuse('Conflict', `${cluster} is being deleted`);
-  const conflict = mayChange(state, owners);
-  if (conflict !== undefined) return conflict;
-  return state.phase === 'Provisioned' ? undefined : refuse('Conflict', `${cluster} is ${state.phase}: try again when it has been created`);
-}
-
-/** Refuses changes that the control plane can reach neither by new Machines nor by an upgrade in place. */
-export function mayReach(state: ClusterState, changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
-  const against = noWayBackInPlace(state, desired);
-  if (against.length > 0) return refuse('Conflict', ...against);
-  const unreadable = checkEncryption(desired, state);
-  if (unreadable !== undefined) return refuse('ChangeNotSupported', unreadable);
-  const owner = ownerOfControlPlane(desired);
-  const why = whyIrreplaceable(desired, owner);
-  const fields = changes.filter(({ field, effect }) => effect === 'rollout' && touches(field, owner)).map(({ field }) => field);
-  if (why === undefined || fields.length === 0) return undefined;
-  const others = fields.filter((field) => field !== `${kindOf(owner.role)}/${owner.name}.spec.version`);
-  if (others.length > 0) {
-    return refuse('ChangeNotSupported', `${others.join(', ')}: an upgrade in place changes only the version, and ${why}`);
-  }
-  const obstacle = findObstacle({ ...state, desired }, owner);
-  return obstacle === undefined
-    ? undefined
-    : refuse('ChangeNotSupported', `${fields.join(', ')}: no upgrade in place, because ${obstacle}; and ${why}`);
 }
 
 /**
@@ -167,9 +127,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
   });
 }
 
-/**
- * Returns the specification and settings that an abort restores: the last ones that the cluster had reached completely.
- */
+/** Returns the specification and settings that an abort restores: the last ones that the cluster had reached completely. */
 export function wholeBefore(state: ClusterState): Pick<ClusterState, 'previous' | 'previousSettings'> {
   const { desired, previous, overrides, backupSchedule } = state;
   const isWhole = unfinishedOperations(state).length === 0 && !hasRolloutLeft(state);
@@ -192,26 +150,7 @@ function wordsThatCount({ rollouts, desired }: Pick<ClusterState, 'rollouts' | '
   };
 }
 
-/**
- * Describes a changed field, for example "KubeadmControlPlane/demo-cp.spec.replicas: 1 → 3". Contains no secrets,
- * because the specification has only references to them.
- */
-export function describeChange({ field, from, to }: DesiredChange): string {
-  return `${field}: ${describeValue(from)} → ${describeValue(to)}`;
-}
-
-export function describeImpossible({ field, from, to }: DesiredChange): string {
-  return `${field} cannot be changed once the cluster exists (from ${describeValue(from)} to ${describeValue(to)})`;
-}
-
-export function describeValue(value: unknown): string {
-  return value === undefined ? 'unset' : JSON.stringify(value);
-}
-
-/**
- * True if a field belongs to this owner or to a template that the owner refers to. `compareDesired` defines the names
- * of fields.
- */
+/** True if a field belongs to this owner or to a template that the owner refers to. `compareDesired` defines the names of fields. */
 export function touches(field: string, { role, name }: Owner): boolean {
   const object = `${kindOf(role)}/${name}`;
   return field === object || field.startsWith(`${object}.`) || field.includes(`(${object})`);
@@ -231,4 +170,12 @@ export function scopeOfChanges(changes: readonly DesiredChange[], before: Desire
       effect === 'nodes' || !deployments.some((owner) => touches(field, owner) && field !== `${kindOf(owner.role)}/${owner.name}`),
   );
   return isOfCluster ? [ownerOfControlPlane(before), ...deployments] : deployments;
+}
+
+/**
+ * Returns the newest open operation, else the newest of all. Ignores host patches, because a change of the specification never continues
+ * one.
+ */
+export function currentChange({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
+  return currentOperation({ operations: operations.filter(({ verb }) => verb !== 'patch') });
 }

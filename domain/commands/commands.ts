@@ -1,12 +1,12 @@
-import { startOperation } from '../state/accept-command.ts';
-import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import { annotate } from './annotate.ts';
 import { apply } from './apply.ts';
 import { approve } from './approve.ts';
+import { deleteCluster } from './delete.ts';
 import { remediate } from './remediate.ts';
 import { breakfix } from './breakfix.ts';
 import { cancel } from './cancel.ts';
-import { ofExisting, type Command, type Decision, accept, operationFor, type Caller } from './command.ts';
+import { ofExisting, type Command, type Decision } from './command.ts';
 import { patch, schedulePatches } from './patch.ts';
 import { pauseRollout } from './pause-rollout.ts';
 import { pause } from './pause.ts';
@@ -60,17 +60,3 @@ export function decide<Name extends CommandName>(
 }
 
 export const commandNames: readonly CommandName[] = Object.keys(table).filter(isCommand);
-
-/** Deletes the cluster with everything that belongs to it. */
-function deleteCluster(state: ClusterState, request: Caller, now: number): Decision {
-  const operation = currentOperation(state);
-  // A delete that has just succeeded counts as under way, because the cluster workflow is about to close and could not run another one.
-  const isUnderWay = operation?.verb === 'delete' && (operation.phase === 'Running' || operation.phase === 'Succeeded');
-  const cluster = state.identity.name;
-  if (isUnderWay || operation?.phase === 'Undone') {
-    const message = `cluster ${cluster}: operation ${operation.id} started`;
-    return accept(state, 'attached', { reasons: [`cluster ${cluster} is being deleted`], message });
-  }
-  const { changes: _none, ...start } = operationFor(request, [], now);
-  return accept(startOperation(state, { verb: 'delete', ...start }), 'started', { reasons: [`cluster ${cluster} is deleted`] });
-}

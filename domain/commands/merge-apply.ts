@@ -1,10 +1,10 @@
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { usualReplicas } from '../../api/usual-replicas.ts';
+import { withoutMarks } from '../state/new-cluster.ts';
 import { ownersIn, findDesired, mapOwners, kindOf, type Owner } from '../state/owner.ts';
 import { RENAMED_FIELDS } from '../../api/validation/renamed-fields.ts';
 import type { FieldOverride } from '../state/cluster-state.ts';
-import { withoutMarks } from '../state/accept-command.ts';
 import { settleSafeguards } from './settle-safeguards.ts';
 
 export type ApplyConflict = { readonly change: DesiredChange; readonly override: FieldOverride };

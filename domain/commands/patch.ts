@@ -8,7 +8,7 @@ import { automatic } from '../state/operation.ts';
 import { openPatch } from '../state/patch.ts';
 import { stepId } from '../state/step.ts';
 import { bump } from '../state/update-state.ts';
-import { mayRoll } from './change-cluster.ts';
+import { mayRoll } from './check-rollout.ts';
 import { accept, operationFor, refuse, type Caller, type Decision, type Refusal } from './command.ts';
 import type { PatchSchedule } from '../state/schedules.ts';
 

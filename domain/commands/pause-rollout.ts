@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
-import { pauseOf } from '../rollout/hold-rollout.ts';
+import { pauseOf, recordRolloutControl } from '../rollout/hold-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
-import { noSuchOwner, recordRolloutControl, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
+import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { goOn } from './go-on.ts';
 
 export type PauseRolloutRequest = Caller & { readonly owner: Owner; readonly paused: boolean };
@@ -14,9 +14,8 @@ export function pauseRollout(state: ClusterState, request: PauseRolloutRequest, 
   const rollout = `the rollout of ${describeOwner(owner)}`;
   const pause = pauseOf(state, owner);
   const reasons = [pause === undefined ? `${rollout} is not paused` : `${rollout} was paused by ${pause.actor}`];
-  if ((pause !== undefined) === paused) {
-    return accept(state, 'unchanged', { reasons, message: `${rollout} is ${paused ? 'paused already' : 'not paused'}` });
-  }
+  if (pause === undefined && !paused) return refuse('Conflict', ...reasons);
+  if (pause !== undefined && paused) return accept(state, 'unchanged', { reasons, message: `${rollout} is paused already` });
   const said = withRolloutPause(state, request, now);
   if (paused) {
     const message = `${rollout} is paused: none of its Machines is replaced; remediation and scaling continue`;

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
+import { recordRolloutControl } from '../rollout/hold-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { recordRolloutControl, accept, type Caller, type Decision } from './command.ts';
+import { accept, type Caller, type Decision, refuse } from './command.ts';
 
 export type PauseRequest = Caller & { readonly paused: boolean };
 
@@ -9,9 +10,8 @@ export function pause(state: ClusterState, { paused: isWanted, actor, reason }: 
   const { paused: before, ...rest } = state;
   const cluster = `cluster ${state.identity.name}`;
   const reasons = [before === undefined ? `${cluster} is not paused` : `${cluster} was paused by ${before.actor}`];
-  if ((before !== undefined) === isWanted) {
-    return accept(state, 'unchanged', { reasons, message: `${cluster} is ${isWanted ? 'paused already' : 'not paused'}` });
-  }
+  if (before === undefined && !isWanted) return refuse('Conflict', ...reasons);
+  if (before !== undefined && isWanted) return accept(state, 'unchanged', { reasons, message: `${cluster} is paused already` });
   const said = { actor, at: now, ...defined({ reason }) };
   const changed = isWanted ? { ...rest, paused: said } : rest;
   const saying = { ...said, subject: `cluster/${state.identity.name}`, action: isWanted ? 'pause' : 'resume' };

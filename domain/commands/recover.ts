@@ -1,10 +1,9 @@
-import { compareDesired } from '../../api/compare/compare-desired.ts';
+import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 import { acceptRecovery, lostWrites, type Restorable } from '../recovery/accept-recovery.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { describeChange } from './change-cluster.ts';
 import { isOpen } from '../state/operation.ts';
-import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
+import { accept, operationFor, refuse, type Caller, type Decision, type CommandAccepted } from './command.ts';
 import { controlPlanesOf } from '../state/machine.ts';
 
 export type RecoverRequest = Caller & {
@@ -56,4 +55,18 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
         ]),
   ];
   return accept(acceptRecovery(state, backup, operationFor(request, reasons, now)), 'started', { reasons });
+}
+
+/**
+ * Returns the answer to a repeated `slipway recover --key`: it follows the open recovery from the same backup instead of starting another.
+ * Undefined: there is none to follow. `backupId` is undefined for the newest backup.
+ */
+export function attachToRecovery(
+  state: ClusterState,
+  { backupId, hasKey }: { readonly backupId: string | undefined; readonly hasKey: boolean },
+): CommandAccepted | undefined {
+  const operation = currentOperation(state);
+  const id = state.recovery?.backup.id;
+  if (!hasKey || id === undefined || (backupId ?? id) !== id || operation === undefined || !isOpen(operation)) return undefined;
+  return accept(state, 'attached', { message: `a recovery from backup ${id} is already running: operation ${operation.id}` }).answer;
 }

@@ -1,13 +1,14 @@
-import { compareDesired } from '../../api/compare/compare-desired.ts';
+import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { pauseReasons } from '../rollout/hold-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isSameOwner, mapOwners, describeOwner, findDesired, type Owner } from '../state/owner.ts';
+import { mayRoll } from './check-rollout.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { describeTimeLeft } from '../state/time-left.ts';
-import { keepAgreed, mayRoll, setFields, describeChange } from './change-cluster.ts';
+import { keepAgreed, setFields } from './change-cluster.ts';
 
 export type RestartRequest = Caller & { readonly owner: Owner };
 

@@ -1,6 +1,6 @@
-import { compareDesired } from '../../api/compare/compare-desired.ts';
+import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { describeChange, touches } from './change-cluster.ts';
+import { touches } from './change-cluster.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
 import type { UndoTarget } from './undo.ts';
 import { withEarlierTemplate } from '../rollout/undo-template.ts';

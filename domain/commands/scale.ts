@@ -3,13 +3,13 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
 import { startOperation } from '../state/accept-command.ts';
-import { currentChange, type ClusterState } from '../state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import { replicasField } from './merge-apply.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { isSameOwner, mapOwners, describeOwner, findDesired, findOwner, type Owner } from '../state/owner.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
-import { agreedBefore, keepAgreed, setFields, mayChange } from './change-cluster.ts';
+import { agreedBefore, keepAgreed, setFields, mayChange, currentChange } from './change-cluster.ts';
 import { checkGrowth } from './check-growth.ts';
 
 export type ScaleRequest = Caller & { readonly owner: Owner; readonly replicas: number };

@@ -1,4 +1,4 @@
-import type { BackupSchedule } from '../../api/backup-schedule.ts';
+import { type BackupSchedule, DEFAULT_BACKUP_SCHEDULE, inTimeZone, usualLimits, describeTime } from '../../api/backup-schedule.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { findDifferences } from '../../api/compare/find-differences.ts';
 import type { ScheduleRequest } from '../backup/backup-view.ts';
@@ -21,19 +21,43 @@ export function schedule(state: ClusterState, request: Caller & { readonly chang
     );
   }
   const wanted = wantedBy(change, kept?.schedule);
-  if (findDifferences(kept?.schedule, wanted).length === 0) {
-    return accept(state, 'unchanged', { reasons: ['the cluster already has this schedule'] });
-  }
+  const about = { message: describeWanted(identity.name, change, wanted) };
+  if (findDifferences(kept?.schedule, wanted).length === 0) return accept(state, 'unchanged', about);
   const { backupSchedule: _before, ...rest } = state;
   const changed = bump(wanted === undefined ? rest : { ...rest, backupSchedule: { schedule: wanted, actor, at: now } });
-  return accept(changed, 'changed', { reasons: [wanted === undefined ? 'no schedule any more' : wanted.cron] });
+  return accept(changed, 'changed', about);
+}
+
+function describeWanted(cluster: string, { kind }: ScheduleRequest, wanted: BackupSchedule | undefined): string {
+  if (kind === 'remove') return 'the backup schedule is removed; existing backups are kept';
+  if (wanted === undefined) return `cluster ${cluster} has no backup schedule that a command has set`;
+  return `cluster ${cluster} has the backup schedule ${describeTime(wanted)}${wanted.paused === true ? ', paused' : ''}`;
 }
 
 function wantedBy(change: ScheduleRequest, kept: BackupSchedule | undefined): BackupSchedule | undefined {
-  if (change.kind === 'set') return change.schedule;
+  if (change.kind === 'set') return completeSchedule(change.schedule, kept);
   if (change.kind === 'remove' || kept === undefined) return undefined;
   const { paused: _paused, ...running } = kept;
   return change.paused ? { ...running, paused: true } : running;
+}
+
+/**
+ * Merges new settings into the existing backup schedule. A paused schedule stays paused, and settings that are not given stay
+ * as they are. If maximum age and catch-up window were the defaults for the old cron expression, they become those for the new
+ * one.
+ */
+function completeSchedule(given: Partial<BackupSchedule>, kept: BackupSchedule | undefined): BackupSchedule {
+  const { timeZone: before, ...former }: Omit<BackupSchedule, 'name'> = kept ?? DEFAULT_BACKUP_SCHEDULE;
+  const [usualBefore, usual] = [usualLimits(former.cron), usualLimits(given.cron ?? former.cron)];
+  const { timeZone = before, ...rest } = given;
+  return {
+    name: 'command',
+    ...former,
+    ...(former.maxAgeMs === usualBefore.maxAgeMs ? { maxAgeMs: usual.maxAgeMs } : {}),
+    ...(former.catchupWindowMs === usualBefore.catchupWindowMs ? { catchupWindowMs: usual.catchupWindowMs } : {}),
+    ...rest,
+    ...inTimeZone(timeZone),
+  };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { compareDesired } from '../../api/compare/compare-desired.ts';
+import { compareDesired, describeChange, describeImpossible } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { checkSkew } from '../../api/validation/versions.ts';
@@ -7,8 +7,9 @@ import { noWayBack } from '../rollout/point-of-no-return.ts';
 import { withEarlierTemplate } from '../rollout/undo-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, ownersIn, type Owner } from '../state/owner.ts';
+import { mayReach, mayRoll } from './check-rollout.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
-import { touches, mayReach, mayRoll, setFields, describeChange, describeImpossible } from './change-cluster.ts';
+import { touches, setFields } from './change-cluster.ts';
 import { withRolloutPause } from './pause-rollout.ts';
 import type { PlanOrder } from '../state/operation.ts';
 

@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationServedBy } from '../state/operations-of.ts';
-import { advanceMachine } from '../state/machine-phases.ts';
+import { advanceMachine } from './machine-phases.ts';
 import { addonsHash, recordPublished } from '../rollout/published.ts';
 import { openTicket } from '../remediation/breakfix.ts';
 import { recordRestart } from '../remediation/record-remediation.ts';

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { advanceMachine } from '../state/machine-phases.ts';
+import { advanceMachine } from './machine-phases.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
 import { openPatch } from '../state/patch.ts';

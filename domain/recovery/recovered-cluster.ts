@@ -1,7 +1,8 @@
 import { findNextTime } from '../../api/cron-times.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { newCluster, startOperation } from '../state/accept-command.ts';
+import { startOperation } from '../state/accept-command.ts';
+import { newCluster } from '../state/new-cluster.ts';
 import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';

@@ -1,8 +1,9 @@
-import type { ClusterState } from '../state/cluster-state.ts';
+import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
 import { APPROVAL_GATES, approvalGates, type ApprovalGate } from '../../api/approval-gates.ts';
 import type { HoldUp } from '../state/hold-up.ts';
 import type { Owner } from '../state/owner.ts';
-import type { RolloutPause } from '../state/rollout-control.ts';
+import type { RolloutPause, RolloutSaying, RolloutControl } from '../state/rollout-control.ts';
+import { bump } from '../state/update-state.ts';
 import { rolloutId } from './wanted-templates.ts';
 import { describePause } from '../state/pause-cluster.ts';
 
@@ -47,4 +48,19 @@ export function withGatesOpen(state: ClusterState): ClusterState {
 /** Returns one line for each gate at which the rollout will need an approval. */
 export function gatesAhead(state: ClusterState): readonly string[] {
   return APPROVAL_GATES.flatMap((gate) => gateReasons(state, gate).map((reason) => `${gate} ${reason}`));
+}
+
+/**
+ * Records a user's pause, resume, approval or annotation for the journal, and updates the paused rollouts and the approvals. Starts no
+ * operation.
+ */
+export function recordRolloutControl(
+  state: ClusterState,
+  word: { readonly change?: Pick<RolloutControl, 'paused' | 'approvals'>; readonly saying: Omit<RolloutSaying, 'id' | 'operation'> },
+): ClusterState {
+  const { said = { count: 0, unsaved: [] } } = state.rollouts ?? {};
+  const operation = currentOperation(state)?.id ?? '';
+  const count = said.count + 1;
+  const saying: RolloutSaying = { ...word.saying, operation, id: `${operation}/word-${count}` };
+  return bump({ ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } });
 }

@@ -1,30 +1,7 @@
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from './cluster-state.ts';
-import type { ClusterPlacement } from './identity.ts';
 import { automatic, isAutomatic, isOpen, isUnfinished, type Operation, type OperationVerb } from './operation.ts';
 import { includesScope } from './scope.ts';
-
-type NewCluster = { readonly placement: ClusterPlacement; readonly desired: DesiredCluster; readonly now: number };
-
-export function newCluster({ placement, desired, now }: NewCluster): ClusterState {
-  return {
-    schemaVersion: 1,
-    identity: { installation: placement.installation, name: desired.name, uid: placement.uid },
-    host: placement.host,
-    createdAt: now,
-    revision: 1,
-    desired: withoutMarks(desired),
-    phase: 'Provisioning',
-    infrastructureReady: false,
-    addonsReady: false,
-    machines: [],
-    operations: [],
-    operationCount: 0,
-    steps: [],
-    version: 1,
-  };
-}
 
 /**
  * Number of finished operations that the cluster state keeps, counted separately for those that people started and for
@@ -76,10 +53,7 @@ export function startAutomatic(
   return startOperation(state, { actor: automatic, onFailure: 'block', changes: [start.reason], ...start });
 }
 
-/**
- * Marks an operation as superseded. Its phase changes only while it is open: a cancelled or failed operation keeps its
- * phase.
- */
+/** Marks an operation as superseded. Its phase changes only while it is open: a cancelled or failed operation keeps its phase. */
 function supersede(operation: Operation, { by, now }: { readonly by: string; readonly now: number }): Operation {
   const supersededBy = { ...operation, supersededBy: by };
   return isOpen(operation) ? { ...supersededBy, phase: 'Superseded', endedAt: now } : supersededBy;
@@ -101,13 +75,4 @@ function forgetOldest(operations: readonly Operation[]): readonly Operation[] {
 function phaseAtStart({ phase }: ClusterState, verb: OperationVerb): ClusterState['phase'] {
   if (verb === 'delete') return 'Deleting';
   return phase === 'Failed' ? 'Provisioning' : phase;
-}
-
-/**
- * Removes the `replicasLeftOut` flags from a manifest. A new cluster does not need them, because it gets Cluster API's default replicas.
- */
-export function withoutMarks(manifest: DesiredCluster): DesiredCluster {
-  const { replicasLeftOut: _mark, ...controlPlane } = manifest.controlPlane;
-  const machineDeployments = manifest.machineDeployments.map(({ replicasLeftOut: _marked, ...deployment }) => deployment);
-  return { ...manifest, controlPlane, machineDeployments };
 }

@@ -107,14 +107,6 @@ export function currentOperation({ operations }: Pick<ClusterState, 'operations'
   return operations.findLast(isOpen) ?? operations.at(-1);
 }
 
-/**
- * Returns the newest open operation, else the newest of all. Ignores host patches, because a change of the specification never continues
- * one.
- */
-export function currentChange({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
-  return currentOperation({ operations: operations.filter(({ verb }) => verb !== 'patch') });
-}
-
 /** True once a control-plane Machine has joined. The first one joins by creating the cluster with kubeadm init. */
 export function isInitialized(state: ClusterState): boolean {
   return joinedControlPlanes(state.machines).length > 0;

@@ -3,7 +3,7 @@ import type { createRecordActivities } from '../../activities/record-activities.
 import { blockOperation, withOperation } from '../../domain/state/update-state.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { forgetJournaled, journalOf, wordsOf, type JournalEntry } from '../../domain/journal/journal.ts';
-import { mustBeRecorded } from '../../domain/state/must-be-recorded.ts';
+import { mustBeRecorded } from '../../domain/journal/must-be-recorded.ts';
 import type { Evidence } from '../../domain/state/evidence.ts';
 import { persistent } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';

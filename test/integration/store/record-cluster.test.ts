@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { createRecordActivities } from '../../../activities/record-activities.ts';
-import { newCluster, startOperation } from '../../../domain/state/accept-command.ts';
+import { startOperation } from '../../../domain/state/accept-command.ts';
 import { scale } from '../../../domain/commands/scale.ts';
+import { newCluster } from '../../../domain/state/new-cluster.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { accepted } from '../../unit/domain/support/clusters.ts';
 import { openTestStore } from './open-store.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { createTakeOverActivities } from '../../../activities/take-over-activities.ts';
 import type { OlderWorkflow, OlderWorkflows } from '../../../activities/temporal/older-workflows.ts';
-import { newCluster } from '../../../domain/state/accept-command.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
+import { newCluster } from '../../../domain/state/new-cluster.ts';
 import type { Step } from '../../../domain/state/step.ts';
 import { sampleDesired } from '../../integration/store/sample-records.ts';
 

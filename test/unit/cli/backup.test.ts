@@ -1,33 +1,25 @@
 import { describe, expect, test } from 'vitest';
 import { keepArgument } from '../../../cli/backup/keep-argument.ts';
-import { completeSchedule, readChange, type ScheduleFlags } from '../../../cli/backup/schedule.ts';
+import { readChange, type ScheduleFlags } from '../../../cli/backup/schedule.ts';
 import { renderBackups } from '../../../cli/backup/show-backups.ts';
 import { formatBytes } from '../../../cli/render/bytes.ts';
 import type { ListedBackup } from '../../../domain/backup/backup-view.ts';
 
-const schedule = {
-  name: 'command',
-  cron: '*/10 * * * *',
-  keep: { last: 4, hourly: 24, daily: 7 },
-  maxAgeMs: 1_800_000,
-  catchupWindowMs: 600_000,
-};
-
 describe('slipway backup schedule', () => {
   test.for<readonly [string, Partial<ScheduleFlags>, object]>([
     ['without a flag, only shows the schedule', {}, { kind: 'show' }],
-    ['--cron sets the schedule, with its spaces normalized', { cron: ' 0  3 * * * ' }, { kind: 'set', given: { cron: '0 3 * * *' } }],
+    ['--cron sets the schedule, with its spaces normalized', { cron: ' 0  3 * * * ' }, { kind: 'set', schedule: { cron: '0 3 * * *' } }],
     [
       'sets which backups to keep',
       { keep: { last: 1, hourly: 0, daily: 0 } },
-      { kind: 'set', given: { keep: { last: 1, hourly: 0, daily: 0 } } },
+      { kind: 'set', schedule: { keep: { last: 1, hourly: 0, daily: 0 } } },
     ],
     [
       'sets a time zone together with the schedule',
       { cron: 'CRON_TZ=Europe/Berlin @daily' },
-      { kind: 'set', given: { cron: '0 0 * * *', timeZone: 'Europe/Berlin' } },
+      { kind: 'set', schedule: { cron: '0 0 * * *', timeZone: 'Europe/Berlin' } },
     ],
-    ['sets only a time zone', { timeZone: 'Europe/Berlin' }, { kind: 'set', given: { timeZone: 'Europe/Berlin' } }],
+    ['sets only a time zone', { timeZone: 'Europe/Berlin' }, { kind: 'set', schedule: { timeZone: 'Europe/Berlin' } }],
     ['--pause pauses the schedule', { pause: true }, { kind: 'pause', paused: true }],
     ['--resume resumes the schedule', { resume: true }, { kind: 'pause', paused: false }],
     ['--trigger requests a backup now', { trigger: true }, { kind: 'trigger' }],
@@ -47,26 +39,6 @@ describe('slipway backup schedule', () => {
     expect(() => readChange({ ...flags, output: 'table' })).toThrow(
       expect.objectContaining({ name: 'UsageError', message: expect.stringContaining(message) }),
     );
-  });
-
-  test('"slipway backup schedule" keeps settings whose flags are not given, and a new schedule has the defaults', () => {
-    const daily = { ...schedule, cron: '0 3 * * *', maxAgeMs: 26 * 3_600_000, catchupWindowMs: 24 * 3_600_000 };
-    expect(completeSchedule({ cron: '0 3 * * *' }, {})).toEqual(daily);
-    const kept = { schedule: { ...schedule, cron: '0 3 * * *', paused: true }, actor: 'ada@laptop', at: 1 } as const;
-    expect(completeSchedule({ maxAgeMs: 60_000 }, { backupSchedule: kept })).toEqual({ ...kept.schedule, maxAgeMs: 60_000 });
-  });
-
-  test('a new backup schedule updates the default maxAge and catch-up window, but keeps a maxAge that the user has set', () => {
-    const keptAs = (maxAgeMs: number) => ({ backupSchedule: { schedule: { ...schedule, maxAgeMs }, actor: 'ada@laptop', at: 1 } });
-    const hourly = { ...schedule, cron: '0 * * * *', catchupWindowMs: 3_600_000 };
-    expect(completeSchedule({ cron: '0 * * * *' }, keptAs(schedule.maxAgeMs))).toEqual({ ...hourly, maxAgeMs: 80 * 60_000 });
-    expect(completeSchedule({ cron: '0 * * * *' }, keptAs(7_200_000))).toEqual({ ...hourly, maxAgeMs: 7_200_000 });
-  });
-
-  test('a backup schedule keeps its time zone until another one is given', () => {
-    const kept = { backupSchedule: { schedule: { ...schedule, timeZone: 'Europe/Berlin' }, actor: 'ada@laptop', at: 1 } };
-    expect(completeSchedule({ keep: schedule.keep }, kept)).toEqual({ ...schedule, timeZone: 'Europe/Berlin' });
-    expect(completeSchedule({ timeZone: 'UTC' }, kept)).toEqual(schedule);
   });
 
   test('backup schedule --keep accepts any of last, hourly and daily', () => {

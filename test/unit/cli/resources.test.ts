@@ -1,7 +1,6 @@
 import { describe, expect, it, test } from 'vitest';
 import { UsageError } from '../../../cli/errors.ts';
-import { parseNameOf, parseOneResource, parseResources, type ResourceKind } from '../../../cli/arguments/resources.ts';
-import { clusterOfOperation } from '../../../cli/temporal/clusters.ts';
+import { parseNameOf, parseOneResource, parseResources, type ResourceKind, clusterOfOperation } from '../../../cli/arguments/resources.ts';
 
 const all: readonly ResourceKind[] = ['cluster', 'machine', 'operation', 'kubeconfig'];
 

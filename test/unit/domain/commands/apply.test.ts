@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { newCluster, startOperation } from '../../../../domain/state/accept-command.ts';
+import { startOperation } from '../../../../domain/state/accept-command.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { newCluster } from '../../../../domain/state/new-cluster.ts';
 import { isOpen, type OperationPhase, type OperationVerb } from '../../../../domain/state/operation.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { placement, withOperations, accepted, acceptedCluster, desired, now } from '../support/clusters.ts';

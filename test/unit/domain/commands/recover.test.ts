@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { pause } from '../../../../domain/commands/pause.ts';
-import { recover } from '../../../../domain/commands/recover.ts';
+import { recover, attachToRecovery } from '../../../../domain/commands/recover.ts';
 import { backup, recoveredAt, recovering, running } from '../recovery/recoveries.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, desired } from '../support/clusters.ts';
@@ -60,4 +60,25 @@ test('a paused cluster can be recovered, and the answer says how to resume it af
   expect(decide(paused).reasons.at(-1)).toBe(
     'the cluster is paused by bob@laptop: the recovery runs anyway, but no other change starts until you run slipway resume cluster demo',
   );
+});
+
+describe('a repeated recovery', () => {
+  const underWay = recovering(running(3, 0));
+
+  test.each([undefined, own.id])('a recovery with a key and the backup ID %s follows the one that is running', (backupId) => {
+    expect(attachToRecovery(underWay, { backupId, hasKey: true })).toMatchObject({
+      result: 'attached',
+      operationId: 'demo-recover-3',
+      message: `a recovery from backup ${own.id} is already running: operation demo-recover-3`,
+    });
+  });
+
+  test.each<[string, ClusterState, string | undefined, boolean]>([
+    ['it has no key', underWay, undefined, false],
+    ['it names another backup', underWay, 'other', true],
+    ['the earlier one was cancelled', inPhase(underWay, 'Cancelled'), undefined, true],
+    ['another kind of operation is running', inPhase(running(3, 0), 'Running'), undefined, true],
+  ])('a recovery follows no earlier one if %s', (_when, state, backupId, hasKey) => {
+    expect(attachToRecovery(state, { backupId, hasKey })).toBeUndefined();
+  });
 });

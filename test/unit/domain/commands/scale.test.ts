@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { fixedAddresses } from '../../../../domain/network/allocation.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
-import { firstPool, accepted, acceptedCluster, clusterWith, desired, machine } from '../support/clusters.ts';
+import { firstPool, acceptedCluster, clusterWith, desired, machine } from '../support/clusters.ts';
 import { inPhase } from '../support/newest-operation.ts';
-import { replacing, applying, scaled, scaling } from '../support/commands.ts';
+import { applying, scaled, scaling } from '../support/commands.ts';
 import { controlPlaneOwner, poolOwner } from '../rollout/support/rolling.ts';
 import { withControlPlane } from '../rollout/support/desired-changes.ts';
 
@@ -96,17 +96,4 @@ test('refuses an apply if its replicas, plus the current ones of pools for which
     refusal: 'ChangeNotSupported',
     reasons: [expect.stringContaining('1101 Machines; at most 1000 are allowed')],
   });
-});
-
-test('if a Machine is replaced while a scale is Blocked, the specification kept for an abort is still the one from before the scale', () => {
-  const changed = inPhase(scaled(atRest(), poolOwner, 3), 'Blocked');
-  expect(accepted(replacing(changed, 'w-1')).previous).toEqual(atRest().desired);
-  expect(accepted(replacing(inPhase(changed, 'Succeeded'), 'w-1')).previous).toEqual(changed.desired);
-});
-
-test('a Machine can be replaced again after its replacement was cancelled', () => {
-  const leaving = accepted(replacing(atRest(), 'w-1'));
-  expect(resultOf(replacing(leaving, 'w-1'))).toBe('attached');
-  expect(resultOf(replacing(inPhase(leaving, 'Blocked'), 'w-1'))).toBe('attached');
-  expect(resultOf(replacing(inPhase(leaving, 'Cancelled'), 'w-1'))).toBe('started');
 });

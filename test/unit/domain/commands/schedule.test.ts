@@ -34,7 +34,12 @@ describe('a backup schedule that is set by a CLI command, not by the manifest', 
     ['is stored', plain, set('5 * * * *'), { state: { backupSchedule: kept } }],
     ['replaces the previous one', commanded, set('6 * * * *'), { state: { backupSchedule: { schedule: schedule('6 * * * *') } } }],
     ['is unchanged if it is set again', commanded, set('5 * * * *'), { answer: { result: 'unchanged' } }],
-    ['can be removed', commanded, { kind: 'remove' }, { answer: { result: 'changed' } }],
+    [
+      'can be removed',
+      commanded,
+      { kind: 'remove' },
+      { answer: { result: 'changed', message: 'the backup schedule is removed; existing backups are kept' } },
+    ],
     ['a command to remove it changes nothing if none is set', plain, { kind: 'remove' }, { answer: { result: 'unchanged' } }],
     ['can be paused', commanded, pause(true), { state: { backupSchedule: { schedule: schedule('5 * * * *', { paused: true }) } } }],
     ['is unchanged by a resume if it is not paused', commanded, pause(false), { answer: { result: 'unchanged' } }],
@@ -70,6 +75,43 @@ describe('a backup schedule that is set by a CLI command, not by the manifest', 
     expect(sayingsOf(standingOf(state))).toEqual({ backupSchedule: kept });
     expect(accepted(decide(state, { kind: 'remove' }, 2))).not.toHaveProperty('backupSchedule');
     expect(recovering(state).backupSchedule).toEqual(kept);
+  });
+});
+
+describe('a command that gives only some settings of a backup schedule', () => {
+  const usual = {
+    name: 'command',
+    cron: '*/10 * * * *',
+    keep: { last: 4, hourly: 24, daily: 7 },
+    maxAgeMs: 1_800_000,
+    catchupWindowMs: 600_000,
+  };
+  const daily = { ...usual, cron: '0 3 * * *', maxAgeMs: 26 * 3_600_000, catchupWindowMs: 24 * 3_600_000 };
+  const hourly = { ...usual, cron: '0 * * * *', catchupWindowMs: 3_600_000 };
+  const paused = { ...usual, cron: '0 3 * * *', paused: true } as const;
+  const inBerlin = { ...usual, timeZone: 'Europe/Berlin' };
+
+  test.each<[string, BackupSchedule | undefined, Partial<BackupSchedule>, BackupSchedule]>([
+    ['gives a new schedule the defaults', undefined, { cron: '0 3 * * *' }, daily],
+    ['keeps the other settings, and a pause', paused, { maxAgeMs: 60_000 }, { ...paused, maxAgeMs: 60_000 }],
+    [
+      'adapts the default maxAge and catch-up window to a new cron expression',
+      usual,
+      { cron: '0 * * * *' },
+      { ...hourly, maxAgeMs: 80 * 60_000 },
+    ],
+    ['keeps a maxAge that the user has set', { ...usual, maxAgeMs: 7_200_000 }, { cron: '0 * * * *' }, { ...hourly, maxAgeMs: 7_200_000 }],
+    ['keeps the time zone if none is given', inBerlin, { keep: usual.keep }, inBerlin],
+    ['replaces the time zone if one is given', inBerlin, { timeZone: 'UTC' }, usual],
+  ])('a partial backup schedule %s', (_what, before, given, expected) => {
+    const state = before === undefined ? plain : { ...plain, backupSchedule: { ...kept, schedule: before } };
+    expect(accepted(decide(state, { kind: 'set', schedule: given })).backupSchedule?.schedule).toEqual(expected);
+  });
+
+  test('two commands that change different settings of a backup schedule both take effect', () => {
+    const first = accepted(decide(commanded, { kind: 'set', schedule: { timeZone: 'Europe/Berlin' } }));
+    const second = accepted(decide(first, { kind: 'set', schedule: { maxAgeMs: 60_000 } }));
+    expect(second.backupSchedule?.schedule).toEqual({ ...kept.schedule, timeZone: 'Europe/Berlin', maxAgeMs: 60_000 });
   });
 });
 

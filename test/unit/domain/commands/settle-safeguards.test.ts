@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../../api/compare/compare-desired.ts';
+import { compareDesired, describeChange } from '../../../../api/compare/compare-desired.ts';
 import type { DesiredCluster, DesiredControlPlane } from '../../../../api/desired-cluster.ts';
 import { SAFEGUARD_NAMES } from '../../../../api/safeguards.ts';
-import { describeChange, withDesired } from '../../../../domain/commands/change-cluster.ts';
+import { withDesired } from '../../../../domain/commands/change-cluster.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
 import { planInPlace } from '../../../../domain/rollout/control-plane-rollout.ts';
 import { templateHash } from '../../../../domain/rollout/machine-template.ts';

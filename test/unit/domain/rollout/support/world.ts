@@ -1,5 +1,6 @@
 import type { DesiredCluster } from '../../../../../api/desired-cluster.ts';
-import { newCluster, startOperation } from '../../../../../domain/state/accept-command.ts';
+import { startOperation } from '../../../../../domain/state/accept-command.ts';
+import { newCluster } from '../../../../../domain/state/new-cluster.ts';
 import { addMachines } from '../../../../../domain/state/update-state.ts';
 import type { ClusterState } from '../../../../../domain/state/cluster-state.ts';
 import { hasJoined, type Machine } from '../../../../../domain/state/machine.ts';

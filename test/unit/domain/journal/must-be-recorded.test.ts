@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { applyReport } from '../../../../domain/progress/apply-report.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { mustBeRecorded } from '../../../../domain/state/must-be-recorded.ts';
+import { mustBeRecorded } from '../../../../domain/journal/must-be-recorded.ts';
 import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { addMachines } from '../../../../domain/state/update-state.ts';
 import { clusterWith, machine, now, step } from '../support/clusters.ts';

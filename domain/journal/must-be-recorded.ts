@@ -1,7 +1,7 @@
-import type { ClusterState } from './cluster-state.ts';
-import { runningSteps } from './plan-parts.ts';
-import { standingOf } from './standing.ts';
-import { draining, type StepKind } from './step.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { runningSteps } from '../state/plan-parts.ts';
+import { standingOf } from '../state/standing.ts';
+import { draining, type StepKind } from '../state/step.ts';
 
 /** Kinds of steps that may take days. While one of them runs, the cluster workflow saves every change of its state at once. */
 const patient: readonly StepKind[] = [...draining, 'TakeBackup', 'UpgradeAddons'];

@@ -1,4 +1,4 @@
-import type { Machine, MachinePhase } from './machine.ts';
+import type { Machine, MachinePhase } from '../state/machine.ts';
 
 const order: readonly MachinePhase[] = ['Pending', 'Provisioning', 'Provisioned', 'Bootstrapping', 'Joined', 'Running', 'Deleting'];
 

@@ -1,0 +1,36 @@
+import { currentCaller } from '../actor.ts';
+import { confirmOrRefuse } from '../confirm.ts';
+import type { FollowFlags } from '../flags.ts';
+import { findMachineCluster } from '../machine/machine-reference.ts';
+import { renderPlan } from '../render/plan.ts';
+import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import { colorsFor, writeStory } from '../terminal.ts';
+import { requestPlan } from './change-after-plan.ts';
+import { carryOut } from './send-command.ts';
+
+/**
+ * Removes a Machine after confirmation; its KubeadmControlPlane or MachineDeployment then creates another one.
+ * @param first runs after the user has confirmed and before the Machine is removed
+ * @returns whether the user has confirmed
+ */
+export async function replaceMachine(
+  machine: string,
+  flags: FollowFlags & { readonly yes?: true; readonly cluster?: string },
+  first?: (session: TemporalSession) => Promise<void>,
+): Promise<boolean> {
+  return withTemporal(async (session) => {
+    const state = await findMachineCluster(session, { machine, cluster: flags.cluster });
+    const cluster = state.identity.name;
+    const replacement = { cluster, command: 'replace', request: { machine, ...currentCaller() } } as const;
+    // The printed plan may contain more than this Machine's replacement, because it also finishes the work of a cancelled operation.
+    writeStory(renderPlan(await requestPlan(session, replacement), colorsFor(process.stderr)));
+    const question = `Delete Machine ${machine} of cluster ${cluster}? A new Machine replaces it.`;
+    if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `deleting Machine ${machine} evicts its Pods` }))) {
+      writeStory(`Machine ${machine} was not deleted`);
+      return false;
+    }
+    await first?.(session);
+    await carryOut(session, replacement, flags);
+    return true;
+  });
+}

@@ -1,0 +1,39 @@
+import type { DesiredChange } from '../../api/compare/compare-desired.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { whyIrreplaceable } from '../network/only-address.ts';
+import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
+import { findObstacle } from '../rollout/upgrade-way.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { ownerOfControlPlane, type Owner, kindOf } from '../state/owner.ts';
+import { mayChange, touches } from './change-cluster.ts';
+import { refuse, type Refusal } from './command.ts';
+import { checkEncryption } from './settle-safeguards.ts';
+
+/** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
+export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
+  const cluster = `cluster ${state.identity.name}`;
+  if (state.phase === 'Deleting') return refuse('Conflict', `${cluster} is being deleted`);
+  const conflict = mayChange(state, owners);
+  if (conflict !== undefined) return conflict;
+  return state.phase === 'Provisioned' ? undefined : refuse('Conflict', `${cluster} is ${state.phase}: try again when it has been created`);
+}
+
+/** Refuses changes that the control plane can reach neither by new Machines nor by an upgrade in place. */
+export function mayReach(state: ClusterState, changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
+  const against = noWayBackInPlace(state, desired);
+  if (against.length > 0) return refuse('Conflict', ...against);
+  const unreadable = checkEncryption(desired, state);
+  if (unreadable !== undefined) return refuse('ChangeNotSupported', unreadable);
+  const owner = ownerOfControlPlane(desired);
+  const why = whyIrreplaceable(desired, owner);
+  const fields = changes.filter(({ field, effect }) => effect === 'rollout' && touches(field, owner)).map(({ field }) => field);
+  if (why === undefined || fields.length === 0) return undefined;
+  const others = fields.filter((field) => field !== `${kindOf(owner.role)}/${owner.name}.spec.version`);
+  if (others.length > 0) {
+    return refuse('ChangeNotSupported', `${others.join(', ')}: an upgrade in place changes only the version, and ${why}`);
+  }
+  const obstacle = findObstacle({ ...state, desired }, owner);
+  return obstacle === undefined
+    ? undefined
+    : refuse('ChangeNotSupported', `${fields.join(', ')}: no upgrade in place, because ${obstacle}; and ${why}`);
+}

@@ -1,0 +1,33 @@
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { ClusterPlacement } from './identity.ts';
+
+type NewCluster = { readonly placement: ClusterPlacement; readonly desired: DesiredCluster; readonly now: number };
+
+export function newCluster({ placement, desired, now }: NewCluster): ClusterState {
+  return {
+    schemaVersion: 1,
+    identity: { installation: placement.installation, name: desired.name, uid: placement.uid },
+    host: placement.host,
+    createdAt: now,
+    revision: 1,
+    desired: withoutMarks(desired),
+    phase: 'Provisioning',
+    infrastructureReady: false,
+    addonsReady: false,
+    machines: [],
+    operations: [],
+    operationCount: 0,
+    steps: [],
+    version: 1,
+  };
+}
+
+/**
+ * Removes the `replicasLeftOut` flags from a manifest. A new cluster does not need them, because it gets Cluster API's default replicas.
+ */
+export function withoutMarks(manifest: DesiredCluster): DesiredCluster {
+  const { replicasLeftOut: _mark, ...controlPlane } = manifest.controlPlane;
+  const machineDeployments = manifest.machineDeployments.map(({ replicasLeftOut: _marked, ...deployment }) => deployment);
+  return { ...manifest, controlPlane, machineDeployments };
+}
