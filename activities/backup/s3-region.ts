@@ -7,7 +7,8 @@ const FIRST_REGION = 'us-east-1';
 /**
  * Returns a function that finds the region for signing a bucket's requests. S3 rejects requests signed for another
  * region without an explanation, but names the right region in its answers. For servers that do not, the configured
- * region is used.
+ * region is used. The AWS SDK's `followRegionRedirects` is not enough: it corrects the region only after a request has failed, and
+ * a presigned URL is signed without any request.
  */
 export function bucketRegion(request: {
   readonly bucket: string;

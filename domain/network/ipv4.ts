@@ -1,3 +1,6 @@
+// Calculates with IPv4 addresses as numbers, to list subnets and their free addresses. ipaddr.js, which validates manifests, cannot add
+// to an address, and would make the workflows' bundle larger.
+
 /** An IPv4 network as numbers: `base` is its first address, `size` the number of addresses. */
 export type Ipv4Network = { readonly base: number; readonly prefix: number; readonly size: number };
 

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { createReadStream, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { pickFromTar } from '../../../activities/hosts/pick-from-tar.ts';
@@ -42,4 +43,27 @@ test('the tar filter stops reading after the last requested entry', async () => 
 
 test('the tar filter fails if a requested entry is missing', async () => {
   await expect(pick(['first', 'other'], 512)).rejects.toThrow('before other was read');
+});
+
+test.each(['first', 'last'])('the tar filter fails if the archive is cut off before the end of entry "%s"', async (name) => {
+  await expect(buffer(pickFromTar(Readable.from(archive.subarray(0, 1000)), [name]))).rejects.toThrow('Unexpected end of data');
+});
+
+async function* failing(): AsyncGenerator<Uint8Array> {
+  yield archive.subarray(0, 1000);
+  throw new Error('the disk failed');
+}
+
+test.each(['first', 'last'])('the tar filter passes on a read error that comes before the end of entry "%s"', async (name) => {
+  await expect(buffer(pickFromTar(failing(), [name]))).rejects.toThrow('the disk failed');
+});
+
+test('the tar filter copies entries that are larger than its buffers, in small pieces', async () => {
+  const large = 'x'.repeat(300_000);
+  for (const name of ['one', 'two', 'three']) writeFileSync(join(folder, name), large);
+  execFileSync('tar', ['-C', folder, '-cf', join(folder, 'large.tar'), 'one', 'two', 'three']);
+  const pieces: Uint8Array[] = [];
+  for await (const piece of pickFromTar(createReadStream(join(folder, 'large.tar')), ['one', 'three'])) pieces.push(piece);
+  expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThanOrEqual(64 * 1024);
+  expect(execFileSync('tar', ['-xOf', '-'], { input: Buffer.concat(pieces), encoding: 'utf8' })).toBe(large + large);
 });
