@@ -1,4 +1,12 @@
-import type { V1Pod, KubeConfig, V1Node } from '@kubernetes/client-node';
+import {
+  type V1Pod,
+  type KubeConfig,
+  type V1Node,
+  ApiException,
+  PatchStrategy,
+  setHeaderOptions,
+  type CoreV1Api,
+} from '@kubernetes/client-node';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
@@ -14,7 +22,8 @@ import { moveEndpoint } from './move-endpoint.ts';
 import { conditionsOf, observeNode } from './node-status.ts';
 import { openAnswer } from './open-answer.ts';
 import { readEvents } from './read-events.ts';
-import { rewriteSecrets } from './rewrite-secrets.ts';
+import { listAll } from './list-all.ts';
+import { nameOf } from './object-api.ts';
 import { approveServingRequests } from './serving-requests.ts';
 import { extendedResourcesOf, forgetConditions, stateOf, updateNode } from './update-node.ts';
 import { waitForKubelet } from './wait-for-kubelet.ts';
@@ -191,5 +200,33 @@ async function* watchNode(
   const answer = await openAnswer(config, url, { signal, timeout: silenceMs });
   for await (const { type, object } of readEvents<Event>(url, answer)) {
     if (type === 'ADDED' || type === 'MODIFIED') yield observeNode(object);
+  }
+}
+
+/** Number of Secrets per page. Each may have a mebibyte, and an answer must stay below the limit of bounded-answers.ts. */
+const secretsPerPage = 20;
+
+/**
+ * Sends an empty patch for each Secret. The API server stores it again only if it was written with another key, so a retry repeats
+ * no write.
+ */
+async function rewriteSecrets(core: Pick<CoreV1Api, 'listSecretForAllNamespaces' | 'patchNamespacedSecret'>): Promise<void> {
+  // Lists all names first, because the token for the next page expires after five minutes.
+  const found = await listAll(async (page) => {
+    const { items, metadata } = await core.listSecretForAllNamespaces({ ...page, limit: secretsPerPage });
+    return { items: items.map((secret) => nameOf(secret.metadata)), metadata };
+  });
+  for (const secret of found) {
+    try {
+      await core.patchNamespacedSecret({ ...secret, body: {} }, setHeaderOptions('Content-Type', PatchStrategy.MergePatch));
+    } catch (error) {
+      if (!(error instanceof ApiException)) throw error;
+      if (error.code === 404) continue;
+      // Does not attach the API server's error as `cause`, because an admission webhook's answer may quote the Secret.
+      // oxlint-disable-next-line preserve-caught-error
+      throw new Error(
+        `Secret ${secret.namespace}/${secret.name} could not be encrypted with the new key: the API server answered ${error.code}`,
+      );
+    }
   }
 }

@@ -1,4 +1,4 @@
-import type { z } from 'zod';
+import { z } from 'zod';
 import type { Kind, Version } from '../kinds.ts';
 import { backupScheduleSchema } from './backup-schedule.ts';
 import { clusterSchema, clusterV1Beta2 } from './cluster.ts';
@@ -16,10 +16,37 @@ import { openStackClusterSchema, openStackClusterV1Beta2 } from './openstack-clu
 import { openStackMachineTemplateSchema, openStackMachineTemplateV1Beta2 } from './openstack-machine.ts';
 import { clusterResourceSetSchema, configMapSchema, secretSchema } from './provided-objects.ts';
 import { clusterAutoscalerSchema } from './cluster-autoscaler.ts';
-import { clusterSafeguardsSchema } from './cluster-safeguards.ts';
+import { SAFEGUARDS, type SafeguardName } from '../safeguards.ts';
+import { integer, object, text } from './fields.ts';
+import { headOf, status } from './metadata.ts';
 import { remediationPolicySchema } from './remediation-policy.ts';
 import { sshClusterSchema, sshClusterV1Beta2, sshMachineTemplateSchema, sshMachineTemplateV1Beta2 } from './ssh.ts';
 import { sshHostPoolSchema } from './ssh-host-pool.ts';
+
+const safeguard = (name: SafeguardName) => z.boolean().optional().meta({ description: SAFEGUARDS[name], default: true });
+
+/** Slipway's own kind: switches the protections of a cluster on or off. A field that is left out keeps its value in an existing cluster. */
+const clusterSafeguardsSchema = object({
+  ...headOf('ClusterSafeguards'),
+  spec: object({
+    clusterName: text().describe('Name of the Cluster.'),
+    auditLog: safeguard('auditLog'),
+    secretsEncryption: safeguard('secretsEncryption'),
+    secretsKey: integer({ min: 0, max: 1000, expected: 'use a number from 0 to 1000' }).optional().meta({
+      description:
+        'Number of the key that encrypts Secrets. A new number makes a new key and rewrites all Secrets; 0 stores them unencrypted.',
+      default: 1,
+    }),
+    noProfiling: safeguard('noProfiling'),
+    podSecurity: safeguard('podSecurity'),
+    tenantPools: safeguard('tenantPools'),
+    kubeletServingCertificates: safeguard('kubeletServingCertificates'),
+    privateFiles: safeguard('privateFiles'),
+    nodeLimits: safeguard('nodeLimits'),
+    networkPolicies: safeguard('networkPolicies'),
+  }),
+  status,
+});
 
 const schemas = {
   Cluster: { v1beta1: clusterSchema, v1beta2: clusterV1Beta2 },

@@ -20,8 +20,8 @@ import {
   type FreeStep,
   type QuorumStep,
 } from './control-plane-plan.ts';
-import { planJoin } from './plan-join.ts';
-import { removeLearner, leaversOf, planLeaving, planUrgentRemoval } from './plan-leaving.ts';
+import { preflight } from '../quorum/preflight.ts';
+import { isBroken, removeLearner, leaversOf, planLeaving, planUrgentRemoval } from './plan-leaving.ts';
 import { type Sorted, sortMachines } from './sort-machines.ts';
 
 /**
@@ -133,4 +133,36 @@ function planStrayMember(view: ControlPlaneView, members: readonly EtcdMember[])
 
 function rank(member: EtcdMember): number {
   return member.learner ? 0 : isSound(member) ? 2 : 1;
+}
+
+/** Returns the next Machine to join, or what it waits for. Undefined: all Machines that stay have joined. */
+function planJoin(view: ControlPlaneView, sorted: Sorted, replicas: number): QuorumStep | undefined {
+  const [machine] = sorted.joining;
+  if (machine === undefined) {
+    const coming = sorted.staying.filter((other) => !hasJoined(other));
+    return coming.length === 0 ? undefined : waitBecause(...coming.map(({ name, phase }) => `${name} is ${phase}`));
+  }
+  const { action, checks, reasons } = preflight(view, {
+    kind: 'scaleUp',
+    machine,
+    isMissed: view.machines.filter((other) => hasJoined(other) && !isToBeReplaced(other)).length < replicas,
+  });
+  if (action === 'wait') return { action, checks, reasons };
+  if (isUntouched(machine) && machine.prepared !== true) return waitBecause(`${machine.name} is prepared first`);
+  const own = memberOf(view, machine);
+  const reason =
+    own === undefined
+      ? "no other change of etcd's membership is running"
+      : own.learner
+        ? 'its join continues with its existing etcd learner'
+        : 'its etcd member votes, but its join has not finished';
+  return { action: 'join', machine: machine.name, reasons: [reason] };
+}
+
+/**
+ * True for a broken control-plane Machine that is to be removed. Its etcd member stays until the replacement has joined, so its bad health
+ * must not block that join.
+ */
+function isToBeReplaced(machine: ControlPlaneMachine): boolean {
+  return machine.deletion !== undefined && isBroken(machine);
 }

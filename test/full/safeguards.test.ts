@@ -1,12 +1,13 @@
 import { execFile } from 'node:child_process';
-import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { appendFile, readFile, writeFile, cp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { z } from 'zod';
 import { POOL_KEY } from '../../api/tenant.ts';
-import { probeImage } from '../../node-image/versions.mjs';
+import { probeImage, releaseOf, versions } from '../../node-image/versions.mjs';
 import { readInside } from '../e2e/harness/docker.ts';
 import { etcdctl } from '../e2e/harness/inside-machine.ts';
 import { getNodes, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
@@ -15,13 +16,43 @@ import { note } from '../e2e/harness/note.ts';
 import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
-import { buildKubeBench } from './build-kube-bench.ts';
+import { machineModules } from '../../node-image/part-modules.mjs';
+import { buildFromModules } from '../../node-image/setup/go-build.mjs';
+import { findGo } from '../../node-image/setup/go-toolchain.mjs';
+import { cacheDir, partDir, platformOf } from '../../node-image/tool-paths.mjs';
 
 const installed = useInstallation('safeguards');
 const soon = { everyMs: 1000, timeoutMs: 120_000 };
 const [fpga, licence] = ['example.com/fpga', 'example.com/licence'];
 let [cluster, manifest, controlPlane, shared, pool] = ['', '', '', '', ''];
 let admin: Kubectl;
+
+/**
+ * Builds kube-bench for Machines, unless it is in set-up's cache. It uses Kubernetes' versions of libraries, which are compiled already.
+ * @returns the folder with the program `kube-bench` and its benchmarks in `cfg/`
+ */
+async function buildKubeBench(): Promise<string> {
+  const [name, module, version] = ['kube-bench', 'github.com/aquasecurity/kube-bench', 'v0.14.0'];
+  const platform = platformOf('linux');
+  const folder = partDir({ part: name, version, platform });
+  if (existsSync(folder)) return folder;
+  const { go } = await findGo(versions.go.minimum);
+  if (go === undefined) throw new Error(`kube-bench needs Go ${versions.go.minimum} or later on PATH`);
+  const kubernetes = machineModules(releaseOf());
+  const build = {
+    set: { ...kubernetes, modules: { ...kubernetes.modules, [module]: version } },
+    packages: { [name]: module },
+    linkerFlags: ['-s', '-w'],
+  };
+  const part = { name, version, platform, programs: [name], released: [] };
+  const [work, log] = [`${folder}.partial`, join(cacheDir(), 'logs', 'kube-bench.log')];
+  const bin = await buildFromModules({ part, build, sources: '', go, work, log, detail: () => undefined });
+  const source = await go(['list', '-mod=mod', '-m', '-f', '{{.Dir}}', module], { cwd: work, env: {}, log });
+  await cp(join(source.trim(), 'cfg'), join(bin, 'cfg'), { recursive: true });
+  await rename(bin, folder);
+  await rm(work, { recursive: true });
+  return folder;
+}
 
 /**
  * Adds two MachineDeployments to a manifest file: a tainted one for the tenant "red", and an empty autoscaled one whose Nodes offer

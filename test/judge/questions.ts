@@ -3,7 +3,6 @@ import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.
 import type { KubernetesClaim, KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
 import type { KubernetesNode } from '../../domain/autoscaler/read/read-node.ts';
 import { anyPlacement } from './any-placement.ts';
-import { often, seldom, sometimes } from './chance.ts';
 import { anyBound, anyKinds, anyMadeByHand, driver, makeStorage, volumesOf, type Mount } from './storage.ts';
 
 /** A test case: on which Nodes does a Pod fit? Its objects have the API server's format, which scheduler/main.go reads as well. */
@@ -23,6 +22,18 @@ export type Question = {
     };
   }[];
 };
+
+/** Returns a generator that yields a value of `arbitrary` once in `times` cases, and {} otherwise. */
+function sometimes<T extends object>(times: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> {
+  return fc.oneof({ weight: times - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary });
+}
+
+const seldom = <T extends object>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> => sometimes(4, arbitrary);
+
+/** Returns a generator that yields the value in three of four cases, and {} otherwise. */
+function often<T extends object>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> {
+  return fc.oneof({ weight: 1, arbitrary: fc.constant({}) }, { weight: 3, arbitrary });
+}
 
 const createdAt = '2026-12-20T10:00:00Z';
 
