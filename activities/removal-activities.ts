@@ -3,6 +3,7 @@ import { defined } from '../api/defined.ts';
 import { decideRelease } from '../domain/drain/decide-release.ts';
 import { decideVolumeDetach } from '../domain/drain/decide-volume-detach.ts';
 import { judgeNode, type NodeStanding } from '../domain/drain/node-standing.ts';
+import type { ClusterIdentity } from '../domain/state/identity.ts';
 import { drain, type DrainResult } from './kubernetes/drain.ts';
 import { machineOf, type MachineTask } from './infrastructure-activities.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
@@ -12,8 +13,8 @@ import { sshTarget } from './ssh/ssh-target.ts';
 
 const pollMs = 1000;
 
-/** Steps of removing a Machine. Each succeeds if what it removes is gone already. */
-export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, now }: Services) {
+/** Steps of removing a Machine or a whole cluster. Each succeeds if what it removes is gone already. */
+export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, runner, now }: Services) {
   const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeStanding> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
@@ -126,6 +127,11 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
 
     async deleteNode(task: MachineTask): Promise<void> {
       await maintenance.deleteNode(apiAccess(task), task.machine.name, cancellationSignal());
+    },
+
+    async deleteInfrastructure(request: { cluster: ClusterIdentity }): Promise<{ readonly removed: readonly string[] }> {
+      runner.forget(request.cluster.uid);
+      return provider.deleteCluster(request.cluster, cancellationSignal());
     },
   };
 }

@@ -24,6 +24,7 @@ import { createKubernetesActivities } from '../activities/kubernetes-activities.
 import { createApiClients } from '../activities/kubernetes/api-client.ts';
 import { createClusterTables } from '../activities/kubernetes/cluster-tables.ts';
 import { isServing } from '../activities/kubernetes/is-serving.ts';
+import { createNetworkActivities } from '../activities/network-activities.ts';
 import { createNoticeActivities } from '../activities/notice-activities.ts';
 import { createObserveActivities } from '../activities/observe-activities.ts';
 import { createPatchActivities } from '../activities/patch-activities.ts';
@@ -42,6 +43,7 @@ import { createRequestActivities } from '../activities/request-activities.ts';
 import { createSecretsKeyActivities } from '../activities/secrets-key-activities.ts';
 import { createSeedActivities } from '../activities/seed-activities.ts';
 import type { Services } from '../activities/services.ts';
+import { createSoftwareActivities } from '../activities/software-activities.ts';
 import { createClusterRecords, type ClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
 import { createClusterSeeds } from '../activities/store/cluster-seeds.ts';
@@ -59,6 +61,7 @@ import { defined } from '../api/defined.ts';
 import { providerOf } from '../api/provider-name.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
 import { describeEndpoint, dockerEndpoint } from '../node-image/docker-endpoint.mjs';
+import packageJson from '../package.json' with { type: 'json' };
 import {
   controlTaskQueue,
   generationOf,
@@ -76,8 +79,9 @@ import { createHostAccess } from './hosts.ts';
 import { countNotices } from './metrics.ts';
 import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders, etcdImageTag } from './providers.ts';
-import { workerVersion } from './version.ts';
 import { composeWatch } from './watch.ts';
+
+const workerVersion: string = packageJson.version;
 
 /** Creates all activities with their real dependencies. This is the only place that chooses the implementations. */
 export async function composeActivities({ config, client }: { readonly config: WorkerConfig; readonly client: Client }) {
@@ -176,7 +180,9 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...Object.fromEntries(Object.entries(local).filter(([name]) => name in routed)),
     ...createJoinActivities(services.destination),
     ...createAutoscalerActivities(autoscaler, ledger),
+    ...createNetworkActivities(services),
     ...createInfrastructureActivities(services),
+    ...createSoftwareActivities(services),
     ...createBootstrapActivities({ ...services, etcdImageTag }),
     ...createDetectorActivities(services),
     ...createEtcdActivities(services),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
 import { parseJson } from '../store/store-json.ts';
+import { AllocationError } from './errors.ts';
 
 /** Selects the store's claims of either subnets or ports on one provider host. */
 export type ClaimScope = { readonly store: Store; readonly kind: 'subnets' | 'ports'; readonly host: string };
@@ -45,6 +46,18 @@ export async function claimValue(
   if (await scope.store.createIfAbsent(key, Buffer.from(`${JSON.stringify(claim)}\n`))) return true;
   const existing = await readClaim(scope.store, key);
   return existing?.clusterUid === cluster.uid && existing.name === name;
+}
+
+/**
+ * Restores an existing cluster's claim of a subnet or port after the store lost that claim.
+ * @throws AllocationError if another cluster has claimed the subnet or port
+ */
+export async function claimAgain(scope: ClaimScope, { cluster, name, value }: Parameters<typeof claimValue>[1]): Promise<void> {
+  if (await claimValue(scope, { cluster, name, value })) return;
+  const holder = (await listClaims(scope)).find((other) => other.value === value);
+  throw new AllocationError(
+    `cluster ${cluster.name}: its former ${scope.kind.slice(0, -1)} ${value} now belongs to cluster ${holder?.cluster} (${holder?.name}). Nothing was created. Delete that cluster, or recover on another host.`,
+  );
 }
 
 /** Deletes the cluster's claims for which `which` returns true. Returns their descriptions, "claim port 22000". */

@@ -1,9 +1,8 @@
 import type Dockerode from 'dockerode';
-import { haproxyPaths } from '../../domain/network/haproxy-config.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { MachineRequest } from '../seams/machines.ts';
-import { clusterLabels, label, machineLabels } from './labels.ts';
-import { loadBalancerName, machineImage, networkName } from './names.ts';
+import { machineLabels } from './labels.ts';
+import { machineImage, networkName } from './names.ts';
 import type { ArchiveEntry } from './tar-archive.ts';
 
 /** The privileges and mounts that the Docker host can give a Machine's container, as probed by engine-limits.ts. */
@@ -12,7 +11,7 @@ export type EngineLimits = {
   readonly missingCapabilities: readonly string[];
   /** True if /lib/modules exists on the engine's host. */
   readonly kernelModules: boolean;
-  /** True if Docker remaps user namespaces (userns-remap). Machines opt out, because a kubelet must run as the host's real root. */
+  /** True if the engine can give a container the host's kernel log, /dev/kmsg. */
   readonly kernelLog: boolean;
   /**
    * True if the engine maps root in containers to another user. Machines turn that off, because a kubelet needs the
@@ -106,39 +105,6 @@ function withNewline(text: string): string {
   return text.endsWith('\n') ? text : `${text}\n`;
 }
 
-/**
- * Describes the load balancer's container. HAProxy gets no capabilities, because it uses only unprivileged ports and
- * its own socket.
- */
-export function buildLoadBalancerContainer(
-  request: ClusterScope & { readonly apiServerPort: number; readonly image: string },
-): Dockerode.ContainerCreateOptions {
-  const { cluster, allocation, apiServerPort } = request;
-  const name = loadBalancerName(cluster);
-  return {
-    name,
-    Hostname: name,
-    Image: request.image,
-    Labels: {
-      ...clusterLabels(cluster),
-      [label.role]: 'load-balancer',
-      [label.address]: allocation.loadBalancerAddress,
-      [label.apiServerHostPort]: String(allocation.apiServerHostPort),
-      [label.frontendPort]: String(apiServerPort),
-    },
-    Entrypoint: ['haproxy', '-db', '-f', haproxyPaths.config],
-    Cmd: [],
-    User: '65534:65534',
-    ExposedPorts: { [`${apiServerPort}/tcp`]: {} },
-    HostConfig: {
-      CapDrop: ['ALL'],
-      SecurityOpt: ['no-new-privileges'],
-      ...networkSettings(request, { inside: apiServerPort, onHost: allocation.apiServerHostPort }),
-    },
-    ...staticAddress(request, allocation.loadBalancerAddress),
-  };
-}
-
 function volume(target: string, labels: Record<string, string>): Dockerode.MountSettings {
   return {
     Type: 'volume',
@@ -148,7 +114,11 @@ function volume(target: string, labels: Record<string, string>): Dockerode.Mount
   };
 }
 
-function networkSettings({ cluster }: ClusterScope, ports: { readonly inside: number; readonly onHost: number }): Dockerode.HostConfig {
+/** Attaches a container to its cluster's network, and publishes one of its ports on the host's 127.0.0.1. */
+export function networkSettings(
+  { cluster }: ClusterScope,
+  ports: { readonly inside: number; readonly onHost: number },
+): Dockerode.HostConfig {
   return {
     NetworkMode: networkName(cluster),
     PortBindings: { [`${ports.inside}/tcp`]: [{ HostIp: '127.0.0.1', HostPort: String(ports.onHost) }] },
@@ -158,6 +128,6 @@ function networkSettings({ cluster }: ClusterScope, ports: { readonly inside: nu
 }
 
 /** Fixes the container's address across restarts, because certificates and etcd's peer URLs contain it. */
-function staticAddress(scope: ClusterScope, address: string): Pick<Dockerode.ContainerCreateOptions, 'NetworkingConfig'> {
+export function staticAddress(scope: ClusterScope, address: string): Pick<Dockerode.ContainerCreateOptions, 'NetworkingConfig'> {
   return { NetworkingConfig: { EndpointsConfig: { [networkName(scope.cluster)]: { IPAMConfig: { IPv4Address: address } } } } };
 }

@@ -3,10 +3,36 @@ import { hostname } from 'node:os';
 import type Dockerode from 'dockerode';
 import { formatIpv4 } from '../../domain/network/ipv4.ts';
 import { callEngine } from './engine.ts';
-import type { Labels } from './labels.ts';
+import { type Labels, clusterLabels } from './labels.ts';
 import { runThrowaway } from './throwaway-container.ts';
+import { listSubnetCandidates, withoutOverlaps } from '../../domain/network/allocation.ts';
+import { haproxyImage } from '../../node-image/versions.mjs';
+import type { AllocationRequest } from '../seams/addresses.ts';
+import type { DockerContext } from './alive-clusters.ts';
+import { claimValue, listClaims, type ClaimScope } from './claims.ts';
+import { AllocationError } from './errors.ts';
 
 const routeTable = '/proc/net/route';
+
+/** Claims a subnet that no network in use overlaps, or returns the cluster's earlier claim. @throws AllocationError if no subnet is free */
+export async function claimSubnet(
+  { docker, store, host }: DockerContext,
+  { cluster, avoid }: AllocationRequest,
+  signal: AbortSignal,
+): Promise<string> {
+  const scope: ClaimScope = { store, kind: 'subnets', host };
+  const claims = await listClaims(scope);
+  const own = claims.find((claim) => claim.clusterUid === cluster.uid);
+  if (own !== undefined) return own.value;
+  const inUse = await listNetworksInUse({ docker, image: haproxyImage, labels: clusterLabels(cluster), signal });
+  const taken = [...inUse, ...avoid, ...claims.map((claim) => claim.value)];
+  for (const value of withoutOverlaps(listSubnetCandidates(cluster.uid), taken)) {
+    if (await claimValue(scope, { cluster, name: 'network', value })) return value;
+  }
+  throw new AllocationError(
+    `cluster ${cluster.name}: no subnet is free for its network. In use or reserved: ${taken.join(', ')}. Nothing was created. Remove unused networks (\`docker network ls\`), then retry.`,
+  );
+}
 
 /**
  * Lists IPv4 networks that a new network must not overlap: those of the engine, and all to which its host has a route,

@@ -6,9 +6,10 @@ import { haproxyImage } from '../../node-image/versions.mjs';
 import { backendStates, changeBackends, type RunningHaproxy } from '../haproxy/backends.ts';
 import { LoadBalancerError } from '../haproxy/errors.ts';
 import { readAnswer, talkScript, talkVariables } from '../haproxy/talk.ts';
+import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
 import type { DockerContext } from './alive-clusters.ts';
-import { buildLoadBalancerContainer } from './container-spec.ts';
+import { networkSettings, staticAddress } from './container-spec.ts';
 import { callEngine, repeatUntil } from './engine.ts';
 import { ensureContainer, inspectContainer } from './ensure-container.ts';
 import { DockerRequestError } from './errors.ts';
@@ -92,6 +93,39 @@ export function createDockerEndpoint({ docker, alive }: DockerContext): Endpoint
       if (found === undefined || found.State.Status === 'exited') return [];
       return backendStates(await haproxyIn(found, cluster, signal).talk([]));
     },
+  };
+}
+
+/**
+ * Describes the load balancer's container. HAProxy gets no capabilities, because it uses only unprivileged ports and
+ * its own socket.
+ */
+export function buildLoadBalancerContainer(
+  request: ClusterScope & { readonly apiServerPort: number; readonly image: string },
+): Dockerode.ContainerCreateOptions {
+  const { cluster, allocation, apiServerPort } = request;
+  const name = loadBalancerName(cluster);
+  return {
+    name,
+    Hostname: name,
+    Image: request.image,
+    Labels: {
+      ...clusterLabels(cluster),
+      [label.role]: 'load-balancer',
+      [label.address]: allocation.loadBalancerAddress,
+      [label.apiServerHostPort]: String(allocation.apiServerHostPort),
+      [label.frontendPort]: String(apiServerPort),
+    },
+    Entrypoint: ['haproxy', '-db', '-f', haproxyPaths.config],
+    Cmd: [],
+    User: '65534:65534',
+    ExposedPorts: { [`${apiServerPort}/tcp`]: {} },
+    HostConfig: {
+      CapDrop: ['ALL'],
+      SecurityOpt: ['no-new-privileges'],
+      ...networkSettings(request, { inside: apiServerPort, onHost: allocation.apiServerHostPort }),
+    },
+    ...staticAddress(request, allocation.loadBalancerAddress),
   };
 }
 

@@ -1,23 +1,17 @@
-import type Dockerode from 'dockerode';
-import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import type { DockerContext } from './alive-clusters.ts';
 import { releaseClaims } from './claims.ts';
 import { buildMachineContainer, machineFiles } from './container-spec.ts';
 import { removeOwned } from './delete.ts';
+import { endedContainers } from './ended-containers.ts';
 import { callEngine } from './engine.ts';
 import { ensureContainer, inspectContainer, listContainers, startContainer } from './ensure-container.ts';
-import { assertOwnedByMachine, label, machineLabels, ownedBy, readMachineLabels } from './labels.ts';
+import { assertOwnedByMachine, machineLabels, ownedBy, readMachineLabels } from './labels.ts';
 import { ensureClusterNetwork } from './network.ts';
-
-type EndedIn = Pick<ClusterIdentity, 'name' | 'uid'>;
 
 /** Seconds between asking a container's processes to stop and killing them. */
 const graceSeconds = 5;
-
-const event = z.object({ Actor: z.object({ Attributes: z.record(z.string(), z.string()) }) });
 
 /** Runs Machines as containers of one Docker engine. */
 export function createDockerMachines({ docker, store, host, alive, limitsOf }: DockerContext): Machines {
@@ -63,33 +57,4 @@ export function createDockerMachines({ docker, store, host, alive, limitsOf }: D
     },
     ends: (signal) => endedContainers(docker, signal),
   };
-}
-
-/**
- * Yields a cluster each time the engine reports that the container of one of its Machines has ended or was removed.
- * Ends when the engine's event stream does.
- */
-async function* endedContainers(docker: Dockerode, signal: AbortSignal): AsyncGenerator<EndedIn> {
-  // Does not use callEngine, whose timeout would end the stream.
-  const stream = await docker.getEvents({
-    filters: { type: ['container'], event: ['die', 'destroy'], label: [label.machineUid] },
-    abortSignal: signal,
-  });
-  let line = '';
-  for await (const chunk of stream) {
-    const [first = '', ...others] = String(chunk).split('\n');
-    line += first;
-    for (const next of others) {
-      const cluster = readCluster(line);
-      if (cluster !== undefined) yield cluster;
-      line = next;
-    }
-  }
-}
-
-function readCluster(line: string): EndedIn | undefined {
-  if (line.trim() === '') return undefined;
-  const parsed = event.safeParse(JSON.parse(line));
-  const { [label.cluster]: name, [label.clusterUid]: uid } = parsed.data?.Actor.Attributes ?? {};
-  return name === undefined || uid === undefined ? undefined : { name, uid };
 }

@@ -13,6 +13,9 @@ import type { LanePlan, PlannedStep } from '../state/plan-parts.ts';
 import { planControlPlaneLane } from './control-plane-lane.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
+import { waitingPlan, toStepPlan, type StepPlan } from './step-plan.ts';
+import { planRestarts } from '../remediation/plan-restarts.ts';
+import { planUncordons } from '../progress/take-back.ts';
 
 /**
  * Decides which control planes and MachineDeployments still get replacement Machines while an operation is Blocked. These changes wait
@@ -104,13 +107,25 @@ function blockedSteps(state: ClusterState, operation: Operation): readonly Step[
   });
 }
 
+/** Plans the restarts and replacements of Machines that continue while the operation is Blocked and waits for a person. */
+export function planWhileBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
+  const replacements = planBesideBlocked(state, operation, facts);
+  const uncordons = planUncordons(state).filter(
+    ({ kind, machine }) => !state.steps.some((step) => step.kind === kind && step.machine === machine && step.state === 'Blocked'),
+  );
+  const start = [...planRestarts(state, operation).start, ...(state.paused === undefined ? uncordons : [])];
+  if (replacements === undefined && start.length > 0) return toStepPlan(state, operation, { start });
+  if (replacements === undefined) return waitingPlan([], 'blocked until a person decides');
+  return toStepPlan(state, operation, { start: [...start, ...replacements.start], waiting: replacements.waiting, lanes: [replacements] });
+}
+
 const reason = 'it replaces a lost Machine, which does not wait for the Blocked operation';
 
 /**
  * Plans the steps that continue while an operation is Blocked: Machines that a user wants replaced are removed, and new
  * ones take their place. Undefined: nothing continues.
  */
-export function planBesideBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan | undefined {
+function planBesideBlocked(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): LanePlan | undefined {
   if (state.paused !== undefined) return undefined;
   const owner = ownerOfControlPlane(state.desired);
   const isHeld = replicasToRestore(state, operation, owner) === undefined;

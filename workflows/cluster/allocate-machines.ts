@@ -2,25 +2,19 @@ import { isCancellation, uuid4 } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
-import { waitsForHost } from '../../domain/hosts/wait-for-host.ts';
 import { nextAddresses } from '../../domain/network/allocation.ts';
 import type { MachinePlaces } from '../../domain/network/reach.ts';
 import { existingMachines } from '../../domain/state/breakfix.ts';
-import { addMachines, blockOperation, bump } from '../../domain/state/update-state.ts';
+import { addMachines, bump } from '../../domain/state/update-state.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import type { Evidence } from '../../domain/state/evidence.ts';
-import type { Operation } from '../../domain/state/operation.ts';
-import { touchesOwner } from '../../domain/state/scope.ts';
 import type { Machine } from '../../domain/state/machine.ts';
-import { passingErrors } from '../../domain/progress/outlast-failure.ts';
 import { nameMissingMachines, type NamedMachine } from '../../domain/plan/name-machines.ts';
 import { replicasToName } from '../../domain/plan/beside-blocked.ts';
 import type { PlannedSurge, Wait } from '../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes } from '../../domain/rollout/rollout-turn.ts';
-import { noteNoSpareHost } from '../../domain/rollout/spare-hosts.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
+import { handleAllocationFailure } from './allocation-failure.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
-import { toEvidence } from '../details/evidence.ts';
 import { onHost } from '../contracts/host-activities.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 
@@ -38,38 +32,12 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
     await allocateFor(inbox, { surge });
   } catch (error) {
     if (isCancellation(error)) throw error;
-    if (passingErrors.some((name) => isFailure(error, name))) {
-      inbox.update((current) => ({ ...current, claimsUnsure: true }));
-      throw error;
-    }
-    if (surge.length > 0 && isFailure(error, 'NoHostError')) {
-      const due = surge.filter(({ ahead }) => ahead !== true);
-      if (due.length < surge.length) return ensureMachinesNamed(inbox, due);
-      inbox.update((current) => noteNoSpareHost(current, surge));
-      return [];
-    }
-    const evidence = allocationEvidence(error, state);
-    const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
-    // If the provisioner cannot deliver a host, the rollout waits instead of removing an old Machine first. The removal would not
-    // provide a host for the new Machine, and the cluster might lose the old host.
-    if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && isFailure(error, 'NotProvisionedError'))) {
-      return waitsOf(missing, evidence);
-    }
-    const concerned = running.filter(
-      ({ scope }) => missing.length === 0 || missing.some(({ role, owner: name }) => touchesOwner(scope, { role, name })),
-    );
-    inbox.update((current) => ({ ...blockAll(current, concerned, evidence), claimsUnsure: true }));
+    // If too few hosts are free, tries again without the surge Machines that a rollout creates before they may join.
+    const due = surge.filter(({ ahead }) => ahead !== true);
+    if (due.length < surge.length && isFailure(error, 'NoHostError')) return ensureMachinesNamed(inbox, due);
+    return handleAllocationFailure(inbox, error, { state, running, surge });
   }
   return [];
-}
-
-function waitsOf(missing: readonly NamedMachine[], { message }: Evidence): readonly Wait[] {
-  const owners = new Map(missing.map(({ role, owner }) => [`${role}/${owner}`, { subject: owner, role }]));
-  return [...owners.values()].map((owner) => ({ ...owner, reasons: [message], recheck: true }));
-}
-
-export function allocationEvidence(error: unknown, { identity }: ClusterState): Evidence {
-  return toEvidence(error, `cluster/${identity.name}: allocating addresses and ports`);
 }
 
 /**
@@ -82,35 +50,6 @@ export async function allocateFor(
 ): Promise<void> {
   if (inbox.current().allocation === undefined) await allocateAll(inbox);
   await allocateMachines(inbox, replicasToName(as(inbox.current()), 'Running'), surge);
-}
-
-/** Sets the given operations to Blocked, except those that a deletion of the cluster has superseded meanwhile. */
-function blockAll(state: ClusterState, operations: readonly Operation[], evidence: Evidence): ClusterState {
-  return operations.reduce((before, { id }) => blockOperation(before, id, evidence), state);
-}
-
-/**
- * Allocates names and addresses for replacement Machines while an operation is Blocked. An error cannot block that operation again, so it
- * counts as a failed background task and is retried.
- */
-export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wait[]> {
-  const state = inbox.current();
-  if (state.paused !== undefined || !state.operations.some(({ phase }) => phase === 'Blocked')) return [];
-  const desired = replicasToName(state, 'Blocked');
-  const missing = nameMissingMachines({ desired, existing: state.machines, newUid: uuid4 });
-  if (missing.length === 0) return [];
-  try {
-    await allocateMachines(inbox, desired);
-    return [];
-  } catch (error) {
-    inbox.update((current) => ({ ...current, claimsUnsure: true }));
-    // A lack of free hosts is no error while an operation already waits for one. The replacement Machine is allocated when it continues.
-    if (isFailure(error, 'NoHostError') && state.operations.some(waitsForHost)) return [];
-    if (isFailure(error, 'HostsOrderedError') || isFailure(error, 'NotProvisionedError')) {
-      return waitsOf(missing, allocationEvidence(error, state));
-    }
-    throw error;
-  }
 }
 
 /** Allocates a new cluster's subnet, endpoint and the SSH ports of its Machines in a single activity. */
@@ -136,7 +75,8 @@ async function allocateAll(inbox: ClusterInbox): Promise<void> {
   );
 }
 
-async function allocateMachines(inbox: ClusterInbox, desired: DesiredCluster, surge: readonly PlannedSurge[] = []): Promise<void> {
+/** Names the Machines that `desired` and `surge` want and the cluster lacks, and claims an address and SSH port for each. */
+export async function allocateMachines(inbox: ClusterInbox, desired: DesiredCluster, surge: readonly PlannedSurge[] = []): Promise<void> {
   const { allocation, machines, identity, claimsUnsure } = inbox.current();
   const existing = existingMachines(inbox.current());
   const missing = nameMissingMachines({

@@ -1,14 +1,13 @@
 import { isCancellation, log, proxyActivities } from '@temporalio/workflow';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
-import { blockOperation, withOperation } from '../../domain/state/update-state.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { forgetJournaled, journalOf, wordsOf, type JournalEntry } from '../../domain/journal/journal.ts';
 import { mustBeRecorded } from '../../domain/state/must-be-recorded.ts';
-import type { Evidence } from '../../domain/state/evidence.ts';
 import { persistent } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
+import { blockUnrecorded } from './failures.ts';
 
 /**
  * Keeps the store's record up to date with the state. Journal entries have stable IDs and the store saves each only
@@ -53,25 +52,6 @@ export class ClusterRecorder {
       this.#inbox.update((current) => blockUnrecorded(current, { unrecorded: state, evidence }));
     }
   }
-}
-
-/**
- * Blocks the running operations after the store has refused to save the cluster's state, so that nothing is created that the store does not
- * know. The next change of the state tries to save again. The operations are not undone automatically, because another writer may own the
- * cluster that would be removed.
- */
-function blockUnrecorded(
-  state: ClusterState,
-  { unrecorded, evidence }: { readonly unrecorded: ClusterState; readonly evidence: Evidence },
-): ClusterState {
-  // Blocks only the operations that the refused save contained, not those accepted since.
-  const refused = state.operations.filter(
-    ({ id, phase, verb }) => phase === 'Running' && verb !== 'delete' && unrecorded.operations.some((operation) => operation.id === id),
-  );
-  return refused.reduce(
-    (before, operation) => blockOperation(withOperation(before, { ...operation, onFailure: 'block' }), operation.id, evidence),
-    state,
-  );
 }
 
 /**

@@ -42,7 +42,8 @@ import {
 import { handleCommands } from './handle-commands.ts';
 import { Restlessness } from './restlessness.ts';
 import { ShortSteps } from './short-steps.ts';
-import { SkipMessenger, reconcileSteps } from './start-steps.ts';
+import { reconcileSteps } from './interrupted-steps.ts';
+import { SkipMessenger } from './start-steps.ts';
 import { reconcile } from './reconcile.ts';
 import { Failures } from './failures.ts';
 

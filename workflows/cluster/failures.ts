@@ -3,6 +3,9 @@ import { endFailure, recordFailure, failurePauseMs } from '../../domain/status/r
 import type { Chore } from '../../domain/state/failure.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { toEvidence } from '../details/evidence.ts';
+import { blockOperation, withOperation } from '../../domain/state/update-state.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { Evidence } from '../../domain/state/evidence.ts';
 
 /**
  * Retries the cluster workflow's background tasks (chores). An error of an activity must not end the workflow: it is shown to
@@ -44,4 +47,23 @@ export class Failures {
     const pauses = [...this.#failures.values()].map(failurePauseMs);
     return pauses.length === 0 ? undefined : Math.min(...pauses);
   }
+}
+
+/**
+ * Blocks the running operations after the store has refused to save the cluster's state, so that nothing is created that the store does not
+ * know. The next change of the state tries to save again. The operations are not undone automatically, because another writer may own the
+ * cluster that would be removed.
+ */
+export function blockUnrecorded(
+  state: ClusterState,
+  { unrecorded, evidence }: { readonly unrecorded: ClusterState; readonly evidence: Evidence },
+): ClusterState {
+  // Blocks only the operations that the refused save contained, not those accepted since.
+  const refused = state.operations.filter(
+    ({ id, phase, verb }) => phase === 'Running' && verb !== 'delete' && unrecorded.operations.some((operation) => operation.id === id),
+  );
+  return refused.reduce(
+    (before, operation) => blockOperation(withOperation(before, { ...operation, onFailure: 'block' }), operation.id, evidence),
+    state,
+  );
 }

@@ -13,23 +13,22 @@ import { beginScheduledPatch } from '../../domain/commands/patch.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
-import { ensureMachinesNamed, nameReplacements, allocateFor, allocationEvidence } from './allocate-machines.ts';
+import { ensureMachinesNamed } from './allocate-machines.ts';
+import { askForHosts, nameReplacements } from './allocate-while-blocked.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { ClusterRecorder } from './cluster-recorder.ts';
 import { followAgreed } from './follow-agreed.ts';
 import type { ShortSteps } from './short-steps.ts';
-import { type SkipMessenger, cancelSteps, startSteps } from './start-steps.ts';
+import { cancelSteps } from './interrupted-steps.ts';
+import { type SkipMessenger, startSteps } from './start-steps.ts';
 import { tellOfNews } from './tell-people.ts';
 import type { Failures } from './failures.ts';
-import { proxyActivities, isCancellation } from '@temporalio/workflow';
+import { proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import { recordEtcdVersions } from '../../domain/rollout/etcd-versions.ts';
 import { recordUpgradeWays } from '../../domain/rollout/upgrade-way.ts';
 import { chore } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
-import { continueOperation } from '../../domain/commands/continue-operation.ts';
-import { goOnWithHost, waitsForHost, withReason } from '../../domain/hosts/wait-for-host.ts';
-import type { Operation } from '../../domain/state/operation.ts';
 import type { Wait } from '../../domain/state/plan-parts.ts';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'observe the cluster' });
@@ -49,12 +48,12 @@ export async function reconcile(
 ): Promise<StepPlan | undefined> {
   inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
   inbox.update((state) => beginScheduledPatch(state, Date.now()));
-  await askForHosts(inbox);
+  await ifBlocked(inbox, askForHosts);
   await skips.deliver(inbox.current());
   let plan: ClusterStepPlan | undefined;
   let facts: PlanFacts | undefined;
   await failures.attempt('plan', async () => {
-    const awaited = [...(await ensureMachinesNamed(inbox)), ...(await nameReplacements(inbox))];
+    const awaited = [...(await ensureMachinesNamed(inbox)), ...((await ifBlocked(inbox, nameReplacements)) ?? [])];
     const wanted = await planWithFacts(inbox, awaited);
     facts = wanted.facts;
     const next = await followAgreed(inbox, { ...wanted, plan: withinRoom(inbox.current(), wanted.plan) });
@@ -68,6 +67,12 @@ export async function reconcile(
   inbox.update((state) => forgetWhatIsOver(state, facts));
   await tellOfNews(inbox);
   return plan;
+}
+
+/** Runs `work` only if an operation is Blocked and the cluster is not paused. */
+function ifBlocked<T>(inbox: ClusterInbox, work: (inbox: ClusterInbox) => Promise<T>): Promise<T | undefined> {
+  const { paused, operations } = inbox.current();
+  return paused === undefined && operations.some(({ phase }) => phase === 'Blocked') ? work(inbox) : Promise.resolve(undefined);
 }
 
 /** Updates the phases of the operations. If there is no plan, the recorded reasons for waiting stay unchanged. */
@@ -97,37 +102,4 @@ async function planWithFacts(
   // A command may have changed the cluster's state while Nodes and etcd were being read. The observations are still valid, so the planner
   // combines them with the newest state.
   return { plan: planSteps(inbox.current(), facts, awaited), facts };
-}
-
-/**
- * Requests hosts again for operations that wait for one, and continues those that get it. The workflow has to ask
- * regularly, because hosts belong to the whole installation and no event reports a free one.
- */
-async function askForHosts(inbox: ClusterInbox): Promise<void> {
-  const { paused, operations } = inbox.current();
-  if (paused !== undefined) return;
-  for (const { id } of operations.filter(waitsForHost)) {
-    try {
-      await allocateFor(inbox, { as: (current) => changeWaiting(current, id, goOn) });
-    } catch (error) {
-      if (isCancellation(error)) throw error;
-      const evidence = allocationEvidence(error, inbox.current());
-      inbox.update((current) => ({
-        ...changeWaiting(current, id, (state, operation) => withReason(state, operation, evidence)),
-        claimsUnsure: true,
-      }));
-      continue;
-    }
-    inbox.update((current) => changeWaiting(current, id, goOn));
-  }
-}
-
-/** Applies `change` to an operation only if it still waits for a free host, because a user may have resumed or cancelled it meanwhile. */
-function changeWaiting(state: ClusterState, id: string, change: (state: ClusterState, operation: Operation) => ClusterState): ClusterState {
-  const operation = state.operations.find((candidate) => candidate.id === id && waitsForHost(candidate));
-  return operation === undefined ? state : change(state, operation);
-}
-
-function goOn(state: ClusterState, operation: Operation): ClusterState {
-  return continueOperation(state, operation, goOnWithHost(Date.now()));
 }

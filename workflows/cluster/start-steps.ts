@@ -1,28 +1,22 @@
-import { proxyActivities, workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
+import { workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { createRecordActivities } from '../../activities/record-activities.ts';
 import { deletionPolicy } from '../../domain/state/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
 import { addonImageSources } from '../../domain/rollout/control-plane-rollout.ts';
 import { recordStarted } from '../../domain/progress/record-started.ts';
 import { staysIfReady } from '../../domain/remediation/well-again.ts';
 import { hasPrepared, plannedId, type PlannedStep, runningSteps } from '../../domain/state/plan-parts.ts';
-import { draining, type Step, type StepOutcome, type StepKind } from '../../domain/state/step.ts';
-import { chore } from '../contracts/activity-options.ts';
+import { draining, type Step, type StepKind } from '../../domain/state/step.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { stepMetadata } from '../details/static-details.ts';
+import { reportBlocked } from './interrupted-steps.ts';
 import { shortWork, type ShortSteps } from './short-steps.ts';
-import { askToStop, askToTell, startWhenFree, type StepHandle } from './start-when-free.ts';
+import { startWhenFree, type StepHandle } from './start-when-free.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { skipSignal } from '../contracts/messages.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
-
-const { lookUpSteps } = proxyActivities<ReturnType<typeof createRecordActivities>>({
-  ...chore,
-  summary: 'look up steps that may have ended',
-});
 
 /**
  * Starts steps in parallel and waits until Temporal has created each child workflow, so that it survives a
@@ -80,7 +74,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
   const child = await startWhenFree(kind, { input, metadata });
   if (child === undefined) {
     const what = 'an earlier run of this step is still under way and was asked to stop; this one was not started.';
-    reportFor(inbox, step, blockedFromOutside(id, 'StepUnderWayError', what));
+    reportBlocked(inbox, step, 'StepUnderWayError', what);
     return;
   }
   void watchForItsEnd(inbox, step, child);
@@ -95,38 +89,8 @@ async function watchForItsEnd(inbox: ClusterInbox, step: Step, child: StepHandle
     inbox.signals.report(await child.result());
   } catch {
     const what = "the step's workflow was terminated without a report, so its work may be half done.";
-    reportFor(inbox, step, blockedFromOutside(step.id, 'StepTerminatedError', what));
+    reportBlocked(inbox, step, 'StepTerminatedError', what);
   }
-}
-
-function reportFor(inbox: ClusterInbox, step: Step, outcome: StepOutcome): void {
-  inbox.signals.report({ stepId: step.id, generation: step.generation, outcome, phases: step.phases });
-}
-
-function blockedFromOutside(at: string, error: string, what: string): StepOutcome {
-  const message = `${at}: ${what} Everything else is unchanged. Apply the same manifest again to continue, or delete the cluster.`;
-  return { kind: 'blocked', evidence: { at, error, message, attempts: 1 } };
-}
-
-/** Cancels running steps. Each step reports to the cluster workflow once it has stopped. */
-export async function cancelSteps(inbox: ClusterInbox, running: readonly Step[], shortSteps: ShortSteps): Promise<void> {
-  for (const { id } of running) shortSteps.cancel(id);
-  const children = running.filter(({ runsIn }) => runsIn === undefined);
-  const stopping = await Promise.all(children.map((step) => askToStop(step.id)));
-  // A step's workflow that could not be cancelled has already ended. Looks up its result, because a terminated step never reports.
-  if (stopping.includes(false)) await reconcileSteps(inbox, children);
-}
-
-/**
- * Reconnects to steps that an earlier run of the cluster workflow started: asks running ones to report their end by signal, and reads the
- * results of ended ones.
- */
-export async function reconcileSteps(inbox: ClusterInbox, running: readonly Step[]): Promise<void> {
-  if (running.length === 0) return;
-  // Signals the steps first and looks up results second, so that no result is lost: a step that misses the signal has already ended.
-  await Promise.all(running.map((step) => askToTell(step.id)));
-  const found = await lookUpSteps(running.map((step) => ({ stepId: step.id, generation: step.generation })));
-  for (const report of found) inbox.signals.report(report);
 }
 
 /** Kinds of steps whose input lists all Machines, because they work on every Node. */

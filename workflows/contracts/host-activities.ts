@@ -6,17 +6,21 @@ import type { createEtcdActivities } from '../../activities/etcd-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
 import { boot, brief, delivery, making, patient, quick, remote, wait } from './activity-options.ts';
+import type { createNetworkActivities } from '../../activities/network-activities.ts';
 import type { createPatchActivities } from '../../activities/patch-activities.ts';
 import type { createRemovalActivities } from '../../activities/removal-activities.ts';
 import type { createRemediationActivities } from '../../activities/remediation-activities.ts';
 import type { createRecoveryActivities } from '../../activities/recovery-activities.ts';
 import type { createSecretsKeyActivities } from '../../activities/secrets-key-activities.ts';
+import type { createSoftwareActivities } from '../../activities/software-activities.ts';
 import type { createUpgradeActivities } from '../../activities/upgrade-activities.ts';
 import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from './contracts.ts';
 
 /** Activities that need the Docker engine or the networks of a provider host. */
 export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
+  ReturnType<typeof createNetworkActivities> &
   ReturnType<typeof createInfrastructureActivities> &
+  ReturnType<typeof createSoftwareActivities> &
   ReturnType<typeof createBootstrapActivities> &
   ReturnType<typeof createDetectorActivities> &
   ReturnType<typeof createEtcdActivities> &

@@ -7,6 +7,9 @@ import {
   type MachineFound,
   type Patience,
 } from '../../domain/progress/outlast-failure.ts';
+import type { StepInput } from '../contracts/contracts.ts';
+import type { onHost } from '../contracts/host-activities.ts';
+import { machineTask } from './step-context.ts';
 
 type Surroundings = {
   readonly patience: Patience;
@@ -43,6 +46,16 @@ export async function outlastFailures<T>(work: (retries: number) => Promise<T>, 
       onPause(cause.message.split('\n', 1)[0] ?? type);
       await sleep(next.afterMs);
     }
+  }
+}
+
+/** Returns the state of the Machine's infrastructure. Undefined: the provider did not answer. */
+export async function findMachine(input: StepInput, { brief }: ReturnType<typeof onHost>): Promise<MachineFound> {
+  try {
+    return (await brief.lookAtMachine(machineTask(input))).state;
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    return undefined;
   }
 }
 

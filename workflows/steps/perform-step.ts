@@ -1,14 +1,13 @@
 import { isCancellation, proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { SkippablePhase } from '../../domain/commands/skippable-phase.ts';
-import { type MachineFound, type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
+import { type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
 import type { Milestone, PhaseRecord, StepOutcome, StepReport, StepView } from '../../domain/state/step.ts';
 import { type StepInput, controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
-import { outlastFailures } from './outlast-failures.ts';
+import { findMachine, outlastFailures } from './outlast-failures.ts';
 import { SkippedPhases } from './skipped-phases.ts';
-import { machineTask } from './step-context.ts';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
 import { persistent, quick } from '../contracts/activity-options.ts';
@@ -117,7 +116,7 @@ export async function performStep(
           : outlastFailures(attempt, {
               patience,
               machine: input.machine,
-              lookAtMachine: () => lookAtMachine(input, activities(`${name}: look at the machine`)),
+              lookAtMachine: () => findMachine(input, activities(`${name}: look at the machine`)),
               onPause: (trouble) => update({ ...started, trouble }),
             }));
         ended?.();
@@ -147,16 +146,6 @@ export async function performStep(
   if (outcome.kind === 'blocked') progress.tried(outcome.evidence.attempts);
   show(outcome);
   return report(outcome);
-}
-
-/** Returns the state of the Machine's infrastructure. Undefined: the provider did not answer. */
-async function lookAtMachine(input: StepInput, { brief }: StepActivities): Promise<MachineFound> {
-  try {
-    return (await brief.lookAtMachine(machineTask(input))).state;
-  } catch (error) {
-    if (isCancellation(error)) throw error;
-    return undefined;
-  }
 }
 
 /** Returns the attempt from the name of a repeated phase, for example 2 for "kubeadm init (attempt 2 of 3)". */

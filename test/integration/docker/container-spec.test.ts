@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  buildLoadBalancerContainer,
-  buildMachineContainer,
-  machineFiles,
-  machineRights,
-} from '../../../activities/docker/container-spec.ts';
+import { buildMachineContainer, machineFiles, machineRights } from '../../../activities/docker/container-spec.ts';
+import { buildLoadBalancerContainer } from '../../../activities/docker/load-balancer.ts';
 import { machineRequest } from './machine-request.ts';
 
 const limits = { missingCapabilities: ['CAP_SYS_RESOURCE'], kernelModules: true, kernelLog: true, remapsUsers: false };

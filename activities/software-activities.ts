@@ -1,0 +1,64 @@
+import type { Machine } from '../domain/state/machine.ts';
+import { cancellationSignal, reportProgress } from './progress.ts';
+import type { ClusterScope } from './seams/cluster-scope.ts';
+import type { Services } from './services.ts';
+import { inBatches } from './until-all-ended.ts';
+import { machineOf, machineReference, type MachineTask } from './infrastructure-activities.ts';
+
+/** Copies Kubernetes' programs and container images to Machines. Each activity is idempotent. */
+export function createSoftwareActivities({ provider }: Services) {
+  return {
+    /** Installs missing software on a Machine whose host was not made from Slipway's image. */
+    async installSoftware(task: MachineTask): Promise<void> {
+      const request = { ...machineOf(task), version: task.machine.version, onProgress: tellInstalling };
+      await provider.machines.install?.(request, cancellationSignal());
+    },
+    /** Copies the software of `version` to a Machine that is to be upgraded in place. Changes nothing that runs there. */
+    async stageSoftware(task: MachineTask & { readonly version: string }): Promise<void> {
+      await provider.machines.stage?.({ ...machineOf(task), version: task.version, onProgress: tellInstalling }, cancellationSignal());
+    },
+    /** Loads the manifest's preLoadImages into the Machine. Runs before kubeadm, which may need them. */
+    async loadImages(task: MachineTask): Promise<void> {
+      const images = task.machine.infrastructure.preLoadImages ?? [];
+      reportProgress({ phase: 'images', waitingFor: images.join(', ') });
+      await provider.images.load({ ...machineOf(task), images }, cancellationSignal());
+    },
+    /**
+     * Copies the images of kube-proxy and CoreDNS to Machines that lack them, from one Machine of each version. During
+     * an upgrade Machines run add-ons of both versions, and they may have no registry to pull from.
+     */
+    async carryAddonImages(
+      request: ClusterScope & { readonly from: readonly Machine[]; readonly to: readonly Machine[] },
+    ): Promise<{ readonly carried: readonly string[] }> {
+      const { cluster, allocation, from, to } = request;
+      const signal = cancellationSignal();
+      const carried = new Set<string>();
+      const carryTo = async (target: Machine): Promise<void> => {
+        for (const source of oneOfEachVersion(from)) {
+          reportProgress({ phase: 'add-on images', waitingFor: `${source.name} to ${target.name}` });
+          const images = await provider.images.carry(
+            { cluster, allocation, from: machineReference(source), to: machineReference(target), repositories: addonRepositories },
+            signal,
+          );
+          for (const image of images) carried.add(image);
+        }
+      };
+      await inBatches(to, copiesAtOnce, carryTo);
+      return { carried: [...carried] };
+    },
+  };
+}
+
+/** Number of Machines that get images at once. Each needs an SSH session on the source, and sshd allows ten. */
+const copiesAtOnce = 4;
+
+/** Images of the add-ons that kubeadm deploys. Their Pods can run on every Machine. */
+const addonRepositories = ['kube-proxy', 'coredns'] as const;
+
+function oneOfEachVersion(machines: readonly Machine[]): readonly Machine[] {
+  return machines.filter((machine, index) => machines.findIndex(({ version }) => version === machine.version) === index);
+}
+
+function tellInstalling(waitingFor: string): void {
+  reportProgress({ phase: 'software', waitingFor });
+}

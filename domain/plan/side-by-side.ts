@@ -1,0 +1,93 @@
+import type { ClusterState } from '../state/cluster-state.ts';
+import { operationOfOwner, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import type { Wait } from '../state/plan-parts.ts';
+import { waitingPlan, finished, type StepPlan } from './step-plan.ts';
+import { isStaying } from '../state/machine.ts';
+import type { Operation } from '../state/operation.ts';
+import { machinesOf, findDesired, type Owner } from '../state/owner.ts';
+import { remediationOf } from '../state/remediation.ts';
+import { touchesOwner } from '../state/scope.ts';
+
+/** Actions by precedence: the combined plan has the first of these that any operation has. */
+const order: readonly StepPlan['action'][] = ['start', 'observe', 'wait', 'stuck', 'finished'];
+
+/** Combines the plans of operations that run side by side into one plan for the cluster. */
+export function combinePlans(plans: readonly StepPlan[]): StepPlan {
+  const action = order.find((candidate) => plans.some((plan) => plan.action === candidate)) ?? 'finished';
+  const surge = plans.flatMap((plan) => plan.surge ?? []);
+  const rechecks = plans.flatMap(({ recheckMs }) => recheckMs ?? []);
+  return {
+    action,
+    start: plans.flatMap(({ start }) => start),
+    waiting: withoutRepeated(plans.flatMap(({ waiting }) => waiting)),
+    reasons: [...new Set(plans.filter((plan) => plan.action === action).flatMap(({ reasons }) => reasons))],
+    ...(surge.length === 0 ? {} : { surge }),
+    ...(rechecks.length === 0 ? {} : { recheckMs: Math.min(...rechecks) }),
+  };
+}
+
+/**
+ * Returns what the cluster as a whole waits for: the waits of its operations, without duplicates and without their waits for each other.
+ */
+function withoutRepeated(waits: readonly Wait[]): readonly Wait[] {
+  const once = new Map(
+    waits.filter(({ operation }) => operation === undefined).map((wait) => [JSON.stringify([wait.subject, wait.role, wait.reasons]), wait]),
+  );
+  return [...once.values()];
+}
+
+/**
+ * Plans an operation that restarts or replaces one Machine while a second operation changes that Machine's owner. The second operation runs
+ * the steps; the first only waits until the Machine is healthy or replaced. Undefined: there is no such pair.
+ */
+export function planReplacement(state: ClusterState, operation: Operation): StepPlan | undefined {
+  if (isRestartOver(state, operation)) return finished('the restarted Machine is healthy again');
+  const waits = (operation.scope ?? []).map(({ machine, ...owner }) => {
+    const other = operationOfOwner(state, owner);
+    return machine === undefined || other === undefined || other.id === operation.id
+      ? undefined
+      : waitForAnother(state, machine, owner, other);
+  });
+  if (waits.length === 0 || waits.includes(undefined)) return undefined;
+  const waiting = waits.flatMap((wait) => wait ?? []);
+  return waiting.length === 0
+    ? finished('the Machine is healthy, or has been replaced')
+    : waitingPlan(waiting, "another operation is changing the Machine's control plane or MachineDeployment");
+}
+
+/**
+ * True if the operation has restarted a Machine that is healthy again, and another operation changes the same owner.
+ * Without this check the restart would stay Running until that operation ends, which may wait for a person.
+ */
+function isRestartOver(state: ClusterState, operation: Operation): boolean {
+  const { id, scope = [] } = operation;
+  const recovered = new Set((state.remediations ?? []).flatMap((each) => (each.phase === 'Recovered' ? each.operation : [])));
+  if (!recovered.has(id) || runningStepsOf(state, operation).length > 0) return false;
+  return unfinishedOperations(state).some((other) => !recovered.has(other.id) && scope.some((part) => touchesOwner(other.scope, part)));
+}
+
+function waitForAnother(state: ClusterState, machine: string, owner: Owner, other: Operation): readonly Wait[] {
+  // Lets an operation whose Machine restart has succeeded end first. If both operations ended together, neither would remove a surplus
+  // Machine.
+  if (other.phase === 'Running' && isRestartOver(state, other)) {
+    return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
+  }
+  const found = state.machines.find(({ name }) => name === machine);
+  if (found !== undefined) {
+    const isRemediated = isStaying(found);
+    if (isRemediated && remediationOf(state, machine) === undefined) return [];
+    return [
+      { subject: machine, reasons: [`it is ${isRemediated ? 'remediated' : 'removed'} while ${other.id} is open`], operation: other.id },
+    ];
+  }
+  const serving = machinesOf(state.machines, owner).filter((each) => isStaying(each) && each.phase === 'Running');
+  if (serving.length >= (findDesired(state.desired, owner)?.replicas ?? 0)) return [];
+  return [
+    {
+      subject: owner.name,
+      role: owner.role,
+      reasons: [`the Machine's replacement is created while ${other.id} is open`],
+      operation: other.id,
+    },
+  ];
+}

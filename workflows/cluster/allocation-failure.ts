@@ -1,0 +1,60 @@
+import { uuid4 } from '@temporalio/workflow';
+import { blockOperation } from '../../domain/state/update-state.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { Evidence } from '../../domain/state/evidence.ts';
+import type { Operation } from '../../domain/state/operation.ts';
+import { touchesOwner } from '../../domain/state/scope.ts';
+import { passingErrors } from '../../domain/progress/outlast-failure.ts';
+import { nameMissingMachines, type NamedMachine } from '../../domain/plan/name-machines.ts';
+import { replicasToName } from '../../domain/plan/beside-blocked.ts';
+import type { PlannedSurge, Wait } from '../../domain/state/plan-parts.ts';
+import { noteNoSpareHost } from '../../domain/rollout/spare-hosts.ts';
+import { isFailure } from '../steps/repeat-kubeadm.ts';
+import type { ClusterInbox } from './cluster-inbox.ts';
+import { toEvidence } from '../details/evidence.ts';
+
+/** The cluster's state when an allocation for new Machines began, its Running operations, and the surge Machines that were requested. */
+type Attempt = { readonly state: ClusterState; readonly running: readonly Operation[]; readonly surge: readonly PlannedSurge[] };
+
+/**
+ * Handles a failure to allocate addresses or hosts for new Machines: lets them wait for ordered hosts, lets a rollout continue without a
+ * spare host, or blocks the operations that need the Machines.
+ * @returns the reasons for waiting of control planes and MachineDeployments whose hosts a provisioner has not delivered yet
+ * @throws the error itself if it is usually transient
+ */
+export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { state, running, surge }: Attempt): readonly Wait[] {
+  if (passingErrors.some((name) => isFailure(error, name))) {
+    inbox.update((current) => ({ ...current, claimsUnsure: true }));
+    throw error;
+  }
+  if (surge.length > 0 && isFailure(error, 'NoHostError')) {
+    inbox.update((current) => noteNoSpareHost(current, surge));
+    return [];
+  }
+  const evidence = allocationEvidence(error, state);
+  const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
+  // If the provisioner cannot deliver a host, the rollout waits instead of removing an old Machine first. The removal would not
+  // provide a host for the new Machine, and the cluster might lose the old host.
+  if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && isFailure(error, 'NotProvisionedError'))) {
+    return waitsOf(missing, evidence);
+  }
+  const concerned = running.filter(
+    ({ scope }) => missing.length === 0 || missing.some(({ role, owner: name }) => touchesOwner(scope, { role, name })),
+  );
+  inbox.update((current) => ({ ...blockAll(current, concerned, evidence), claimsUnsure: true }));
+  return [];
+}
+
+export function waitsOf(missing: readonly NamedMachine[], { message }: Evidence): readonly Wait[] {
+  const owners = new Map(missing.map(({ role, owner }) => [`${role}/${owner}`, { subject: owner, role }]));
+  return [...owners.values()].map((owner) => ({ ...owner, reasons: [message], recheck: true }));
+}
+
+export function allocationEvidence(error: unknown, { identity }: ClusterState): Evidence {
+  return toEvidence(error, `cluster/${identity.name}: allocating addresses and ports`);
+}
+
+/** Sets the given operations to Blocked, except those that a deletion of the cluster has superseded meanwhile. */
+function blockAll(state: ClusterState, operations: readonly Operation[], evidence: Evidence): ClusterState {
+  return operations.reduce((before, { id }) => blockOperation(before, id, evidence), state);
+}
