@@ -76,7 +76,9 @@ export async function runWorkflow<Type extends WorkflowType>(
   try {
     const starting = listed.has(type)
       ? start([])
-      : startUnlisted(start, (details) => writeTrace(`Temporal lists this request among the clusters' workflows: ${details}`));
+      : startUnlisted(start, (details) =>
+          writeTrace(`Temporal refused the search attribute that hides this request, so the Web UI lists it: ${details}`),
+        );
     const handle = await starting.catch((error: unknown) => {
       if (!isRead(type) || !isDenied(error)) throw error;
       return startAsReader<ResultOf<Type>>(session, type, input);
@@ -97,7 +99,7 @@ export async function runWorkflow<Type extends WorkflowType>(
 
 /** Asks a worker to start a read-only workflow on behalf of a user whom Temporal does not allow to start workflows (ADR 30). */
 async function startAsReader<Result>(session: TemporalSession, type: WorkflowType, input: unknown) {
-  writeTrace('Temporal lets this user start no workflow: a worker starts it');
+  writeTrace('this user may not start workflows in Temporal, so a worker starts the workflow instead');
   const read = { nonce: randomBytes(8).toString('hex'), type, input, actor: currentActor() };
   await withDeadline(session, () => session.client.getHandle(readersWorkflowId).query(readQuery, read));
   return session.client.getHandle<() => Promise<Result>>(readWorkflowId(read));
