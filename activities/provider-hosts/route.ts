@@ -98,8 +98,9 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       const hosts = await listHosts();
       if (wanted !== undefined && !hosts.includes(wanted)) throw refused(`there is no provider host ${wanted}, only ${hosts.join(', ')}`);
       if (isOverSsh(desired)) {
-        if (wanted !== undefined)
+        if (wanted !== undefined) {
           throw refused(`cluster ${desired.name} is reached over SSH, so it is not tied to one provider host; leave out --host`);
+        }
         // Checks that the other provider hosts have the Kubernetes software too, because any of them may install it on Machines over SSH.
         await Promise.all(hosts.filter((host) => host !== own).map((host) => on(host, 'previewManifest', { desired }).catch(ignoreAway)));
         return local.admitCluster(request);

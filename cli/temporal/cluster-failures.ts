@@ -74,8 +74,9 @@ function noSuchCluster(session: TemporalSession, name: string): ErrorFacts {
 
 /** Returns the error for a KubeadmControlPlane or MachineDeployment that no cluster has, or that several have. */
 export function noSingleCluster(owner: Owner, clusters: readonly string[]): CliError {
-  if (clusters.length === 0)
+  if (clusters.length === 0) {
     return new NotFoundError({ what: `no cluster has a ${describeOwner(owner)}`, next: ['slipway get clusters -o yaml'] });
+  }
   return new UsageError({
     what: `clusters ${clusters.join(', ')} each have a ${describeOwner(owner)}`,
     unchanged: 'nothing was changed',

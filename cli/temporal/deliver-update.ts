@@ -51,8 +51,8 @@ export async function deliverUpdate<Answer>(delivery: Delivery<Answer>): Promise
 }
 
 /** Returns whether to send a failed update again; false if Temporal cannot say whether the workflow is open or a worker polls. */
-async function shouldResend(error: unknown, { isOpen, hasWorker }: Delivery<unknown>, elapsedMs: number): Promise<boolean> {
-  const why = whyUpdateFailed(error);
+async function shouldResend(failure: unknown, { isOpen, hasWorker }: Delivery<unknown>, elapsedMs: number): Promise<boolean> {
+  const why = whyUpdateFailed(failure);
   if (why === 'closingRun') return elapsedMs < RESEND_MAX_MS && isOpen().catch(() => false);
   return why === 'silence' && elapsedMs < SILENT_MAX_MS && hasWorker().catch(() => false);
 }

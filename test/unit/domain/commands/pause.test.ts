@@ -16,13 +16,13 @@ test.each<[string, ClusterState, boolean, object]>([
     true,
     { answer: { result: 'unchanged', message: 'cluster demo is paused already' }, state: paused },
   ],
-  [
-    'a resume ends the pause',
-    paused,
-    false,
-    { answer: { result: 'resumed' }, state: expect.not.objectContaining({ paused: expect.anything() }) },
-  ],
   ['resuming a cluster that is not paused is refused', atRest, false, { refusal: 'Conflict', reasons: ['cluster demo is not paused'] }],
 ])('%s', (_rule, state, isWanted, expected) => {
   expect(pause(state, { paused: isWanted, actor }, now)).toMatchObject(expected);
+});
+
+test('resuming a paused cluster ends its pause', () => {
+  const decision = pause(paused, { paused: false, actor }, now);
+  expect(decision).toMatchObject({ answer: { result: 'resumed' } });
+  expect(accepted(decision).paused).toBeUndefined();
 });
