@@ -3,7 +3,7 @@
  * Runs every check and test. Nothing is skipped: a failure stops no other check, and a check that cannot run fails. The
  * last line is the total. With names (`npm test -- unit workflow`) only those checks run, and the total says so.
  */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describeTime } from './describe-time.mjs';
@@ -18,7 +18,9 @@ const minute = 60_000;
 const deadline = Date.now() + (process.env['SLIPWAY_TEST_FULL'] === '1' ? 300 : 80) * minute;
 const silentMs = 15 * minute;
 
-/** @param {string} project @param {{name?: string, without?: readonly string[]}} [part] @returns {import('./run-check.mjs').Check} */
+/** @typedef {import('./run-check.mjs').Check} Check */
+
+/** @param {string} project @param {{name?: string, without?: readonly string[]}} [part] @returns {Check} */
 const vitest = (project, { name = `${project} tests`, without = [] } = {}) => {
   const report = join(output, `${name.replaceAll(' ', '-')}.json`);
   return {
@@ -36,42 +38,52 @@ const vitest = (project, { name = `${project} tests`, without = [] } = {}) => {
   };
 };
 
-/** Test files in test/e2e/ that create no cluster of machines. */
-const light = 'in-memory|package|take-over';
-
-/** @typedef {readonly import('./run-check.mjs').Check[]} Row checks that run in order */
-
-/** @type {Row} */
-const withoutServers = [
-  vitest('unit'),
-  {
-    name: 'import directions',
-    command: [
-      'depcruise',
-      '--config',
-      '.dependency-cruiser.mjs',
-      ...'api domain workflows activities simulator provisioners workers cli'.split(' '),
-    ],
-  },
-  { name: 'format', command: ['oxfmt', '--check'] },
-  { name: 'dead code', command: ['knip'] },
-  { name: 'types', command: ['tsc', '--noEmit'] },
-  { name: 'lint', command: ['oxlint', '--type-aware', '--deny-warnings'] },
-];
+/** Files of test/e2e/ by the check that runs them. A file that is not named here runs with life.test.ts. */
+const parts = { package: ['package'], commands: ['in-memory', 'take-over'], small: ['hosts', 'secrets'] };
+const unnamed = readdirSync(join(root, 'test', 'e2e'))
+  .flatMap((file) => /^(.+)\.test\.ts$/.exec(file)?.slice(1) ?? [])
+  .filter((name) => !Object.values(parts).flat().includes(name));
 
 /**
- * Stages run in order, and the rows of a stage in parallel. A real cluster uses CPU time as long as it exists, so whatever slows
- * its test makes the whole run more expensive. Only checks without time limits run beside it, at a low priority.
- * @type {readonly (readonly Row[])[]}
+ * Returns the check for some files of test/e2e/ and, with `also`, another folder. It selects them by excluding all others, because a second
+ * run adds the failed files as filters.
+ * @param {string} name @param {readonly string[]} files @param {'contract' | 'full'} [also] @returns {Check}
+ */
+function e2e(name, files, also) {
+  const folders = ['contract', 'full'].filter((folder) => folder !== also).map((folder) => `test/${folder}/**`);
+  return { ...vitest('e2e', { name: `e2e ${name}`, without: [`test/e2e/!(${files.join('|')}).test.ts`, ...folders] }), repeats: true };
+}
+
+/** @param {number} niceness @param {readonly Check[]} checks */
+const withLowPriority = (niceness, checks) =>
+  checks.map((check) => ({ ...check, command: ['nice', '-n', String(niceness), ...check.command] }));
+
+/** The type checker and the linter are Go programs. They need a third less CPU time if they collect garbage less often. */
+const collectLess = ['env', 'GOGC=300'];
+
+/**
+ * Stages run in order, the rows of a stage in parallel, and the checks of a row in order. A real cluster uses CPU time as long as it
+ * exists, so everything beside it has a low priority. Only checks that tolerate long pauses run beside the large cluster of "life".
+ * @type {readonly (readonly (readonly Check[])[])[]}
  */
 const stages = [
   [
-    withoutServers.map((check) => ({ ...check, command: ['nice', '-n', '15', ...check.command] })),
-    [{ ...vitest('e2e', { name: 'e2e clusters', without: [`test/e2e/@(${light}).test.ts`, 'test/contract/**'] }), repeats: true }],
+    withLowPriority(15, [
+      vitest('unit'),
+      { name: 'import directions', command: ['npm', 'run', '--silent', 'boundaries'] },
+      { name: 'format', command: ['oxfmt', '--check'] },
+      { name: 'dead code', command: ['knip'] },
+      // Each further checker would check the shared types again, which doubles the CPU time.
+      { name: 'types', command: [...collectLess, 'tsc', '--noEmit', '--checkers', '1'] },
+      { name: 'lint', command: [...collectLess, 'oxlint', '--type-aware', '--deny-warnings'] },
+      e2e('package and contracts', parts.package, 'contract'),
+    ]),
+    [e2e('life', unnamed, 'full')],
   ],
   [
-    [vitest('workflow'), vitest('integration')],
-    [{ ...vitest('e2e', { name: 'e2e commands', without: [`test/e2e/!(${light}).test.ts`, 'test/full/**'] }), repeats: true }],
+    withLowPriority(5, [vitest('workflow')]),
+    withLowPriority(5, [e2e('commands', parts.commands), vitest('integration')]),
+    [e2e('small clusters', parts.small)],
   ],
 ];
 
@@ -84,7 +96,7 @@ for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
 }
 
 /**
- * @param {import('./run-check.mjs').Check} check
+ * @param {Check} check
  * @param {boolean} isAside true if the output is printed at the end, so that other rows do not interrupt it
  */
 async function run(check, isAside) {

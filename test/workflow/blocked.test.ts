@@ -84,6 +84,9 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
   });
 });
 
+/** Creates an error that Temporal retries without its usual backoff, which would take 35 s until the last attempt. */
+const unavailable = (type: string, message: string) => ApplicationFailure.create({ type, message, nextRetryDelay: '10 ms' });
+
 describe('transient failures', () => {
   test('an API server or a Docker engine that is unavailable for a while does not block a create', async () => {
     await using world = await startWorld();
@@ -91,7 +94,7 @@ describe('transient failures', () => {
     for (const [activity, times] of Object.entries(failures)) {
       const type = activity === 'waitForNode' ? 'ApiUnreachableError' : 'DockerUnreachableError';
       world.failing.set(activity, () =>
-        countCalls(world, activity) <= times ? ApplicationFailure.create({ type, message: 'it did not answer: ECONNREFUSED' }) : undefined,
+        countCalls(world, activity) <= times ? unavailable(type, 'it did not answer: ECONNREFUSED') : undefined,
       );
     }
     await apply(desiredCluster('patient', 1, 0));
@@ -108,7 +111,7 @@ describe('transient failures', () => {
     await using world = await startWorld();
     world.failing.set('allocateCluster', () =>
       countCalls(world, 'allocateCluster') <= 9
-        ? ApplicationFailure.create({ type: 'StoreUnavailableError', message: 'cannot create claims in the store: EIO' })
+        ? unavailable('StoreUnavailableError', 'cannot create claims in the store: EIO')
         : undefined,
     );
     await apply(desiredCluster('storeless', 1, 0));

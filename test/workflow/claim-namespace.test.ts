@@ -77,7 +77,7 @@ test('a Temporal worker is refused if it lacks the newest payload encryption key
 
 test('a Temporal namespace without a recorded host belongs to the host that has clusters in it', async () => {
   const { claim } = await newNamespace();
-  await expect(claim({ host: 'other', clusterHosts: ['local'] })).rejects.toThrow(/belong to provider host local, .* SLIPWAY_HOST=local;/);
+  await expect(claim({ host: 'other', clusterHosts: ['local'] })).rejects.toThrow(/belong to provider host local, .* SLIPWAY_HOST=local\./);
   await claim({ host: 'local', clusterHosts: ['local'] });
 });
 
