@@ -3,7 +3,7 @@
  * Runs every check and test. Nothing is skipped: a failure stops no other check, and a check that cannot run fails. The
  * last line is the total. With names (`npm test -- unit workflow`) only those checks run, and the total says so.
  */
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describeTime } from './describe-time.mjs';
@@ -38,53 +38,42 @@ const vitest = (project, { name = `${project} tests`, without = [] } = {}) => {
   };
 };
 
-/** Files of test/e2e/ by the check that runs them. A file that is not named here runs with life.test.ts. */
-const parts = { package: ['package'], commands: ['in-memory', 'take-over'], small: ['hosts', 'secrets'] };
-const unnamed = readdirSync(join(root, 'test', 'e2e'))
-  .flatMap((file) => /^(.+)\.test\.ts$/.exec(file)?.slice(1) ?? [])
-  .filter((name) => !Object.values(parts).flat().includes(name));
-
 /**
- * Returns the check for some files of test/e2e/ and, with `also`, another folder. It selects them by excluding all others, because a second
- * run adds the failed files as filters.
- * @param {string} name @param {readonly string[]} files @param {'contract' | 'full'} [also] @returns {Check}
+ * Returns the check for a part of the project e2e. It selects its files by excluding all others, because a second run adds the failed files
+ * as filters.
+ * @param {string} name @param {readonly string[]} without @returns {Check}
  */
-function e2e(name, files, also) {
-  const folders = ['contract', 'full'].filter((folder) => folder !== also).map((folder) => `test/${folder}/**`);
-  return { ...vitest('e2e', { name: `e2e ${name}`, without: [`test/e2e/!(${files.join('|')}).test.ts`, ...folders] }), repeats: true };
-}
+const e2e = (name, without) => ({ ...vitest('e2e', { name: `e2e ${name}`, without }), repeats: true });
 
-/** @param {number} niceness @param {readonly Check[]} checks */
-const withLowPriority = (niceness, checks) =>
-  checks.map((check) => ({ ...check, command: ['nice', '-n', String(niceness), ...check.command] }));
+/** Runs a program with a low priority. Each check has its own session, and Linux schedules sessions by the niceness of their autogroup. */
+const lowPriority = ['sh', '-c', '{ echo 10 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 10 "$@"', 'sh'];
 
-/** The type checker and the linter are Go programs. They need a third less CPU time if they collect garbage less often. */
+/** The type checker and the linter are Go programs, which need less CPU time if they collect garbage less often. */
 const collectLess = ['env', 'GOGC=300'];
+
+/** @type {readonly Check[]} */
+const withoutClusters = [
+  vitest('unit'),
+  { name: 'import directions', command: ['npm', 'run', '--silent', 'boundaries'] },
+  { name: 'format', command: ['oxfmt', '--check'] },
+  { name: 'dead code', command: ['knip'] },
+  // One checker, because each further one would check the shared types again, which doubles the CPU time.
+  { name: 'types', command: [...collectLess, 'tsc', '--noEmit', '--checkers', '1'] },
+  { name: 'lint', command: [...collectLess, 'oxlint', '--type-aware', '--deny-warnings'] },
+  e2e('package and contracts', ['test/e2e/!(package).test.ts', 'test/full/**']),
+];
 
 /**
  * Stages run in order, the rows of a stage in parallel, and the checks of a row in order. A real cluster uses CPU time as long as it
- * exists, so everything beside it has a low priority. Only checks that tolerate long pauses run beside the large cluster of "life".
+ * exists, so only checks that tolerate long pauses run beside it, at a low priority.
  * @type {readonly (readonly (readonly Check[])[])[]}
  */
 const stages = [
   [
-    withLowPriority(15, [
-      vitest('unit'),
-      { name: 'import directions', command: ['npm', 'run', '--silent', 'boundaries'] },
-      { name: 'format', command: ['oxfmt', '--check'] },
-      { name: 'dead code', command: ['knip'] },
-      // Each further checker would check the shared types again, which doubles the CPU time.
-      { name: 'types', command: [...collectLess, 'tsc', '--noEmit', '--checkers', '1'] },
-      { name: 'lint', command: [...collectLess, 'oxlint', '--type-aware', '--deny-warnings'] },
-      e2e('package and contracts', parts.package, 'contract'),
-    ]),
-    [e2e('life', unnamed, 'full')],
+    withoutClusters.map((check) => ({ ...check, command: [...lowPriority, ...check.command] })),
+    [e2e('clusters', ['test/e2e/@(package|in-memory|take-over).test.ts', 'test/contract/**'])],
   ],
-  [
-    withLowPriority(5, [vitest('workflow')]),
-    withLowPriority(5, [e2e('commands', parts.commands), vitest('integration')]),
-    [e2e('small clusters', parts.small)],
-  ],
+  [[vitest('workflow')], [e2e('commands', ['test/e2e/!(in-memory|take-over).test.ts', 'test/{contract,full}/**']), vitest('integration')]],
 ];
 
 for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
