@@ -117,7 +117,8 @@ test('planning an unchanged cluster finds no drift, and a Kubernetes version wit
   expect((await installation.run(['plan', '-f', manifest])).code).toBe(0);
 
   const other = installation.clusterName('none');
-  const missing = await writeManifest(installation, { cluster: other, spec: { KubeadmControlPlane: { version: 'v1.34.99' } } });
+  const versions = { KubeadmControlPlane: { version: 'v1.34.99' }, MachineDeployment: { 'template.spec.version': 'v1.34.99' } };
+  const missing = await writeManifest(installation, { cluster: other, spec: versions });
   const unavailable = await installation.run(['apply', '--yes', '-f', missing]);
   expect([unavailable.code, unavailable.stderr]).toEqual([14, expect.stringContaining('v1.34.99')]);
   expect(await listOpenWorkflows(await installation.temporal())).toEqual([`cluster/${cluster}`]);

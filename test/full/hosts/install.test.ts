@@ -86,7 +86,7 @@ describe('packages that a host lacks', () => {
   });
 
   test('packages that a host lacks are installed completely once a disk that was full has space again', async () => {
-    const full = /its disk is full, installing .* did not finish: .*the next attempt continues from there/;
+    const full = /its disk is full, so installing .* did not finish: .*the next attempt continues from there/;
     // Fills the disk at each step of the installation: downloaded packages, installed packages, Slipway's programs and images.
     for (const [path, size] of [
       ['/var/cache/apt/archives', '1m'],
