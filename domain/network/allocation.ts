@@ -1,9 +1,8 @@
 import { formatIpv4, networksOverlap, parseIpv4, parseIpv4Network } from './ipv4.ts';
 
 /**
- * First two octets of the ranges for clusters' networks: two ranges that Docker assigns late and that home routers,
- * VPNs and the usual networks for Pods and Services (10.244/16, 10.96/12) do not use, then a part of 10/8. Each /16
- * contains 32 networks of /21.
+ * First two octets of the /16 ranges for cluster subnets, chosen to avoid Docker's first choices, home routers, VPNs and the usual Pod and
+ * Service networks (10.244/16, 10.96/12).
  */
 const pools = ['172.30', '172.29', ...Array.from({ length: 40 }, (_, index) => `10.${201 + index}`)];
 

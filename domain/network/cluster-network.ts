@@ -4,10 +4,7 @@ import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
 export type ClusterAllocation = {
   /** Name of the provider host, which is also the suffix of its task queue. */
   readonly host: string;
-  /**
-   * IPv4 subnet of the cluster's own network, for example "172.30.4.0/24"; undefined for hosts, which are in their
-   * owner's network.
-   */
+  /** IPv4 subnet of the cluster, for example "172.30.4.0/24". Undefined for SSH hosts, which use an existing network. */
   readonly subnet?: string;
   readonly gateway?: string;
   /** Address at which Machines reach the API servers: an IP address, or a DNS name if the user provides the endpoint. */
@@ -19,7 +16,7 @@ export type ClusterAllocation = {
    * provides it.
    */
   readonly loadBalancer?: NonNullable<DesiredEndpoint['loadBalancer']> & {
-    /** Set if `loadBalancerAddress` is a cloud's address that forwards to the load balancer: the virtual IP address that it forwards to. */
+    /** The load balancer's virtual IP address. Set only if `loadBalancerAddress` is a cloud address that forwards to it. */
     readonly virtualAddress?: string;
   };
   /**

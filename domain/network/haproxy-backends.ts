@@ -45,14 +45,14 @@ export function parseServersState(answer: string): readonly SlotState[] {
 
 export type BackendsPlan = {
   readonly slots: SlotAssignment;
-  /** HAProxy commands that drain removed servers. They are sent shortly before `commands`, so that running requests can end. */
+  /** HAProxy commands that drain API servers shortly before their removal, so that running requests can finish. */
   readonly drain: readonly string[];
   readonly commands: readonly string[];
 };
 
 /**
- * Decides which slot each API server gets, and with which commands HAProxy is changed at run time. An API server keeps
- * its slot, so that its connections continue. Without changes there are no commands.
+ * Returns the runtime commands that give HAProxy this list of API servers. An API server that stays keeps its server slot, so that its
+ * connections survive.
  * @throws RangeError if there are more API servers than slots
  */
 export function planBackends(current: readonly SlotState[], backends: readonly HaproxyBackend[]): BackendsPlan {

@@ -1,7 +1,7 @@
 /** An API server as HAProxy reaches it. `name` is the name of its Machine. */
 export type HaproxyBackend = { readonly name: string; readonly address: string; readonly port: number };
 
-/** API servers by slot of the configuration. Slots without an entry are empty. */
+/** Maps HAProxy's server slots to API servers. An unused slot has no entry. */
 export type SlotAssignment = ReadonlyMap<string, HaproxyBackend>;
 
 /**

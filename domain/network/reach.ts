@@ -5,16 +5,10 @@ const loopback = '127.0.0.1';
 
 export type HostAndPort = { readonly host: string; readonly port: number };
 
-/**
- * How Slipway reaches a Machine by SSH. The store has its host key. `ssh` is undefined if the port is on the provider
- * host's loopback interface and the user is root; older releases recorded only the port.
- */
+/** A Machine's SSH endpoint. `ssh` is undefined for root on the provider host's 127.0.0.1; older releases recorded only the port. */
 export type SshReach = { readonly sshPort: number; readonly ssh?: OwnSsh };
 
-/**
- * SSH address of a host. `hostKey`: its public key, "ssh-ed25519 AAAA…", if the host had one before it became a
- * Machine; undefined if Slipway created it.
- */
+/** SSH address and user of a host. `hostKey` is its existing public key ("ssh-ed25519 AAAA…"); undefined if Slipway created the key. */
 type OwnSsh = { readonly host: string; readonly user: string; readonly hostKey?: string };
 
 export function sshReach({ sshPort, ssh }: SshReach): SshReach {
@@ -23,7 +17,7 @@ export function sshReach({ sshPort, ssh }: SshReach): SshReach {
 
 /** Where a new Machine runs. `address` is set for an SSH host; other Machines get the next free address of the cluster's subnet. */
 export type MachinePlace = SshReach & { readonly address?: string; readonly ordered?: OrderedPlace };
-/** Set for a Machine whose host a provisioner has made: the pool, and the labels for its Node. */
+/** The host pool and Node labels of a Machine whose host was created on demand by a provisioner. */
 export type OrderedPlace = { readonly pool: string; readonly labels: Readonly<Record<string, string>> };
 /** SSH endpoint and, on a host, IP address of each new Machine, by Machine name. */
 export type MachinePlaces = Readonly<Record<string, MachinePlace>>;

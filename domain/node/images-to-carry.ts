@@ -1,6 +1,6 @@
 /**
- * Returns the container images to copy to a Machine: those of `repositories` that the source Machine has (`there`) and the target lacks
- * (`here`). A repository is named by its last part, for example "kube-proxy".
+ * Returns the container images that a source Machine has (`there`) and a target Machine lacks (`here`), limited to the given repositories,
+ * such as "kube-proxy".
  */
 export function imagesToCarry({
   there,

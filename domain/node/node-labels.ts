@@ -11,9 +11,8 @@ export type NodeMetadata = {
 };
 
 /**
- * Returns the labels and annotations that Slipway sets on a Machine's Node: those of the Machine's template according
- * to Cluster API's rules, and the annotations with which Cluster API's tools find the Machine of a Node. The owner is
- * the MachineDeployment itself, because Slipway has no MachineSets.
+ * Returns the labels and annotations that Slipway sets on a Machine's Node, following Cluster API's rules. The owner annotation names the
+ * MachineDeployment, because Slipway has no MachineSets.
  */
 export function nodeMetadata(desired: DesiredCluster, machine: Machine): NodeMetadata {
   const owner = findOwner(desired, machine);

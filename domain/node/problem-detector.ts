@@ -25,10 +25,7 @@ export type DetectorSetup = {
   readonly findMissing: string;
 };
 
-/**
- * Separates the user's monitors into those that can run without the missing programs, and messages about those that
- * cannot.
- */
+/** Leaves out node-problem-detector monitors whose program is missing on the Machine, and returns a message for each. */
 export function withoutMissing(
   { monitors }: ProblemDetector,
   missing: readonly string[],

@@ -13,7 +13,7 @@ import { findWaits } from '../status/waits.ts';
 import { nextForRemoval } from '../status/ways-out.ts';
 
 export type NoticeDecision = {
-  /** Notices to send now, because their cause has appeared since the last call. Each is sent once, even if its delivery fails. */
+  /** Notices about problems that are new since the last check. Each is sent only once, even if its delivery fails. */
   readonly tell: readonly Notice[];
   /** All notices whose cause exists now, each with the status of its delivery. */
   readonly notices: readonly ToldNotice[];
@@ -77,7 +77,7 @@ function tellLostAt(state: ClusterState, { name, since }: { readonly name: strin
   return needsPerson(state, name, now) ? since : since + patienceMs;
 }
 
-/** Returns a notice for each removal whose Pods or volumes have stayed for so long that a person has to decide. */
+/** Returns a notice for each Machine whose removal has waited so long for Pods or volumes that a person has to decide. */
 function removalNotices(state: ClusterState): readonly Notice[] {
   return runningSteps(state).flatMap(({ machine = '', longWait }): readonly Notice[] => {
     if (longWait?.person !== true) return [];

@@ -17,10 +17,7 @@ import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 
-/**
- * Steps that must run in the order that the user confirmed, because they remove something or change the cluster permanently. Joins and
- * replacements may run between them.
- */
+/** Destructive or permanent steps, which must run in the order that the user confirmed. Joins and replacements may run between them. */
 const ordered: readonly StepKind[] = [
   'UploadConfig',
   'UpgradeAddons',
@@ -37,9 +34,8 @@ export type PlanFollowed =
   | { readonly action: 'stop'; readonly agreedIn: string; readonly reasons: readonly string[] };
 
 /**
- * Checks that the steps are the next ones of the plan that a person confirmed. Some steps are always allowed: retries,
- * the removal of lost Machines, and the removal of Machines that a user requested by name, with `scale` or with
- * `restart`.
+ * Checks that the steps about to start come next in the plan that the user confirmed. Retries are always allowed, and so are removals of
+ * lost Machines and removals that a user requested by name, with `scale` or with `restart`.
  */
 export function followPlan(state: ClusterState, id: string, start: readonly PlannedStep[]): PlanFollowed {
   let followed = state;
@@ -80,8 +76,8 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
 }
 
 /**
- * Returns the running operation whose agreed plan covers this owner. The plan also applies to steps of other operations
- * on the same owner.
+ * Returns the running operation whose user-confirmed plan covers this control plane or MachineDeployment. Other operations that change the
+ * same Machines must follow that plan too.
  */
 function agreedFor(state: ClusterState, owner: Owner): Operation | undefined {
   return unfinishedOperations(state).findLast(
@@ -89,9 +85,7 @@ function agreedFor(state: ClusterState, owner: Owner): Operation | undefined {
   );
 }
 
-/**
- * Returns the evidence that shows a person how the plan has changed. The person continues with the new order or aborts.
- */
+/** Returns the error that tells the user how the plan has changed since they confirmed it, and how to continue or abort. */
 export function planChanged(cluster: string, reasons: readonly string[]): Evidence {
   const message = [
     `cluster ${cluster}: the plan has changed since you approved it.`,
@@ -104,10 +98,10 @@ export function planChanged(cluster: string, reasons: readonly string[]): Eviden
 export const planChangedError = 'PlanChangedError';
 
 /**
- * How a step is checked against the plan that the user confirmed.
- * `free`: it is always allowed.
- * `asked`: it removes a Machine at a user's request; it may run out of order, and ticks off a matching removal in the plan.
- * `ordered`: it must be the next step in the plan of its control plane or MachineDeployment.
+ * How strictly a step must follow the plan that the user confirmed.
+ * `free`: the step is always allowed.
+ * `asked`: a Machine removal that a user requested; it may run out of order.
+ * `ordered`: the step must come next in the plan.
  */
 type Rule = 'free' | 'asked' | 'ordered';
 
@@ -121,8 +115,7 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   const asIfKept = { ...state, machines: state.machines.map((each) => (each.name === machine.name ? kept : each)) };
   const outdated = machine.role === 'control-plane' ? outdatedControlPlanes(asIfKept) : outdatedWorkers(asIfKept, deployment);
   const like = comesBack(state, machine);
-  // Two removals are not part of the confirmed plan: that of an up-to-date Machine, and that of a Machine whose replacement will be
-  // outdated too. In the second case, the plan's entry is kept for the later removal of the replacement.
+  // The confirmed plan does not cover the removal of an up-to-date Machine, or of a Machine whose replacement will be outdated too.
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
   // The plan upgrades this Machine in place, so a removal of it can only come from a scale-down or a remediation.
   if (planUpgrade(state, machine) !== undefined) return 'free';
@@ -130,8 +123,8 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
 }
 
 /**
- * True if the removal of another Machine of the same owner was taken back. The given step may then reuse that removal's entry in the
- * confirmed plan.
+ * True if the removal of a Machine in the same control plane or MachineDeployment was reverted. The confirmed plan has already counted that
+ * removal, so this step may remove a Machine instead.
  */
 function isOwed({ machines }: ClusterState, { machine: name }: PlannedStep): boolean {
   const leaving = machines.find((machine) => machine.name === name);
@@ -148,8 +141,8 @@ function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachi
 }
 
 /**
- * Returns whether a Machine's replacement would have the same template as the Machine, as after `slipway restart`. 'for good': yes, and it
- * is the final template. 'for now': yes, but the rollout changes the template later. Undefined: no.
+ * Tells whether a Machine's replacement would get the same template, as after `slipway restart`. Returns 'for good' if that template is
+ * final, 'for now' if the rollout changes it later, and undefined if the template would differ.
  */
 function comesBack({ desired, machines }: ClusterState, machine: Machine): 'for now' | 'for good' | undefined {
   const [now, inTheEnd] = [machines, []].map((of) => {
@@ -169,8 +162,8 @@ function hasBegun(state: ClusterState, operation: string, { kind, brings }: Plan
 const unordered: readonly StepKind[] = ['ProvisionMachine', 'PrepareControlPlane'];
 
 /**
- * Returns the order of steps that a person confirms, separately for the control plane and each MachineDeployment. It contains no Machine
- * names, times or reasons, so that removing another Machine of the same template gives the same plan.
+ * Returns the order of steps that the user confirms, for each control plane and MachineDeployment. Machine names, times and reasons are
+ * left out, so that choosing a different but identical Machine does not change the plan.
  */
 export function orderOf(desired: DesiredCluster, steps: readonly ProjectedStep[]): PlanOrder {
   const lanes: Record<string, AgreedStep[]> = {};

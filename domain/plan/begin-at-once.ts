@@ -6,15 +6,12 @@ import type { Step, StepReport } from '../state/step.ts';
 import { joinPlans, type ClusterStepPlan } from './plan-steps.ts';
 
 /**
- * Maximum number of steps on worker Machines that run at the same time; one Temporal worker handles that many. Each step that ends sends up
- * to two events to the cluster workflow, and if more than a hundred arrive during one workflow task, Temporal's server restarts the task
- * again and again.
+ * Maximum number of concurrent steps on worker Machines; one Temporal worker can handle that many. Each finished step sends up to two
+ * events, and Temporal keeps restarting a workflow task during which more than a hundred arrive.
  */
 export const workersAtOnce = 40;
 
-/**
- * Limits the plan of a cluster to the steps that may start now. The limit counts the steps of all operations together.
- */
+/** Trims a cluster's plan to the limit on concurrent steps, which all its operations share. */
 export function withinRoom(state: ClusterState, plan: ClusterStepPlan): ClusterStepPlan {
   const begun = new Set(beginAtOnce(state, plan.start));
   if (begun.size === plan.start.length) return plan;
@@ -23,9 +20,8 @@ export function withinRoom(state: ClusterState, plan: ClusterStepPlan): ClusterS
 }
 
 /**
- * Selects the planned steps that start now, within the limit on concurrent steps on worker Machines. Prefers joins to the creation of
- * Machines, so that few Machines are half finished. The rest starts later in batches, because every start saves the whole cluster's record
- * to the store.
+ * Selects the steps that start now, within the limit on concurrent steps on worker Machines. Joins go first, so that few Machines are half
+ * finished. Other steps start later in batches, because each start saves the whole cluster state.
  */
 export function beginAtOnce(state: ClusterState, start: readonly PlannedStep[]): readonly PlannedStep[] {
   const room = roomOnWorkers(state);
@@ -37,8 +33,8 @@ export function beginAtOnce(state: ClusterState, start: readonly PlannedStep[]):
 }
 
 /**
- * True if the cluster workflow need not plan again after this report: a step on a worker Machine has succeeded, but too many others still
- * run to start another batch. This saves time in large clusters, because each plan examines all Machines.
+ * True if planning can be skipped after a step has succeeded, because too many steps on worker Machines still run to start more. Planning
+ * examines every Machine, so this saves time in large clusters.
  */
 export function isForLater(state: ClusterState, { stepId, outcome }: StepReport): boolean {
   const room = roomOnWorkers(state);
@@ -52,9 +48,7 @@ export function isForLater(state: ClusterState, { stepId, outcome }: StepReport)
   return unstarted.length > room;
 }
 
-/**
- * Names of the control-plane Machines. Searching this small set is faster than searching all workers for each report.
- */
+/** Caches the names of control-plane Machines, because looking up a name there is faster than searching all worker Machines. */
 const controlPlaneNames = once((machines: readonly Machine[]) => new Set(controlPlanesOf(machines).map(({ name }) => name)));
 
 function isOnWorker({ machines }: ClusterState, { machine }: PlannedStep | Step): boolean {

@@ -18,9 +18,8 @@ import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planUncordons } from '../progress/take-back.ts';
 
 /**
- * Decides which control planes and MachineDeployments still get replacement Machines while an operation is Blocked. These changes wait
- * until a person resumes the operation: additional replicas, a rollout none of whose new Machines is Running yet, and every change of a
- * control plane that has a Blocked step.
+ * Decides where Machines are still replaced while an operation is Blocked. Scale-ups wait until a user resumes the operation. So does a
+ * rollout without a Running new Machine, and any change to a control plane that has a Blocked step.
  */
 
 /**
@@ -33,8 +32,8 @@ const allowReplacements: readonly OperationVerb[] = ['apply', 'scale', 'replace'
 export const noSafeStepError = 'NoSafeStep';
 
 /**
- * Returns the number of replicas up to which Slipway still replaces an owner's Machines while the operation is Blocked. Undefined: it
- * creates and removes none of them until a person resumes the operation.
+ * Returns how many replicas of a control plane or MachineDeployment Slipway maintains while an operation is Blocked. Undefined: no Machines
+ * are created or removed until a user resumes the operation.
  */
 function replicasToRestore(state: ClusterState, operation: Operation, { role, name }: Owner): number | undefined {
   if (operation.phase !== 'Blocked' || !allowReplacements.includes(operation.verb)) return undefined;
@@ -55,8 +54,8 @@ function isStuck(state: ClusterState, operation: Operation, { name }: Machine): 
 }
 
 /**
- * Returns the desired specification with each owner's replicas limited to the number for which Machines may be created now. The limit is 0
- * unless the operation that changes the owner is in `phase`.
+ * Returns the desired specification with replicas capped at the number of Machines that may be allocated now. A control plane or
+ * MachineDeployment gets 0 unless its operation is in the given phase.
  */
 export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'): DesiredCluster {
   return mapOwners(heedSpareHosts(state), (wanted, owner) => {
@@ -94,12 +93,12 @@ function poolReplicas(state: ClusterState, operation: Operation, name: string): 
   return Math.min(deployment.replicas, before.replicas);
 }
 
-/** Returns the specification from before the current operation. Its replicas limit replacements while that operation is Blocked. */
+/** Returns the cluster's specification from before the current operation. */
 function wantedBefore({ previous, desired }: ClusterState): DesiredCluster {
   return previous ?? desired;
 }
 
-/** Returns the Blocked steps, except PatchMachine steps and steps whose Machine no longer exists. */
+/** Returns the Blocked steps, except host patches and steps whose Machine no longer exists. */
 function blockedSteps(state: ClusterState, operation: Operation): readonly Step[] {
   return state.steps.filter(({ kind, state: stands, machine, operation: of }) => {
     if (kind === 'PatchMachine') return false;
@@ -135,7 +134,7 @@ function planBesideBlocked(state: ClusterState, operation: Operation, facts: Pla
   return start.length === 0 && members.waiting.length === 0 && members.needsFacts !== true ? undefined : { ...members, start, owner };
 }
 
-/** Kinds of control-plane steps that count as replacements. Bootstraps, backups and uploads belong to operations of their own. */
+/** Kinds of steps that are part of replacing a control-plane Machine. */
 const replacementSteps: readonly StepKind[] = ['PrepareControlPlane', 'JoinControlPlane', 'RemoveMachine', 'RemoveEtcdMember'];
 
 /** Plans the replacement of control planes with the usual checks, which allow one change of etcd's membership at a time. */

@@ -20,7 +20,7 @@ export type ClusterPlan = {
   /** Changed fields, one line each, for example "MachineDeployment/demo-md-0.spec.replicas: 1 → 3". */
   readonly changes: readonly string[];
   readonly steps: readonly ProjectedStep[];
-  /** Parts of the cluster, such as a MachineDeployment, whose steps could not be planned to the end, with the reasons. */
+  /** Control planes and MachineDeployments whose steps could only be partly predicted, with the reasons. */
   readonly waiting: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
   /** Temporary conditions, such as a Pod that is still starting, that the planned steps will wait for. They are not part of `order`. */
   readonly waits?: readonly { readonly subject: string; readonly reasons: readonly string[] }[];

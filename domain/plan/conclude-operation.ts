@@ -20,7 +20,7 @@ export function concludeOperations(
   { operations, surge }: Pick<ClusterStepPlan, 'operations' | 'surge'>,
   now: number,
 ): ClusterState {
-  // Surge Machines are added to the state after planning, so an operation that the plan calls "finished" may still have work to do.
+  // A plan that still needs surge Machines is not finished, because they are added to the cluster state only after planning.
   const isOutOfDate = ({ action }: StepPlan): boolean => surge !== undefined && action === 'finished';
   return [...operations]
     .filter(([, plan]) => !isOutOfDate(plan))
@@ -28,8 +28,8 @@ export function concludeOperations(
 }
 
 /**
- * Updates the phase of one operation: when its plan is finished or stuck, and when --on-failure or a cancel
- * decides what follows a failure. Returns the same state if nothing changes.
+ * Moves an operation to its next phase once it has finished, got stuck, failed or been cancelled. Returns the same state object if nothing
+ * changes.
  */
 export function concludeOperation(state: ClusterState, id: string, plan: StepPlan, now: number): ClusterState {
   const operation = state.operations.find((candidate) => candidate.id === id);
@@ -52,14 +52,14 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   if (phase === 'Undoing') return end('Undone');
   if (phase !== 'Running') return state;
   if (verb === 'delete' || verb === 'patch') return end('Succeeded');
-  // An operation must not succeed while its owners lack Machines, as they may if a command arrived after the plan was made.
+  // An operation must not succeed while Machines are missing, which can happen if a command arrived after planning.
   if (ownersIn(state.desired).some((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner))) return state;
   return succeed(end('Succeeded', forgetDrift(state)), operation, plan);
 }
 
 /**
- * Completes a successful operation: drops the specification that an abort would restore and the phases that a user chose to skip, except
- * for control planes and MachineDeployments that another operation still changes.
+ * Cleans up after a successful operation: forgets the specification saved for `--abort` and the user's `--skip` choices, except where
+ * another operation still needs them.
  */
 function succeed(state: ClusterState, { scope }: Operation, plan: StepPlan): ClusterState {
   const { previous, previousSettings, skipped = [], recovery, ...done } = state;
@@ -89,8 +89,8 @@ function withReplicasOf(previous: DesiredCluster, desired: DesiredCluster): Desi
 }
 
 /**
- * Returns the specification that a later abort of a paused or unapproved rollout restores: the previous one, with the current
- * MachineDeployments and replicas. New MachineDeployments get the previous control plane's version, because no kubelet may be newer.
+ * Returns the specification that `--abort` restores for a paused or unapproved rollout: the previous one, but with the current
+ * MachineDeployments and replicas. A MachineDeployment added since gets the old control-plane version, as no kubelet may be newer.
  */
 function withPoolsOf({ controlPlane, machineDeployments }: DesiredCluster, previous: DesiredCluster): DesiredCluster {
   const { version } = previous.controlPlane;

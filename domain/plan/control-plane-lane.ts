@@ -46,8 +46,8 @@ export function planControlPlaneLane(state: ClusterState, operation: Operation, 
 }
 
 /**
- * Returns why the control plane's rollout waits. If the preflight fails too, returns the preflight's checks instead, because they describe
- * an unreachable etcd member in more detail.
+ * Returns why the control plane's rollout waits. Failed preflight checks take precedence, because they describe an unreachable etcd member
+ * in more detail.
  */
 function unseen(state: ClusterState, facts: PlanFacts, { heldUp }: ControlPlaneRollout): Wait {
   const result = preflight(viewControlPlane(state, facts), { kind: 'scaleUp' });
@@ -111,7 +111,7 @@ function versionHeldUp(state: ClusterState): LanePlan['waiting'] {
   return held ? [{ subject: state.desired.controlPlane.name, role: 'control-plane', reasons }] : [];
 }
 
-/** Plans a surge Machine for the control plane's rollout only if the preflight checks would let it join. */
+/** Plans an extra control-plane Machine for a rollout, but only if the preflight checks would allow it to join. */
 function surgeIfSafe(state: ClusterState, view: ControlPlaneView, surge: PlannedSurge): LanePlan {
   const result = preflight(view, { kind: 'scaleUp' });
   return result.action === 'go' ? { start: [], waiting: [], surge } : { start: [], waiting: [controlPlaneWait(state, result)] };

@@ -9,8 +9,8 @@ import { recheckEveryMs, type StepPlan } from './step-plan.ts';
 import type { Condition } from '../state/conditions.ts';
 
 /**
- * Records which control planes and MachineDeployments have to wait, why, and since when. Unchanged reasons keep their date. The entry of a
- * paused or unapproved rollout outlasts its operation, until another one starts.
+ * Records which control planes and MachineDeployments are waiting, why, and since when. The record of a paused or unapproved rollout is
+ * kept after its operation ends, until the next operation starts.
  */
 export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number): ClusterState {
   const { holdUps: before = [], ...rest } = state;
@@ -29,10 +29,7 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
   return bump(holdUps.length === 0 ? rest : { ...rest, holdUps });
 }
 
-/**
- * Adds to the plan the waits of new Machines whose hosts are ordered but not available yet. The cluster workflow then shows these waits and
- * polls for the hosts.
- */
+/** Adds the Machines that wait for an ordered host to the plan, so that the cluster workflow reports them and polls for the hosts. */
 export function withWaits<Plan extends StepPlan>(plan: Plan, waits: readonly Wait[]): Plan {
   return waits.length === 0 ? plan : { ...plan, waiting: [...plan.waiting, ...waits], recheckMs: plan.recheckMs ?? recheckEveryMs };
 }
@@ -42,8 +39,8 @@ const soonMs = 500;
 const settlingMs = 15_000;
 
 /**
- * Returns the milliseconds until the cluster workflow checks again what holds up its plan: half a second for the first 15 seconds after the
- * reasons changed, else `recheckMs`. While steps run it is always `recheckMs`, because their reports cause a check anyway.
+ * Returns the polling interval in milliseconds while an operation waits for the cluster to become healthy. If no step is running, it is at
+ * most 500 ms for the first 15 s after the reason for waiting has changed.
  */
 export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan, 'recheckMs'>, now: number): number | undefined {
   if (recheckMs === undefined || runningSteps(state).length > 0) return recheckMs;
@@ -51,10 +48,7 @@ export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan
   return now - lastChange < settlingMs ? Math.min(soonMs, recheckMs) : recheckMs;
 }
 
-/**
- * Creates the record of what holds up an owner. A check that gave the same result before keeps its date, even if other
- * checks have changed since.
- */
+/** Builds the record of why a control plane or MachineDeployment waits. A check whose result is unchanged keeps its timestamp. */
 function newHoldUp({ subject, role, reasons, person, checks = [] }: Wait, before: readonly HoldUp[], now: number): HoldUp {
   const earlier = before.find((known) => known.subject === subject && known.role === role)?.checks ?? [];
   const dated = (check: Condition): Condition => ({

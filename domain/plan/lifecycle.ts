@@ -19,8 +19,8 @@ import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 
 /**
- * A stage of a cluster's life. `after`: its precondition. `plan`: returns the steps that may start now, and why others have to wait;
- * `facts` is undefined until the running cluster has been read.
+ * A stage of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
+ * that may start now; it gets no `facts` until Nodes and etcd have been read.
  */
 type Stage = {
   readonly after?: (state: ClusterState) => boolean;
@@ -68,7 +68,7 @@ function withoutLeaving(planned: readonly PlannedStep[]): readonly PlannedStep[]
 function createInfrastructure({ infrastructureReady, identity }: ClusterState, { scope }: Operation): readonly LanePlan[] {
   if (infrastructureReady) return [];
   const reasons = ['network, endpoint and secrets come first'];
-  // An operation that changes only some owners does not run EnsureInfrastructure itself, so it waits for that step.
+  // An operation limited to part of the cluster does not create the network and keys itself, so it waits for them.
   const waiting = scope === undefined ? [] : [{ subject: identity.name, reasons }];
   return [{ start: [{ kind: 'EnsureInfrastructure', reasons }], waiting }];
 }
@@ -125,8 +125,8 @@ function finishNodes(state: ClusterState): readonly LanePlan[] {
 }
 
 /**
- * Returns the kind of step that bootstrapped the Machine. The wait for its Node reuses that kind, because a step of another kind would not
- * know which API server to ask.
+ * Returns the kind of step that bootstrapped the Machine, such as JoinWorker. Waiting for its Node uses the same kind of step, because that
+ * determines which API server is asked.
  */
 function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
   if (machine.role === 'worker') return 'JoinWorker';
@@ -134,8 +134,8 @@ function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
   if (own !== undefined) return own.kind;
   const initializer = state.steps.find((step) => step.kind === 'InitControlPlane');
   if (initializer !== undefined) return initializer.machine === machine.name ? 'InitControlPlane' : 'JoinControlPlane';
-  // The state no longer has the InitControlPlane step, because it belongs to an earlier operation. If no other control plane has joined,
-  // this Machine must have run kubeadm init.
+  // The record of the `kubeadm init` step was dropped with an earlier operation. If no other control plane has joined, this Machine must
+  // have run it.
   const isAlone = joinedControlPlanes(state.machines).every(({ name }) => name === machine.name);
   return isAlone ? 'InitControlPlane' : 'JoinControlPlane';
 }
@@ -154,7 +154,7 @@ function updateRunningCluster(state: ClusterState, operation: Operation): readon
   ];
 }
 
-/** Joins, replaces, removes and upgrades control planes: one change of etcd's members at a time. */
+/** Joins, replaces, removes and upgrades control-plane Machines, with one etcd membership change at a time. */
 function changeControlPlanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
   return [{ ...planControlPlaneLane(state, operation, facts), owner: ownerOfControlPlane(state.desired) }];
 }

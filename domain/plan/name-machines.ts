@@ -26,8 +26,8 @@ export function nameSuffix(uuid: string): string {
 }
 
 /**
- * Returns names for the Machines that `desired` wants and `existing` lacks. `newUid` returns a new UUID for each call.
- * The workflow passes its own deterministic generator, so a replay gives the same names.
+ * Generates names for the Machines that a cluster still lacks. `newUid` must return deterministic UUIDs, so that a workflow replay gives
+ * the same names.
  */
 export function nameMissingMachines(request: {
   readonly desired: DesiredCluster;

@@ -4,9 +4,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
 
 /**
- * True if the step consists of one activity, usually of a few seconds. Such a step runs inside the cluster workflow, because a child
- * workflow would cost Temporal several times the work. A step that was Blocked always gets a child workflow, which can wait until a missing
- * dependency is back.
+ * True if the step is a single short activity. The cluster workflow runs such a step itself, because a child workflow costs several times
+ * as much. A step that was Blocked always gets a child workflow, which can wait out an outage.
  */
 export function isOneActivity(state: ClusterState, planned: PlannedStep): boolean {
   const { identity, desired, machines, steps } = state;

@@ -53,8 +53,8 @@ export type PlanFacts = {
 };
 
 /**
- * Adds Machines that were created while the cluster's infrastructure was being read to that observation, as running. Otherwise the planner
- * would conclude that they no longer exist.
+ * Treats Machines that were created while the provider was being queried as running. Otherwise the planner would miss them in the
+ * provider's answer and conclude that they are gone.
  */
 export function withNewcomers(facts: PlanFacts, lookedFor: readonly Machine[], now: readonly Machine[]): PlanFacts {
   const { infrastructure } = facts;
@@ -89,7 +89,7 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
   };
 }
 
-/** Builds the input for the quorum checks from the Machines alone, because a running step does not have the cluster state. */
+/** Builds the input of the etcd quorum checks from a list of Machines, for steps that have no access to the cluster state. */
 export function viewMachines(machines: readonly Machine[], facts: PlanFacts): ControlPlaneView {
   return {
     machines: controlPlanesOf(machines).map((machine) => ({

@@ -10,8 +10,8 @@ import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
 
 /**
- * Plans the system update of the next host. It starts only while no other step or operation runs and the whole control plane is healthy.
- * The same health check follows the last host, so that a patch never succeeds with a broken control plane.
+ * Plans the operating-system update of the next host, once nothing else runs and the control plane is healthy. Health is also checked after
+ * the last host, so that a patch never succeeds with a broken control plane.
  */
 export function planPatch(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps are under way');

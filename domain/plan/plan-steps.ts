@@ -21,7 +21,7 @@ export type ClusterStepPlan = StepPlan & {
 
 /**
  * Plans the next steps of all unfinished operations.
- * @param awaited owners whose new Machines have no host yet. Their operations start nothing, because the planner counts on those Machines.
+ * @param awaited control planes and MachineDeployments that are waiting for ordered hosts; their operations start no steps
  */
 export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: readonly Wait[] = []): ClusterStepPlan {
   const isHeld = ({ id, phase, verb }: Operation): boolean =>

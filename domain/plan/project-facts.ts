@@ -82,9 +82,8 @@ function withNew<Fact, Wanted>(
 }
 
 /**
- * Predicts what the planner would read from the cluster after everything has started up: static Pods on running Machines are Ready, and
- * their Nodes have been Ready for long enough. `projectSteps` uses this to plan beyond such a wait. Stopped Machines, etcd members and
- * whatever could not be read stay unchanged, because waiting does not improve them.
+ * Predicts the cluster's health once everything has started up, so that a preview can continue past a wait: running Machines get Ready
+ * Nodes and static Pods. Stopped Machines, etcd members and unreadable values stay unchanged, because waiting does not fix them.
  */
 export function settleFacts(facts: PlanFacts): PlanFacts {
   const { nodes, components, infrastructure } = facts;

@@ -26,9 +26,8 @@ type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 const roundsOfEach = 20;
 
 /**
- * Simulates the steps that the cluster workflow would take for an operation if each succeeded, by calling the real
- * planner again after each round. Steps of other operations are left out. `facts` are the current ones; those of later
- * rounds are predicted. If something only needs time, the plan lists it in `waits` and continues.
+ * Predicts an operation's steps by running the real planner repeatedly and assuming that every step succeeds. Conditions that only need
+ * time, such as a starting Pod, are listed in `waits` and do not end the prediction.
  */
 export function projectSteps(state: ClusterState, operation: string, facts: PlanFacts): Projection {
   const steps: ProjectedStep[] = [];
@@ -69,7 +68,6 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);
 }
 
-/** Returns the end time of a simulated step. It is 0 unless the planner compares it with other times. */
 function endOf(kind: StepKind, facts: PlanFacts): number {
   // A simulated uncordon gets the latest possible end time, because the planner ignores an uncordon that ended before the Machine's removal
   // was taken back.
@@ -78,9 +76,7 @@ function endOf(kind: StepKind, facts: PlanFacts): number {
   return kind === 'UpgradeMachine' ? facts.nodes.at : 0;
 }
 
-/**
- * Plans the next simulated round. It predicts Nodes and etcd members from `facts`, which were read when the cluster's state was `before`.
- */
+/** Plans the next round of a preview, using the Nodes and etcd members that are predicted after the rounds so far. */
 function lookAhead(state: ClusterState, before: ClusterState, facts: PlanFacts) {
   const seen = projectFacts(facts, { before, now: state });
   const known = recordEtcdVersions(state, seen.etcd);
@@ -95,7 +91,7 @@ function waitingOf({ identity }: ClusterState, { action, waiting, reasons }: Ste
 /** Names new Machines "demo-cp-(new 1)" and so on, because their real names are not known yet. */
 function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = []): ClusterState {
   let uid = 0;
-  // Varies the first ten digits of each fake UUID, because `nameSuffix` reads only those and would otherwise repeat a Machine name.
+  // The first ten digits of each fake UUID must differ, because Machine names are derived from them.
   const newUid = (): string =>
     String((uid += 1))
       .padStart(10, '0')
@@ -120,10 +116,7 @@ function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = [
   return named.length === 0 ? state : addMachines(state, named);
 }
 
-/**
- * Returns the highest N among the placeholder names "…(new N)". It searches the steps too, because they still name Machines that the plan
- * has removed again.
- */
+/** Returns the highest N among placeholder Machine names such as "demo-cp-(new N)", including Machines that the preview removed again. */
 function newNamesSoFar({ machines, steps }: ClusterState): number {
   const names = [...machines.map(({ name }) => name), ...steps.map(({ machine = '' }) => machine)];
   return Math.max(0, ...names.map((name) => Number(/\(new (\d+)\)$/.exec(name)?.[1] ?? 0)));

@@ -8,7 +8,7 @@ import { machinesOf, findDesired, type Owner } from '../state/owner.ts';
 import { remediationOf } from '../state/remediation.ts';
 import { touchesOwner } from '../state/scope.ts';
 
-/** Actions by precedence: the combined plan has the first of these that any operation has. */
+/** When the plans of concurrent operations are merged, the action that comes first in this list wins. */
 const order: readonly StepPlan['action'][] = ['start', 'observe', 'wait', 'stuck', 'finished'];
 
 /** Combines the plans of operations that run side by side into one plan for the cluster. */
@@ -26,9 +26,7 @@ export function combinePlans(plans: readonly StepPlan[]): StepPlan {
   };
 }
 
-/**
- * Returns what the cluster as a whole waits for: the waits of its operations, without duplicates and without their waits for each other.
- */
+/** Merges the reasons why a cluster's operations are waiting. Drops duplicates, and waits of one operation for another. */
 function withoutRepeated(waits: readonly Wait[]): readonly Wait[] {
   const once = new Map(
     waits.filter(({ operation }) => operation === undefined).map((wait) => [JSON.stringify([wait.subject, wait.role, wait.reasons]), wait]),
@@ -37,8 +35,8 @@ function withoutRepeated(waits: readonly Wait[]): readonly Wait[] {
 }
 
 /**
- * Plans an operation that restarts or replaces one Machine while a second operation changes that Machine's owner. The second operation runs
- * the steps; the first only waits until the Machine is healthy or replaced. Undefined: there is no such pair.
+ * Plans the restart or replacement of a Machine whose control plane or MachineDeployment is being changed by another operation. That
+ * operation does the work, so this plan only waits for the result. Undefined: there is no such operation.
  */
 export function planReplacement(state: ClusterState, operation: Operation): StepPlan | undefined {
   if (isRestartOver(state, operation)) return finished('the restarted Machine is healthy again');
@@ -56,8 +54,8 @@ export function planReplacement(state: ClusterState, operation: Operation): Step
 }
 
 /**
- * True if the operation has restarted a Machine that is healthy again, and another operation changes the same owner.
- * Without this check the restart would stay Running until that operation ends, which may wait for a person.
+ * True if a restarted Machine is healthy again while another operation changes its control plane or MachineDeployment. The restart then
+ * ends at once, because the other operation may wait a long time for a person.
  */
 function isRestartOver(state: ClusterState, operation: Operation): boolean {
   const { id, scope = [] } = operation;
@@ -67,8 +65,8 @@ function isRestartOver(state: ClusterState, operation: Operation): boolean {
 }
 
 function waitForAnother(state: ClusterState, machine: string, owner: Owner, other: Operation): readonly Wait[] {
-  // Lets an operation whose Machine restart has succeeded end first. If both operations ended together, neither would remove a surplus
-  // Machine.
+  // An operation that has successfully restarted a Machine ends first. If it ended together with the waiting operation, neither would
+  // remove a surplus Machine.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
     return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
   }

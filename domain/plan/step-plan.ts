@@ -31,8 +31,8 @@ export type StepPlan = {
 };
 
 /**
- * Returns one operation's share of the steps and waits that were planned for the whole cluster, without steps that already run or whose
- * Machine is being patched. Its action is `finished` if nothing is left to start, to run or to wait for.
+ * Extracts one operation's plan from the plan for the whole cluster. Leaves out steps that are already running, and steps on a Machine that
+ * is being patched.
  */
 export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pick<Wanted, 'start'> & Partial<Wanted>): StepPlan {
   const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
@@ -78,10 +78,7 @@ export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan 
 /** Operations that roll out Machines, and so must wait while a rollout is paused or unapproved. Other operations finish regardless. */
 const rollingOut: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
 
-/**
- * True if the operation may finish because it waits only for rollouts that are not its own work: rollouts that wait for a person, or that
- * another operation will carry out.
- */
+/** True if the operation may finish although rollouts are pending, because they wait for a person or belong to another operation. */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
   if (!waiting.every(({ recheck, operation: other }) => recheck !== true && other === undefined)) return false;
@@ -90,18 +87,15 @@ function isLeftToOthers(state: ClusterState, operation: Operation, waiting: read
 
 function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: name, role, turn }: Wait): boolean {
   if (turn !== true || role === undefined) return false;
-  // If no operation changes the control plane, the control plane's rollout is on hold. The operation that later resumes it also rolls out
-  // the waiting MachineDeployments.
+  // With no operation on the control plane, its rollout is on hold. Whichever operation resumes it will also roll out the waiting
+  // MachineDeployments.
   if (operationOfOwner(state, ownerOfControlPlane(state.desired)) === undefined) return true;
   return unfinishedOperations(state).some(
     (operation) => operation.id !== current && isRollingOut(operation) && touchesOwner(operation.scope, { role, name }),
   );
 }
 
-/**
- * True if the operation carries out a rollout. That includes a `replace` whose scope is wider than single Machines, because it has
- * superseded a stopped rollout.
- */
+/** True if the operation performs a rollout. A Machine replacement counts too if it has taken over a stopped rollout. */
 function isRollingOut({ verb, scope }: Operation): boolean {
   return rollingOut.includes(verb) || (verb === 'replace' && scope?.every(({ machine }) => machine !== undefined) !== true);
 }
@@ -110,8 +104,8 @@ function isRollingOut({ verb, scope }: Operation): boolean {
 type Wanted = { readonly start: readonly PlannedStep[]; readonly waiting: readonly Wait[]; readonly lanes: readonly LanePlan[] };
 
 /**
- * Filters the steps and waits of the whole cluster for one operation: its own steps, what it waits for, and running steps for owners in its
- * scope. If another operation is changing one of these owners, this operation waits for the other one.
+ * Selects the steps and waits that belong to one operation. Where another operation is changing the same control plane or
+ * MachineDeployment, adds a wait for that operation.
  */
 function ownShare(
   state: ClusterState,

@@ -84,8 +84,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
     const removals = removeUnlessBusy(state, remove);
     return { ...pool, start: [...start, ...pool.start, ...removals.start], waiting: [...pool.waiting, ...removals.waiting] };
   }
-  // A Node that has not been Ready for long enough counts as not Ready, so that it is removed before a Node that
-  // serves.
+  // A Node that became Ready less than minReadySeconds ago counts as not Ready, so that it is removed before established Nodes.
   const settled = nodes.map((node) =>
     node.ready !== 'True' || isReadyLongEnough(node, deployment, facts.nodes.at) ? node : { ...node, ready: 'False' as const },
   );

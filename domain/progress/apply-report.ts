@@ -57,8 +57,8 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
       const blocked = { ...ended('Blocked'), evidence: shorten(`${error}: ${message}`) };
       const recorded = withStep({ ...state, machines: forgetIfTooFar(machines, step, report) }, blocked);
       const operation = operationServedBy(state, step);
-      // A connection error of a step inside the cluster workflow does not block the operation. The planner starts the step again as a child
-      // workflow, which can wait for the connection.
+      // A connection error does not block the operation if the cluster workflow ran the step itself. The step is retried as a child
+      // workflow, which can wait for the connection to return.
       const isBegunAgain = step.runsIn === 'cluster' && passingErrors.includes(error);
       if (operation === undefined || isBegunAgain || !mattersToOperation(recorded, operation, step)) return recorded;
       return blockOperation(recorded, operation.id, outcome.evidence);
@@ -66,7 +66,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
     case 'cancelled': {
       const { reasons, recovered } = outcome;
       const evidence = reasons === undefined ? undefined : shorten(`postponed: ${reasons.join('; ')}`);
-      // If the step has postponed the Machine's removal, the Machine returns to service meanwhile, because it may be the only healthy one.
+      // A Machine whose removal was postponed returns to service meanwhile, because it may be the only healthy Machine.
       const left = reasons === undefined ? forgetIfTooFar(machines, step, report) : takeBack(machines, { names: [step.machine], now });
       const recorded = withStep({ ...state, machines: left }, { ...ended('Cancelled'), ...defined({ evidence }) });
       return recovered === true ? keepMachine(recorded, step.machine ?? '', now) : recorded;
@@ -74,7 +74,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
   }
 }
 
-/** Limits a step's evidence to 1000 characters. The operation keeps the full evidence of its first failure. */
+/** Truncates a step's error text to 1000 characters. The operation keeps the full text of its first failure. */
 function shorten(evidence: string): string {
   return evidence.slice(0, 1000);
 }
@@ -112,8 +112,8 @@ function recordFact(state: ClusterState, step: Step): ClusterState {
   if (step.kind === 'RestoreControlPlane') return recordServing(state, step);
   if (step.kind === 'EnsureInfrastructure') return { ...state, infrastructureReady: true };
   if (step.kind === 'UncordonNode') return recordUncordoned(state, step.machine);
-  // The add-ons count as installed only if the manifest has not changed them while the step ran. A step started by an older release has no
-  // hash of the add-ons to compare, so its result is accepted.
+  // The add-ons count as installed only if their manifest did not change during the installation. Older releases recorded no hash to
+  // compare, so their result is accepted.
   if (step.kind === 'InstallAddons') return { ...state, addonsReady: [undefined, addonsHash(state.desired)].includes(step.brings) };
   // Drops the Machine from the state only after its etcd member, Node and infrastructure are gone, so that its address is not reused too
   // early.

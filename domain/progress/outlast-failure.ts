@@ -38,7 +38,7 @@ const longestPauseMs = 5_000;
 
 export type AfterFailure =
   | { readonly action: 'retry'; readonly afterMs: number }
-  /** `machine`: set if the phase failed because the Machine is stopped or gone. `waitedMs`: how long the phase has waited in vain. */
+  /** `machine`: set if the Machine is stopped or gone. `waitedMs`: how long the step has waited for a lost connection. */
   | { readonly action: 'stop'; readonly machine?: 'stopped' | 'absent'; readonly waitedMs?: number };
 
 /** Decides whether a failed phase is retried or stops its step. A stopped step waits for a person. */

@@ -23,7 +23,7 @@ export function recordUncordoned(state: ClusterState, name: string | undefined):
   return changeMachine(state, name, ({ cordonedForPatch: _before, ...machine }) => machine);
 }
 
-/** Removes the step's Machine from the Machines that the open patch still has to update. */
+/** Removes a Machine from the list of hosts that the current patch operation still has to update. */
 export function passHost(state: ClusterState, { machine }: Pick<Step, 'machine'>): ClusterState {
   const patch = openPatch(state);
   if (patch === undefined) return state;

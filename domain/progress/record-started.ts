@@ -24,8 +24,8 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
     kind: planned.kind,
     ...defined({ machine: planned.machine, member: planned.member, brings: planned.brings, runsIn: planned.runsIn }),
     operation: operation.id,
-    // A Machine refuses commands of an older generation, so the new one must exceed all earlier ones. After an adoption or in a later
-    // operation the state may lack the earlier steps; its version is then high enough, because every start of a step increases it.
+    // Machines reject commands with an outdated generation number, so it must always increase. Records of earlier steps may be gone, so
+    // later operations use at least the cluster state's version, which grows with every step.
     generation: Math.max(...earlier.map(({ generation }) => generation + 1), state.operationCount > 1 ? state.version : 1),
     reasons: planned.reasons,
     state: 'Running',
@@ -55,8 +55,8 @@ function servedBy(state: ClusterState, planned: PlannedStep): Operation | undefi
 }
 
 /**
- * True if `step` is the PrepareControlPlane step for the planned join. The join needs a higher generation number than that step, because
- * both run the same commands on the Machine, which refuses an older generation.
+ * True if `step` prepared the Machine for the planned control-plane join. The join needs a higher generation number, because it runs the
+ * same commands and the Machine rejects outdated generations.
  */
 function isPreparationOf(step: Step, { kind, machine }: PlannedStep): boolean {
   return kind === 'JoinControlPlane' && step.kind === 'PrepareControlPlane' && step.machine === machine;

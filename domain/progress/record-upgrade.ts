@@ -3,9 +3,7 @@ import type { Machine } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import type { Step, StepReport } from '../state/step.ts';
 
-/**
- * Marks the Machine as `upgrading` when its UpgradeMachine step starts. An existing mark means that an earlier step may have run kubeadm.
- */
+/** Marks a Machine when its in-place upgrade starts. If it is already marked, an earlier attempt may have run kubeadm. */
 export function recordUpgradeStarted(machines: readonly Machine[], { machine: name, upgrade }: PlannedStep): readonly Machine[] {
   if (upgrade === undefined) return machines;
   return machines.map((machine) =>
@@ -36,7 +34,7 @@ export function recordUpgradeEnded(
     // A terminated upgrade step reports no phases, so assume that it has run kubeadm.
     const mayHaveRun = phases.length === 0 || phases.some(({ name }) => name === upgradePartNames.node);
     if (mayHaveRun || upgrading.again === true) return machine;
-    // If the uncordon failed, `takenBack` makes the planner start an UncordonNode step.
+    // If the uncordon failed, this flag makes the planner retry it in a separate step.
     return phases.some(({ name, failed }) => name === 'uncordon' && failed === true) ? { ...unmarked, takenBack: true } : unmarked;
   });
 }

@@ -29,14 +29,14 @@ export function rememberWhereFrom(machines: readonly Machine[], name: string | u
   });
 }
 
-/** Makes a Machine's removal irreversible if its step stopped after going beyond cordon, drain and checks, or reported no phases. */
+/** Marks a Machine's interrupted removal as irreversible if it got past cordon, drain and checks, or if its progress is unknown. */
 export function forgetIfTooFar(machines: readonly Machine[], step: Step, { phases }: StepReport): readonly Machine[] {
   const isHarmless = phases.length > 0 && phases.every(({ name }) => harmless.includes(name));
   if (step.kind !== 'RemoveMachine' || isHarmless) return machines;
   return machines.map((machine) => (machine.name === step.machine ? withoutReturn(machine) : machine));
 }
 
-/** Makes a Machine's removal final by dropping `returnsTo`, the phase that the Machine would return to after an abort. */
+/** Makes a Machine's removal irreversible by forgetting the phase that an abort would restore. */
 export function withoutReturn({ returnsTo: _before, ...machine }: Machine): Machine {
   return machine;
 }
@@ -44,8 +44,8 @@ export function withoutReturn({ returnsTo: _before, ...machine }: Machine): Mach
 export type Removals = { readonly back: readonly Machine[]; readonly running: readonly Machine[]; readonly tooFar: readonly Machine[] };
 
 /**
- * Groups the Machines in Deleting by what an abort does with their removal: it takes the removal back, waits for its running step, or lets
- * it finish because it has gone too far.
+ * Groups the Machines that are being removed for an abort: removals that can be reverted, that are still running, and that have gone too
+ * far to revert.
  */
 export function sortRemovals(state: ClusterState, { scope }: Pick<Operation, 'scope'>): Removals {
   const leaving = state.machines.filter(({ phase, role, owner }) => phase === 'Deleting' && touchesOwner(scope, { role, name: owner }));
@@ -72,8 +72,8 @@ export function takeBack(
 }
 
 /**
- * Calls off the replacement of a Machine that has recovered. The remediation's operation continues even if it was Blocked: it uncordons the
- * Node and removes the new Machine that is now surplus.
+ * Cancels the replacement of a Machine that has recovered. The operation continues, even if it was Blocked, to uncordon the Node and remove
+ * the unneeded new Machine.
  */
 export function keepMachine(state: ClusterState, name: string, now: number): ClusterState {
   const remediation = revocableReplacement(state, name);
@@ -118,10 +118,7 @@ export function isBeingUncordoned(state: ClusterState, { kind, machine }: Planne
   return kind === 'RemoveMachine' && runningSteps(state).some((step) => step.kind === 'UncordonNode' && step.machine === machine);
 }
 
-/**
- * Clears a Machine's flags `takenBack` and `madeInVain` when an operation ends, because they rank Machines for removal only during that
- * operation.
- */
+/** Clears the flags that make a Machine the first or last choice for removal after an abort. They apply only until the operation ends. */
 export function settleAborted(machine: Machine): Machine {
   const { takenBack, madeInVain, ...rest } = machine;
   return takenBack === undefined && madeInVain === undefined ? machine : rest;

@@ -27,8 +27,8 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   /** True if the Machine does not have the desired version or template. */
   readonly outdated?: boolean;
   /**
-   * True for a Machine of the older Kubernetes minor version while the rollout is held. Once the last such Machine is removed, the control
-   * plane cannot return to that version.
+   * True if the Machine still has the old Kubernetes minor version during a paused or unapproved upgrade. A rollback is possible only while
+   * such a Machine exists.
    */
   readonly wayBack?: boolean;
   /**
@@ -45,7 +45,7 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   readonly conditions: readonly Condition[];
 };
 
-/** A change of etcd's membership that a running step is making. Restarts of an API server do not count. */
+/** An etcd membership change that a running step is making. */
 export type ChangeInFlight = { readonly machine: string; readonly change: 'add' | 'remove' };
 
 /** Input of all quorum checks, as one plain JSON value: the control-plane Machines, etcd's members and running membership changes. */

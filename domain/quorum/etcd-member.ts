@@ -26,7 +26,7 @@ export function isMemberOf(member: EtcdMember, machine: Pick<Machine, 'name' | '
   return member.name === machine.name || member.peerUrls.includes(`https://${machine.address}:2380`);
 }
 
-/** Returns the member's name for messages, or its ID if it has not started and has no name yet. */
+/** Returns an etcd member's name for messages, or its ID if it has never started and so has no name. */
 export function describeMember(member: EtcdMember): string {
   return member.name === '' ? `unstarted member ${member.id}` : `member ${member.name}`;
 }

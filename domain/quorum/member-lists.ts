@@ -5,8 +5,8 @@ import { describeMember, isMemberOf, type EtcdMember } from './etcd-member.ts';
 export type MemberList = { readonly machine: string; readonly members: readonly EtcdMember[] };
 
 /**
- * Compares the member lists of all etcd members with the Machines. etcd 3.6 can restore removed members if it joins
- * members older than 3.5.26, and only its own list shows that (etcd-io/etcd#20967).
+ * Checks that every etcd member's own member list matches the Machines. An etcd 3.6 member that joins members older than 3.5.26 can bring
+ * back removed members, and only its own list shows them (etcd-io/etcd#20967).
  * @param joining Machine whose member has just become a voter
  * @returns the differences as text; empty if all lists agree
  */

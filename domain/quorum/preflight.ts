@@ -107,7 +107,7 @@ function scaleDownChecks(view: ControlPlaneView, machine: ControlPlaneMachine): 
 }
 
 function upgradeChecks(view: ControlPlaneView, machine: ControlPlaneMachine): readonly Condition[] {
-  // Ignores the health of the Machine to upgrade if its last upgrade stopped halfway, because that may be why it is unhealthy.
+  // A half-upgraded Machine need not be healthy to continue its upgrade, because the interruption may be what broke it.
   const needed = view.machines.filter((other) => hasJoined(other) && (other.name !== machine.name || other.halfUpgraded !== true));
   return [
     noMachineDeleting(view),

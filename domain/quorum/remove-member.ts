@@ -29,10 +29,7 @@ export type MemberRemoval =
   | { readonly action: 'gone' }
   | { readonly action: 'refuse'; readonly reasons: readonly string[] };
 
-/**
- * Decides whether a Machine's etcd member may be removed now. Refuses if the member IDs differ from `expected`, the list from when the
- * removal was planned: either the plan is outdated, or the membership was changed outside of Slipway.
- */
+/** Decides whether a Machine's etcd member may be removed now. Refuses if etcd's member list has changed since the removal was planned. */
 export function decideMemberRemoval(
   members: readonly EtcdMember[],
   { machine, expected }: Leaving & { readonly expected: readonly string[] },
@@ -44,8 +41,8 @@ export function decideMemberRemoval(
 type Stray = { readonly memberId: string; readonly machines: readonly Leaving['machine'][]; readonly expected: readonly string[] };
 
 /**
- * Decides whether an etcd member may be removed that belongs to no Machine, or is the learner of a Machine that has stopped joining.
- * Refuses to remove a voter that belongs to a Machine by now.
+ * Decides whether a leftover etcd member may be removed: a member without a Machine, or the learner of an interrupted join. Refuses if the
+ * member is a voter and belongs to a Machine.
  */
 export function decideStrayRemoval(members: readonly EtcdMember[], { memberId, machines, expected }: Stray): MemberRemoval {
   const own = members.find(({ id }) => id === memberId);

@@ -7,19 +7,17 @@ export type MembershipChange = { readonly kind: 'add' } | { readonly kind: 'remo
 export type TargetMembership = {
   readonly safe: boolean;
   readonly before: Membership;
-  /** etcd's membership after the change. A new member counts as unhealthy, unless etcd has only one member so far. */
+  /** etcd's membership after the change. A new member counts as unhealthy, unless it is only the second member. */
   readonly after: Membership;
   readonly reasons: readonly string[];
 };
 
 /**
- * Decides whether a membership change leaves etcd in a safe state: a majority of the remaining voters is healthy, and
- * no member is a learner or has yet to start (Cluster API remediation.go, targetEtcdClusterHealthy). The member to be
- * removed does not count.
- * A new member counts as an unhealthy voter, because it may fail right after its promotion. With a single member this
- * rule does not apply, because otherwise no cluster could grow.
- * A member without a Machine is judged by its own endpoint and alarms. Cluster API cannot ask it and counts it as
- * healthy, and so might rely on a dead member.
+ * Decides whether etcd is safe after a member is added or removed: a majority of voters must be healthy, and no member may be a learner or
+ * unstarted (Cluster API remediation.go, targetEtcdClusterHealthy).
+ *
+ * A new member counts as an unhealthy voter, because it may fail right after its promotion. The second member is exempt, or no cluster
+ * could grow. Unlike Cluster API, Slipway also checks the health of members without a Machine.
  */
 export function targetMembershipSafe(members: readonly EtcdMember[], change: MembershipChange): TargetMembership {
   const before = countMembership(members);

@@ -50,8 +50,8 @@ export function adoptedState(
     addonsReady: false,
     machines: found.machines.map((machine) => ({ ...withoutReturn(machine), phase: observedPhase(found, machine) })),
     operations: [],
-    // Continues numbering operations and steps from the stored state's version, which is higher than any number that the lost workflow
-    // used. Numbers must not repeat, because the journal and the Machines have recorded them.
+    // Operation and step numbers must not repeat, because the journal and the Machines remember them. The stored state's version is higher
+    // than any number used so far, so numbering continues from there.
     operationCount: found.version,
     steps: [],
     version: found.version,

@@ -10,7 +10,7 @@ export type CheckedBackup = Restorable & {
   readonly passedOver?: readonly string[];
 };
 
-/** An intact backup, with the addresses and status of its source cluster, which decide whether a new cluster may be created from it. */
+/** A verified backup and the status of the cluster it came from. Used to decide whether a new cluster may be created from it. */
 export type CheckedSource = {
   readonly backup: CheckedBackup;
   /** The cluster that the backup was taken from: its addresses and its identity. */

@@ -14,8 +14,8 @@ export type RecoverOntoRequest = {
 };
 
 /**
- * Decides whether the new cluster of `recover --from` keeps the backup's certificate authorities. With --allow-clone it gets its own,
- * because the old cluster keeps running and must not accept the new one's credentials.
+ * Decides whether a cluster created by `recover --from` keeps the backup's certificate authorities. A clone (--allow-clone) gets new ones,
+ * because the original cluster keeps running and must not accept the clone's credentials.
  */
 export function keysFor({ allowClone }: Pick<RecoverOntoRequest, 'allowClone'>): RecoveryKeys {
   return allowClone ? 'own' : 'kept';

@@ -32,8 +32,8 @@ export type LostCluster = {
 };
 
 /**
- * Added to the state's version when a lost cluster is recovered. Commands on Machines are numbered by that version, and the jump skips the
- * numbers that were used after the backup.
+ * Added to the cluster state's version during the recovery of a lost cluster. Commands on Machines are numbered by that version, and must
+ * not reuse numbers that were issued after the backup.
  */
 export const versionsAhead = 100_000;
 

@@ -12,9 +12,7 @@ export type MovedContainers = {
 /** Environment variable with the API server's address. Network add-ons set it, because they cannot use the Service's address. */
 const variable = 'KUBERNETES_SERVICE_HOST';
 
-/**
- * Returns a patch that gives containers the new address of the API if they have the old one. Undefined: there are none.
- */
+/** Returns a patch that replaces the old API server address in a Pod template's containers. Undefined if none uses it. */
 export function moveContainers(spec: PodTemplateSpec, move: { readonly from: string; readonly to: string }): MovedContainers | undefined {
   const [containers, initContainers] = [moveAll(spec.containers, move), moveAll(spec.initContainers, move)];
   if (containers.length + initContainers.length === 0) return undefined;

@@ -34,9 +34,8 @@ export function planFirstMachine(state: ClusterState, machine: string): PlannedS
 const removedAtOnce = 7;
 
 /**
- * Plans the removal of the old control-plane Machines. It starts as soon as the restored API server answers, and before
- * other Machines join. They are removed in parallel and without a look at etcd, because none of them is a member of the
- * restored cluster. A Machine that could not be stopped before may still be running.
+ * Plans the removal of the old control-plane Machines once the restored API server answers, and before other Machines join, because an old
+ * Machine may still be running. They are not members of the restored etcd, so they are removed in parallel without quorum checks.
  */
 export function planLostMachines(state: ClusterState): readonly PlannedStep[] {
   const { recovery, machines } = state;
@@ -52,8 +51,8 @@ export function planLostMachines(state: ClusterState): readonly PlannedStep[] {
 }
 
 /**
- * Plans the removal of workers that the restored cluster cannot use: their Node is not in the backup, and a kubelet
- * registers only when it starts; or their kubelet is newer than the restored API server.
+ * Plans the removal of worker Machines that a restored cluster cannot use: their kubelet is newer than the API server, or their Node is
+ * missing from the backup (a kubelet registers only at startup).
  */
 export function strandedWorkers(
   { recovery, desired }: ClusterState,

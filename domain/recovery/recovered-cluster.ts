@@ -21,8 +21,8 @@ export function recoveredCluster(request: {
   readonly restorable: Restorable;
   readonly from: RecoverySource;
   /**
-   * Schedules that CLI commands had set on the backed-up cluster. The new cluster inherits no other settings made by commands, because
-   * those concern the old cluster's Machines.
+   * The backup schedule that was set by command on the original cluster. Other settings made by command are not inherited, because they
+   * concern that cluster's Machines.
    */
   readonly backupSchedule?: CommandedSchedule;
   readonly patchSchedule?: PatchSchedule;

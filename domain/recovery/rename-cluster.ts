@@ -3,8 +3,8 @@ import { NAME_LENGTHS } from '../../api/limits.ts';
 import { checkName } from '../../api/validation/names.ts';
 
 /**
- * Returns the specification under another cluster name. Owners whose names begin with the cluster's name are renamed
- * too, because Machines, Nodes and containers are named after them. Other owners keep their names.
+ * Renames a cluster in its specification. A control plane or MachineDeployment whose name starts with the cluster's name is renamed too,
+ * because Machines, Nodes and containers are named after it.
  */
 export function renameCluster(desired: DesiredCluster, name: string): DesiredCluster {
   const rename = <T extends { readonly name: string }>(owner: T): T => {

@@ -10,10 +10,7 @@ import { isStepKind } from '../state/step.ts';
 
 /** A rollout pause as older versions of Slipway stored it: it names a control plane or MachineDeployment, but not which of the two. */
 type StoredPause = Omit<RolloutPause, 'role'> & Partial<Pick<RolloutPause, 'role'>>;
-/**
- * The steps of an approved plan as older versions of Slipway stored them: by control plane or MachineDeployment, as text such as
- * "RemoveMachine v1.33.13/4f0c… → none, voters 4 → 3".
- */
+/** A confirmed plan as older Slipway versions stored it, with each step as text such as "RemoveMachine v1.33.13/4f0c… → none". */
 type StoredLanes = Readonly<Record<string, readonly (AgreedStep | string)[]>>;
 
 /** Converts a cluster state that an older Slipway version has stored to the current format. Returns the same object if it is current. */
@@ -28,8 +25,8 @@ export function upgradeState(stored: ClusterState): ClusterState {
 }
 
 /**
- * Sets `supersededBy` in operations that older versions of Slipway stored. There, each operation replaced the one before it, even a
- * cancelled one, and only the phase showed it.
+ * Fills in `supersededBy` for operations stored by older Slipway versions, in which each new operation implicitly superseded the previous
+ * one, even if that was cancelled.
  */
 function withSuccessor(operation: Operation, next: Operation | undefined): Operation {
   return next === undefined || next.scope !== undefined || !isUnfinished(operation) ? operation : { ...operation, supersededBy: next.id };
@@ -41,9 +38,7 @@ function upgradeFailures(stored: ClusterState & { readonly troubles?: ClusterSta
   return { ...state, failures };
 }
 
-/**
- * Removes 'missing nodes' entries that older versions of Slipway stored as drift. The health watch reports missing Nodes in the new form.
- */
+/** Drops the 'missing nodes' drift that older Slipway versions stored. Missing Nodes are now reported as health signals. */
 function upgradeHealth(state: ClusterState): ClusterState {
   const { health } = state;
   const drift: readonly { readonly part: string }[] = health?.drift ?? [];
@@ -89,10 +84,7 @@ function ownersOf(name: string, desired: DesiredCluster): readonly Owner[] {
     .filter((owner) => findDesired(desired, owner) !== undefined);
 }
 
-/**
- * Converts the steps of an approved plan from an older format. The plan's hash covers the steps, so it is computed again, and later checks
- * compare with the new hash.
- */
+/** Converts a confirmed plan that an older Slipway version stored as text, and recomputes the plan's hash from the converted steps. */
 function upgradeOperation(operation: Operation, desired: DesiredCluster): Operation {
   const { plan } = operation;
   const stored: StoredLanes = plan?.lanes ?? {};

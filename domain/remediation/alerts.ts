@@ -15,8 +15,8 @@ const lagMs = 60_000;
 const sayNotReady: readonly Signal[] = ['alert/KubeNodeNotReady', 'alert/KubeNodeUnreachable'];
 
 /**
- * Returns the alerts that Slipway acts on. Ignores an alert that began before its Machine returned to service, because alerts may fire for
- * minutes after their cause has ended. Likewise ignores one from before a remediation ended, unless its rule asks for more than a restart.
+ * Returns the alerts that Slipway acts on. Alerts can outlast their cause by minutes, so an alert is ignored if it began before its Machine
+ * returned to service. An alert from before the last remediation ended counts only if its rule asks for more than a restart.
  */
 export function currentAlerts(
   state: Pick<ClusterState, 'alerts' | 'machines' | 'desired' | 'remediations' | 'health'>,
@@ -44,10 +44,7 @@ export function isUnconfirmed({ health }: Pick<ClusterState, 'health'>, { machin
   return !isSeenNotReady(health, machine) && health?.lost.some(({ name }) => name === machine) !== true;
 }
 
-/**
- * Maximum number of alerts that the cluster state keeps. More alerts at once have a common cause that no remediation of a
- * Machine solves.
- */
+/** Maximum number of alerts stored per cluster. So many alerts at once have a common cause that repairing Machines would not fix. */
 const mostAlerts = 250;
 
 /**
@@ -67,8 +64,8 @@ export function recordAlerts(state: ClusterState, { uid, firing, resolved }: Ale
 }
 
 /**
- * How long an alert counts after its newest report. If all alerts of a group are silenced, Alertmanager sends nothing
- * more, not even their end. It repeats other alerts every 4 hours, and every 12 in kube-prometheus.
+ * How long an alert stays valid unless Alertmanager repeats it (every 4 hours, or 12 in kube-prometheus). Alerts must expire, because
+ * Alertmanager never reports the end of a fully silenced group.
  */
 const validMs = 13 * 3_600_000;
 

@@ -8,7 +8,7 @@ import { isSameOwner, ownerOf, type Owner } from '../state/owner.ts';
  */
 const usualHealthyMs = 60 * 60_000;
 
-/** Returns the number of replacements in a row that led to this Machine. 0 once it has existed for the minimum healthy period. */
+/** Returns how many consecutive replacements led to this Machine, or 0 once it is older than the minimum healthy period. */
 export function replacementsBefore(state: ClusterState, machine: Machine, now: number): number {
   const { minHealthyPeriodSeconds } = state.desired.controlPlane.remediation ?? {};
   const healthyMs =

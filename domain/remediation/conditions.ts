@@ -8,8 +8,8 @@ import { isUnconfirmed } from './alerts.ts';
 import { signalsOf } from './signals.ts';
 
 /**
- * Returns Cluster API's conditions for an unhealthy Machine: which signals it has, and what is done about them. If
- * there are only unconfirmed alerts, returns those. Empty: there are no signals and no alerts.
+ * Returns Cluster API's conditions for an unhealthy Machine: what is wrong, and what Slipway does about it. Also reports alerts that
+ * Slipway's own health checks do not confirm.
  */
 export function remediationConditions(state: ClusterState, machine: Machine, now: number): readonly Condition[] {
   const signals = signalsOf(state).filter((signal) => signal.machine === machine.name);

@@ -19,7 +19,7 @@ export type RemediationDecision =
   | ({ readonly action: 'wait' } & Hold)
   | { readonly action: RemediationAction; readonly signal: SeenSignal; readonly reasons: readonly string[] };
 
-/** How long a new remediation of a Machine waits after its last one, its upgrade or its patch, because older signals may still arrive. */
+/** Delay before a Machine is remediated after a remediation, upgrade or patch, because outdated health signals may still arrive. */
 const settleMs = 45_000;
 /**
  * How long a restarted Machine's Node must be unhealthy again before the Machine is replaced. This leaves time for two more health checks,
@@ -30,9 +30,8 @@ const surelyMs = 60_000;
 const againMs = 60 * 60_000;
 
 /**
- * Chooses the remediation of an unhealthy Machine: the least disruptive action (restart before replacement) that the rules for its health
- * signals allow and that has not already failed.
- * @param asked true if a person has requested the remediation; it then waits neither for a time limit nor for other unhealthy Machines
+ * Chooses the mildest remediation for an unhealthy Machine (restart before replacement) that the rules allow and that has not failed yet.
+ * @param asked true if a user requested the remediation; it then ignores timeouts and limits on unhealthy Machines
  */
 export function decideRemediation(
   state: ClusterState,
@@ -76,15 +75,13 @@ export function decideRemediation(
   return isOffAgain ? { action: 'restart', signal, reasons } : { action: 'wait', ...hold };
 }
 
-/**
- * The remediation action that a health signal asks for, and the time from which it may start. `restart`: an earlier restart of the Machine.
- */
+/** The remediation action that a health signal calls for, and its earliest start. `restart` is the Machine's last restart. */
 type Due = { readonly signal: SeenSignal; readonly rung: RemediationAction; readonly dueAt: number; readonly restart?: Restart };
 type Restart = Remediation['tried'][number];
 
 /**
- * Escalates the remediation of a recently restarted Machine to a replacement. If the health signal comes from the Node, the replacement
- * waits until the signal has lasted long enough. An SSH host always gets the time to boot, because its owner may have rebooted it.
+ * Escalates to a replacement if a recently restarted Machine is unhealthy again. A Node condition must first persist for a while. An SSH
+ * host always gets time to boot, because its administrator may have rebooted it.
  */
 function afterRestart(due: Due, restart: Restart, { infrastructure }: Machine): Due {
   const mayReturn = restart.notHelped === undefined && isOfNode(due.signal.signal);

@@ -63,8 +63,8 @@ function isStart({ signal, rung }: Wanted): boolean {
 }
 
 /**
- * Holds remediations of a Machine that is being upgraded in place or patched, because that restarts its programs. Also
- * holds restarts of other running control planes, which etcd needs meanwhile.
+ * Delays remediation while a Machine is being patched or upgraded in place, because its services restart then. Other running control-plane
+ * Machines are not restarted meanwhile either, because etcd needs their votes.
  */
 function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
   const { machine, asked, signal } = wanted;
@@ -102,8 +102,8 @@ function forAddress({ desired }: ClusterState, { machine, rung }: Wanted): Hold 
 }
 
 /**
- * Holds remediations of a control plane while another one is being remediated. The next one is replaced only when the
- * replacement of the first votes, because etcd needs all others until then.
+ * Remediates control-plane Machines one at a time. The next remediation waits until the previous replacement is an etcd voter, because etcd
+ * needs all remaining members until then.
  */
 function forControlPlane(state: ClusterState, { machine, signal, rung }: Wanted): Hold | undefined {
   // The remediation of a dead control plane does not wait for other joins, because no etcd member can join until the dead one is removed.
@@ -168,8 +168,8 @@ function forUnseen({ health }: ClusterState, { machine, signal, rung }: Wanted):
 }
 
 /**
- * Returns the number of Machines that count against a limit on unhealthy Machines. A restart removes no Machine, so for a restart the
- * built-in limit ignores Machines that are joining or being removed.
+ * Returns how many Machines count as unhealthy for a remediation limit. For a restart, which removes nothing, the default limit ignores
+ * Machines that are joining or being removed.
  */
 function countAgainst({ isFromManifest, sick, unhealthy }: UnhealthyLimit, rung: RemediationAction): number {
   return rung === 'restart' && !isFromManifest ? sick : unhealthy;
@@ -225,9 +225,8 @@ function forMaxInFlight(state: ClusterState, wanted: Wanted): Hold | undefined {
 }
 
 /**
- * Returns the running remediations of other Machines of the same control plane or MachineDeployment. If this Machine has never been Ready,
- * leaves out remediations whose Machine is already removed: they may be waiting for this Machine as their replacement, which would
- * deadlock.
+ * Returns the other running remediations in a Machine's control plane or MachineDeployment. A Machine that was never Ready ignores
+ * remediations that may be waiting for it as their replacement, because that would deadlock.
  */
 function remediationsBeside(state: ClusterState, machine: Machine): readonly Remediation[] {
   const isThere = (other: string): boolean => state.machines.some((each) => each.name === other);

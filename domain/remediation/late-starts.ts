@@ -9,9 +9,8 @@ import { healthChecksOf } from './rules.ts';
 import { ownerOf } from '../state/owner.ts';
 
 /**
- * Returns Machines without a Node, each with the time from which it is late according to nodeStartupTimeout. Only
- * Machines that a MachineHealthCheck selects are included. The time starts when the Machine's join starts, so a Machine
- * that waits for its turn is never late. If the join has to provision the Machine again, the time starts again after that.
+ * Returns the Machines that have no Node yet, each with the deadline from its MachineHealthCheck's nodeStartupTimeout. The timeout runs
+ * from the start of the join, so time in the queue does not count, and restarts if the Machine has to be recreated.
  */
 export function lateStarts({ machines, desired, steps, health }: ClusterState): readonly SeenSignal[] {
   const haveNodes = new Set((health?.nodes ?? []).map(({ machine }) => machine));

@@ -4,9 +4,8 @@ import type { Machine } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';
 
 /**
- * Returns why a running control-plane Machine must not be restarted now. Its etcd member is away for about a minute,
- * and the others must keep the majority without it. Empty: it may be restarted. A single control plane may always be
- * restarted.
+ * Returns why a control-plane Machine must not be restarted now: etcd could lose its quorum during the minute of downtime. Empty if the
+ * restart is safe, or if etcd has only one voter.
  */
 export function whyNoPowerCycle(machine: Machine, etcd: Observed<readonly EtcdMember[]>): readonly string[] {
   if (machine.role !== 'control-plane') return [];

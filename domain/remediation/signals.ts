@@ -13,7 +13,7 @@ export type SeenSignal = {
   /** When the signal began, in epoch milliseconds. */ readonly since: number;
 };
 
-/** Returns the health signals of all Machines that are not to be removed, as far as there is a rule for them. */
+/** Returns the Machines' health signals that match a remediation rule. Ignores Machines that are about to be removed. */
 export function signalsOf(state: ClusterState): readonly SeenSignal[] {
   const { health, machines, alerts } = state;
   if (health === undefined && alerts === undefined) return [];

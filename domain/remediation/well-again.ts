@@ -16,9 +16,9 @@ const ofReadiness: readonly Signal[] = [
 ];
 
 /**
- * Returns the remediation that is replacing this Machine, if Slipway would cancel it once the Machine is healthy again. Slipway never
- * cancels a replacement that a person asked for, that is past the drain, or whose Node was deleted with its labels and taints. During the
- * drain it cancels only those caused by a Node that was not Ready, because the drain itself may clear other health signals.
+ * Returns the remediation that is replacing this Machine, if it can still be cancelled when the Machine recovers. It cannot if a user
+ * requested it, the drain is over, or the Node was deleted. During the drain it can only if the cause was a NotReady Node, because draining
+ * may hide other faults.
  */
 export function revocableReplacement(state: ClusterState, name: string): Remediation | undefined {
   const remediation = remediationOf(state, name);

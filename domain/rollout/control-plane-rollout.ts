@@ -73,8 +73,8 @@ export function planBackup(
 export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: ControlPlaneRollout): PlannedStep | undefined {
   if (state.published === undefined && outdatedControlPlanes(state).size === 0) return undefined;
   const { config } = wantedPublished(state.desired, wantedTemplates(state).controlPlane);
-  // A running UploadConfig step may be writing a kubeadm configuration that is outdated by now. Planning a second upload keeps Machines
-  // from joining until the first has ended.
+  // A running upload may be writing an outdated kubeadm configuration. Planning another upload keeps Machines from joining until the
+  // running upload has ended.
   const isUnderWay = runningSteps(state).some(({ kind }) => kind === 'UploadConfig');
   if (publishedBefore(state).config === config && !isUnderWay) return undefined;
   if (heldUp !== undefined && controlPlanesOf(state.machines).every(hasJoined)) return undefined;
@@ -105,8 +105,8 @@ function areAddonsBehind(state: ClusterState): boolean {
 }
 
 /**
- * Returns the names of the control planes from which a new Machine copies images of kube-proxy and CoreDNS: those of another Kubernetes
- * version, or all of them while the add-ons are not upgraded yet.
+ * Returns the control-plane Machines from which a new Machine copies the kube-proxy and CoreDNS images. Once the add-ons are upgraded, only
+ * Machines with a different Kubernetes version are listed.
  */
 export function addonImageSources(state: ClusterState, machine: string | undefined): readonly string[] {
   const own = state.machines.find(({ name }) => name === machine);
@@ -135,8 +135,7 @@ export function planInPlace(state: ClusterState, operation: Operation | undefine
   if ((before.secretsKey ?? '0') !== secretsKey) {
     steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['a new encryption key needs no new Machine'] });
   }
-  // Updates Nodes only after other operations' running joins have ended, because a join gives its Node the labels and taints from when it
-  // started.
+  // Waits for other operations' joins before updating Nodes, because a running join would still apply the old labels and taints.
   const joining = runningSteps(state).filter((step) => joins.includes(step.kind) && step.operation !== operation?.id);
   if (steps.length === 0 || joining.length === 0) return { start: steps, waiting: [] };
   const machines = joining.map(({ machine }) => machine).join(', ');
@@ -167,8 +166,8 @@ function mustMakeRoom(machines: readonly Machine[], replicas: number, outdated: 
 }
 
 /**
- * Plans one additional control-plane Machine before an old one is removed. It is created while the previous removal
- * still runs, because that does not change etcd's membership. It joins only after the removal.
+ * Plans the next surge Machine of a control-plane rollout. It may be created while the previous old Machine is still being removed, but
+ * joins etcd only afterwards.
  */
 export function planSurge(state: ClusterState, { outdated }: ControlPlaneRollout): PlannedSurge | undefined {
   const { replicas, rollout, name: owner } = state.desired.controlPlane;

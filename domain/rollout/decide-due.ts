@@ -9,8 +9,8 @@ import { certificateDaysOf, certificatesDueAt, type OutdatedBy } from './outdate
 type Due = { readonly at: number; readonly why: string; readonly owner: Owner };
 
 /**
- * Returns the next date at which Machines become outdated through rollout.after or expiring certificates. Undefined: there is none. Leaves
- * out dates before the owner's last operation, which has handled them, and past dates while no rollout may start.
+ * Returns when rollout.after or expiring certificates next trigger a rollout, or undefined if never. Ignores dates that an earlier
+ * operation has handled, and past dates while no rollout may start.
  */
 export function nextDue(state: ClusterState, now: number): Due | undefined {
   return dates(state)

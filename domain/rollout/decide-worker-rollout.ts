@@ -52,7 +52,7 @@ export function decideWorkerRollout(machines: readonly PoolMachine[], goal: Pool
   return { action: 'wait', create: 0, remove: [], reasons: waitReasons(machines, fresh) };
 }
 
-/** Selects new Machines to remove if there are more than `replicas`, because the user has lowered the number. */
+/** Selects up-to-date Machines for removal if the user has lowered `replicas` below their number. */
 function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }: PoolGoal): readonly PoolRemoval[] {
   return inTurn(fresh, deletePolicy)
     .slice(0, Math.max(0, fresh.length - replicas))

@@ -18,8 +18,8 @@ export function joiningEtcd(state: ClusterState): JoiningEtcd | undefined {
 }
 
 /**
- * Returns the Machines whose etcd version must be read before the rollout continues. This is needed if a newer etcd
- * minor version joins, because old members may have to be replaced first.
+ * Returns the Machines whose etcd version must be read before a newer etcd minor version joins, because members that are too old have to be
+ * replaced first.
  */
 export function etcdToBeSeen(state: ClusterState): readonly Machine[] {
   const joining = joiningEtcd(state);
@@ -31,8 +31,7 @@ export function etcdToBeSeen(state: ClusterState): readonly Machine[] {
 }
 
 /**
- * Stores the etcd versions that the members report, as far as a rollout needs them. The etcd version of a Machine changes
- * only with an upgrade in place, which removes the stored one.
+ * Stores each member's etcd version on its Machine if a rollout needs it. A stored version stays valid until an in-place upgrade clears it.
  */
 export function recordEtcdVersions(state: ClusterState, etcd: Observed<readonly EtcdMember[]>): ClusterState {
   const isAwaited = wantedTemplates(state).controlPlane.olderEtcd === true || etcdToBeSeen(state).length > 0;

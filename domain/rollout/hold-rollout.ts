@@ -21,10 +21,7 @@ export function pauseOf({ rollouts }: Pick<ClusterState, 'rollouts'>, { role, na
   return rollouts?.paused?.find((pause) => pause.owner === name && pause.role === role);
 }
 
-/**
- * Returns why the rollout waits at this gate. Empty: the Cluster's annotation does not name the gate, or a person has
- * approved this rollout.
- */
+/** Returns why the rollout waits at an approval gate. Empty if the Cluster does not use this gate or a user has approved the rollout. */
 export function gateReasons(state: ClusterState, gate: ApprovalGate): readonly string[] {
   if (!approvalGates(state.desired.metadata).includes(gate)) return [];
   const rollout = rolloutId(state.desired);
@@ -38,7 +35,7 @@ export function waitingAt(state: ClusterState, gate: ApprovalGate): readonly Hol
   return (state.holdUps ?? []).filter(({ reasons }) => reasons.some((reason) => wanted.includes(reason)));
 }
 
-/** Returns the state as if all gates were approved, so that a plan also shows the steps behind them. */
+/** Returns the cluster state as if every approval had been given, so that a preview also shows the steps after an approval. */
 export function withGatesOpen(state: ClusterState): ClusterState {
   const rollout = rolloutId(state.desired);
   const approvals = APPROVAL_GATES.map((gate) => ({ gate, rollout, actor: '', at: 0, reason: '' }));

@@ -5,7 +5,7 @@ import { remember } from '../state/once.ts';
 
 /** What new Machines of an owner are created from. */
 export type MachineTemplate = {
-  /** Hash of all settings that only a new Machine can take over. */
+  /** Hash of all settings that can be changed only by replacing the Machine. */
   readonly hash: string;
   /** Kubernetes version of new Machines, for example "v1.34.4". */
   readonly version: string;
@@ -39,8 +39,8 @@ export const controlPlaneTemplate = remember((controlPlane: DesiredControlPlane,
 });
 
 /**
- * Returns the template of intermediate control-plane Machines, which bring etcd to a safe patch release before a newer etcd joins. They run
- * the default etcd of their Kubernetes version.
+ * Returns the template of temporary control-plane Machines that update etcd to a safe patch release before a minor upgrade. They use
+ * kubeadm's default etcd version.
  */
 export const olderEtcdTemplate = remember((controlPlane: DesiredControlPlane, version: string): MachineTemplate => {
   return { ...controlPlaneTemplate(withoutEtcdTag(controlPlane), version), olderEtcd: true };

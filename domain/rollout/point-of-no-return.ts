@@ -8,9 +8,9 @@ import { describeMinor, minorsBetween, readVersion } from '../version/minors.ts'
 import { isOlder } from '../version/oldest-version.ts';
 
 /**
- * Returns why the control plane cannot change to the wanted version by replacing Machines. Empty: it can. A return to
- * the older minor version is possible only while a Machine of that version is an etcd member. Until the last one is
- * gone, etcd keeps the older release's data format, which etcd 3.5 (Kubernetes 1.33 and older) needs to start.
+ * Returns why the control plane cannot change to the wanted version; empty if it can. A rollback to the previous minor version needs a
+ * remaining etcd member of that version, because etcd then still uses the old data format, which etcd 3.5 (Kubernetes 1.33 and older)
+ * needs.
  */
 export function noWayBack(state: ClusterState, wanted: Pick<DesiredCluster, 'controlPlane'>): readonly string[] {
   const [from, to] = [readVersion(state.desired.controlPlane.version), readVersion(wanted.controlPlane.version)];

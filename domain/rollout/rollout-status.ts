@@ -19,17 +19,14 @@ export type OwnerRollout = {
   readonly version: string;
   /** Number of Machines that the owner should have. */
   readonly replicas: number;
-  /**
-   * Number of Machines from the current template. This and the following numbers leave out Machines that are being
-   * removed.
-   */
+  /** Number of Machines with the current template. Machines that are being removed are left out of all Machine counts. */
   readonly updated: number;
   readonly outdated: number;
   /** Number of Machines whose Node is Ready. Undefined: the Nodes could not be read. */
   readonly ready?: number;
   /** Number of Machines whose Node has been Ready for minReadySeconds. Undefined: the Nodes could not be read. */
   readonly available?: number;
-  /** Name of the first Machine of the new template, until it is available. */
+  /** Name of the rollout's first new Machine (the canary). Undefined once that Machine is available. */
   readonly canary?: string;
   readonly complete: boolean;
   /** What the rollout waits for, as text for people. Empty if it is complete. */
@@ -104,8 +101,8 @@ function stopped(state: ClusterState): readonly string[] {
 }
 
 /**
- * Returns the other parts of a rollout that are not up to date: kubeadm's configuration, the add-ons, labels and taints
- * of Nodes, and node-problem-detector.
+ * Lists what a rollout has yet to update besides Machines: kubeadm's configuration, add-ons, Node labels and taints, and
+ * node-problem-detector.
  */
 function unpublished(state: ClusterState): readonly string[] {
   if (state.published === undefined) return [];

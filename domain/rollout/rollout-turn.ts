@@ -26,7 +26,7 @@ export function outdatedWorkers(state: ClusterState, deployment: DesiredMachineD
   return deployment === undefined ? new Map() : collect(state, deployment, wantedTemplates(state));
 }
 
-/** A shared empty list of Machines, because `wantedTemplates` caches its result by the identity of the list. */
+/** One shared empty list, so that caches keyed by the identity of a Machine list get a hit. */
 const none: readonly Machine[] = [];
 
 /**
@@ -43,18 +43,15 @@ function collect(state: ClusterState, owner: DesiredControlPlane | DesiredMachin
   if (template === undefined) return new Map();
   const { name, infrastructure, rollout } = owner;
   const certificateDays = certificateDaysOf(owner);
-  // A rollout.after or certificate deadline that passes during an operation is left to the next one, because the plan that the user
-  // confirmed does not contain those replacements.
+  // If rollout.after or a certificate deadline passes during an operation, the next operation handles it, because the user has not
+  // confirmed those replacements.
   const wanted = { template, infrastructure, asOf: lastChange(state, { role, name }), ...defined({ rollout, certificateDays }) };
   const own = machinesOf(state.machines, { role, name }).filter(isStaying);
   const reasons = own.map((machine) => [machine.name, [...outdatedReasons(machine, wanted), ...etcdReasons(machine, template)]] as const);
   return new Map(reasons.filter(([, list]) => list.length > 0));
 }
 
-/**
- * Returns why a Machine of the current template still has to be replaced: kubeadm or the image gave it an etcd that is
- * too old.
- */
+/** Returns why an otherwise up-to-date Machine must be replaced: its etcd version is too old for the upgrade. */
 export function etcdReasons({ etcd }: Machine, { olderEtcd }: MachineTemplate): readonly string[] {
   return olderEtcd === true && etcd !== undefined && isTooOld(etcd) ? [`etcd ${etcd} → ${firstSafeRelease(etcd)}`] : [];
 }
@@ -66,16 +63,15 @@ export function etcdReasons({ etcd }: Machine, { olderEtcd }: MachineTemplate): 
 export function turnReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
   if (goesBesidePaused(state, deployment)) return [];
   const { version, olderEtcd } = wantedTemplates(state).controlPlane;
-  // Workers also wait between two minor versions of the control plane's upgrade, and while its last old Machine is being removed, although
-  // no control-plane Machine looks outdated then. Otherwise they would get an intermediate version and be replaced twice.
+  // Worker Machines wait for the whole control-plane upgrade, even at moments when no control-plane Machine looks outdated. Otherwise they
+  // would get an intermediate version and be replaced twice.
   const isOnTheWay = olderEtcd === true || (oldestServing(state.machines) ?? version) !== version;
   return isOnTheWay || outdatedControlPlanes(state).size > 0 ? [controlPlaneFirst(state)] : [];
 }
 
 /**
- * Returns why old Machines of a pool must stay for now, while new ones may already join: the add-ons are upgraded
- * first. A drain moves Pods, and during the upgrade some Nodes would give them no Services or DNS. Empty: old Machines
- * may be removed.
+ * Returns why outdated worker Machines may not be drained yet; empty if they may. kube-proxy and CoreDNS are upgraded first, because
+ * evicted Pods could otherwise land on Nodes without working Services or DNS.
  */
 export function addonsFirst(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
   if (state.published === undefined || goesBesidePaused(state, deployment)) return [];

@@ -7,10 +7,9 @@ const ofControlPlane = [...ofBoth, 'remediation', 'secretsKey'] as const;
 const ofDeployment = [...ofBoth, 'maxInFlight', 'minReadySeconds', 'progressDeadlineSeconds', 'deletePolicy'] as const;
 
 /**
- * Returns the current specification with the owner's template from an earlier revision, like `kubectl rollout undo`.
- * Replicas, safeguards and the settings for rollouts and remediations stay as they are now. Without an owner, returns the whole earlier
- * revision.
- * @returns undefined if the earlier revision does not have this owner
+ * Reverts a control plane's or MachineDeployment's template to an earlier revision, like `kubectl rollout undo`. Replicas, safeguards, and
+ * rollout and remediation settings keep their current values. Without `owner`, returns the whole earlier revision.
+ * @returns undefined if `owner` did not exist in that revision
  */
 export function withEarlierTemplate(
   current: DesiredCluster,

@@ -95,10 +95,7 @@ export function findObstacle(state: ClusterState, owner: Owner): string | undefi
 
 export const hostsNotCounted = 'whether a host is free for a new Machine is not known yet';
 
-/**
- * True if the choice between replacing and upgrading in place depends on free hosts, and these have not been counted yet for
- * the current templates.
- */
+/** True if free hosts still have to be counted to choose between replacing Machines and upgrading them in place. */
 export function needsHostCount(state: ClusterState, owner: Owner): boolean {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined || abilitiesOf(wanted.infrastructure).upgradesInPlace !== true) return false;
@@ -124,8 +121,8 @@ export function recordUpgradeWays(state: ClusterState, free: Observed<FreeHosts>
 }
 
 /**
- * Returns how many hosts become free once `owner` and the owners that share its hosts have their desired replicas. Negative: they need that
- * many more.
+ * Returns how many hosts become free once every control plane and MachineDeployment that shares hosts with `owner` has its desired
+ * replicas. A negative result is a shortage.
  */
 function surplusBeside({ desired, machines }: ClusterState, owner: Owner): number {
   const rivals = ownersIn(desired).filter((other) => hostsOf(desired, other) === hostsOf(desired, owner));

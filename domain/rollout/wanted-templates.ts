@@ -41,9 +41,8 @@ function findTemplates(desired: DesiredCluster, machines: readonly Machine[]): W
 }
 
 /**
- * Returns the next version of the control plane: one minor version at a time, and an intermediate etcd version first if
- * needed. It does not check again whether the version is available, because that was done when the change was accepted.
- * Control planes in Deleting do not count.
+ * Returns the control plane's next version: one minor version at a time, with an etcd patch update first if needed. Machines in Deleting do
+ * not count. The version's availability was already checked when the change was accepted.
  */
 export function nextVersion({ desired, machines }: Pick<ClusterState, 'desired' | 'machines'>): EffectiveVersion {
   const staying = machines.filter(({ role, phase }) => role === 'worker' || phase !== 'Deleting');

@@ -10,9 +10,8 @@ import { outdatedWorkers } from './rollout-turn.ts';
 const failed: readonly MachinePhase[] = ['Bootstrapping', 'Joined'];
 
 /**
- * Returns the Machines on which no further steps start. These are Machines of an outdated template whose join has
- * failed: another attempt would fail again and delay their removal. Before the Nodes have been read, these are also
- * Machines that may be removed next, because they are outdated or there are too many.
+ * Returns the Machines that get no further steps because they will probably be removed: outdated Machines whose join has failed and, until
+ * the Nodes have been read, any outdated or surplus Machine that may be removed next.
  * @param isBlind true if the Nodes have not been read yet
  */
 export function withheldMachines(

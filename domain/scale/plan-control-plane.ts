@@ -73,7 +73,7 @@ function waitForMachines(members: readonly EtcdMember[]): QuorumStep {
   return alarms.status === 'True' ? waitBecause('the missing Machines must be created first') : waitForChecks(alarms);
 }
 
-/** Concludes the control plane's plan: `done` if no Machine has to go and etcd's members match the Machines, else `wait`. */
+/** Returns `done` if no control-plane Machine is left to remove and etcd's members match the Machines, else `wait`. */
 function conclude(view: ControlPlaneView, sorted: Sorted, replicas: number): QuorumStep {
   const leavers = [...sorted.leaving, ...sorted.surplus.map(({ machine }) => machine)];
   if (leavers.length > 0) return waitBecause(...leavers.map(({ name }) => `${name} must be removed first`));

@@ -20,10 +20,9 @@ import { describeMember, type EtcdMember } from '../quorum/etcd-member.ts';
 type Leaver = VictimDecision<ControlPlaneMachine>;
 
 /**
- * Plans removals that come before any join: first members that do not vote, because their removal costs no vote and a
- * learner blocks other joins; then lost Machines; then Machines in Deleting. A broken Machine that still votes stays
- * until its replacement votes, unless the replacement can only join after the removal. Undefined: there is no such
- * Machine.
+ * Plans the control-plane removals that must precede any join, in this order: non-voting etcd members (a learner blocks other joins), lost
+ * Machines, Machines in Deleting. A broken Machine that still votes stays until its replacement votes, unless it blocks that join. Returns
+ * undefined if there is nothing to remove.
  * @param target number of control planes to keep for now
  */
 export function planUrgentRemoval(view: ControlPlaneView, sorted: Sorted, target: number): QuorumStep | undefined {

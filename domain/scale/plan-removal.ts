@@ -12,10 +12,9 @@ export type RemovalStage =
   | { readonly stage: 'wait'; readonly checks: readonly Condition[]; readonly reasons: readonly string[] };
 
 /**
- * Decides the next stage of a control-plane Machine's removal from the current observation alone, so a removal continues wherever it has
- * stopped. The removal does not wait for an etcd member that is gone already (CAPI#4365), and never deletes a Machine that etcd still lists
- * (CAPI#11772). This function runs before the drain. The activities that move the leader and remove the member check again immediately
- * before, like Cluster API's reconcilePreTerminateHook, because the leader or the health may have changed.
+ * Decides the next stage of a control-plane Machine's removal from etcd's current state, so an interrupted removal can resume anywhere. It
+ * never waits for a member that is already gone (CAPI#4365), and never deletes a Machine that etcd still lists (CAPI#11772). This check
+ * precedes the drain; leader and health are checked again just before the member is removed.
  */
 export function planRemoval(view: ControlPlaneView, machine: ControlPlaneMachine): RemovalStage {
   if (isUntouched(machine)) return { stage: 'deleteMachine', reasons: ['kubeadm has not run on it'] };

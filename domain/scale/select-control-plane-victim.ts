@@ -48,8 +48,8 @@ export function selectControlPlaneVictim(
 }
 
 /**
- * Excludes the last Machine of the older minor version from removal while the rollout is held, because a scale-down must not make a return
- * to that version impossible.
+ * Protects the last Machine of the old minor version during a paused or unapproved upgrade, so that a scale-down cannot make a rollback
+ * impossible.
  */
 function withoutLastWayBack(candidates: readonly ControlPlaneMachine[]): readonly ControlPlaneMachine[] {
   const [last, ...others] = candidates.filter(({ wayBack }) => wayBack === true);

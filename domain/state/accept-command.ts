@@ -15,8 +15,8 @@ export type OperationStart = Pick<Operation, 'verb' | 'scope' | 'actor' | 'reaso
 };
 
 /**
- * Starts an operation. It supersedes every unfinished operation whose scope lies within its own. Only a delete or a recovery supersedes a
- * patch.
+ * Starts an operation and supersedes every unfinished operation whose scope it fully covers. A host patch is superseded only by a delete or
+ * a recovery.
  */
 export function startOperation(state: ClusterState, start: OperationStart): ClusterState {
   const { verb, scope, actor, reason, onFailure, changes, plan, unpatched, now } = start;

@@ -1,15 +1,9 @@
 import type { Condition } from './conditions.ts';
 
-/**
- * Record that a cluster has no recent backup. `since` (epoch milliseconds): from then on a recovery would be impossible, or would lose more
- * data than the backup schedule allows.
- */
+/** Records that a cluster has had no sufficiently recent backup since the given time (epoch milliseconds). */
 export type BackupStale = { readonly since: number; readonly reasons: readonly string[] };
 
-/**
- * Reasons of the condition BackupsHealthy for which Slipway notifies people. A backup key that was never exported is not among them: only
- * `describe` shows it.
- */
+/** Backup problems that trigger a notice. A backup key that was never exported triggers none; only `slipway describe` reports it. */
 const worthTelling: readonly string[] = ['TooOld', 'NoBackup', 'DestinationUnavailable'];
 
 /** Returns what a notice says about the condition BackupsHealthy, or undefined if it needs no notice. */

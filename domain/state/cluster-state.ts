@@ -38,7 +38,7 @@ export type ClusterState = {
    */
   readonly revision: number;
   readonly desired: DesiredCluster;
-  /** Fields of `desired` that were last set by a command or by the autoscaler instead of by the applied manifest. */
+  /** Fields of the specification that a command or the autoscaler has changed since the last `slipway apply`. */
   readonly overrides?: readonly FieldOverride[];
   /** `desired` before the current operation changed it. An abort restores it. */
   readonly previous?: DesiredCluster;
@@ -124,8 +124,8 @@ export type FieldOverride = {
   /** When the field was set (epoch milliseconds, workflow time). */
   readonly at: number;
   /**
-   * Set if the autoscaler changed the replicas: the number that a person had asked for before. A manifest that still
-   * has this number leaves the replicas to the autoscaler.
+   * The replica count that a user had set before the autoscaler changed it. Applying a manifest with this same count keeps the autoscaler's
+   * value.
    */
   readonly instead?: number;
 };

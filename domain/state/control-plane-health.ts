@@ -10,7 +10,7 @@ export type Drift = {
   readonly reason: string;
 };
 
-/** A condition of a Machine's Node that says it is unhealthy, or the fact that the Node no longer exists. */
+/** A health problem of a Machine's Node: a bad condition, or the Node is missing. */
 export type NodeSignal = { readonly machine: string; readonly signal: Signal; readonly message: string };
 
 /** Health signal of a joining Machine whose Node has registered. It stops nodeStartupTimeout and never causes a remediation. */
@@ -70,7 +70,7 @@ export type ControlPlaneHealth = {
  */
 export const kubeletsReturnMs = 75_000;
 
-/** Value of `unseen` (why Nodes cannot be checked) while the API server answers again, but kubelets have not had time to report. */
+/** The reason given for ignoring Node health just after an API server outage, while kubelets are still reconnecting. */
 export const kubeletsReport = 'kubelets get time to report after an outage of the API server';
 
 /** True if the health report says that the API server does not answer requests for Nodes. */

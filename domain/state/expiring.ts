@@ -19,17 +19,16 @@ const authorityWarningDays = 365;
 const machineWarningDays = 60;
 
 /**
- * Returns certificates that expire soon enough to warn a person, earliest first. If
- * rollout.before.certificatesExpiryDays replaces Machines in time, a certificate is listed only after half of that
- * period has passed without a replacement.
+ * Returns the certificates that expire soon enough for a warning, earliest first. If certificatesExpiryDays renews Machines automatically,
+ * their certificates are listed only when half of those days are left.
  */
 export function findExpiring(
   ends: readonly CertificateEnd[],
   facts: { readonly now: number; readonly certificatesExpiryDays?: number; readonly certificateDays?: number },
 ): readonly CertificateEnd[] {
   const { now, certificatesExpiryDays: replacedDays, certificateDays = CERTIFICATE_DAYS } = facts;
-  // Certificates with a short lifetime are listed in its last third. The usual 60 days would list them from their first
-  // day.
+  // For short-lived certificates, warns only in the last third of their lifetime. The usual 60-day warning would start on the day they are
+  // issued.
   const ofMachines = replacedDays === undefined ? Math.min(machineWarningDays, certificateDays / 3) : replacedDays / 2;
   const warning = { authority: authorityWarningDays, machine: ofMachines };
   return ends

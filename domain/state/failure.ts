@@ -9,7 +9,7 @@ export type Chore = 'plan' | 'find steps' | 'keep the backup schedule';
  */
 export type Failure = {
   readonly chore: Chore;
-  /** Epoch milliseconds (workflow time) of the first failure in a row. */
+  /** When the current series of failures began (epoch milliseconds, workflow time). */
   readonly since: number;
   readonly evidence: Evidence;
 };

@@ -28,10 +28,7 @@ export type Machine = SshReach & {
   readonly owner: string;
   /** Kubernetes version of the Machine, for example "v1.34.4". */
   readonly version: string;
-  /**
-   * Hash of the machine template that the Machine was created from or upgraded to. Undefined in records of versions
-   * without templates.
-   */
+  /** Hash of the template that the Machine was created from or upgraded to. Undefined in records of older Slipway versions. */
   readonly template?: string;
   /** Set from the start of an upgrade in place until it is done, or has stopped before kubeadm started. */
   readonly upgrading?: MachineUpgrade;

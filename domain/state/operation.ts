@@ -70,10 +70,10 @@ export type PlanOrder = {
 };
 
 /**
- * The steps of a user-confirmed plan that are still to do.
- * `checked`: the plan was still correct when the operation began.
- * `scaled`: the cluster was scaled since, so the numbers of Machines and voters in the plan no longer apply.
- * `begun`: the last step started for each control plane or MachineDeployment, because another operation may have to retry it.
+ * The remaining steps of a plan that the user confirmed.
+ * `checked`: the plan was verified when the operation began.
+ * `scaled`: the cluster was scaled since, so the plan's counts of Machines and etcd voters are outdated.
+ * `begun`: the last step started for each control plane or MachineDeployment, kept for retries.
  */
 export type AgreedPlan = PlanOrder & {
   readonly checked?: true;

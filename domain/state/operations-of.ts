@@ -23,8 +23,8 @@ export function operationsToTell(state: Pick<ClusterState, 'operations'>): reado
 }
 
 /**
- * Returns the operation in charge of a control plane or MachineDeployment: the newest unfinished one that changes all of it, else the
- * newest that changes one of its Machines. Undefined: no operation changes it.
+ * Returns the newest unfinished operation on a control plane or MachineDeployment, if any. Operations that change only single Machines have
+ * lower priority.
  */
 export function operationOfOwner(state: Pick<ClusterState, 'operations'>, owner: Owner): Operation | undefined {
   const unfinished = unfinishedOperations(state);
@@ -58,13 +58,13 @@ export function operationOfStep(state: ClusterState, planned: PlannedStep): Oper
   return blocked ?? operationOfOwner(state, ownerOfStep(state, planned));
 }
 
-/** Returns the operation that started the step, or the one that has replaced it. */
+/** Returns the operation that started the step, or else the operation that has taken over its work. */
 export function operationServedBy(state: ClusterState, step: Step): Operation | undefined {
   const own = plannedOperations(state).find(({ id }) => id === step.operation);
   return step.kind === 'PatchMachine' ? own : (own ?? operationOfOwner(state, ownerOfStep(state, step)));
 }
 
-/** Returns the running steps of the owners that this operation is in charge of. A PatchMachine step counts only for its own patch. */
+/** Returns the running steps that an operation is responsible for. A host update always belongs to the patch that started it. */
 export function runningStepsOf(state: ClusterState, operation: Operation): readonly Step[] {
   return runningSteps(state).filter(
     (step) => (step.kind === 'PatchMachine' ? step.operation : operationOfOwner(state, ownerOfStep(state, step))?.id) === operation.id,

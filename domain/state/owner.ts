@@ -1,10 +1,7 @@
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { Machine, MachineRole } from './machine.ts';
 
-/**
- * Owner of Machines. The role belongs to it, because a KubeadmControlPlane and a MachineDeployment may have the same
- * name.
- */
+/** A KubeadmControlPlane or MachineDeployment. The role is needed because the two may have the same name. */
 export type Owner = { readonly role: MachineRole; readonly name: string };
 
 export type OwnerKind = 'KubeadmControlPlane' | 'MachineDeployment';

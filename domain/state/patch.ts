@@ -16,8 +16,8 @@ export function machinesToPatch({ machines }: Pick<ClusterState, 'machines'>, { 
 }
 
 /**
- * Returns the operation that a patch must wait for before it updates the next host: one that is Running or Cancelling. While a Machine is
- * half upgraded, the patch waits for any unfinished operation.
+ * Returns a Running or Cancelling operation that must end before the next host is patched. While a Machine is half upgraded, any unfinished
+ * operation counts.
  */
 export function beforePatch(state: ClusterState): Operation | undefined {
   const isHalfUpgraded = state.machines.some(({ upgrading }) => upgrading !== undefined);

@@ -17,7 +17,7 @@ export type PlannedStep = {
   readonly brings?: string;
   /** Target of an UpgradeMachine step. Undefined for other steps. */
   readonly upgrade?: MachineUpgrade;
-  /** `cluster`: the step runs inside the cluster workflow and not as a workflow of its own. */
+  /** Set if the cluster workflow runs the step itself instead of starting a child workflow. */
   readonly runsIn?: 'cluster';
   readonly reasons: readonly string[];
 };
@@ -66,7 +66,7 @@ export function controlPlaneWait({ desired }: ClusterState, { reasons, checks = 
  * wait for another.
  */
 export type LanePlan = {
-  /** Control plane or MachineDeployment of this plan's Machines. Undefined if the plan belongs to no single owner and only starts steps. */
+  /** The control plane or MachineDeployment that these steps change. Undefined if they are not specific to one. */
   readonly owner?: Owner;
   readonly start: readonly PlannedStep[];
   readonly waiting: readonly Wait[];

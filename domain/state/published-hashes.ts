@@ -7,6 +7,6 @@ export type Published = {
   readonly addons: string;
   readonly nodes: string;
   readonly detector?: string;
-  /** Number of the key with which all Secrets were last written; undefined: they were never encrypted. */
+  /** Number of the encryption key that all Secrets were last written with. Undefined: they were never encrypted. */
   readonly secretsKey?: string;
 };

@@ -28,17 +28,14 @@ export type RecoveryKeys = 'kept' | 'own';
 export type RecoverySource = {
   readonly cluster: { readonly name: string; readonly uid: string };
   /**
-   * API endpoint of the backed-up cluster, for example "https://172.30.4.2:6443". Objects in the snapshot that contain this address have to
-   * reach the new API server through it.
+   * API endpoint of the backed-up cluster, for example "https://172.30.4.2:6443". Restored objects that contain this address must still
+   * reach the new API server.
    */
   readonly endpoint: string;
   readonly keys: RecoveryKeys;
 };
 
-/**
- * Returns the cluster's recovery as long as the API server does not serve the restored data yet. Until then, Slipway runs only the steps of
- * the restore.
- */
+/** Returns the current recovery until the API server serves the restored data. During that time Slipway runs only restore steps. */
 export function pendingRecovery({ recovery }: { readonly recovery?: Recovery }): Recovery | undefined {
   return recovery?.restored === true ? undefined : recovery;
 }

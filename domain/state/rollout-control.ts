@@ -22,10 +22,7 @@ export type RolloutApproval = {
 
 /** Journal entry for a user's pause, resume, approval or annotation. `at` is epoch milliseconds, workflow time. */
 export type RolloutSaying = {
-  /**
-   * ID of the journal entry, for example "demo-apply-3/word-2": the current operation at that time, and the entry's running number in this
-   * cluster.
-   */
+  /** ID of the journal entry, made of the current operation's ID and a per-cluster counter, for example "demo-apply-3/word-2". */
   readonly id: string;
   readonly operation: string;
   readonly at: number;
@@ -42,8 +39,8 @@ export type RolloutControl = {
   readonly paused?: readonly RolloutPause[];
   readonly approvals?: readonly RolloutApproval[];
   /**
-   * Owners that are upgraded in place, for example "machinedeployment/demo-md-0", and the ID of the rollout that this
-   * was decided for. Undefined: free hosts have not been counted for the current templates.
+   * The control planes and MachineDeployments that the given rollout upgrades in place, for example "machinedeployment/demo-md-0".
+   * Undefined until free hosts have been counted for that decision.
    */
   readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[] };
   /** Users' commands to pause, resume, approve or annotate: `count` is their number so far, `unsaved` lists those not yet in the journal. */

@@ -11,8 +11,8 @@ export type ScopePart = Owner & { readonly machine?: string };
 export type Scope = readonly ScopePart[] | undefined;
 
 /**
- * True if scope `outer` lists every owner and Machine that `inner` lists. Listing an owner does not cover an entry for one of its Machines,
- * so that a scale does not supersede the replacement of that Machine.
+ * True if scope `outer` contains every entry of `inner`. A MachineDeployment or control plane does not contain its single Machines here, so
+ * that scaling it does not supersede a Machine's replacement.
  */
 export function includesScope(outer: Scope, inner: Scope): boolean {
   if (outer === undefined) return true;
@@ -38,8 +38,8 @@ function isSamePart(a: ScopePart, b: ScopePart): boolean {
 }
 
 /**
- * Returns `desired` with the control plane and MachineDeployments that lie in `scope` replaced by those of `other`. Cluster-wide settings
- * go with the control plane.
+ * Merges two cluster specifications: parts within `scope` come from `other`, the rest from `desired`. Cluster-wide settings count as part
+ * of the control plane.
  */
 export function withScopeOf(desired: DesiredCluster, other: DesiredCluster, scope: Scope): DesiredCluster {
   const isWithin = ({ name }: DesiredMachineDeployment): boolean => includesOwner(scope, { role: 'worker', name });

@@ -4,15 +4,12 @@ import { providerOf } from '../../api/provider-name.ts';
 /** Stands for "any provider host" in place of a host's name. No real host can have this name. */
 export const anyHost = '*';
 
-/**
- * Returns the provider host whose workers reach the cluster's machines. Every worker reaches machines over SSH, so such
- * a cluster is not tied to the host that admitted it.
- */
+/** Returns the provider host whose Temporal workers can reach the cluster's Machines. For a cluster of SSH hosts, any provider host can. */
 export function servingHost({ host, desired }: { readonly host: string; readonly desired: DesiredCluster }): string {
   return providerOf(desired.controlPlane.infrastructure) === 'ssh' ? anyHost : host;
 }
 
-/** Milliseconds since its last poll after which a worker counts as gone. A poll lasts up to a minute. */
+/** Milliseconds without a poll after which a Temporal worker counts as gone. A single poll lasts up to a minute. */
 const pollerGoneMs = 75_000;
 
 /** True if a worker that Temporal lists for a task queue has polled it recently. That does not prove that the worker is still alive. */

@@ -11,8 +11,8 @@ export type Standing = Pick<
 >;
 
 /**
- * The settings made by users' commands that a recovery into an empty store restores. Alerts and remediations are left out, because
- * Alertmanager and the health watch report unhealthy Machines again.
+ * Users' settings, such as pauses and schedules, that are restored when a cluster is recovered into an empty store. Alerts and remediations
+ * are left out, because unhealthy Machines are detected again.
  */
 export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
 

@@ -2,8 +2,8 @@ import type { Evidence } from './evidence.ts';
 import type { MachinePhase } from './machine.ts';
 
 /**
- * For each kind of step: its workflow ID below "cluster/NAME/", in which "*" stands for the Machine's name or the etcd member's ID, and
- * the phase that its Machine gets when the step starts and when it is done.
+ * Defines each kind of step. `id`: its workflow ID after "cluster/NAME/", with "*" for the Machine's name or etcd member's ID. `start` and
+ * `done`: the Machine's phase when the step starts and when it succeeds.
  */
 const kinds = {
   EnsureInfrastructure: { id: 'infrastructure' },
@@ -49,7 +49,7 @@ export function isStepKind(text: string): text is StepKind {
   return Object.hasOwn(kinds, text);
 }
 
-/** A phase of a step, as timings and the live tree show it, for example "kubeadm init" or "Node ready". */
+/** Timing and result of one phase of a step, for example "kubeadm init" or "Node ready". */
 export type PhaseRecord = {
   readonly name: string;
   /** When the phase began (epoch milliseconds, workflow time). */
@@ -122,7 +122,7 @@ export type Step = {
   readonly runsIn?: 'cluster';
   /** ID of the operation that the step belongs to. */
   readonly operation: string;
-  /** Number of this run of the step. It increases each time the step starts again, and is at least the operation's number. */
+  /** Increases each time the step is restarted, so that reports and commands of an earlier run can be rejected. */
   readonly generation: number;
   readonly reasons: readonly string[];
   readonly state: 'Running' | 'Done' | 'Blocked' | 'Cancelled';
@@ -134,7 +134,7 @@ export type Step = {
   readonly longWait?: LongWait;
   readonly endedAt?: number;
   readonly phases: readonly PhaseRecord[];
-  /** Highest number of attempts of an activity in this step; see StepReport. */
+  /** Highest number of attempts that any activity of this step has needed. */
   readonly attempts?: number;
   /** Why the step was blocked or postponed, for example "KubeadmFailedError: …". At most 1000 characters. */
   readonly evidence?: string;
@@ -158,7 +158,7 @@ export type StepReport = {
 export type StepView = {
   readonly stepId: string;
   readonly phases: readonly PhaseRecord[];
-  /** Highest number of attempts of an activity in this step so far; see StepReport. */
+  /** Highest number of attempts that any activity of this step has needed so far. */
   readonly attempts?: number;
 };
 

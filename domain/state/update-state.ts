@@ -27,7 +27,7 @@ export function blockOperation(state: ClusterState, id: string, evidence: Eviden
   return withOperation(state, { ...operation, phase: 'Blocked', evidence });
 }
 
-/** Removes users' pauses, resumes, approvals and annotations from the queue for the journal, once the journal has them. */
+/** Drops pending journal entries (pauses, resumes, approvals, annotations) from the cluster state once they are saved. */
 export function forgetSaid(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
   const { said } = state.rollouts ?? {};
   if (said === undefined) return state;

@@ -74,7 +74,7 @@ function machinesReady(machines: readonly MachineConditions[], counts: { readonl
   const message = `${ready} of ${desired} Machines are Ready`;
   const unknown = summaries.filter(({ status }) => status === 'Unknown');
   if (ready >= desired) return condition('MachinesReady', 'True', { reason: 'Ready', since: newest(summaries) });
-  // Reports MachinesReady as Unknown instead of False if enough Machines would be Ready when counting those of unknown status.
+  // MachinesReady is Unknown rather than False if the Machines of unknown status could make up the shortfall.
   if (ready + unknown.length >= desired) {
     return condition('MachinesReady', 'Unknown', { reason: 'NotObserved', message: `${message}, ${unknown.length} Unknown` });
   }
@@ -86,8 +86,8 @@ function machinesReady(machines: readonly MachineConditions[], counts: { readonl
 }
 
 /**
- * Returns the condition MachinesAvailable=False while fewer Machines than the replicas have been Ready for minReadySeconds. It uses the
- * rollout's count, so that the two agree.
+ * Returns MachinesAvailable=False while too few Machines have been Ready for minReadySeconds. Uses the same count as the rollout status, so
+ * that they agree.
  */
 function machinesSettling({ desired }: ClusterState, rollout: OwnerRollout | undefined): readonly Condition[] {
   if (rollout?.available === undefined || rollout.available >= rollout.replicas) return [];

@@ -13,7 +13,7 @@ import { describePart } from '../state/scope.ts';
 import { machinesDown } from './machines-down.ts';
 import { servingHost } from '../state/serving-host.ts';
 
-/** The type of what a view function returns. Its phase may be any text, because `get --watch` shows removed objects as "Deleted". */
+/** An object as the CLI prints it. Its phase may be any text, because `get --watch` shows removed objects as "Deleted". */
 export type ViewBy<Viewer extends (...facts: never[]) => object> = Omit<ReturnType<Viewer>, 'phase'> & { readonly phase: string };
 
 /** A cluster as `-o json` and `-o yaml` print it. The keys of all views are a stable interface. Times are ISO 8601. */

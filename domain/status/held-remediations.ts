@@ -114,7 +114,7 @@ function holdOf(state: ClusterState, machine: Machine, decision: RemediationDeci
     const { reasons, waitsFor, person, until } = decision;
     return [{ why: reasons.map(withoutCommand), waitsFor, ...defined({ person, until }) }];
   }
-  // A remediation replaces a Machine only if the `replace` command would be accepted now, so a trial run of it explains the wait.
+  // A remediation follows the same rules as a manual replacement, so a dry run of that command explains why it waits.
   const replacement = decision.action === 'restart' ? undefined : replace(state, { machine: machine.name, actor: 'somebody' }, 0);
   return replacement?.action === 'refuse' ? [{ why: replacement.reasons.map(withoutCommand) }] : [];
 }

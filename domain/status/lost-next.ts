@@ -23,10 +23,7 @@ export type Seen = {
   readonly backups?: Condition;
 };
 
-/**
- * Returns commands for control-plane Machines that do not run. While most control planes run, each lost one can be replaced. Without a
- * majority only a recovery from a backup helps.
- */
+/** Suggests commands for control-plane Machines that are down: replacing each while etcd has a quorum, else recovering from a backup. */
 export function nextForLost(seen: Seen): readonly NextCommand[] {
   const { state } = seen;
   const { desired, phase, holdUps = [] } = state;
@@ -56,10 +53,7 @@ function lostControlPlanes({ state, infrastructure }: Seen): readonly Machine[] 
   return joinedControlPlanes(state.machines).filter(({ name }) => down.has(name));
 }
 
-/**
- * Returns the command that restores a cluster without etcd majority: a recovery if there is a backup and its key, else
- * the commands of `nextWithoutBackup`.
- */
+/** Returns the command to suggest after etcd has lost its quorum. Unless the cluster has no backup, this is `slipway recover`. */
 function nextWithoutMajority(seen: Seen): string {
   const { identity } = seen.state;
   const recover = `slipway recover cluster/${identity.name}`;

@@ -9,8 +9,8 @@ export type Down = {
 };
 
 /**
- * Returns joined Machines that do not run, by name: from `infrastructure` if it is known, else from the health watch's reports. A Machine's
- * phase does not show this, because it stays Running.
+ * Returns the joined Machines that are stopped or gone, according to the provider or else the last health report. A Machine's phase does
+ * not show this, because it stays Running.
  */
 export function machinesDown(state: ClusterState, infrastructure?: ClusterObservation['machines']): ReadonlyMap<string, Down> {
   const told = new Map(lostMachines(state).map((machine): [string, Down] => [machine.name, machine]));

@@ -28,6 +28,6 @@ export type SupportAnswer = {
   readonly machines: readonly string[];
   readonly files: readonly SupportFile[];
   readonly missing: readonly MissingFile[];
-  /** Position from which to request the next files of the same group of the support bundle. Undefined: there are no more. */
+  /** Offset for requesting the next page of support bundle files. Undefined on the last page. */
   readonly next?: number;
 };

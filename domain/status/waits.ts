@@ -23,8 +23,8 @@ import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
 
 /**
- * How long a check may hold up a control plane before a notice is sent. Pools do not need this, because their rollouts
- * become Blocked after progressDeadlineSeconds.
+ * How long failing preflight checks may delay a control-plane change before users are notified. MachineDeployments use
+ * progressDeadlineSeconds instead.
  */
 const progressMs = 10 * 60_000;
 
@@ -67,7 +67,7 @@ function quorumWaits(seen: Seen, now: number): readonly Waiting[] {
   ];
 }
 
-/** Returns an APISilent wait while the API server does not answer. If etcd has lost its majority, `quorumWaits` reports that instead. */
+/** Reports that the API server does not answer, unless etcd has lost its quorum, which is reported separately. */
 function apiWaits(seen: Seen): readonly Waiting[] {
   const { phase, health, desired } = seen.state;
   const { apiSilentSince: since, unseen } = health ?? {};
@@ -168,7 +168,7 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
   const { state } = seen;
   const { subject, role, reasons, since } = holdUp;
   const isControlPlane = role !== 'worker' && subject === state.desired.controlPlane.name;
-  // Leaves out the control plane's wait while etcd has lost its majority, because `quorumWaits` reports that.
+  // If etcd has lost its quorum, that is reported separately and already explains why the control plane waits.
   if (isControlPlane && isMajorityLost(seen)) return [];
   const owner: Owner = { role: isControlPlane ? 'control-plane' : 'worker', name: subject };
   const wait = { kind: 'HeldUp', subject: describeOwner(owner), what: `a change of ${describeOwner(owner)}`, since } as const;

@@ -39,9 +39,7 @@ export function waysOutOf(state: ClusterState, operation: Operation): readonly s
   ];
 }
 
-/**
- * Returns the command that replaces a Machine which is stopped or gone. Users see it above `resume --retry`, which would fail again.
- */
+/** Suggests replacing a stopped or missing Machine that blocks the operation, because `resume --retry` would fail again. */
 function nextForMachineDown(state: ClusterState, { evidence }: Operation): readonly string[] {
   const machine = evidence?.error === machineDownError ? state.steps.find(({ id }) => id === evidence.step)?.machine : undefined;
   if (machine === undefined || resultOf(replace(state, { machine, actor }, 0)) !== 'started') return [];

@@ -11,7 +11,7 @@ import { describeMinor, minorsBetween, readVersion } from './minors.ts';
  */
 export type VersionChange = {
   readonly action: 'keep' | 'upgrade' | 'chain' | 'downgrade' | 'refuse';
-  /** All versions that the control plane goes through, the wanted one last. Empty for `keep` and `refuse`. */
+  /** The Kubernetes versions that the control plane passes through, ending with the target. Empty if the version is kept or refused. */
   readonly hops: readonly string[];
   readonly reasons: readonly string[];
 };

@@ -79,7 +79,7 @@ export function etcdUpgradeSafe(members: readonly MemberVersion[], target: Targe
   });
 }
 
-/** True if this etcd minor version is above 3.5, the oldest that Slipway supports, so that older members may exist. */
+/** True if the etcd minor version is newer than 3.5, the oldest that Slipway supports. */
 export function isAfterFirst(minor: number | undefined): boolean {
   return minor !== undefined && minor > 5;
 }

@@ -5,14 +5,14 @@ import { compareVersions, parseVersion, type KubernetesVersion } from '../../api
 import { describeMinor, readVersion } from './minors.ts';
 
 /**
- * Kubernetes versions that Machines can have: one for each minor version that Slipway builds a node image for, for example "v1.34.4". Other
- * patch releases of these minor versions can be built. 'any': every version, as in the simulator.
+ * The supported Kubernetes versions, one for each minor version, for example "v1.34.4". Images for other patch releases can be built. 'any'
+ * allows every version, as in the simulator.
  */
 export type KnownVersions = 'any' | readonly string[];
 
 /**
- * Returns the Kubernetes versions that Machines on this infrastructure can have: `known`, or 'any' where Slipway does not build the image,
- * as for the simulator or a customImage.
+ * Returns the Kubernetes versions allowed on this infrastructure. Any version is allowed if Slipway does not build the node image, as with
+ * the simulator or a customImage.
  */
 export function knownFor(infrastructure: Pick<MachineInfrastructure, 'inMemory' | 'customImage'>, known: KnownVersions): KnownVersions {
   return abilitiesOf(infrastructure).versions === 'built' && infrastructure.customImage === undefined ? known : 'any';

@@ -19,10 +19,10 @@ import { onHost } from '../contracts/host-activities.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 
 /**
- * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. These are recorded before
- * anything is created, because a second Machine could otherwise get the name or address of a half-created container.
- * @returns the reasons for waiting of control planes and MachineDeployments whose hosts a provisioner has not delivered yet
- * @throws if the store or the provider host does not answer. The caller then tries again.
+ * Allocates the cluster's subnet and endpoint, and a name, address and SSH port for each missing Machine. They are recorded before anything
+ * is created, so that no Machine gets the name or address of a half-created container.
+ * @returns the control planes and MachineDeployments that still wait for ordered hosts
+ * @throws if the store or the provider host does not answer; the caller retries
  */
 export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly PlannedSurge[] = []): Promise<readonly Wait[]> {
   const state = inbox.current();
@@ -41,8 +41,8 @@ export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly P
 }
 
 /**
- * Allocates names and addresses for the Machines that Running operations still need. `as` transforms the cluster's state for this
- * calculation only, so that the caller can count another operation as Running.
+ * Allocates names and addresses for the Machines that Running operations still need. With `as`, the caller can treat a further operation as
+ * Running without changing the cluster state.
  */
 export async function allocateFor(
   inbox: ClusterInbox,

@@ -11,10 +11,7 @@ import { allocateFor, allocateMachines } from './allocate-machines.ts';
 import { allocationEvidence, waitsOf } from './allocation-failure.ts';
 import { continueOperation } from '../../domain/commands/continue-operation.ts';
 
-/**
- * Allocates names and addresses for replacement Machines while an operation is Blocked. An error cannot block that operation again, so it
- * counts as a failed background task and is retried.
- */
+/** Allocates names and addresses for replacement Machines while an operation is Blocked. A failure is retried in the background. */
 export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wait[]> {
   const state = inbox.current();
   const desired = replicasToName(state, 'Blocked');
@@ -25,7 +22,7 @@ export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wa
     return [];
   } catch (error) {
     inbox.update((current) => ({ ...current, claimsUnsure: true }));
-    // A lack of free hosts is no error while an operation already waits for one. The replacement Machine is allocated when it continues.
+    // Ignores a lack of free hosts if an operation is already waiting for a host. The replacement is allocated once it continues.
     if (isFailure(error, 'NoHostError') && state.operations.some(waitsForHost)) return [];
     if (isFailure(error, 'HostsOrderedError') || isFailure(error, 'NotProvisionedError')) {
       return waitsOf(missing, allocationEvidence(error, state));

@@ -17,10 +17,10 @@ import { toEvidence } from '../details/evidence.ts';
 type Attempt = { readonly state: ClusterState; readonly running: readonly Operation[]; readonly surge: readonly PlannedSurge[] };
 
 /**
- * Handles a failure to allocate addresses or hosts for new Machines: lets them wait for ordered hosts, lets a rollout continue without a
- * spare host, or blocks the operations that need the Machines.
- * @returns the reasons for waiting of control planes and MachineDeployments whose hosts a provisioner has not delivered yet
- * @throws the error itself if it is usually transient
+ * Handles a failure to allocate addresses or hosts for new Machines. Depending on the error, the operation waits for ordered hosts,
+ * continues its rollout without surge, or becomes Blocked.
+ * @returns the control planes and MachineDeployments that still wait for ordered hosts
+ * @throws the same error if it is transient
  */
 export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { state, running, surge }: Attempt): readonly Wait[] {
   if (passingErrors.some((name) => isFailure(error, name))) {
@@ -33,8 +33,8 @@ export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { s
   }
   const evidence = allocationEvidence(error, state);
   const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
-  // If the provisioner cannot deliver a host, the rollout waits instead of removing an old Machine first. The removal would not
-  // provide a host for the new Machine, and the cluster might lose the old host.
+  // If the provisioner cannot deliver a host, the rollout waits. Removing an old Machine first would not free a host for its replacement,
+  // and the cluster might lose the old host.
   if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && isFailure(error, 'NotProvisionedError'))) {
     return waitsOf(missing, evidence);
   }

@@ -5,10 +5,7 @@ import { onHost } from '../contracts/host-activities.ts';
 import type { AutoscaleInput, AutoscaleResult } from '../contracts/contracts.ts';
 import { autoscaleSignal, clusterWorkflowId } from '../contracts/messages.ts';
 
-/**
- * Executes one decision of the autoscaler. It is a separate workflow, so that the cluster workflow receives only the
- * resulting changes.
- */
+/** Executes one autoscaler decision in a separate workflow, so that the cluster workflow receives only the resulting changes. */
 export async function autoscaleCluster({ cluster, host, decision, decided: known }: AutoscaleInput): Promise<AutoscaleResult> {
   const activities = (summary: string) => onHost(host, { summary }).quick;
   const { changes: decided } = await activities('decide').decideAutoscaling({ cluster, decision, ...defined({ decided: known }) });

@@ -49,9 +49,8 @@ export function showDetails(state: ClusterState): void {
 const largest = 16 * 1024;
 
 /**
- * Publishes the cluster's summary in the workflow's memo, where `slipway get` reads it. It is removed before anything
- * changes and written again when the cluster is at rest. An operation therefore adds two events to the history, however
- * many steps it has.
+ * Publishes the cluster's summary in the workflow memo for `slipway get`. The summary is removed when an operation starts and rewritten
+ * when the cluster is idle, so each operation adds only two history events.
  */
 export class PublishedSummary {
   /** Version of the state that the published summary describes. */

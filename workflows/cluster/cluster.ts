@@ -104,8 +104,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
         ),
       );
     }
-    // Leaves queued signals for the next pass of the main loop if the last pass started a step inside this workflow. That pass awaited
-    // nothing, so whether a signal has arrived by now depends on timing, and a replay could differ (ADR 12).
+    // Takes no signal right after the cluster workflow has started a step itself. Nothing was awaited since, so whether a signal has
+    // arrived depends on timing, and a replay could differ (ADR 12).
     const isChanged = inbox.current().version !== untilDue.seen;
     const report = shortSteps.hasJustStarted() ? undefined : inbox.signals.takeNext();
     if (!isChanged && report !== undefined && isForLater(inbox.current(), report)) {
@@ -115,11 +115,9 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     }
     summary.withdrawOld(inbox.current());
     const seen = inbox.current().version;
-    // Saves users' requests, such as commands and approvals, to the store at once, without delaying the next steps. Reports of steps are
-    // saved later, together with the steps that follow from them.
+    // Saves users' commands and approvals to the store immediately, in parallel with planning, so that they cannot be lost.
     const early = recorder.owesWord() ? recorder.save() : undefined;
-    // The store is saved before Temporal's schedule changes, so that the schedule can be restored if Temporal's
-    // database is lost.
+    // Saves the backup schedule to the store before changing it in Temporal, so that it survives a loss of Temporal's database.
     const scheduled = failures.attempt('keep the backup schedule', async () => {
       await early;
       await backupSchedule.sync();
@@ -133,7 +131,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     };
     publishStatus(inbox.current());
     remediations.count(inbox.current());
-    // Does not update the Web UI's details if the next pass follows immediately and would change them again.
+    // Skips updating the Web UI while signals are queued, because handling them would change the page again.
     if (!inbox.signals.isWaiting()) showDetails(inbox.current());
     const ended = endOf(inbox.current());
     if (ended !== undefined) {

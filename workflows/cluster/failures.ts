@@ -20,8 +20,8 @@ export class Failures {
   }
 
   /**
-   * Returns true if the background task succeeded. Errors other than failed activities are thrown: they fail the workflow task
-   * and not the workflow.
+   * Runs a background task and returns whether it succeeded. A failed activity is recorded; any other error is rethrown and fails only the
+   * workflow task.
    */
   async attempt(chore: Chore, work: () => Promise<void>): Promise<boolean> {
     try {
@@ -50,15 +50,14 @@ export class Failures {
 }
 
 /**
- * Blocks the running operations after the store has refused to save the cluster's state, so that nothing is created that the store does not
- * know. The next change of the state tries to save again. The operations are not undone automatically, because another writer may own the
- * cluster that would be removed.
+ * Blocks the running operations if the store has rejected the cluster's state, so that nothing is created without a record. Saving is
+ * retried at the next change. Nothing is undone automatically, because another writer may now own the cluster.
  */
 export function blockUnrecorded(
   state: ClusterState,
   { unrecorded, evidence }: { readonly unrecorded: ClusterState; readonly evidence: Evidence },
 ): ClusterState {
-  // Blocks only the operations that the refused save contained, not those accepted since.
+  // Operations that were accepted after the rejected save keep running.
   const refused = state.operations.filter(
     ({ id, phase, verb }) => phase === 'Running' && verb !== 'delete' && unrecorded.operations.some((operation) => operation.id === id),
   );

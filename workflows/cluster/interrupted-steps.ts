@@ -32,7 +32,7 @@ export async function reconcileSteps(inbox: ClusterInbox, running: readonly Step
   for (const report of found) inbox.signals.report(report);
 }
 
-/** Reports a step as blocked on its behalf, because its workflow did not start or was terminated. */
+/** Marks a step as blocked if its workflow did not start or was terminated, and so cannot report by itself. */
 export function reportBlocked(inbox: ClusterInbox, { id: at, generation, phases }: Step, error: string, what: string): void {
   const message = `${at}: ${what} Everything else is unchanged. Apply the same manifest again to continue, or delete the cluster.`;
   const outcome: StepOutcome = { kind: 'blocked', evidence: { at, error, message, attempts: 1 } };

@@ -21,8 +21,8 @@ export const shortWork: Partial<Readonly<Record<StepKind, Work>>> = {
 type Running = { readonly scope: CancellationScope; readonly progress: StepProgress };
 
 /**
- * Runs steps inside the cluster workflow (see `isOneActivity`). Each step has exactly one activity. A second activity would be scheduled
- * outside of the main loop, in an order that depends on which results arrive together, and a replay could differ (ADR 12).
+ * Runs single-activity steps directly in the cluster workflow. A second activity is not allowed, because its scheduling order would depend
+ * on timing and could break replay (ADR 12).
  */
 export class ShortSteps {
   readonly #signals: Pick<ClusterSignals, 'report' | 'reserve'>;
@@ -41,8 +41,8 @@ export class ShortSteps {
     this.#running.set(stepId, { scope, progress });
     this.#hasStarted = true;
     let tell = (report: StepReport): void => this.#signals.report(report);
-    // Reserves the report's position in the signal queue one microtask after the step ends, which is the delay that a child workflow's
-    // result has. Steps that end in the same workflow task then report in the order in which they ended.
+    // Results of child workflows arrive one microtask late. This step's result gets the same delay, so that all results are queued in the
+    // order in which the steps ended.
     const ended = (): void => void Promise.resolve().then(() => (tell = this.#signals.reserve()));
     const surroundings = {
       progress,
@@ -67,7 +67,7 @@ export class ShortSteps {
     return this.#running.has(stepId);
   }
 
-  /** True if a step has started inside the cluster workflow since the previous call of this method. */
+  /** True if the cluster workflow has started a step itself, without a child workflow, since the last call. */
   hasJustStarted(): boolean {
     const hasStarted = this.#hasStarted;
     this.#hasStarted = false;

@@ -4,16 +4,13 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 
 type Change = (state: ClusterState) => ClusterState;
-/** An entry of the signal queue. `change` is undefined while the entry is only reserved for a step's report. */
+/** An entry in the cluster workflow's signal queue. `change` is undefined while the entry is a placeholder for a step's result. */
 type Place = { change?: Change; /** The step's report, if the signal came from a step. */ report?: StepReport };
 type Holder = { readonly hasState: () => boolean; readonly current: () => ClusterState; readonly update: (change: Change) => void };
 
 /**
- * Queue of the signals that the cluster workflow has received. The main loop takes them one at a time and handles each
- * completely.
- * This keeps replays deterministic. A worker may replay a workflow with events whose workflow task has not happened
- * yet, and continue from there. A later replay gets these events together with the following ones and must do the same.
- * Nothing may therefore depend on which signals arrive together.
+ * Queues the cluster workflow's signals, so that its main loop handles them strictly one at a time. This keeps replays deterministic:
+ * Temporal may batch the same signals differently in a replay, so nothing may depend on which signals arrive together.
  */
 export class ClusterSignals {
   readonly #holder: Holder;
@@ -24,9 +21,8 @@ export class ClusterSignals {
   }
 
   /**
-   * Reserves a place in the queue for a step that has ended and whose report is still being created. Later signals are
-   * handled after it.
-   * @returns a function that fills the place with the report
+   * Reserves a position in the signal queue for a finished step's result, so that later signals cannot overtake it.
+   * @returns a function that fills in the result
    */
   reserve(): (report: StepReport) => void {
     const place: Place = {};

@@ -18,10 +18,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { skipSignal } from '../contracts/messages.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 
-/**
- * Starts steps in parallel and waits until Temporal has created each child workflow, so that it survives a
- * continue-as-new of its parent.
- */
+/** Starts steps in parallel. Waits until Temporal has created each child workflow, so that none is lost in a continue-as-new. */
 export async function startSteps(inbox: ClusterInbox, steps: readonly PlannedStep[], shortSteps: ShortSteps): Promise<void> {
   const stopped = inbox
     .current()

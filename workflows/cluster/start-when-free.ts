@@ -22,8 +22,8 @@ export type StepHandle = ChildWorkflowHandle<StepWorkflow>;
 const startAttempts = 15;
 
 /**
- * Starts a step's workflow. If an earlier run of the same step is still open, cancels it and waits for its end. That
- * run may be about to close, or its cluster workflow may be lost, in which case nothing would receive its report.
+ * Starts a step's workflow. If an earlier run of the step is still open, for example because its cluster workflow was lost, first cancels
+ * that run and waits for it to end.
  * @returns undefined if the earlier run did not stop in time
  */
 export async function startWhenFree(

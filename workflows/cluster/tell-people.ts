@@ -70,7 +70,7 @@ async function startTelling(input: NoticeInput): Promise<void> {
   }
 }
 
-/** Kinds of notices of which a cluster may have several at once. The IDs of their workflows therefore contain the subject. */
+/** Kinds of notices that a cluster can have several of at once. Their workflow IDs include the subject, such as a Machine name. */
 const ofSubjects: readonly NoticeKind[] = ['Blocked', 'MachineLost', 'Breakfix', 'RepairHeld', 'HeldUp', 'Draining'];
 
 function noticeWorkflowId(cluster: string, { kind, subject, since }: Notice): string {

@@ -9,8 +9,7 @@ import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
  */
 
 /**
- * Input of `backupCluster`, which takes one backup. It runs beside the cluster workflow, because a snapshot changes no
- * membership.
+ * Input of the workflow that takes one backup. It runs independently of the cluster workflow, because a snapshot changes nothing in etcd.
  */
 export type BackupInput = {
   readonly cluster: string;
@@ -29,7 +28,7 @@ export type BackupLocation = ({ readonly kind: 'file'; readonly path: string } |
   readonly bytes: number;
 };
 
-/** Returns the ID of a cluster's backup schedule. Temporal appends the time to the ID of each scheduled run. */
+/** Returns the ID of a cluster's backup schedule in Temporal. */
 export function backupScheduleId(cluster: string): string {
   return `cluster/${cluster}/backup-schedule`;
 }

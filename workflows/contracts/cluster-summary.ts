@@ -1,9 +1,6 @@
 import type { ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 
-/**
- * Key of the summary in the memo of a cluster workflow. It exists only while the cluster is at rest. `slipway get`
- * reads it without a query to the workflow.
- */
+/** Memo key of the cluster's summary, which `slipway get` reads without querying the workflow. Present only while the cluster is idle. */
 export const clusterSummaryKey = 'ClusterSummary';
 
 /** @param memo memo of the workflow, as Temporal returns it */

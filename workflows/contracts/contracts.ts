@@ -22,8 +22,7 @@ export const workflowGeneration = 15;
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 
 /**
- * Returns the task queue of a provider host. Steps and activities that need its Docker engine or networks run there. For `anyHost` it
- * returns the control queue.
+ * Returns the task queue for work that needs a provider host's Docker engine or networks. If any host will do, returns the shared queue.
  */
 export function hostTaskQueue(host: string): string {
   return host === anyHost ? controlTaskQueue : `${controlTaskQueue}-host-${host}`;
@@ -94,17 +93,14 @@ export type StepInput = {
   readonly again?: true;
   /** Names of phases that a person chose to skip. */
   readonly skipped?: readonly string[];
-  /**
-   * Machines from the cluster state when the step started: the step's own and the control planes, or all if the step
-   * needs them.
-   */
+  /** The Machines as of the step's start: its own Machine and the control planes, or all Machines if the step needs them. */
   readonly machines: ClusterState['machines'];
 };
 
 /** Input of `tellPeople`, which the cluster workflow starts for each notice. */
 export type NoticeInput = { readonly cluster: ClusterIdentity; readonly notice: Notice };
 
-/** Input of `autoscaleCluster`, which executes a decision from the autoscaler's ledger. */
+/** Input of the workflow that executes one recorded autoscaler decision. */
 export type AutoscaleInput = {
   readonly cluster: ClusterIdentity;
   readonly host: string;

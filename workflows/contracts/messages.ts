@@ -22,8 +22,8 @@ export function commandUpdate<Name extends CommandName>(name: Name): UpdateDefin
 }
 
 /**
- * Sent by a step to its cluster workflow when its Machine has joined, and at its end if the run that started the step
- * no longer exists. It is addressed by workflow ID, so that it also reaches later runs.
+ * Carries a step's progress to the cluster workflow: that its Machine has joined or, after a continue-as-new, its result. It is addressed
+ * by workflow ID, so that it reaches the current run.
  */
 export const stepReportSignal = defineSignal<[StepReport]>('stepReport');
 
@@ -31,8 +31,8 @@ export const stepReportSignal = defineSignal<[StepReport]>('stepReport');
 export const deliverySignal = defineSignal<[DeliveryReport]>('delivery');
 
 /**
- * Sent by a later run of the cluster workflow to a step. The step then also reports its end by signal, because its
- * result goes only to the run that started it.
+ * Asks a running step to send its result by signal. The cluster workflow needs this after a continue-as-new, because a child's result goes
+ * only to the run that started it.
  */
 export const followSignal = defineSignal('follow');
 

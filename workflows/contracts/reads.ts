@@ -27,7 +27,7 @@ export function isRead(type: string): type is (typeof reads)[number] {
 }
 
 export type Read = {
-  /** Random text that makes the ID of the answering workflow unique. */
+  /** Random text that gives each request of a read-only user a unique workflow ID. */
   readonly nonce: string;
   /** Workflow type that the read-only user requests, for example "describeBackup". */
   readonly type: string;
@@ -40,9 +40,7 @@ export type ReaderSinks = { readonly readers: { readonly start: (read: Read) => 
 /** Workflow ID of `acceptReaders`, which receives `readQuery`. */
 export const readersWorkflowId = `installation/readers-${workflowGeneration}`;
 
-/**
- * Query that passes a read request to the worker. It returns once the workflow `readWorkflowId` has started, whose result is the answer.
- */
+/** Query by which a read-only user asks the Temporal worker to start a workflow. It returns once that workflow has started. */
 export const readQuery = defineQuery<void, [Read]>('read');
 
 /** Returns the ID of the workflow that answers a read request. The prefix keeps a reader from taking the ID of any other workflow. */

@@ -5,7 +5,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
 
-/** Inputs and results of the short workflows that the CLI starts to read something or to have something issued. */
+/** Inputs and results of the short workflows that the CLI starts, for example to preview a change or to get credentials. */
 
 export type InstallationDescription = Described;
 
@@ -58,8 +58,8 @@ export type AdoptKubeadmResult = {
 };
 
 /**
- * Result of `takeOverClusters`: names of the clusters that workflows of an older version had managed. The next worker
- * that starts tries the failed ones again.
+ * Lists the clusters that were moved from an older Slipway version's workflows to this version. Failed moves are retried when the next
+ * Temporal worker starts.
  */
 export type TakeOverResult = {
   readonly clusters: readonly string[];

@@ -79,7 +79,7 @@ export async function readAutoscalerLedger({ host, cluster }: OnHost<'readAutosc
   return onHost(host, { summary: 'read the ledger' }).brief.readAutoscalerLedger({ cluster });
 }
 
-/** Runs an activity on a provider host for a worker of another host (ADR 29). The calling activity does the retries. */
+/** Runs an activity on another provider host's Temporal worker (ADR 29). The caller handles retries. */
 export async function runOnHost(call: {
   readonly host: string;
   readonly activity: string;

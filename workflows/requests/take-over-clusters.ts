@@ -13,8 +13,8 @@ type OlderWorkflow = Awaited<ReturnType<typeof findOlderWorkflows>>[number];
 const sideBySide = 20;
 
 /**
- * Workflow types that a new Slipway version restarts after ending an older version's run, because nothing else would restart them. Each
- * skips the work that is already done.
+ * Workflow types that are restarted when a new Slipway version takes over, because nothing else would restart them. Each skips work that is
+ * already done.
  */
 const repeated: readonly string[] = [workflowTypes.backup, workflowTypes.recoverLost, workflowTypes.recoverOnto, 'tellPeople'];
 

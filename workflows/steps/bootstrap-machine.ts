@@ -29,7 +29,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
       await run.phase('remove stale etcd member', ({ quick }) => quick.removeStaleEtcdMember({ ...task, machines }));
     }
     if (down !== undefined) {
-      // A restore fails here instead of recreating the Machine, because the backup was on it and has to be copied again.
+      // A restore fails instead of recreating a lost Machine, because the backup would have to be copied to it again.
       if (bootstrap === 'restore') throw down;
       if (bootstrap === 'join-worker') await run.phase('Node of the failed join', ({ quick }) => quick.deleteNode(task));
       await provisionAgain(input, run);

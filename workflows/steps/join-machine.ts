@@ -20,8 +20,8 @@ async function joinWorker(input: StepInput, run: StepRun): Promise<void> {
   // Skips `kubeadm join` if an earlier run of this step has completed it.
   if (machineTask(input).machine.phase === 'Joined') return;
   await bootstrapMachine(input, run, 'join-worker');
-  // Reports the join at once only if the cluster has a MachineHealthCheck, which must be able to act on a Node that never becomes Ready.
-  // Otherwise nothing waits for a worker's join, and the report at the end of the step is enough.
+  // Reports a worker Machine's join immediately only if a MachineHealthCheck exists, which must be able to act if the Node never becomes
+  // Ready. Otherwise the step's final report is enough.
   await run.joined(input.desired.remediation?.healthChecks === undefined ? 'at the end' : 'at once');
 }
 
@@ -42,8 +42,8 @@ async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
     await run.joined('at once');
   }
   await Promise.all([startApiServer(input, run), fetchAddonImages(input, run)]);
-  // Reports the join a second time to make the cluster workflow plan again: the old Machine can be removed as soon as the new control-plane
-  // Pods are Ready, even before the new Node is.
+  // Reports the join again to trigger planning: the old Machine can be removed once the new control-plane Pods are Ready, even if the new
+  // Node is not Ready yet.
   await run.joined('at once');
 }
 

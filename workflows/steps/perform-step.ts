@@ -18,8 +18,8 @@ export type StepRun = {
   /** True if the cluster workflow runs the step itself, which allows only one activity (ADR 13). */
   readonly isOneActivity: boolean;
   /**
-   * Runs one phase. Its name appears in the live tree, in timings and on its activities. If a server that it needs is
-   * not available, the phase is repeated for up to ten minutes, unless `patience` says otherwise. `retries` counts the repetitions.
+   * Runs one named phase of a step, such as "drain". While a server that it needs is unavailable, the phase is retried, by default for up
+   * to ten minutes.
    */
   readonly phase: <T>(name: string, work: (activities: StepActivities, retries: number) => Promise<T>, patience?: Patience) => Promise<T>;
   /** Runs a phase that a person may skip before or during its run. Returns undefined if it was skipped. */
@@ -27,8 +27,8 @@ export type StepRun = {
   /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
   readonly gaveUp: (left: readonly string[]) => void;
   /**
-   * Records that the Machine has joined. This is reported even if the step fails later. 'at once' sends a report
-   * immediately, because other Machines may then continue.
+   * Records that the Machine has joined, even if the step fails later. 'at once' notifies the cluster workflow immediately, so that other
+   * Machines can continue.
    */
   readonly joined: (tell: 'at once' | 'at the end') => Promise<void>;
   /** Reports a milestone to the cluster workflow. The step continues. */
@@ -110,7 +110,7 @@ export async function performStep(
       const end = (how: Pick<PhaseRecord, 'failed'>): void => update({ ...started, endedAt: Date.now(), ...how });
       const attempt = (retries: number): Promise<T> => work(activities(name), retries);
       try {
-        // A step that runs inside the cluster workflow has one activity and is not retried here (ADR 13). The planner starts it again.
+        // If the cluster workflow runs the step itself, it does not wait out an outage (ADR 13). The planner starts the step again.
         const result = await (run.isOneActivity
           ? attempt(0)
           : outlastFailures(attempt, {
@@ -172,9 +172,8 @@ type RecordActivities = ReturnType<typeof createRecordActivities>;
 export type StepActivities = ReturnType<typeof onHost> & { readonly records: RecordActivities; readonly facts: PlanActivities };
 
 /**
- * Returns the activity proxies for a phase: those of the step's provider host, grouped by retry profile, and those of the store. Temporal
- * does not retry SSH errors, because the step first checks the Machine (outlastFailures). The exception is a step inside the cluster
- * workflow, which has an activity ID and leaves all retries to Temporal.
+ * Returns the activity proxies for one phase of a step. Temporal does not retry SSH errors, because the step first checks whether the
+ * Machine still runs. Only for steps inside the cluster workflow does Temporal retry these too.
  */
 function stepActivities(host: string, named: ActivityName): StepActivities {
   const inStore = { taskQueue: controlTaskQueue, ...named };

@@ -36,7 +36,7 @@ export async function provision(input: StepInput, run: StepRun): Promise<void> {
   }
   await phase('SSH and containerd', ({ wait }) => wait.waitForSsh(task));
   if (task.machine.infrastructure.preLoadImages !== undefined) await phase('images', ({ delivery }) => delivery.loadImages(task));
-  // A control plane gets the add-on images later, while its API server starts.
+  // Control-plane Machines copy the kube-proxy and CoreDNS images later, while their API server starts.
   if (task.machine.role === 'worker') await fetchAddonImages(input, run);
 }
 

@@ -25,8 +25,8 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
     if (await hasRecovered(input, run)) return recovered;
     const isEmpty = await emptyNode(input, run);
     if (await hasRecovered(input, run)) return recovered;
-    // Skips the etcd phases if the removal was planned without a member list. Such a Machine is not an etcd member: kubeadm never ran on
-    // it, or it predates a recovery.
+    // A removal planned without an etcd member list skips etcd, because the Machine is not a member: it never ran kubeadm, or it predates a
+    // recovery.
     if (task.machine.role === 'control-plane' && input.expectedMembers !== undefined) {
       const holdUps = await preflightAgain(input, run);
       if (holdUps.length > 0) return { putOff: holdUps };
@@ -79,8 +79,8 @@ export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean
 }
 
 /**
- * Milliseconds after which a removal reports that it still waits for Pods or volumes. The second report asks for a user's attention if the
- * wait has no time limit.
+ * Milliseconds after which a Machine's removal reports that it is still waiting for Pods or volumes. At the second value, users are
+ * notified if the wait has no time limit.
  */
 const reportAfterMs = [60_000, 10 * 60_000] as const;
 

@@ -8,9 +8,8 @@ import { performStep, StepProgress, type StepBody } from './perform-step.ts';
 import { SkippedPhases } from './skipped-phases.ts';
 
 /**
- * Runs a step as a workflow of its own. The workflow's result is the step's report. If a later run of the cluster
- * workflow has asked for it, the report is also sent as a signal, because results go only to the run that started the
- * step.
+ * Runs a step as a child workflow and returns its report. On request it also sends the report by signal, because a cluster workflow no
+ * longer receives its children's results after a continue-as-new.
  */
 export async function runStep(input: StepInput, body: StepBody): Promise<StepReport> {
   const progress = new StepProgress();
@@ -29,8 +28,8 @@ export async function runStep(input: StepInput, body: StepBody): Promise<StepRep
     show: (outcome) => setCurrentDetails(renderStepDetails({ phases: progress.phases, ...defined({ outcome }) })),
     tell: (joined) => signalReport(input, joined),
   });
-  // Also sends the step's report as a signal if the cluster workflow has asked for that after a continue-as-new. If it asks too late, it
-  // reads this workflow's result.
+  // After a continue-as-new, the cluster workflow asks for the result by signal. If its request comes too late, it reads this workflow's
+  // return value instead.
   if (isFollowed) await signalReport(input, report);
   return report;
 }

@@ -88,7 +88,7 @@ async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgra
 }
 
 /**
- * Waits for the MachineDeployment's minReadySeconds. The planner cannot measure them, because a Node stays Ready while its kubelet
+ * Waits for minReadySeconds after an in-place upgrade. The Node's Ready timestamp is no help, because it does not change when the kubelet
  * restarts.
  */
 async function waitMinReady(input: StepInput, run: StepRun): Promise<void> {

@@ -12,8 +12,7 @@ import type { NodeGroup } from './worker-groups.ts';
 type Adopted = { readonly machines: readonly Machine[]; readonly published: Published };
 
 /**
- * Turns the Nodes of a kubeadm cluster into Machines. Their template is the desired one, so Slipway replaces and
- * uploads nothing until a user changes the cluster.
+ * Converts the Nodes of an adopted kubeadm cluster to Machines. They count as up to date, so nothing changes until a user asks for it.
  * @param hosts hosts by the names of their Nodes
  */
 export function adoptedMachines({

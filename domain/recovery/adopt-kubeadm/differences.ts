@@ -70,7 +70,7 @@ export function* findDifferences(cluster: KubeadmCluster, hosts: readonly Kubead
   }
 }
 
-/** Returns files on the control planes that their static Pods mount, apart from kubeadm's own. */
+/** Returns the host paths that the control plane's static Pods mount through `extraVolumes` and that a new Machine would lack. */
 function listHostFiles(configuration: KubeadmCluster['configuration']): readonly string[] {
   const volumes = ['apiServer', 'controllerManager', 'scheduler'].flatMap((component): readonly unknown[] => {
     const { extraVolumes } = partOf(configuration, component);

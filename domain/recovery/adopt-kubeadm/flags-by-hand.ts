@@ -44,7 +44,7 @@ function strangers(flags: Flags, component: string, configuration: KubeadmCluste
   return Object.keys(flags).filter((flag) => !known.includes(flag));
 }
 
-/** Returns the names of arguments. kubeadm stores them as a map up to v1beta3, and as a list in later versions. */
+/** Returns the flag names in kubeadm's `extraArgs`, which is a map up to v1beta3 and a list in later versions. */
 function argumentNames(args: unknown): readonly string[] {
   if (Array.isArray(args)) {
     return args.flatMap((entry: unknown) => (isMap(entry) && typeof entry['name'] === 'string' ? [entry['name']] : []));

@@ -1,10 +1,7 @@
 import { isMap } from '../../../api/read/manifest-document.ts';
 import type { Flags } from './facts.ts';
 
-/**
- * Kubelet settings that kubeadm writes for every cluster or that Slipway sets itself. They are not a choice of the
- * user.
- */
+/** Kubelet settings that kubeadm or Slipway always writes, and that therefore do not count as user customizations. */
 const usual = [
   'apiVersion',
   'kind',

@@ -42,8 +42,7 @@ export function describeCluster(
       },
       { [NETWORK_ADDON_ANNOTATION]: 'provided' },
     ),
-    // An SSHCluster without an endpoint says that the API is reached at the only control plane, which can then never be
-    // replaced.
+    // Omits the endpoint if it is the address of the only control-plane Machine. That Machine can then never be replaced.
     make('SSHCluster', name, nodes.some(({ address }) => address === endpoint.host) ? undefined : { controlPlaneEndpoint: endpoint }),
     make('SSHMachineTemplate', controlPlaneName, anyHost),
     make('KubeadmControlPlane', controlPlaneName, {

@@ -7,16 +7,15 @@ import { readVersion } from '../../version/minors.ts';
 import { endpointOf, partOf } from './endpoint.ts';
 import { examined, type KubeadmCluster, type KubeadmFacts, type KubeadmHost, type KubeadmNode } from './facts.ts';
 
-/** Why a cluster cannot be adopted in its current state, and how its owner can solve it. */
+/** Why a cluster cannot be adopted in its current state, and how its administrator can fix that. */
 export type Obstacle = { readonly message: string; readonly next: string };
 
 export type Installation = {
   /**
-   * Kubernetes versions that this installation can create Machines with, for example "v1.34.4". Other patch releases of these minor
-   * versions can be built.
+   * Kubernetes versions available for new Machines, for example "v1.34.4". Other patch releases of the same minor versions can be built.
    */
   readonly versions: readonly string[];
-  /** UID of the cluster for which an interrupted adoption has claimed hosts. Undefined: there was none. */
+  /** Cluster UID under which an earlier, interrupted adoption claimed hosts. Undefined if no adoption was interrupted. */
   readonly uid?: ClusterIdentity['uid'];
 };
 

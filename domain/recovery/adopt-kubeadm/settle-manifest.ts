@@ -16,8 +16,8 @@ export type SettledManifest = {
 const leftOut = /^spec\.(?:template\.spec\.)?(kubeadmConfigSpec|joinConfiguration)\./;
 
 /**
- * Makes the generated manifest of an adopted cluster valid by removing the kubeadm settings that validation refuses; `unsaid` lists them.
- * Returns `problems` if other errors remain.
+ * Removes unsupported kubeadm settings from an adopted cluster's generated manifest until it is valid, and lists them in `unsaid`. Returns
+ * `problems` if other errors remain.
  */
 export function settleManifest(documents: readonly Fields[]): SettledManifest | { readonly problems: readonly ManifestProblem[] } {
   const unsaid: ManifestProblem[] = [];
