@@ -44,7 +44,7 @@ const shapes = [
   { name: 'large', count: 1000, cpu: 95, memory: 190 },
 ];
 
-/** Returns the autoscaler's input for the workload with which Cluster Autoscaler's published decision time was measured. */
+/** Returns autoscaler input that reproduces the workload of Cluster Autoscaler's published benchmark. */
 export function publishedCase(): AutoscalerInput {
   const classes = shapes.map(({ name, cpu, memory }): PodClass => ({
     namespace: 'default',
@@ -96,7 +96,7 @@ export function publishedPods(): readonly KubernetesPod[] {
   );
 }
 
-/** A large busy cluster: Nodes in ten groups, a fifth of them almost unused, and 500 growing Deployments. */
+/** Returns autoscaler input for a large cluster: ten node groups, a fifth of the Nodes almost unused, and 500 growing Deployments. */
 export function busyCluster(): AutoscalerInput {
   const zones = ['a', 'b', 'c'];
   const capacity = { cpu: 16_000, memory: 64 * 1024 * MiB, pods: 110 };

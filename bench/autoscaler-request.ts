@@ -1,7 +1,6 @@
 /**
- * Measures the time from a decision of the autoscaler to the request for the first new Machine. The autoscaler's input has
- * a thousand Nodes. The benchmark stores it and sends the decision to a simulated cluster, as the worker would. Prints wall time by
- * activity.
+ * Measures the time from an autoscaler decision to the request for the first new Machine, and prints it per activity. The benchmark stores
+ * autoscaler input with a thousand Nodes and sends the decision to a simulated cluster.
  *
  *   npm run bench:autoscaler-request -- [--rounds 5] [--port 19410]
  */
@@ -76,7 +75,7 @@ async function tell(client: Client, { identity, host, desired }: ClusterState, d
   });
 }
 
-/** Returns the start of each of the cluster's activities up to the first one for a new Machine, in milliseconds since `since`. */
+/** Returns when each activity started, in milliseconds after `since`, up to the first activity that works on a new Machine. */
 async function findRequest(client: Client, since: number): Promise<readonly (readonly [what: string, ms: number])[]> {
   for (;;) {
     await delay(500);

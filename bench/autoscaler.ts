@@ -1,6 +1,6 @@
 /**
- * Measures the cost of a decision of the autoscaler in a separate process: the first one, and best and median of the
- * following ones. CPU time includes compiler and garbage collector.
+ * Measures the cost of autoscaler decisions in a separate process. Reports the first run, and the best and the median of the later runs.
+ * CPU time includes the compiler and the garbage collector.
  *
  *   npm run bench:autoscaler -- [--rounds 15]
  */

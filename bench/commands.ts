@@ -16,7 +16,7 @@ const [first = '', ...others] = Array.from({ length: clusters }, (_, index) => `
 await createClusters(fleet.client, { names: [first], parallel });
 const [machine = ''] = (await fleet.slipway('get', 'machines', '-o', 'name')).output.split('\n');
 const commands: readonly (readonly string[])[] = [
-  // `--version` measures the start-up time that every command has.
+  // `slipway --version` measures the CLI's start-up time, which every command includes.
   ['--version'],
   ['get', 'clusters'],
   ['get', 'machines'],

@@ -16,7 +16,7 @@ export async function countHistories(client: Client, cluster: string): Promise<H
   const entity = clusterWorkflowId(cluster);
   const total = { workflows: 0, events: 0, workflowTasks: 0, activities: 0, signals: 0, bytes: 0 };
   for await (const { workflowId, runId } of client.workflow.list({ query: `WorkflowId STARTS_WITH "${entity}"` })) {
-    // The slash is necessary, because "cluster/fleet-1" is also a prefix of "cluster/fleet-10".
+    // Compares with a trailing slash, because the workflow ID "cluster/fleet-1" is also a prefix of "cluster/fleet-10".
     if (!`${workflowId}/`.startsWith(`${entity}/`)) continue;
     const handle = client.workflow.getHandle(workflowId, runId);
     const [{ historySize = 0 }, { events }] = await Promise.all([handle.describe(), handle.fetchHistory()]);

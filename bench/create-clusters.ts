@@ -15,11 +15,11 @@ export type Send = <T>(request: () => Promise<T>) => Promise<T>;
 type Wanted = {
   readonly names: readonly string[];
   /** Number of clusters created at the same time. */ readonly parallel: number;
-  /** Number of workers in each cluster; undefined: 3. */ readonly workers?: number;
+  /** Number of worker Machines in each cluster. Default: 3. */ readonly workers?: number;
   /** Wraps each request to Temporal, for example to retry it. Default: no retries. */ readonly send?: Send;
 };
 
-/** Creates simulated clusters with one control plane and some workers. Resolves when all are provisioned. */
+/** Creates simulated clusters with one control-plane Machine each. Resolves when all are provisioned. */
 export async function createClusters(
   client: Client,
   { names, parallel, workers = 3, send = (request) => request() }: Wanted,

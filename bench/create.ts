@@ -14,8 +14,7 @@ import { runCommand } from './run-command.ts';
 import { formatSize, parseSize, type Size } from './size.ts';
 
 /**
- * Measures how long the creation of a cluster takes: kubeadm by hand and Slipway by turns, on this machine with the
- * same image.
+ * Compares how long plain kubeadm and Slipway take to create a cluster. They run alternately on this host, with the same image.
  *
  *   npm run bench:create -- --sizes 1+1,3+3 --rounds 3 --idle-minutes 3 --port 19330 --ui-port 19331 [--peer PROGRAM]
  */
@@ -104,8 +103,8 @@ async function countTasks(client: Client): Promise<number> {
 }
 
 /**
- * Creates and deletes a cluster with another tool's program. It gets the numbers of control planes and workers as
- * arguments, and its last line is the number of seconds until all Nodes were Ready.
+ * Runs an external program that creates and deletes a cluster with another tool. The program's arguments are the numbers of control-plane
+ * and worker nodes. Its last output line must be the seconds until all Nodes were Ready.
  */
 async function createByPeer(program: string, { controlPlanes, workers }: Size): Promise<number> {
   const { output } = await runCommand(program, [String(controlPlanes), String(workers)]);

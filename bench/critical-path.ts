@@ -13,16 +13,16 @@ export type Span = {
   readonly endedAt: number;
 };
 
-/** An activity on the critical path, and the milliseconds between the previous activity and this one. */
+/** An activity on the critical path, and the milliseconds that passed between the end of its predecessor and its own start. */
 export type Link = { readonly span: Span; readonly waitedMs: number };
 
 /**
- * Returns an operation's critical path: the activities that determined its duration, oldest first. Walks back from the activity that ended
- * last, each time to the possible predecessor that ended latest.
+ * Returns an operation's critical path: the chain of activities that determined its duration, oldest first. The chain is built backwards
+ * from the activity that ended last.
  */
 export function criticalPath(spans: readonly Span[], operation: { readonly startedAt: number }): readonly Link[] {
   const path: Link[] = [];
-  // Skips the cluster workflow's own activities, because they only prepare steps or write records in parallel with them.
+  // The critical path must end in a step, because the cluster workflow's own activities only prepare steps or write records.
   let current = latest(spans.filter(({ step }) => step !== 'cluster'));
   while (current !== undefined) {
     const { scheduledAt, startedAt } = current;
@@ -37,11 +37,11 @@ function latest(spans: readonly Span[]): Span | undefined {
   return spans.reduce<Span | undefined>((best, span) => (best === undefined || span.endedAt > best.endedAt ? span : best), undefined);
 }
 
-/** Phases of a step after which the next step may already start. */
+/** Names of the phases after which a dependent step can start, even though the current step is still running. */
 const apiServerAnswers = 'API server';
 const memberVotes = 'kubeadm join: etcd member';
 
-/** True if activity `later` can depend on activity `earlier`, judged by the order of phases in a step and of steps in planSteps. */
+/** Returns whether activity `later` may have had to wait for activity `earlier`, given the order in which Slipway runs steps. */
 function mayPrecede(earlier: Span, later: Span): boolean {
   const sameMachine = earlier.machine === later.machine;
   if (earlier.step === later.step && sameMachine) return true;
@@ -61,9 +61,9 @@ function isApiServer({ step, phase }: Span): boolean {
 export type PathSummary = {
   /** Milliseconds from the operation's start to the end of its critical path. */
   readonly totalMs: number;
-  /** Milliseconds of the critical path outside of any activity: waiting for Temporal, workflow code or a free worker. */
+  /** Milliseconds of the critical path in which no activity ran: time spent in Temporal, in workflow code or in a task queue. */
   readonly outsideMs: number;
-  /** Milliseconds by phase in the order of the path. Phases with the same name are added up. */
+  /** Milliseconds spent in each phase of the critical path, in order. Phases with the same name are added up. */
   readonly phases: readonly { readonly phase: string; readonly ms: number }[];
 };
 

@@ -1,8 +1,7 @@
 /**
- * Creates simulated clusters of 1 + 3 with two workers and the store on PostgreSQL. The first fifth is created without
- * faults. While the others are created and the first fifth is scaled, workers are killed, PostgreSQL and Temporal are
- * restarted, and a worker's network is cut. Then checks every cluster, and measures the cost at rest. Exits with 1 if
- * a check fails, and then keeps the logs.
+ * Creates and scales simulated clusters while faults are injected: Temporal workers are killed, PostgreSQL and Temporal are restarted, and
+ * a worker's network is cut. A fifth of the clusters is created before the faults begin; only these are scaled. Then checks every cluster
+ * and measures the idle cost. If a check fails, exits with 1 and keeps the logs.
  *
  *   npm run bench:faults -- --clusters 1000 [--parallel 20] [--every SECONDS] [--idle SECONDS]
  */
@@ -34,7 +33,7 @@ await using started = new AsyncDisposableStack();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void started.disposeAsync().finally(() => process.exit(1)));
 const installation = await startFaultyInstallation(root, started);
 const { client, workers } = installation;
-/** Repeats a request until it is answered. Updates have fixed IDs, so a repeated one has no second effect. */
+/** Retries a request to Temporal until it is answered. This is safe, because Temporal deduplicates updates by their ID. */
 const send: Send = (request) => until('an answer', () => client.withDeadline(Date.now() + 60_000, request), { everyMs: 1_000 });
 const stateOf = (name: string): Promise<ClusterState> => send(() => client.workflow.getHandle(clusterWorkflowId(name)).query(clusterQuery));
 const simulator = createSimulatorClient({ accessFile: installation.accessFile });
@@ -96,7 +95,7 @@ async function scaleAll(scaled: readonly string[]): Promise<void> {
   });
 }
 
-/** Kills the two Temporal workers alternately. In every six rounds, each of the other faults is also injected once, before a kill. */
+/** Kills one of the two Temporal workers in each round. Injects each other fault, such as a network cut, once every six rounds. */
 async function injectFaults(signal: AbortSignal): Promise<void> {
   const others = Object.entries(installation.faults);
   const isDue = (): Promise<boolean> => delay(every * 500, true, { signal }).catch(() => false);
@@ -108,7 +107,7 @@ async function injectFaults(signal: AbortSignal): Promise<void> {
       lasting.push(inject(Math.floor(round / 6) % 2));
     }
     if (!(await isDue())) break;
-    // Skips the kill while a worker is starting, because on a slow machine no worker would otherwise finish its start.
+    // Kills no Temporal worker while one is still starting, because on a slow machine none would ever finish starting.
     if (!areStarted()) continue;
     workers[(injected.get('worker killed') ?? 0) % 2]?.kill();
     count('worker killed');

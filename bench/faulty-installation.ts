@@ -73,7 +73,7 @@ export async function startFaultyInstallation(root: string, started: AsyncDispos
     postgres,
     processes: { temporal, simulator, ...Object.fromEntries(workers.map((worker, index) => [`worker ${index + 1}`, worker])) },
     workers,
-    /** Functions that inject the faults other than killing a worker. Each resolves when its fault is over. */
+    /** Functions that each inject one fault, such as a PostgreSQL restart, and resolve when the fault is over. */
     faults: {
       'PostgreSQL restarted': () => postgres.restart(() => delay(postgresAwayMs)),
       'network cut': async (worker: number) => workers[worker]?.link.cut(),

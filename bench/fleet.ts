@@ -1,6 +1,6 @@
 /**
- * Creates many simulated clusters of 1 control plane and 3 workers with the real workflows, and real keys and
- * certificates for each. Measures all processes; with --idle also their cost afterwards.
+ * Creates many simulated clusters of four Machines with the real workflows, keys and certificates. Measures the CPU and memory use of all
+ * processes; with --idle, also while the finished clusters are idle.
  *
  *   npm run bench:fleet -- --clusters 20 [--parallel 20] [--speed 100] [--idle MINUTES] [--port 19370]
  */
@@ -72,8 +72,8 @@ function report(from: Costs, to: Costs, clusters: number): void {
 }
 
 /**
- * Returns the length of the longest history. Open workflows are queried one by one, because a list shows their length
- * only as of the last change of their attributes.
+ * Returns the length of the longest workflow history. Open workflows are queried one by one, because Temporal's workflow list shows an
+ * outdated length for them.
  */
 async function largestHistory(client: Client): Promise<number> {
   let largest = 0;

@@ -39,8 +39,8 @@ export function perHost(rounds: readonly HostRound[]): readonly PerHost[] {
 }
 
 /**
- * Compares the CPU seconds per host between the largest and the smallest number of hosts that join at once. Wall times cannot be compared,
- * because all hosts share the cores of this machine.
+ * Compares the CPU time per host when many hosts join a cluster at once with the time when few join. Wall time would mislead, because all
+ * hosts are containers that share this machine's cores.
  */
 export function compareHosts(rounds: readonly HostRound[]): { readonly ratio: number; readonly met: boolean } {
   const all = perHost(rounds);

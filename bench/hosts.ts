@@ -11,8 +11,8 @@ import { startInstallation } from './installation.ts';
 import { describeRun, parseWhole, print, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 
 /**
- * Measures what it costs to turn hosts into workers, with few and with many at the same time. The hosts are systemd
- * containers on this machine that SSH reaches, with real kubelets.
+ * Measures the cost of joining SSH hosts to a cluster as worker Machines, first a few and then many at once. The hosts are local systemd
+ * containers with real kubelets.
  *
  *   npm run bench:hosts -- --counts 2,10 --rounds 3 --port 19350 --ui-port 19351
  */

@@ -1,6 +1,6 @@
 /**
- * Measures the cost for each worker of simulated clusters of different sizes: seconds, CPU, memory and histories. All
- * sizes are measured in one run, so that they can be compared, each with an installation of its own.
+ * Measures time, CPU, memory and history size per worker Machine in simulated clusters of different sizes. Each size gets its own Slipway
+ * installation, and all sizes are measured in one run so that they can be compared.
  *
  *   npm run bench:large -- [--workers 100,200,400,997] [--port 19380]
  */

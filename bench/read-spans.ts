@@ -23,7 +23,7 @@ type Activity = Omit<Span, 'step' | 'machine' | 'phase'> & { readonly id: string
 /** Reads from the workflow histories every activity that ran to create a cluster, each with its phase. */
 export async function readSpans(client: Client, state: ClusterState): Promise<readonly Span[]> {
   const own = await readActivities(client, `cluster/${state.identity.name}`);
-  // A step that runs in the cluster's own workflow has no history of its own. Its activities there have the step's ID.
+  // Some steps run inside the cluster workflow instead of a child workflow. Their activities are found in its history by the step's ID.
   const steps = await Promise.all(
     state.steps.map(async (step) =>
       spansOf(step, step.runsIn === 'cluster' ? own.filter(({ id }) => id === step.id) : await readActivities(client, step.id)),

@@ -67,7 +67,7 @@ function group(size: SizeResults, { y, scale, colours }: Place): string {
   ].join('\n');
 }
 
-/** Draws the segments of Slipway's bar: the phases of the median round, scaled to the median duration. */
+/** Draws Slipway's bar in the chart, with one segment for each phase of the round that took the median time. */
 function segments(size: SizeResults, { y, scale, colours }: Place): readonly string[] {
   const round = middleRound(size);
   if (round === undefined) return [];
@@ -82,7 +82,7 @@ function segments(size: SizeResults, { y, scale, colours }: Place): readonly str
   });
 }
 
-/** Share of a bar that a phase must reach in at least one bar to get a colour in the chart. Smaller phases are grey. */
+/** A phase gets its own colour in the chart if it takes at least this share of any bar. Shorter phases are grey. */
 const visible = 0.02;
 
 function phaseColours(sizes: readonly SizeResults[]): ReadonlyMap<string, string> {

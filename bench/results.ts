@@ -7,7 +7,7 @@ const round = z.object({
   peer: z.number().exactOptional(),
   slipway: z.number(),
   delete: z.number(),
-  /** Timings of the critical path of Slipway's create; PathSummary describes the fields. */
+  /** Timings of the critical path when Slipway creates the cluster. */
   path: z.object({
     totalMs: z.number(),
     outsideMs: z.number(),
@@ -23,7 +23,7 @@ export const createResultsSchema = z.object({
   machine: z.object({ cores: z.number(), memoryGiB: z.number(), kernel: z.string(), docker: z.string() }),
   kubernetes: z.string(),
   sizes: z.array(z.object({ size: z.string(), rounds: z.array(round).readonly() })).readonly(),
-  /** Memory of the worker process in MiB: before the first cluster, and the maximum with one. */
+  /** Memory of the Temporal worker in MiB: before any cluster exists, and at its peak with one cluster. */
   workerMemory: z.object({ empty: z.number(), most: z.number() }),
   /** Workflow tasks per minute of one idle cluster. */
   idleTasksPerMinute: z.number().exactOptional(),

@@ -24,10 +24,7 @@ export type Replaced = {
   readonly ms: number;
   /** Milliseconds of the operation in which no activity was running. */
   readonly outsideMs: number;
-  /**
-   * Milliseconds of the operation in which neither an activity nor a step ran, because it waited to check a condition again. Included in
-   * `outsideMs`.
-   */
+  /** Milliseconds in which the operation ran nothing because it was waiting to recheck a condition. Part of `outsideMs`. */
   readonly heldMs: number;
 };
 
@@ -67,7 +64,7 @@ export function summarizeRollouts({ rounds, upgrade, simulated }: RolloutResults
   ];
 }
 
-/** Returns an operation's overhead: its time outside of activities, without required waits, divided by its time in activities. */
+/** Returns an operation's overhead: the time between its activities, minus deliberate waits, divided by the time in activities. */
 export function overheadOf({ ms, outsideMs, heldMs }: Replaced): number {
   return (outsideMs - heldMs) / (ms - outsideMs);
 }

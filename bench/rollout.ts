@@ -28,7 +28,7 @@ const flags = readFlags({ rounds: 3, size: '3+2', against: '', ...versionFlags, 
 const size = parseSize(flags.size);
 if (size.workers === 0) throw new RangeError(`--size takes at least one worker, not ${flags.size}: there would be none to replace`);
 
-/** Replaces the control-plane Machines and then the workers without changing their version or image. */
+/** Replaces the control-plane Machines and then the worker Machines without changing their version or image. */
 async function restartAll(
   { slipway, client }: Installation,
   name: string,
@@ -58,7 +58,7 @@ async function upgradeWith(checkout?: string): Promise<number> {
   return await applyGenerated(installation, name, size, flags.to);
 }
 
-/** Replaces a hundred simulated Machines without startup times, so that only Slipway's own time is measured. */
+/** Replaces a hundred simulated Machines that start instantly, so that only Slipway's own time is measured. */
 async function measureSimulatedRollout(installation: Installation): Promise<SimulatedRollout> {
   const [name, maxSurge] = ['bench-hundred', '10%'];
   const hundred: Size = { controlPlanes: 3, workers: 97 };
@@ -67,12 +67,12 @@ async function measureSimulatedRollout(installation: Installation): Promise<Simu
   return { ...(await restartAll(installation, name, hundred)), maxSurge };
 }
 
-/** Seconds that containers take to start on two idle cores, multiplied by ten because the simulator's clock runs ten times as fast. */
+/** Simulated startup times in seconds: ten times those of real containers on two idle cores, because the simulator runs at 10x speed. */
 const asContainers = { vm: 30, etcd: 40, apiServer: 80, node: 40 };
 
 /**
- * Upgrades simulated Machines with the startup times of containers by one minor version. They need no CPU time, so the
- * result shows how long steps wait for each other, even on a busy host.
+ * Measures a minor-version upgrade of simulated Machines that start as slowly as real containers. Simulated Machines use no CPU, so even on
+ * a busy host the result shows how long steps wait for each other.
  */
 async function measureSimulatedUpgrade(installation: Installation): Promise<Replaced> {
   const name = 'bench-upgrade';

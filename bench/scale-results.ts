@@ -7,7 +7,7 @@ export type ScaleResults = BenchRun & {
   readonly growth: GrowthResults;
 };
 
-/** Seconds that each `slipway scale` of a benchmark round took until all Nodes were Ready. The fields are in the order of the commands. */
+/** Seconds that each `slipway scale` command of a benchmark round took until all Nodes were Ready, in the order of the commands. */
 export type ScaleRound = {
   readonly oneToThree: number;
   readonly threeToFive: number;
@@ -20,9 +20,9 @@ export type ScaleRound = {
   readonly load: number;
 };
 
-/** Durations of adding one worker, in an installation with few Machines and in one with many. */
+/** Time to add one worker Machine, measured in an installation with few Machines and in one with many. */
 export type GrowthResults = { readonly few: Growth; readonly many: Growth };
-/** Times for adding one worker. `cluster` counts the Machines of the scaled cluster beforehand, and `machines` those of all clusters. */
+/** Seconds to add one worker Machine. `cluster` is the number of Machines in the scaled cluster, `machines` that in all clusters. */
 export type Growth = { readonly cluster: number; readonly machines: number; readonly seconds: readonly number[] };
 
 export type Aim = { readonly what: string; readonly aim: string; readonly value: string; readonly met: boolean };

@@ -18,7 +18,7 @@ const flags = readFlags({ rounds: 3, tries: 5, port: 19_340, 'ui-port': 19_341 }
 removeOnSignals();
 await using installation = await startInstallation(flags);
 
-/** Pause between measurements, because a control plane that has just grown is checked again before it may grow further. */
+/** Pause between measurements, because Slipway rechecks a control plane after a scale-up before it allows the next scale-up. */
 const restMs = 15_000;
 
 /**
@@ -58,7 +58,7 @@ async function shrinkUnderWrites(kubeconfig: string, shrink: () => Promise<numbe
   }
 }
 
-/** Sizes of the simulated clusters. For the case of 300 Machines, three clusters have about a hundred each, and bench-many is scaled. */
+/** Simulated clusters for measuring a scale-up: one with 3 Machines, and three with about 300 Machines in total. */
 const few = { name: 'bench-few', workers: 2 };
 const many = { name: 'bench-many', workers: 98 };
 const others = [
@@ -66,7 +66,7 @@ const others = [
   { name: 'bench-other-2', workers: 99 },
 ];
 
-/** Measures how long one more worker takes with 3 and with 300 simulated Machines, `--tries` times each. */
+/** Measures how long adding a worker Machine takes when Slipway manages 3 simulated Machines, and when it manages 300. */
 async function measureGrowth(): Promise<GrowthResults> {
   const create = ({ name, workers }: typeof few) =>
     applyManifest(installation, name, simulatedManifest(name, { controlPlanes: 1, workers }));

@@ -27,7 +27,7 @@ export function simulatedManifest(name: string, size: Size, how: Simulated = {})
   });
 }
 
-/** Returns the manifest with fields overwritten. `byKind` has the values by kind of document and by path below `spec`. */
+/** Overwrites fields in a manifest. `byKind` maps a document's kind to the new values, keyed by their path below `spec`. */
 function setFields(manifest: string, byKind: Readonly<Record<string, Readonly<Record<string, unknown>>>>): string {
   const documents = [...parseAllDocuments(manifest)];
   for (const document of documents) {

@@ -2,9 +2,9 @@ import { UsageError } from './errors.ts';
 import { canAsk } from './terminal.ts';
 
 /**
- * Asks for confirmation.
+ * Asks the user for confirmation.
  * @returns false if the user declines
- * @throws UsageError without a terminal and without --yes
+ * @throws UsageError if there is no terminal and --yes is not set
  */
 export async function confirmOrRefuse(request: {
   readonly yes: boolean | undefined;

@@ -140,7 +140,7 @@ export function onlyFor<Handled, T>(
   };
 }
 
-/** Returns a function for a promise's `catch` that replaces the advice of a ConflictError, and throws every error again. */
+/** Returns a `catch` handler that rethrows a ConflictError with `next` as its advice. Other errors are rethrown unchanged. */
 export function adviseOnConflict(...next: readonly string[]): (error: unknown) => never {
   return onlyFor(ConflictError, ({ facts: { what, cause } }) => {
     throw new ConflictError({ what, unchanged: 'nothing was changed', next, cause });

@@ -7,7 +7,7 @@ import { UsageError } from './errors.ts';
 import { parseDuration } from './render/age.ts';
 import { isLiveTerminal } from './terminal.ts';
 
-/** The flag --reason of every command that changes something or issues a credential. `currentCaller` returns its value. */
+/** The --reason flag, shared by all commands that change something or issue a credential. */
 export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;
 
 export const ownerClusterFlag = [
@@ -21,7 +21,7 @@ export const clusterArgument = ['<cluster>', 'cluster/NAME or NAME', (text: stri
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
 export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonly host?: string };
 
-/** Flags of `slipway create`. With `yes`, it asks for no confirmation, even if a cluster of that name exists and would change. */
+/** Flags of `slipway create`. --yes skips the confirmation that is needed if the cluster already exists. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
 
 export type ConfirmedApplyFlags = CreateFlags & { readonly force?: true; readonly plan?: string };
@@ -54,8 +54,8 @@ export function addApplyFlags(command: Command): Command {
 }
 
 /**
- * Returns the value of --on-failure or its default: "block" on a terminal, else "undo", because no user is there to resume a Blocked
- * operation.
+ * Returns the value of --on-failure. The default is "block" on a terminal. Without a terminal it is "undo", because no user is there to
+ * resume a Blocked operation.
  */
 export function onFailureOrDefault({ onFailure }: ApplyFlags): Pick<ApplyRequest, 'onFailure' | 'onFailureByDefault'> {
   return onFailure === undefined

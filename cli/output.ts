@@ -11,7 +11,7 @@ export function outputOption(formats: readonly OutputFormat[] = ['table', 'json'
   return new Option('-o, --output <format>', 'output format').choices(formats).default('table');
 }
 
-/** Prints a command's result as JSON or YAML. Users rely on the keys, so they must not change. */
+/** Prints a command's result as JSON or YAML. Users' scripts rely on the keys, so do not rename them. */
 export async function writeValue(value: unknown, format: 'json' | 'yaml'): Promise<void> {
   if (format === 'json') return writeData(JSON.stringify(value, undefined, 2));
   const { stringify } = await import('yaml');

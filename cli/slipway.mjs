@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 
 /**
- * The installed command. In a checkout it runs the sources. In a package it runs the built files (packaging/build.mjs),
- * because Node does not run TypeScript under node_modules.
+ * Entry point of the `slipway` command. Runs the TypeScript sources in a checkout, and the built JavaScript in an npm package, because Node
+ * does not run TypeScript under node_modules.
  */
 const sources = new URL('bin.mjs', import.meta.url);
 const built = new URL('../dist/cli/bin.mjs', import.meta.url);

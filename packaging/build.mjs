@@ -18,8 +18,8 @@ rmSync(dist, { recursive: true, force: true });
 const { status, error } = spawnSync('tsc', ['-p', join(root, 'packaging')], { stdio: 'inherit' });
 if (status !== 0) throw new Error(`tsc made no package: ${error?.message ?? `exit status ${status}`}`);
 
-// node-image and examples are copied unchanged, because set-up runs before any package is installed, and a changed file in node-image can
-// change the digest by which set-up recognises an image as up to date.
+// Copies node-image and examples unchanged. Set-up runs from node-image before any dependency is installed, and a changed file there could
+// make set-up treat existing node images as outdated.
 for (const folder of ['node-image', 'examples']) cpSync(join(root, folder), join(dist, folder), { recursive: true });
 
 // Bundles the CLI, and removes the modules that the bundle contains from dist/cli.

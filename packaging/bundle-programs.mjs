@@ -17,8 +17,8 @@ export function bundleCommands(paths) {
  * @param {Paths} paths
  */
 export function bundleWorker(paths) {
-  // Temporal and pino stay outside of the bundle, because they start threads from their own files. So does the AWS SDK, which
-  // only backups to S3 load.
+  // Temporal and pino are not bundled, because they start threads from their own files. The AWS SDK is not bundled, because only backups to
+  // S3 need it.
   return bundle(paths, [/^@temporalio\//, /^@aws-sdk\//, 'pino']);
 }
 
@@ -67,8 +67,8 @@ async function bundle({ program, to }, external) {
 const temporalMessages = join('@temporalio', 'proto', 'protos', 'json-module.js');
 
 /**
- * Leaves out Temporal's Protobuf message types for workers and for its cloud, which the CLI never uses. The client builds a class for each
- * message, which takes a sixth of a short command's time.
+ * Removes the Protobuf message types that only Temporal workers and Temporal Cloud use. Temporal's client builds a class for every type at
+ * start-up, which takes a sixth of a short command's time.
  * @param {string} code which hands one large object to `addJSON`
  */
 function withoutOthersMessages(code) {

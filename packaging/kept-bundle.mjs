@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileS
 import { dirname, join, relative } from 'node:path';
 
 /**
- * Records from which sources a bundle was made, because it is valid only while they are unchanged. `npm ci` writes the records
- * for the CLI and the worker, and a worker writes the one for the workflows.
+ * Paths of the files that list each bundle's sources. A bundle is used only while its sources are unchanged. `npm ci` writes these files
+ * for the CLI and the worker; the worker writes the file for the workflows.
  */
 export const commandsBundle = 'node_modules/.cache/slipway-commands/bundle.json';
 export const workerBundle = 'node_modules/.cache/slipway-worker/bundle.json';

@@ -13,7 +13,7 @@ function bundledNode() {
     try {
       return join(dirname(resolve(`${name}/package.json`)), 'bin', 'node');
     } catch {
-      // The package is not installed or does not support this system, so the next name is tried.
+      // This Node 24 package is not installed or does not support this system, so the loop tries the next package.
     }
   }
   process.stderr.write(

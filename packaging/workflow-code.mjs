@@ -9,7 +9,7 @@ const { code } = await bundleWorkflowCode({
   // modules must therefore not keep mutable state.
   preloadModules: [workflowsPath],
   logger: new DefaultLogger('WARN'),
-  // A worker holds several copies of the source map. Stack traces need its positions, but not the text of the sources.
+  // Omits the source text from the source map to save memory, because a worker holds several copies and stack traces need only positions.
   webpackConfigHook: (config) => ({ ...config, devtool: 'inline-nosources-source-map' }),
 });
 // Escapes characters beyond Latin-1, because with a single one V8 would store the whole bundle with two bytes per character.

@@ -25,7 +25,7 @@ export function helpAfter(word: string | undefined): string {
   return `${command === undefined ? '' : `In Slipway, use: ${command}\n`}(run "slipway help" for a list of commands)`;
 }
 
-/** Commands whose first argument is a cluster, KubeadmControlPlane or MachineDeployment, followed by other arguments. */
+/** Commands that accept their target as two words, as in `slipway backup create cluster demo`. */
 const VERBS: ReadonlySet<string> = new Set(['scale', 'rollout', 'backup', 'recover']);
 const KIND = /^(cl|clusters?|kcp|kubeadmcontrolplanes?|md|machinedeployments?)$/i;
 const NAME = /^[a-z0-9][a-z0-9.-]*$/;

@@ -27,7 +27,7 @@ export function kindNamed<Kind extends ResourceKind>(word: string, kinds: readon
 }
 
 /**
- * Parses `cluster NAME`, `cluster/NAME`, `clusters`, and several as `cluster/A cluster/B`.
+ * Parses kubectl-style arguments: `clusters`, `cluster NAME`, `cluster/NAME` or `cluster/A cluster/B`.
  * @throws UsageError that names the kinds that the command accepts
  */
 export function parseResources(args: readonly string[], allowed: readonly ResourceKind[]): ResourceArgument {

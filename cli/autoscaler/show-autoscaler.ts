@@ -28,7 +28,7 @@ async function askAutoscaler(cluster: string, question: Question = {}): Promise<
   });
 }
 
-/** Prints the autoscaler's status. With `question`, which has the flags of `slipway autoscaler simulate`, prints a simulation instead. */
+/** Prints the autoscaler's status, or the result of `slipway autoscaler simulate` if `question` is given. */
 export async function showStatus(cluster: string, { output }: OutputFlags, question?: Question): Promise<void> {
   const seen = await askAutoscaler(cluster, question);
   if (output !== 'table') return writeValue(viewAutoscaler(cluster, seen), output);
@@ -82,7 +82,7 @@ export async function showHistory(cluster: string, { output }: OutputFlags): Pro
   );
 }
 
-/** Adds to each scaling decision of the autoscaler the operation that carried it out, if the cluster's state still contains it. */
+/** Adds to an autoscaler decision the operations that carried it out, unless the cluster's state no longer lists them. */
 function withOutcomes(entry: LedgerEntry, { operations }: ClusterState): ToldEntry {
   const outcomes = entry.changes.map(({ group, from, to }) => {
     const change = `${replicasField({ role: 'worker', name: group })}: ${from} → ${to}`;

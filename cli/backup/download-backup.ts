@@ -17,8 +17,8 @@ const locationSchema: z.ZodType<BackupLocation> = z.union([
 ]);
 
 /**
- * Saves the encrypted backup in a file that only the user can read. The worker returns its location, and this process
- * downloads it directly instead of through Temporal.
+ * Downloads an encrypted backup to a file that only the user can read. The worker only supplies the backup's location, so the data does not
+ * pass through Temporal.
  */
 export async function downloadBackup(cluster: string, id: string, flags: { readonly filename?: string }): Promise<void> {
   const backup = requireBackupId(id, cluster);

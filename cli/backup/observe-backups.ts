@@ -6,8 +6,8 @@ import type { TemporalSession } from '../temporal/session.ts';
 import { askBackups } from './request.ts';
 
 /**
- * Returns whether the cluster could be recovered from its backups. If the worker cannot tell, returns "Unknown" instead
- * of throwing, so that the caller can still show the rest.
+ * Returns a condition that says whether the cluster could be recovered from its backups. If the check fails, the status is "Unknown", so
+ * that the caller can still print the cluster's other conditions.
  */
 export async function observeBackups(session: TemporalSession, { name, uid }: ClusterIdentity): Promise<Condition> {
   return askBackups(session, 'observeBackups', { cluster: name, uid }).then(

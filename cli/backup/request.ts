@@ -6,7 +6,7 @@ import { listClusterNames } from '../temporal/clusters.ts';
 import { runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
-/** Settings for each kind of request about backups: a name for its workflow ID, and optionally a timeout and a text for errors. */
+/** Settings for each kind of backup request: part of its workflow ID, an optional timeout, and optional text for error messages. */
 const questions = {
   listBackups: { id: 'backups' },
   describeBackup: { id: 'describe-backup' },
@@ -39,7 +39,7 @@ export async function newestBackup(session: TemporalSession, cluster: string): P
   const { backups, location } = await askBackups(session, 'listBackups', { cluster });
   const [newest] = backups;
   if (newest !== undefined) return newest.id;
-  // Suggests `backup create` only for a cluster that Slipway manages, because no other can be backed up.
+  // Suggests `slipway backup create` only if Slipway manages the cluster, because the command would fail otherwise.
   const isManaged = (await listClusterNames(session)).includes(cluster);
   throw new NotFoundError({
     what: `cluster ${cluster} has no backup`,

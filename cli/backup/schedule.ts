@@ -31,7 +31,6 @@ export type ScheduleFlags = {
 
 const MINUTE_MS = 60_000;
 
-/** What the flags of `slipway backup schedule` ask for. */
 type ScheduleChange = ScheduleRequest | { readonly kind: 'show' } | { readonly kind: 'trigger' };
 
 /**
@@ -46,7 +45,7 @@ export async function changeSchedule(cluster: string, flags: ScheduleFlags): Pro
       askBackups(session, 'changeBackupSchedule', { cluster, change: question, actor: currentActor() });
     if (change.kind === 'trigger') return { schedule: await ask(change), message: undefined };
     const answer = await sendCommand(session, { cluster, command: 'schedule', request: { change, ...currentCaller() } });
-    // A pause or a removal that leaves the cluster's record unchanged goes to the Temporal Schedule, which may come from the manifest.
+    // A schedule from the manifest may not be in the cluster's state. Pausing or removing it then changes the Temporal Schedule directly.
     const isStored = change.kind === 'set' || answer.result === 'changed';
     return { schedule: await ask(isStored ? { kind: 'show', settled: true } : change), message: answer.message };
   });

@@ -65,7 +65,7 @@ export async function describeBackup(cluster: string, id: string, output: Output
   writeData(text);
 }
 
-/** Returns a backup for JSON and YAML. Users rely on the keys, so they must not change. Times are in ISO 8601. */
+/** Returns a backup's metadata for JSON and YAML output, with times in ISO 8601. Users' scripts rely on the keys, so do not rename them. */
 function viewBackup(backup: ListedBackup): object {
   return { kind: 'Backup', ...backup, createdAt: isoTime(backup.createdAt) };
 }

@@ -32,15 +32,15 @@ import { requestPlan } from './change-after-plan.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { followAnswer } from './send-command.ts';
 
-/** Fields that guard an apply: the revision and plan that the user saw, and whether it may overwrite values set by other commands. */
+/** Safety fields of an apply request: the revision and plan that the user saw, and whether --force was given. */
 type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan'>;
 
-/** Answer of the cluster workflow; undefined if the user saw the plan and declined. */
+/** The cluster workflow's answer to an apply; undefined if the user declined the plan. */
 export type Applied = CommandAccepted | undefined;
 
 /**
- * Shows what an apply would do, asks for confirmation, sends the apply and follows the work.
- * @throws UsageError without a terminal and without --yes
+ * Prints the plan for a manifest, asks for confirmation, applies the manifest and shows the progress.
+ * @throws UsageError if confirmation is needed but there is no terminal and no --yes
  */
 export async function applyAfterPlan(
   desired: DesiredCluster,
@@ -103,9 +103,9 @@ function otherPlan(cluster: string, { wanted, now }: { readonly wanted: string; 
 }
 
 /**
- * Creates a cluster without asking, and follows the work unless --detach is set. If the cluster already exists, shows the changes and asks
- * first, because the defaults of omitted flags could remove Machines.
- * @throws UsageError without a terminal and without --yes
+ * Creates a cluster and shows the progress. If the cluster already exists, prints the changes and asks for confirmation first, because the
+ * defaults of omitted flags could remove Machines.
+ * @throws UsageError if confirmation is needed but there is no terminal and no --yes
  */
 export async function createCluster(desired: DesiredCluster, flags: CreateFlags): Promise<Applied> {
   return withTemporal(async (session) => {
@@ -156,7 +156,7 @@ async function carryOut(
   });
   if (admitted.isPlaced === true) writeStory(describePlace(admitted, flags));
   const accepted = await sendApply(session, admitted, { flags, changeRequest });
-  // Prints no "unchanged" message if Machines of the cluster are missing, because the printed plan has just reported that.
+  // Does not report the cluster as "unchanged" if some of its Machines are missing, because that would contradict the printed plan.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
   else if (!drifted) writeSuccess(accepted.message);
   await followAnswer(session, { cluster: desired.name, answer: accepted }, flags);
@@ -194,8 +194,8 @@ async function sendApply(
 }
 
 /**
- * Starts a simulator for the first cluster with backend.inMemory, if Slipway's processes run on this host. Workers
- * elsewhere have their own simulator.
+ * Starts the local simulator if the cluster uses backend.inMemory and the simulator is not running yet. Does nothing unless `slipway up`
+ * started Temporal on this host, because remote workers have their own simulator.
  */
 async function startSimulatorFor(session: TemporalSession, desired: DesiredCluster): Promise<void> {
   if (providerOf(desired.controlPlane.infrastructure) !== 'simulator' || session.target.origin !== 'local') return;

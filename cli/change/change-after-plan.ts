@@ -15,13 +15,13 @@ import { carryOut, type SentCommand } from './send-command.ts';
 export type ChangeFlags = FollowFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 
 /**
- * Shows what a command would do, asks before it removes Machines, carries it out and follows the work.
- * @throws UsageError without a terminal and without --yes; CliError by kind of refusal
+ * Prints a command's plan, asks for confirmation if Machines would be removed, sends the command and shows the progress.
+ * @throws UsageError if confirmation is needed but there is no terminal and no --yes; CliError if the command is refused
  */
 export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>>(
   session: TemporalSession,
   change: SentCommand<Name> & {
-    /** Name of the requested change in the confirmation about removing Machines, for example "scaling down". */
+    /** How the confirmation prompt names the requested change, for example "scaling down". */
     readonly what: string;
     /** Confirmation for a change that disrupts workloads even if it removes no Machine. */
     readonly alwaysAsks?: { readonly question: string; readonly harm: string };
@@ -45,7 +45,7 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
 
 /**
  * Asks the worker what a command would do, and prints warnings about the cluster.
- * @throws CliError by kind of refusal, with all reasons
+ * @throws CliError with all reasons if the command would be refused
  */
 export async function requestPlan(session: TemporalSession, input: PlanInput): Promise<ClusterPlan> {
   const plan = await runWorkflow(session, {

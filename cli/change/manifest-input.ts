@@ -15,7 +15,7 @@ import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 
-/** Paths of manifests: files, folders, URLs, or "-" for standard input. `what`: name of the input in messages. */
+/** Where to read manifests from: files, folders, URLs, or "-" for standard input. `what` names the input in error messages. */
 export type ManifestPaths = { readonly paths: readonly string[]; readonly recursive?: true | undefined; readonly what?: string };
 
 const manifestName = /\.(json|ya?ml)$/;
@@ -43,7 +43,7 @@ export async function readManifests({ paths, recursive, what = 'the manifest' }:
   return files;
 }
 
-/** Expands comma-separated lists and patterns such as `*.yaml` in a manifest path, as kubectl does, unless a file has that very name. */
+/** Expands comma-separated lists and globs such as `*.yaml` in a manifest path, as kubectl does. An existing path is used literally. */
 function expandPath(path: string): readonly string[] {
   if (path === '-' || isUrl(path) || existsSync(path)) return [path];
   if (path.includes(',')) return path.split(',').flatMap(expandPath);
@@ -62,7 +62,7 @@ async function listFiles(path: string, what: string, recursive: boolean): Promis
   throw new UsageError({ what: `${what} ${path} is a folder without .yaml, .yml and .json files`, unchanged: 'nothing was started' });
 }
 
-/** Returns the body of a URL. Uses the proxy of the environment, and a user and password in the URL, as kubectl does. */
+/** Downloads a URL. Like kubectl, it honours the proxy environment variables and a user name and password in the URL. */
 async function* download(address: string): AsyncIterable<Uint8Array> {
   const url = new URL(address);
   const login = decodeURIComponent(`${url.username}:${url.password}`);
@@ -78,7 +78,7 @@ async function* download(address: string): AsyncIterable<Uint8Array> {
     }
     yield* response.body ?? [];
   } catch (error) {
-    // fetch says only "fetch failed", and has the reason in its cause.
+    // Unwraps fetch's generic "fetch failed" error, because the real reason is in its `cause`.
     throw error instanceof TypeError && error.cause instanceof Error ? error.cause : error;
   } finally {
     restoreProxy?.();

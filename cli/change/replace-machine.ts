@@ -22,7 +22,7 @@ export async function replaceMachine(
     const state = await findMachineCluster(session, { machine, cluster: flags.cluster });
     const cluster = state.identity.name;
     const replacement = { cluster, command: 'replace', request: { machine, ...currentCaller() } } as const;
-    // The printed plan may contain more than this Machine's replacement, because it also finishes the work of a cancelled operation.
+    // Prints the whole plan, because replacing a Machine may also resume work that a cancelled operation left unfinished.
     writeStory(renderPlan(await requestPlan(session, replacement), colorsFor(process.stderr)));
     const question = `Delete Machine ${machine} of cluster ${cluster}? A new Machine replaces it.`;
     if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `deleting Machine ${machine} evicts its Pods` }))) {

@@ -10,7 +10,7 @@ export type SentCommand<Name extends CommandName> = { readonly cluster: string; 
 
 /**
  * Sends a command to an existing cluster.
- * @throws CliError by kind of refusal
+ * @throws CliError if the command is refused
  */
 export async function sendCommand<Name extends CommandName>(
   session: TemporalSession,
@@ -21,8 +21,8 @@ export async function sendCommand<Name extends CommandName>(
 }
 
 /**
- * Sends a command, prints the answer, and follows the operation that was started or resumed.
- * @throws CliError by kind of refusal, or by how the operation ended
+ * Sends a command to a cluster, prints the answer, and shows the progress of the operation that it starts or resumes.
+ * @throws CliError if the command is refused or the operation does not succeed
  */
 export async function carryOut<Name extends CommandName>(
   session: TemporalSession,
@@ -42,7 +42,7 @@ export async function followAnswer(
 ): Promise<void> {
   const { result, operationId } = answer;
   if (detach === true || result === 'unchanged' || result === 'changed') return;
-  // The code that follows an operation is loaded only when needed, because commands that start no operation should be fast.
+  // Imports the progress display lazily, so that commands that start no operation stay fast.
   const { runFollowed } = await import('../follow/run-followed.ts');
   await runFollowed(session, { cluster, operationId, timeoutMs: timeout });
 }

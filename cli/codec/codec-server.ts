@@ -16,8 +16,8 @@ type Settings = { readonly keys: PayloadKeys | undefined; readonly origins: read
 type Answer = { readonly status: number; readonly body?: object };
 
 /**
- * Creates a server for Temporal's codec protocol: POST /decode and /encode. It must listen on loopback, because it asks
- * for no credentials. It answers a browser only for pages of `origins`, so that other sites cannot use the keys.
+ * Creates a Temporal codec server (POST /decode and /encode). It has no authentication, so it must listen only on loopback. Browser
+ * requests are accepted only from `origins`, so that other websites cannot use it to decrypt payloads.
  */
 export function createCodecServer(settings: Settings): Server {
   return createServer((request, response) => {

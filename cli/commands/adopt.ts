@@ -39,8 +39,8 @@ export function register(command: Command): void {
         try {
           return await adopt();
         } catch (error) {
-          // Terminates a stuck cluster workflow only after a ConflictError, which proves that a worker answers and that the store
-          // contains the cluster.
+          // Terminating a stuck cluster workflow is safe only after a ConflictError. That error proves that a worker is running and that
+          // the cluster can be adopted again from the store.
           if (!(error instanceof ConflictError) || !(await endUnreadable(session, name))) throw error;
           return adopt();
         }

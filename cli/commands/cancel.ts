@@ -20,7 +20,7 @@ export function register(command: Command): void {
       const cluster = clusterOfOperation(operationId);
       const request = { operationId, ...currentCaller() };
       await withTemporal((session) => carryOut(session, { cluster, command: 'cancel', request }, flags)).catch(
-        // A cancelled operation is an error for other commands, but a success for `slipway cancel`.
+        // `slipway cancel` succeeds when the operation ends as Cancelled, although other commands treat that as an error.
         onlyFor(OperationCancelledError, ({ facts }) =>
           writeStory([facts.what, facts.unchanged].filter((text) => text !== undefined).join('; ')),
         ),

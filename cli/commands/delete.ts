@@ -33,8 +33,8 @@ export function register(command: Command): void {
         if (flags.yes !== true && !(await askToConfirm(question))) return writeStory(`cluster ${name} was not deleted`);
         const answer = await sendCommand(session, { cluster: name, command: 'delete', request: currentCaller() });
         writeStory(answer.message);
-        // Removes the cluster from the user's kubeconfig now, because the deletion cannot be undone any more, and with
-        // --detach this process does not wait for its end.
+        // Removes the cluster from the user's kubeconfig as soon as the deletion is accepted. A deletion cannot be undone, and with
+        // --detach the CLI exits before it finishes.
         await forgetCluster(state);
         return followAnswer(session, { cluster: name, answer }, flags);
       });

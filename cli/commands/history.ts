@@ -65,7 +65,7 @@ async function print(history: ClusterHistory, { timeline, output }: HistoryFlags
   if (waits.length > 0) writeData(`\n${renderWaits(waits, { now: at, colors })}`);
 }
 
-/** Prints how many older history entries and other clusters of the same name are not shown, and the flags that show them. */
+/** Tells the user which flags show omitted history: older entries, and other clusters that had the same name. */
 function tellOfOthers({ name, uid, clusters, earlier }: ClusterHistory, flags: HistoryFlags): void {
   if (earlier > 0) writeStory(`${earlier} earlier entries are not shown: --limit ${flags.limit + earlier}`);
   const others = clusters.filter((cluster) => cluster.uid !== uid);

@@ -6,7 +6,7 @@ import { SetupError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 
 const program = fileURLToPath(new URL('../../node-image/setup.mjs', import.meta.url));
-/** Exit codes that mean the same in the set-up program and in the CLI: 0 done, 1 --check found something missing, 2 usage, 130 stopped. */
+/** Exit codes that the CLI passes on from the set-up program: 0 done, 1 --check found something missing, 2 usage error, 130 interrupted. */
 const shared = [0, 1, 2, 130];
 
 const stay = (): void => undefined;

@@ -26,8 +26,8 @@ export function register(command: Command): void {
 }
 
 /**
- * Returns the advice that `slipway status` prints for unhealthy components. For the default Docker engine it is `slipway setup`, because
- * `slipway up` does not start Docker. The user has to start an engine that DOCKER_HOST names.
+ * Returns the advice that `slipway status` prints when a component is unhealthy. If only Docker is down, it does not suggest `slipway up`,
+ * because that command does not start Docker.
  */
 function nextStep({ components }: LocalStatus): string {
   const disk = components.find(({ name }) => name === 'disk');

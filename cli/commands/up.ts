@@ -69,11 +69,11 @@ export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
 }
 
 /**
- * Returns the ports for Temporal's server. A server that was stopped gets its previous ports again, because workers and
- * users expect it there.
+ * Returns the ports for the local Temporal server. A restarted server reuses its previous ports, because workers and users still connect to
+ * them.
  */
 function choosePorts(home: LocalHome, flags: UpFlags): { readonly port: number; readonly uiPort: number } {
-  // The process record of a running Temporal server has its ports, even if an earlier version of Slipway started it.
+  // Prefers the ports in the Temporal server's process record to the saved ones, because an older Slipway may have started the server.
   const record = readRecord(home, 'temporal');
   const last = rememberedPorts(home);
   const port =

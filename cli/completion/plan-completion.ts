@@ -10,7 +10,7 @@ export type NameKind = 'cluster' | 'machine' | 'operation' | 'owner' | 'target' 
 export type Completion = {
   /** Completion candidates that the CLI knows without Temporal, such as commands and flags. */
   readonly candidates: readonly Candidate[];
-  /** Object names to complete, which must be fetched from Temporal. `prefix`: text before each name, for example "cluster/". */
+  /** Kind of object whose names are fetched from Temporal for completion. `prefix` is put before each name, for example "cluster/". */
   readonly names?: { readonly kind: NameKind; readonly prefix: string; readonly cluster?: string };
   readonly files: boolean;
 };
@@ -121,7 +121,7 @@ function argumentAt(command: Command, position: number): Argument | undefined {
   return declared[position] ?? (last?.variadic === true ? last : undefined);
 }
 
-/** Returns the completions of an argument, which is recognised by its name in the command's definition. */
+/** Returns shell completions for a positional argument, based on the argument's name in the command's definition. */
 function completeArgument(argument: Argument, { operands, cluster }: Place, current: string): Completion {
   if (argument.argChoices !== undefined) return oneOf(argument.argChoices);
   const prefix = current.slice(0, current.indexOf('/') + 1);

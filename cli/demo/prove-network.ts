@@ -9,15 +9,15 @@ const PROOF_TIMEOUT_MS = 120_000;
 export type NetworkProof = {
   readonly service: string;
   readonly requests: number;
-  /** The Pod that sent the requests, and the name of its machine. */
+  /** The Pod that sent the demo's test requests, and the name of its Node. */
   readonly from: { readonly pod: string; readonly node: string };
   /** Names of the machines whose Pods answered the demo's requests. */
   readonly answeredBy: readonly string[];
 };
 
 /**
- * Tests the network of a cluster. Deploys a workload and lets one of its Pods call the Service by DNS name until Pods
- * on both machines have answered. This needs cluster DNS, Services and traffic between machines.
+ * Tests the demo cluster's DNS, Services and traffic between Nodes. Deploys a workload, and calls its Service by DNS name from one Pod
+ * until Pods on both Nodes have answered.
  * @throws GeneralError if that does not happen within two minutes
  */
 export async function proveNetwork(kubectl: Kubectl, workload: string): Promise<NetworkProof> {

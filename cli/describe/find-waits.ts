@@ -8,7 +8,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 type Asked = { readonly cluster: string; readonly operationId?: string; readonly machine: string | undefined };
 
 /**
- * Fetches the drains that wait for Pods or volumes and that `slipway resume --skip` would let continue.
+ * Fetches the Node drains that are waiting for Pods or volumes, so that `slipway resume --skip` can end their wait.
  * @throws ConflictError if `machine` has no wait that can be skipped
  */
 export async function findWaits(session: TemporalSession, asked: Asked): Promise<readonly SkippedPhase[]> {
@@ -16,8 +16,8 @@ export async function findWaits(session: TemporalSession, asked: Asked): Promise
 }
 
 /**
- * Returns the waits for Pods or volumes in running drains that `slipway resume --skip` would end. Returns none if `--skip` applies to the
- * failed step of a Blocked operation instead.
+ * Selects the Node drains whose wait for Pods or volumes `slipway resume --skip` should end. Selects none if a Blocked operation has a
+ * failed step that can be skipped, because that step takes precedence.
  * @throws ConflictError if `machine` has no wait that can be skipped
  */
 export function selectWaits(

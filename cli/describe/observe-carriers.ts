@@ -10,9 +10,8 @@ const ofBalancer = 'LoadBalancerComplete';
 const ofMachines = 'HostsAnswer';
 
 /**
- * Returns conditions that report a cluster's broken SSH hosts; none if all hosts work or the cluster has none. Such hosts would otherwise
- * stay unnoticed: a load balancer continues without one of its hosts, and a worker Machine whose address has changed still has a Ready
- * Node.
+ * Returns conditions that report a cluster's broken SSH hosts. Without them a broken host can go unnoticed, for example because the load
+ * balancer keeps working on its other hosts.
  */
 export async function observeCarriers(
   session: TemporalSession,

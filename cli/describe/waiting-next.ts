@@ -9,7 +9,7 @@ import { describeWaits } from '../follow/activity-text.ts';
 import type { Progress } from '../follow/progress.ts';
 import { stepVerb } from '../render/step-label.ts';
 
-/** Returns the commands to suggest for problems of a cluster that need the user, such as an unreachable provider host or a stuck drain. */
+/** Returns commands to suggest when a cluster needs the user's help, for example because a drain is stuck. */
 export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   return [
     ...nextForLost(progress),
@@ -17,7 +17,7 @@ export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   ];
 }
 
-/** Returns all reasons why work on a cluster waits, including an unreachable provider host and stuck drains. */
+/** Returns all reasons why work on a cluster is waiting, including stuck drains and an unreachable Docker host. */
 export function allWaits(progress: Progress): readonly Waiting[] {
   return [...hostWaits(progress), ...findWaits(progress, progress.at), ...removalWaits(progress)];
 }
@@ -41,14 +41,14 @@ const PODS_END_MS = 30_000;
 const BUDGET_MS = 10_000;
 
 /**
- * Returns the removals, upgrades and patches of Machines whose drain waits for Pods that cannot be evicted, or for volumes that stay
- * attached. The user can decide to stop waiting.
+ * Returns an entry for each Machine whose drain is stuck on Pods that cannot be evicted or on volumes that stay attached. The user can
+ * choose to skip the wait.
  */
 function removalWaits(progress: Progress): readonly Waiting[] {
   const { state } = progress;
   const phase = currentOperation(state, progress.operation)?.phase;
   if (state.phase === 'Deleting' || (phase !== 'Running' && phase !== 'Blocked')) return [];
-  // While etcd has no quorum, drains wait for the API server, so suggesting to skip their wait for Pods would not help.
+  // Suggests no `--skip` for drains while etcd has no quorum, because they are then stuck on the API server and not on Pods.
   if (state.health?.quorumLost !== undefined) return [];
   return state.steps.flatMap((step): readonly Waiting[] => {
     const wait = draining.includes(step.kind) && step.state === 'Running' ? lastingWait(step, progress) : undefined;
@@ -79,7 +79,7 @@ function lastingWait(
   { steps, at }: Progress,
 ): { readonly phase: string; readonly reason: string; readonly since: number } | undefined {
   const { phases } = steps[step] ?? { phases: [] };
-  // Takes what the drain waits for from its activity's heartbeat. If a new activity has sent none yet, takes it from the cluster's state.
+  // The drain activity's heartbeat says what it is waiting for. Before the first heartbeat, the cluster's state is used instead.
   const [reason = longWait?.left[0]] = describeWaits(steps[step]);
   const phase = waitToCut({ phases });
   const since = phases.findLast(({ name }) => name === phase)?.startedAt;

@@ -12,7 +12,7 @@ import type { Progress } from './progress.ts';
 type Subject = { readonly cluster: string; readonly operationId: string };
 
 /**
- * Prints how a followed operation ended and how long each phase took.
+ * Prints how an operation ended and how long each phase took.
  * @throws OperationBlockedError, OperationFailedError or OperationCancelledError unless it succeeded
  */
 export function concludeFollowed(followed: Followed, subject: Subject): void {
@@ -80,7 +80,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
   }
 }
 
-/** Returns the cluster's delete operation if it has superseded `operation`. The cluster still exists for a few seconds after that. */
+/** Returns the delete operation that superseded `operation`; undefined if there is none. */
 function removalAfter(operation: Operation, { state }: Progress): Operation | undefined {
   const newest = state.operations.at(-1);
   return operation.phase === 'Superseded' && newest?.verb === 'delete' ? newest : undefined;
@@ -104,15 +104,13 @@ function concludeClosed(followed: Closed, { cluster, operationId }: Subject): vo
   }
 }
 
-/**
- * Returns a message for each Machine that the operation left half removed. Its Node accepts no Pods until the next operation removes it.
- */
+/** Returns a message for each Machine whose removal the operation started but did not finish. */
 function halfRemoved(operation: Operation, { state }: Progress): readonly string[] {
   const { back, tooFar } = sortRemovals(state, operation);
   return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation completes it`);
 }
 
-/** Returns the error for a rolled-back operation. `evidence` is the message of its failure; undefined if the user cancelled it. */
+/** Returns the error for an operation that was rolled back. `evidence` is its failure message; undefined if the user cancelled it. */
 function undone(operationId: string, evidence: string | undefined): OperationFailedError | OperationCancelledError {
   if (evidence === undefined) {
     return new OperationCancelledError({ what: `${operationId} was cancelled and undone`, unchanged: 'nothing of it is left' });

@@ -6,10 +6,7 @@ import type { Progress } from './progress.ts';
 import type { ProgressView } from './views.ts';
 
 const POLL_MS = 500;
-/**
- * Milliseconds to wait between polls, for each running step. Every poll queries all running steps, so clusters with
- * many are polled less often.
- */
+/** Milliseconds of poll interval per running step. Each poll queries every running step, so busy clusters are polled less often. */
 const POLL_MS_PER_STEP = 150;
 const POLL_MAX_MS = 2_000;
 /** Longest time that a cluster's workflow may take to close after its delete operation has ended. */
@@ -38,7 +35,7 @@ export type FollowRequest = Polling & {
 
 /**
  * Polls a cluster until an operation has ended or is Blocked.
- * @throws as `poll` does
+ * @throws TimeoutError; TemporalUnreachableError; DetachedError on Ctrl-C
  */
 export async function followOperation(request: FollowRequest): Promise<Followed> {
   const { cluster, operationId, view, look, readEnd, pollMs = POLL_MS } = request;
@@ -75,7 +72,7 @@ function isAtRest({ phase }: Operation): boolean {
   return phase !== 'Running' && phase !== 'Cancelling' && phase !== 'Undoing';
 }
 
-/** Returns whether the cluster's workflow ends after this operation. Until then its name cannot be used again. */
+/** Returns whether the operation removed the cluster, so that the cluster workflow is about to close and free the cluster's name. */
 function endsCluster({ verb, phase }: Operation): boolean {
   return phase === 'Undone' || (verb === 'delete' && phase === 'Succeeded');
 }

@@ -9,8 +9,8 @@ import type { Progress, StepProgress } from './progress.ts';
 import { shownSteps } from './shown-steps.ts';
 
 /**
- * Returns one line for each change of an operation between two polls, for output without a terminal. The first poll (`before` undefined)
- * only gives the current state, not its history.
+ * Returns a log line for each change in an operation since the previous poll, for output that is not a terminal. After the first poll, it
+ * describes only the current state.
  */
 export function describeChanges(before: Progress | undefined, after: Progress): readonly string[] {
   if (before === undefined) return [...describeStanding(after), ...describeOperationChange(before, after)];

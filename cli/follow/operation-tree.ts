@@ -132,9 +132,9 @@ function stepRow(step: Step, progress: Progress): TreeNode {
 
 type MachineFacts = {
   readonly progress: Progress;
-  /** By Machine name: the planner's reason why no step has begun for the Machine yet. */
+  /** Maps a Machine's name to the reasons why work on that Machine has not started yet. */
   readonly waits: ReadonlyMap<string, readonly string[]>;
-  /** By Machine name: the Machine's latest step among those that have not succeeded. */
+  /** Maps a Machine's name to its latest step that has not succeeded. */
   readonly steps: ReadonlyMap<string | undefined, Step>;
 };
 
@@ -157,7 +157,7 @@ function machineRow(machine: Machine, { progress, waits, steps }: MachineFacts, 
   });
 }
 
-/** Returns a Machine's row in the progress tree. Rows with the same state and text may be merged into one, unless they are blocked. */
+/** Returns a Machine's row in the progress tree. Rows with the same state and text can be merged, except those of blocked Machines. */
 function machineRowOf(state: RowState, facts: RowFacts): CountedRow {
   const ofMany = (count: number): TreeNode => row(state, { name: `${count} Machines`, took: '', text: facts.text });
   return { row: row(state, facts), ofMany, ...(state === 'blocked' ? {} : { equalBy: `${state} ${facts.text}` }) };

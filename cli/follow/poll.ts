@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { TimeoutError, type ErrorFacts } from '../errors.ts';
 import { Patience, type Silence } from './silence.ts';
 
-/** Options of the polling loop with which a command follows an operation, a rollout or a list of objects. */
+/** Options for polling an operation, a rollout or a list of objects. */
 export type Polling = {
   /**
    * Returns whether any worker polls Temporal.
@@ -17,7 +17,7 @@ export type Polling = {
 };
 
 /**
- * Calls `once` until it returns a result. Continues while no worker runs, because the work then only pauses.
+ * Calls `once` until it returns a result. Keeps polling while no Temporal worker runs, because operations resume when a worker returns.
  * @throws the signal's reason; TimeoutError; TemporalUnreachableError if the server is unreachable for longer than a restart takes
  */
 export async function poll<Result>(

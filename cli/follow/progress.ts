@@ -12,12 +12,10 @@ import { hasWorker } from '../temporal/run-workflow.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 
 const STEP_CALL_MS = 3_000;
-/**
- * Milliseconds between two queries for a running step's details. They cost the worker more than a poll of the cluster, so they are rarer.
- */
+/** Milliseconds between two queries of a running step. Steps are queried less often than the cluster, to reduce the worker's load. */
 const STEP_REST_MS = 1_400;
 
-/** Milliseconds between two checks of whether the cluster's provider host has a worker. */
+/** Milliseconds between two checks that a Temporal worker is running on the cluster's Docker host. */
 const HOST_REST_MS = 5_000;
 
 /** Payload of an activity's heartbeat: its current phase and what it waits for. */
@@ -43,10 +41,10 @@ export type StepProgress = {
   readonly askedAt?: number;
 };
 
-/** State of a cluster and of its running steps. Steps that did not answer are missing. */
+/** State of a cluster and progress of its running steps. A step is left out if its progress could not be fetched. */
 export type Progress = {
   readonly state: ClusterState;
-  /** ID of the operation to show. Undefined: the newest open one. */
+  /** ID of the operation to show. Default: the newest unfinished operation. */
   readonly operation?: string;
   readonly steps: Readonly<Record<string, StepProgress>>;
   /** Time of the poll, in epoch milliseconds of this host's clock. */
@@ -58,19 +56,19 @@ export type Progress = {
   readonly infrastructure?: ClusterObservation['machines'];
   /** Condition BackupsHealthy; undefined if it was not fetched. */
   readonly backups?: Condition;
-  /** Name of the cluster's provider host; set only if none of that host's workers polls Temporal, so that infrastructure work stalls. */
+  /** Name of the cluster's Docker host, set only if no Temporal worker is running there. Infrastructure work then stalls. */
   readonly awayHost?: string;
 };
 
 /**
- * Fetches a cluster's state and the progress of its running steps. Keeps the progress from `before` for a step that
- * does not answer in time.
- * @throws CliError as fetchCluster does
+ * Fetches a cluster's state and the progress of its running steps. If the query of a step times out, reuses that step's progress from the
+ * previous poll (`before`).
+ * @throws NotFoundError if no such cluster is managed; ClusterUnreadableError if its workflow fails
  */
 export async function fetchProgress(session: TemporalSession, name: string, before?: Progress): Promise<Progress> {
   const state = await fetchCluster(session, name);
   const running = state.steps.filter((step) => step.state === 'Running');
-  // Fetches the cluster workflow's pending activities once for all steps that run in it. Other steps have workflows of their own.
+  // Steps without a child workflow run their activities in the cluster workflow, so one request fetches the activities of all of them.
   const pending = running.some(isOfCluster) ? fetchActivities(session, clusterWorkflowId(name)).catch(() => undefined) : undefined;
   const host = servingHost(state);
   const isAsked = before === undefined || before.awayHost !== undefined || Math.floor(Date.now() / HOST_REST_MS) > before.at / HOST_REST_MS;
@@ -85,8 +83,8 @@ export async function fetchProgress(session: TemporalSession, name: string, befo
 }
 
 /**
- * Selects the operation that a cluster's progress report shows. Returns the report unchanged if the operation is unknown, which happens if
- * the cluster was deleted and created again under the same name.
+ * Sets the operation that a progress report shows. Ignores an unknown operation ID, which can occur if the cluster was deleted and
+ * recreated under the same name.
  */
 export function focusProgress(progress: Progress, operation: string): Progress {
   const { state } = progress;
@@ -97,10 +95,7 @@ function isOfCluster({ runsIn }: Step): boolean {
   return runsIn === 'cluster';
 }
 
-/**
- * Returns the progress of a step that runs in the cluster's workflow: its phases from the cluster's state, and its
- * waits from the workflow's pending activities.
- */
+/** Returns the progress of a step that has no child workflow, using the cluster workflow's state and pending activities. */
 function progressOf(
   { id, phases, attempts }: Step,
   pending: readonly PendingActivity[] | undefined,
@@ -111,15 +106,15 @@ function progressOf(
 }
 
 /**
- * Returns the progress of a step that has its own workflow. Its phases come from a workflow query. Its activities' attempts come from the
- * Temporal server, because a busy worker answers queries late.
+ * Fetches the progress of a step that runs as a child workflow. Retry counts are read from the Temporal server instead of a workflow query,
+ * because a busy worker answers queries late.
  */
 async function fetchStep(session: TemporalSession, step: Step, before: StepProgress | undefined): Promise<StepProgress> {
   if (before?.askedAt !== undefined && Date.now() - before.askedAt < STEP_REST_MS) return before;
-  // Queries only an open run: until the step's child workflow starts, a closed run of an earlier cluster with the same name could
-  // answer.
+  // Queries only an open run of the step's workflow, because a deleted cluster with the same name may have left a closed run with the same
+  // workflow ID.
   const handle = session.openClient.getHandle(step.id);
-  // Errors are ignored, because both requests fail until the step's workflow has started. The next poll retries them.
+  // Ignores errors, because a step's workflow cannot be queried until it has started. The next poll tries again.
   const [{ phases, attempts }, activities] = await Promise.all([
     withDeadline(session, () => handle.query(stepQuery), STEP_CALL_MS).catch(() => before ?? step),
     fetchActivities(session, step.id).catch(() => before?.activities ?? []),

@@ -5,8 +5,8 @@ import { touchesOwner } from '../../domain/state/scope.ts';
 import type { Step } from '../../domain/state/step.ts';
 
 /**
- * Returns the steps to show for an operation: its own, and all running steps of the control plane or MachineDeployments that it affects.
- * The operation may have to wait for those, for example for a removal that an earlier operation began.
+ * Returns the steps to show for an operation. Includes other operations' running steps on the same control plane or MachineDeployment,
+ * because the operation may have to wait for them.
  */
 export function shownSteps(state: ClusterState, operation: Operation | undefined): readonly Step[] {
   const isConcerned = (step: Step): boolean => step.state === 'Running' && touchesOwner(operation?.scope, ownerOfStep(state, step));

@@ -4,7 +4,7 @@ import { formatAge } from '../render/age.ts';
 
 /** Longest time to wait for an unreachable Temporal server, in milliseconds. It is enough for a restart. */
 const SERVER_SILENT_MAX_MS = 90_000;
-/** Milliseconds after which output without a terminal repeats that Temporal or the workers do not answer. */
+/** Milliseconds between repeated log lines that say that Temporal or its workers are not answering. */
 const TELL_AGAIN_MS = 30_000;
 
 /** A period in which the CLI's requests get no answer from Temporal or from the workers. */
@@ -17,8 +17,8 @@ export type Silence = {
 };
 
 /**
- * Decides how long the CLI keeps polling when requests time out. If only the workers are silent, it waits until --timeout, because the
- * operation still exists. If Temporal itself does not answer, it gives up after a while.
+ * Decides how long the CLI keeps polling when requests time out. It waits for Temporal workers until --timeout, because the operation
+ * survives their outage. It gives up sooner if the Temporal server is unreachable.
  */
 export class Patience {
   readonly #hasWorker: () => Promise<boolean>;
@@ -38,7 +38,7 @@ export class Patience {
   }
 
   /**
-   * Handles a failed poll. Returns whether Temporal or the workers do not answer, and for how long.
+   * Handles a failed poll. Returns what is not answering, the Temporal server or its workers, and for how long.
    * @throws `error` if it has another cause, or if Temporal has not answered for longer than a restart takes
    */
   async endure(error: unknown): Promise<Silence> {
@@ -73,7 +73,7 @@ export function describeSilence({ who, forMs, fullDisk }: Silence): string {
   }
 }
 
-/** Produces log lines while Temporal or the workers do not answer: at the start, when the cause changes, and at intervals. */
+/** Produces log lines about an outage of Temporal or its workers: when it begins, when its cause changes, and at regular intervals. */
 export class SilenceLines {
   #told: Silence | undefined;
 
@@ -86,8 +86,8 @@ export class SilenceLines {
   }
 
   /**
-   * Records that Temporal and the workers answer again.
-   * @returns true if the CLI has printed that Temporal or the workers did not answer
+   * Records the end of an outage of Temporal or its workers.
+   * @returns true if the CLI has reported the outage to the user
    */
   over(): boolean {
     const wasTold = this.#told !== undefined;

@@ -11,8 +11,8 @@ import { describePause } from '../../domain/state/pause-cluster.ts';
 const LASTING_MS = 3_000;
 
 /**
- * Reports what an operation waits for, one line each, for output without a terminal. Reports a wait once after it has
- * lasted for a while, and again if it changes, so that a log also shows when the user must act.
+ * Produces log lines that say what an operation is waiting for, so that a log shows when the user must act. Each wait is reported once it
+ * has lasted for a while, and again if its reason changes.
  */
 export class WaitLines {
   #waits = new Map<string, { readonly text: string; readonly since: number; readonly told: boolean }>();

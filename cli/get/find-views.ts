@@ -44,7 +44,7 @@ export async function findPresentViews(session: TemporalSession, question: ViewQ
 /** Maps each cluster name to the cluster's summary, or to the error if no such cluster exists. */
 type Answers = ReadonlyMap<string, ClusterSummary | NotFoundError>;
 
-/** Kinds of objects that are named after a Machine. The name does not identify the cluster, so all clusters are searched. */
+/** Kinds of objects that are named after a Machine. Finding one searches all clusters, because its name does not identify the cluster. */
 const ofMachines: readonly ResourceKind[] = ['machine', 'remediation', 'breakfix'];
 
 /** Fetches the summaries of only those clusters that can contain the objects that `slipway get` asks for. */

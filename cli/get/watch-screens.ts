@@ -15,8 +15,8 @@ export type WatchScreen = {
 type Asked = Pick<ViewQuestion, 'kind' | 'cluster'> & { readonly format: ViewFormat };
 
 /**
- * Returns a table that is redrawn on a terminal. Otherwise, and for JSON and YAML, prints one line or document for each
- * change.
+ * Returns the display for `get --watch`. On a terminal it redraws a table in place. In a pipe, and for JSON and YAML, it prints one line or
+ * document per change.
  */
 export function createWatchScreen(asked: Asked): WatchScreen {
   const { output } = asked.format;
@@ -69,8 +69,8 @@ function createAppendingScreen({ format, ...asked }: Asked): WatchScreen {
 }
 
 /**
- * Compares two polls of `get --watch`. Returns new and changed objects in the order of the list, then removed ones in their last state,
- * with the phase "Deleted".
+ * Returns the objects that were added, changed or removed between two polls of `get --watch`. Removed objects come last, with the phase
+ * "Deleted".
  */
 export function describeViewChanges(before: readonly View[], after: readonly View[]): readonly View[] {
   const [known, present] = [byIdentity(before), byIdentity(after)];

@@ -6,8 +6,8 @@ import type { Progress } from '../follow/progress.ts';
 import type { HistoryItem } from './history.ts';
 
 /**
- * Converts the journal to a history for users. Combines the start and end of a command into one item, adds to each step
- * who requested it, and adds running work, which the journal does not contain yet.
+ * Builds the output of `slipway history` from the cluster's stored journal. Merges each command's start and end entries into one item, and
+ * adds the running work, which is not in the journal yet.
  */
 export function assembleHistory(known: {
   readonly name: string;
@@ -38,8 +38,8 @@ function isCommand(entry: JournalEntry): boolean {
 }
 
 /**
- * Returns whether a journal entry records a user's decision, such as a pause, an approval or the resume of a Blocked operation. Its ID is
- * like "demo-apply-3/word-2" or "demo-apply-3/decision-1". Unlike a command, it has no second entry for its end.
+ * Returns whether a journal entry records a user's decision, such as a pause, an approval or a resume. A decision has a single entry,
+ * whereas a command has one for its start and one for its end.
  */
 function isDecision(id: string): boolean {
   return /\/(word|decision)-\d+$/.test(id);
@@ -111,8 +111,8 @@ function runningItem(
 }
 
 /**
- * Shortens the subject of steps that concern the whole cluster: "cluster/demo/infrastructure" becomes "infrastructure".
- * The removal of the cluster keeps the cluster as its subject.
+ * Shortens a step's subject for the history table: "cluster/demo/infrastructure" becomes "infrastructure", and "cluster/demo/delete"
+ * becomes "cluster/demo".
  */
 function subjectOf(subject: string, cluster: string): string {
   const prefix = `cluster/${cluster}/`;
@@ -120,7 +120,7 @@ function subjectOf(subject: string, cluster: string): string {
   return subject.startsWith(prefix) ? subject.slice(prefix.length) : subject;
 }
 
-/** Sorts history items by start time. On a tie, a command comes before its steps; after that, the item that ended earlier comes first. */
+/** Sorts history items by start time. Ties are broken by kind (commands before steps), and then by end time. */
 function byStart(a: HistoryItem, b: HistoryItem): number {
   if (a.startedAt !== b.startedAt) return a.startedAt - b.startedAt;
   if (a.kind !== b.kind) return a.kind === 'command' ? -1 : 1;

@@ -2,9 +2,8 @@
 export type Span = { readonly start: number; readonly end: number };
 
 /**
- * Returns the critical path: the time spans that determined an operation's total duration, in the order in which they ran. Starts with the
- * span that ended last, and goes back each time to the last one that ended before it began. This is an estimate, because a history contains
- * times but not dependencies.
+ * Returns the critical path: the chain of time spans that determined an operation's duration, oldest first. It is estimated from start and
+ * end times, because the history does not record dependencies.
  */
 export function criticalPath<T extends Span>(spans: readonly T[]): readonly T[] {
   const path: T[] = [];
@@ -12,7 +11,7 @@ export function criticalPath<T extends Span>(spans: readonly T[]): readonly T[] 
   while (current !== undefined) {
     path.unshift(current);
     const { start } = current;
-    // The preceding span must start strictly earlier than the current one, or spans of length zero would make this loop endless.
+    // Requires a strictly earlier start, because a time span of length zero could otherwise precede itself and the loop would never end.
     current = latest(spans.filter((span) => span.end <= start && span.start < start));
   }
   return path;

@@ -33,7 +33,7 @@ export async function fetchHistory(session: TemporalSession, question: HistoryQu
 
 type Journal = Pick<ClusterHistory, 'uid' | 'clusters' | 'earlier'> & { readonly journal: readonly JournalEntry[] };
 
-/** Fetches the journal page by page from its end, because the size of each answer is limited by Temporal. */
+/** Fetches a cluster's journal in pages, newest first, because Temporal limits the size of a result. */
 async function fetchJournal(session: TemporalSession, question: HistoryQuestion): Promise<Journal> {
   const { limit, ...asked } = question;
   let journal: readonly JournalEntry[] = [];

@@ -3,11 +3,10 @@ import type { PhaseRecord } from '../../domain/state/step.ts';
 import type { Waiting } from '../../domain/status/waiting.ts';
 
 /**
- * - accepted: a command whose end was not recorded, because Temporal's database was lost
- * - running: still in progress
- * - done: succeeded
+ * Outcome of a command or step in `slipway history`.
+ * - accepted: the command's end was not recorded, because Temporal's database was lost
  * - blocked: all retries failed, and the user must decide
- * - cancelled: stopped by the user, or replaced by a newer command
+ * - cancelled: stopped by the user, or superseded by a newer command
  * - failed: given up or undone
  */
 export type HistoryOutcome = 'accepted' | 'running' | 'done' | 'blocked' | 'cancelled' | 'failed';

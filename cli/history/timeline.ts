@@ -24,7 +24,7 @@ export type TimelineOperation = Span & {
   readonly command?: HistoryItem;
   readonly rows: readonly Row[];
   readonly critical: readonly Segment[];
-  /** Idle period between the operation's last step and its end (or now), and the reason. */
+  /** The time from the operation's last step to its end (or to now), and why nothing ran in that time. */
   readonly waited?: Span & { readonly reason: 'waited for a person' | 'nothing under way' };
   /** The operation's commands and steps that have an error message, which the timeline page prints. */
   readonly failures: readonly HistoryItem[];
@@ -36,7 +36,7 @@ export function layOutTimeline(history: ClusterHistory): readonly TimelineOperat
   return Array.from(operations, ([id, items]) => layOutOperation(id, items, history.at));
 }
 
-/** Shortest idle period after an operation's last step that the chart shows. It must also exceed a tenth of the steps' duration. */
+/** The timeline chart shows idle time after an operation's last step only if it exceeds this and a tenth of the steps' duration. */
 const notableWaitMs = 10_000;
 
 function layOutOperation(id: string, items: readonly HistoryItem[], now: number): TimelineOperation {
@@ -60,7 +60,7 @@ function layOutOperation(id: string, items: readonly HistoryItem[], now: number)
   };
 }
 
-/** Returns false for a command whose error is that of one of its steps, so that the timeline shows the error only once. */
+/** Filters out a command that has the same error message as one of its steps, so that the timeline shows each error only once. */
 function isFirstToSay(item: HistoryItem, _index: number, all: readonly HistoryItem[]): boolean {
   return item.kind === 'step' || !all.some((other) => other.kind === 'step' && other.evidence === item.evidence);
 }
@@ -93,7 +93,7 @@ function stack(segments: readonly Segment[]): readonly (readonly Segment[])[] {
   return lanes;
 }
 
-/** Returns the rows of the timeline chart: first those of the cluster, then of the control plane, then of workers, each sorted by start. */
+/** Returns the rows of the timeline chart: cluster-wide steps, then control-plane Machines, then worker Machines, each sorted by start. */
 function rowsOf(bars: readonly StepBar[]): readonly Row[] {
   const rows = Array.from(
     Map.groupBy(bars, ({ step }) => step.subject),

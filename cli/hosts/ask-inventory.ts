@@ -1,13 +1,10 @@
 import { runWorkflow, type InputOf, type ResultOf } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 
-/** Time limit for checking hosts. It is enough for a thousand hosts of which many are off. */
+/** Timeout for checking SSH hosts. It allows for a thousand hosts, even if many of them are powered off. */
 const surveyTimeoutMs = 21 * 60_000;
 
-/**
- * Settings for each kind of request about the host inventory: the prefix of its workflow ID, what an error reports as
- * unchanged, and a timeout if it checks many hosts.
- */
+/** Settings for each kind of host inventory request: its workflow ID prefix, an optional timeout, and a sentence for error messages. */
 const questions = {
   listHosts: { idPrefix: 'inventory/list', unchanged: 'nothing was changed' },
   addHosts: { idPrefix: 'inventory/add', unchanged: 'hosts may have been added: slipway host list shows them', timeoutMs: surveyTimeoutMs },

@@ -13,7 +13,7 @@ import { sendHosts } from './send-hosts.ts';
 export type HostsOfFile = { readonly hosts: readonly WantedHost[]; /** Name of the manifest in messages. */ readonly source: string };
 
 /**
- * Returns the manifest's hosts that are missing or different in the inventory. Connects to no host, because unchanged hosts may be off.
+ * Returns the manifest's SSH hosts that are new or differ from the inventory. Does not connect to them, because some may be powered off.
  * @throws HostUnfitError, after printing all problems, if a host conflicts with the inventory or lacks an SSH key or host key
  */
 export async function findNewHosts(session: TemporalSession, { hosts, source }: HostsOfFile): Promise<readonly HostWithKey[]> {

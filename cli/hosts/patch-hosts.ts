@@ -23,7 +23,7 @@ export async function patchHosts(cluster: string, flags: PatchFlags): Promise<vo
 
 export type PatchScheduleFlags = { readonly cron?: string; readonly timeZone?: string; readonly remove?: true };
 
-/** Sets or removes the schedule of a cluster's patches, if the flags ask for it, and prints it. */
+/** Applies the flags that set or remove a cluster's host patching schedule, and prints the resulting schedule. */
 export async function changePatchSchedule(cluster: string, flags: PatchScheduleFlags): Promise<void> {
   const { cron, timeZone } = readCronFlags(flags);
   if (cron === undefined && timeZone !== undefined) {

@@ -41,7 +41,7 @@ export async function sendHosts(
       }
       const { kind, what, next } = answer.refused;
       refusals.push(answer.refused);
-      // The advice for unknown host keys is the same for all hosts, so the caller prints it once.
+      // Omits the advice for an unknown SSH host key, because the caller prints it once for all hosts.
       writeProblem(`${colors.red('✗')} ${some[index]?.place}: ${what}`);
       if (kind !== 'unknown') for (const advice of next) writeProblem(`    ${colors.dim(advice)}`);
     }
@@ -60,7 +60,7 @@ export async function savePools(
   return askInventory(session, 'savePools', { pools: await sealForInventory(session, texts, 'host-pool'), dryRun });
 }
 
-/** Encrypts private keys or pools so that only this installation's worker can read them. */
+/** Encrypts private SSH keys or host pool settings so that only this installation's worker can read them. */
 export async function sealForInventory(
   session: TemporalSession,
   texts: readonly string[],

@@ -12,7 +12,7 @@ export type KubeconfigDocument = {
   readonly path: string;
   /** Text of the kubeconfig file; "" if it does not exist. */
   readonly text: string;
-  /** The kubeconfig as it is serialised before any edit. The file is written only if the new text differs from it. */
+  /** The kubeconfig serialised before any edit, used to skip writing the file if nothing has changed. */
   readonly unchanged: string;
   readonly document: Document<ParsedNode>;
 };
@@ -181,10 +181,7 @@ function malformed(path: string, why: string): GeneralError {
   });
 }
 
-/**
- * Returns the offset of a key that a mapping contains twice. Replaces the YAML library's own search, which takes
- * quadratic time.
- */
+/** Returns the offset of a duplicate key in a YAML mapping. The YAML library's own check is not used, because it takes quadratic time. */
 function findRepeatedKey(document: Document.Parsed): number | undefined {
   let found: number | undefined;
   visit(document, {

@@ -25,7 +25,7 @@ export type KubeconfigFlags = {
   readonly ttl?: number;
 };
 
-/** The user and validity of a kubeconfig. Without `identity` it is for an administrator. */
+/** User and lifetime of a kubeconfig's certificate. Without `identity`, the certificate is for a cluster administrator. */
 export type KubeconfigHolder = { readonly identity?: ClientIdentity; readonly ttlMs?: number };
 
 /** Writes a kubeconfig to standard output, to a file that only the user can read, or into the user's own kubeconfig. */

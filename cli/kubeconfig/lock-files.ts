@@ -8,9 +8,9 @@ const WAIT_MS = 3_000;
 const RETRY_MS = 50;
 
 /**
- * Runs `work` while no kubectl can change these files. Locks them as client-go does: creates `<file>.lock` exclusively,
- * in sorted order. `work` is synchronous, and signals are ignored meanwhile, so that no lock is left behind.
- * @throws ConflictError that names a lock held by another program or left behind; the lock is kept
+ * Runs `work` while holding client-go's `<file>.lock` on each kubeconfig file, so that kubectl cannot change them. `work` must be
+ * synchronous. Signals are ignored meanwhile, so that no lock is left behind.
+ * @throws ConflictError if another lock file is still there after `waitMs`; that file is not removed
  */
 export async function withLockedFiles<T>(files: readonly string[], work: () => T, waitMs = WAIT_MS): Promise<T> {
   const locks = files.map((file) => `${file}.lock`).sort();

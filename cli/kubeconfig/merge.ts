@@ -24,8 +24,8 @@ export type Merged = {
 };
 
 /**
- * Adds the entries of a new kubeconfig to the user's files by kubectl's rules. Existing entries are changed in their
- * file; new entries and current-context go to the destination file. Reads all files before it writes any.
+ * Merges a new kubeconfig into the user's kubeconfig files, as kubectl would. An existing entry is updated in the file that contains it;
+ * new entries and current-context go to the destination file. Reads all files before it writes any.
  * @throws CliError if a file is locked, malformed or cannot be written
  */
 export async function mergeKubeconfig(request: {

@@ -86,10 +86,7 @@ function isOurs(user: string | undefined, cluster: string): boolean {
   return user === cluster || user?.endsWith(`@${cluster}`) === true;
 }
 
-/**
- * Returns the name of an administrator's cluster, user and context in kubeconfigs. Those of other users are named
- * "USER@slipway-NAME".
- */
+/** Returns "slipway-NAME", the name of the cluster, user and context entries in an administrator's kubeconfig. */
 export function entryName(cluster: string): string {
   return `slipway-${cluster}`;
 }

@@ -1,7 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Folders with the worker's code. */
 const folders = ['activities', 'api', 'domain', 'node-image', 'simulator', 'workers', 'workflows'];
 
 /**

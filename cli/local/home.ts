@@ -12,10 +12,7 @@ export type LocalHome = {
   readonly run: string;
   readonly logs: string;
   readonly database: string;
-  /**
-   * Address of the store from `SLIPWAY_STORE`; default: a folder in `root`. It contains everything that must survive
-   * the loss of Temporal's database. The address is not checked yet, and may contain a password.
-   */
+  /** Address of the store, from SLIPWAY_STORE; default: a folder in `root`. It is not validated yet, and may contain a password. */
   readonly store: string;
 };
 
@@ -75,8 +72,8 @@ export function shownStore(home: LocalHome): string {
 }
 
 /**
- * Makes a relative store path absolute, because the worker has another working directory. Text that looks like a URL or a connection
- * string, or starts with "~", stays unchanged, so that a typo is refused later instead of becoming a folder.
+ * Makes a relative store path absolute, because the worker has a different working directory. Leaves anything that resembles a URL or
+ * starts with "~" unchanged, so that a mistyped address is rejected later instead of creating a folder.
  */
 function storeLocation(chosen: string): string {
   return /^(~|[^/]*[:=@]|postgres(ql)?\/\/|$)/.test(chosen) ? chosen : resolve(chosen);

@@ -55,8 +55,8 @@ function tryLock(path: string): boolean {
 }
 
 /**
- * Removes the lock file of a dead process. Several processes may do so at once, so this renames the file first, and restores it if another
- * process has just taken the lock.
+ * Removes the lock file of a dead process. To avoid a race with other processes, it renames the file first, and renames it back if the lock
+ * turns out to have a new holder.
  */
 function removeStale(path: string): void {
   const aside = `${path}.stale.${process.pid}`;

@@ -2,10 +2,7 @@ import { describeEndpoint, dockerEndpoint } from '../../node-image/docker-endpoi
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { messageOf } from '../errors.ts';
 
-/**
- * Returns the Docker engine that `docker` and `slipway setup` would use now, if the local worker was started with another engine. Otherwise
- * returns undefined.
- */
+/** Returns the Docker engine that the user's environment selects, if the local worker uses a different one; otherwise undefined. */
 export function otherEngineHere({ dockerEndpoint: used }: InstallationDescription): string | undefined {
   if (used === undefined) return undefined;
   try {

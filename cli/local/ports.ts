@@ -46,7 +46,7 @@ function nameHolder(holder: PortHolder | undefined): string {
   return holder === undefined ? 'another process' : `process ${holder.pid} (${holder.program})`;
 }
 
-/** Returns the first free port above `port`, so that the suggested port resembles the default one. */
+/** Returns the first free port above `port`, to suggest to the user as an alternative. */
 async function freePortAfter(port: number): Promise<string> {
   for (let next = port + 1; next <= Math.min(port + 100, 65_535); next += 1) if ((await bindOnce(next)) === undefined) return String(next);
   return '<another port>';
@@ -61,8 +61,7 @@ async function bindOnce(port: number): Promise<string | undefined> {
 }
 
 /**
- * Saves the ports of the local Temporal server for the next `slipway up`, because another installation may use the default ones
- * by then.
+ * Saves the local Temporal server's ports, so that the next `slipway up` reuses them. The default ports may belong to another installation.
  */
 export function rememberPorts(home: LocalHome, ports: ServerPorts): void {
   writeFileSync(portsFile(home), JSON.stringify(ports), { mode: 0o600 });

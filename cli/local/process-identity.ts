@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 
 /**
- * Returns a text that identifies a process, so that a later process with the same ID is not mistaken for it: boot ID
- * and start time on Linux, the start time from `ps` elsewhere. undefined if there is no such process or it is a zombie.
+ * Returns a fingerprint of a process, based on its start time, to detect a reused PID. Returns undefined if the process does not exist or
+ * is a zombie.
  */
 export function processIdentity(pid: number): string | undefined {
   return process.platform === 'linux' ? linuxIdentity(pid) : psIdentity(pid);

@@ -15,7 +15,7 @@ export type ProcessRecord = {
   /** When the process was started, in epoch milliseconds. */
   readonly startedAt: number;
   readonly log: string;
-  /** For the Temporal server and the worker: Temporal's address. For the simulator: its own address. */
+  /** Address of Temporal in the records of the Temporal server and the worker; address of the simulator in the simulator's record. */
   readonly address: string;
   readonly namespace?: string;
   /** Address of the Web UI, for example "http://127.0.0.1:8233". */
@@ -23,9 +23,9 @@ export type ProcessRecord = {
   readonly version: string;
   /** Version number of the worker's workflow code (`workflowGeneration`). Workers before generation 6 do not record it. */
   readonly generation?: number;
-  /** Address of the worker's store, without a password. Workers before generation 11 do not record it. */
+  /** Address of the worker's store, without a password. Missing in records that older versions of Slipway wrote. */
   readonly store?: string;
-  /** Provider host of the worker. Workers before generation 12 do not record it. */
+  /** Name of the Docker host that the Temporal worker serves. Missing in records that older versions of Slipway wrote. */
   readonly host?: string;
 };
 

@@ -6,8 +6,8 @@ import { errnoOf, messageOf, SetupError } from '../errors.ts';
 import { processIdentity } from './process-identity.ts';
 
 /**
- * Milliseconds after which the start of a local process, such as the worker, counts as failed. It is long, because a start can take minutes
- * on a busy host. A process that ends is noticed at once.
+ * Timeout for the start of a local process, such as the worker. It is long, because a start can take minutes on a busy host. A crash is
+ * still detected immediately.
  */
 export const START_LIMIT_MS = 15 * 60_000;
 
@@ -60,7 +60,7 @@ export async function startProcess(request: {
 
 /**
  * Polls a process that was just started until `isReady` is true.
- * @throws the error of `failure`, which gets how the process ended, or undefined if START_LIMIT_MS has passed
+ * @throws the error that `failure` returns, if the process exits or the start times out
  */
 export async function untilReady(
   { exited }: StartedProcess,

@@ -11,7 +11,7 @@ import { isRunning, readRecord, runningRecord, type LocalProcessName, type Proce
 import { hasStuckDatabase } from './stuck-database.ts';
 import { describeInstallation } from './worker.ts';
 
-/** Timeout for a worker's status report. It is longer than that worker's own timeout for reaching a worker on another provider host. */
+/** Timeout for a worker's status report. It includes the time that the worker may spend waiting for workers on other hosts. */
 const WORKER_TIMEOUT_MS = 12_000;
 
 export type ComponentStatus = {
@@ -35,10 +35,7 @@ export type LocalStatus = {
   readonly components: readonly ComponentStatus[];
 };
 
-/**
- * Checks which of Slipway's components, such as Temporal and the worker, run and answer. Uses the records of processes only while these
- * processes exist.
- */
+/** Checks which of Slipway's components, such as Temporal and the worker, are running and answering. */
 export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   const server = processFacts(home, 'temporal');
   const record = readRecord(home, 'temporal');
@@ -96,8 +93,8 @@ async function workerStatus(home: LocalHome, session: TemporalSession): Promise<
 }
 
 /**
- * Returns the row of `slipway status` for one of several provider hosts. Returns none for a host that has no Docker clusters and whose
- * workers do not answer, so that a retired host is not reported forever.
+ * Returns the row of `slipway status` for one Docker host. Omits a host that has no clusters and no responding worker, so that a retired
+ * host is not reported forever.
  */
 async function hostStatus(
   session: TemporalSession,

@@ -5,7 +5,7 @@ import { isRunning, readRecord, removeRecord, type LocalProcessName } from './pr
 
 const POLL_MS = 50;
 
-/** Milliseconds that the worker gets to finish or hand over its activities. Commands on Machines continue without it. */
+/** Milliseconds that the worker gets to finish or hand over its activities at shutdown. Commands running on Machines are not stopped. */
 export const WORKER_GRACE_MS = 30_000;
 export const SERVER_GRACE_MS = 15_000;
 

@@ -4,7 +4,7 @@ import { ConflictError, GeneralError } from '../errors.ts';
 import { ownProgram } from './own-program.ts';
 
 /**
- * Runs workers/store-tool.ts with a request, because the CLI never opens a store itself.
+ * Runs a request against the store in a child process, because the CLI never opens the store itself.
  * @param unchanged sentence for error messages that says what the failed command has left unchanged
  * @throws ConflictError if the program refuses; GeneralError if it fails
  */

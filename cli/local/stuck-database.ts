@@ -7,9 +7,9 @@ const patienceMs = 5_000;
 const pauseMs = 1_000;
 
 /**
- * Returns whether Temporal's development server answers but can no longer use its database. After a request times out on a busy host, a bug
- * in the server's SQLite can fail all later statements as interrupted (https://gitlab.com/cznic/sqlite/-/issues/241); a restart fixes that
- * without data loss. Probes twice, because one interrupted request is normal. A server that does not answer in time counts as busy.
+ * Detects a SQLite bug that makes Temporal's development server fail every statement as "interrupted" until it is restarted
+ * (https://gitlab.com/cznic/sqlite/-/issues/241). Probes twice, because a single interrupted request is normal. Returns false if the server
+ * is merely too busy to answer.
  */
 export async function hasStuckDatabase(address: string): Promise<boolean> {
   // Omits the Temporal client's default interceptors, because they would retry the failing request until the deadline.

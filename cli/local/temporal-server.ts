@@ -22,9 +22,8 @@ export const searchAttributes = {
 } as const;
 
 /**
- * Dynamic config of Slipway's own Temporal server; other servers work without it. Eager activity execution saves requests if workflow and
- * activity use the same queue (default since Temporal 1.32). Search attributes are cached as on production servers, because the development
- * server would otherwise read their definitions again and again.
+ * Performance settings for the Temporal server that Slipway starts; other servers do not need them. Eager activity execution saves requests
+ * (default since Temporal 1.32). Caching search attributes stops the development server from constantly rereading their definitions.
  */
 export const dynamicConfigArgs = [
   '--dynamic-config-value=system.enableActivityEagerExecution=true',
@@ -83,8 +82,8 @@ async function startServer(request: { home: LocalHome; port: number; uiPort: num
       `--ui-port=${uiPort}`,
       ...(process.env['TEMPORAL_CODEC_ENDPOINT'] ? [`--ui-codec-endpoint=${process.env['TEMPORAL_CODEC_ENDPOINT']}`] : []),
       `--db-filename=${home.database}`,
-      // WAL makes SQLite write to disk once per transaction instead of several times; these writes are most of Temporal's latency for
-      // steps. synchronous=FULL keeps committed transactions after a power failure.
+      // WAL mode lowers Temporal's latency, because SQLite then writes to disk only once per transaction. With synchronous=FULL, committed
+      // transactions survive a power failure.
       '--sqlite-pragma=journal_mode=WAL',
       '--sqlite-pragma=synchronous=FULL',
       '--log-level=warn',

@@ -22,8 +22,8 @@ import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
 export const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
 
 /**
- * Makes glibc return freed memory to the system. By default each of the worker's twenty threads keeps an arena, and
- * large blocks stay in it. The user's own settings take precedence.
+ * Environment variables that make glibc return the worker's freed memory to the system. By default, each of the worker's twenty threads
+ * keeps large freed blocks in its own malloc arena. Values set by the user take precedence.
  */
 export const allocatorSettings = { MALLOC_ARENA_MAX: '2', MALLOC_MMAP_THRESHOLD_: '131072' } as const;
 
@@ -57,11 +57,11 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
       next: ['slipway down', 'slipway up'],
     });
   }
-  // A worker of another version or generation is replaced, because it could not run the current workflows.
+  // Replaces a running worker from a different version of Slipway, because it could not run the current workflows.
   const isOther = running.version !== cliVersion() || running.generation !== workflowGeneration;
   // The worker is also replaced if its code has changed, which happens in a checkout without a new version.
   const isReplaced = isOther || hasCodeChangedSince(productRoot, running.startedAt);
-  // Without SLIPWAY_STORE the user has chosen no store, so a running worker may keep the one that it uses.
+  // Refuses a running worker that uses a different store, unless SLIPWAY_STORE is unset and the worker is not being replaced.
   if ((isReplaced || readVariable('SLIPWAY_STORE') !== undefined) && running.store !== undefined && running.store !== shownStore(home)) {
     throw new ConflictError({
       what: `the running worker (process ${running.pid}) uses the store in ${running.store}`,
@@ -78,7 +78,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
 }
 
 /**
- * Asks a worker to describe the installation: a worker on the provider host `host` if given, else any.
+ * Asks a Temporal worker to describe the Slipway installation. If `host` is given, a worker on that host must answer.
  * @throws NoWorkerError, or the error of the worker's own checks
  */
 export async function describeInstallation(session: TemporalSession, timeoutMs: number, host?: string): Promise<InstallationDescription> {
@@ -162,8 +162,8 @@ function withoutNoise(lines: string): string {
 }
 
 /**
- * Waits until the local worker polls Temporal, and then asks it to describe the installation. Asking earlier, while the worker still builds
- * its workflow bundle or reconnects, would let another worker answer.
+ * Asks the local worker to describe the installation. Waits until it polls Temporal first, because a worker on another host could otherwise
+ * answer instead.
  */
 async function answerWhenPolling(session: TemporalSession, record: ProcessRecord): Promise<InstallationDescription> {
   const { pid, log } = record;
@@ -171,7 +171,7 @@ async function answerWhenPolling(session: TemporalSession, record: ProcessRecord
   while (Date.now() < deadline) {
     if (await hasWorker(session, pid)) return describeInstallation(session, deadline - Date.now(), record.host);
     const isGone = !isRunning(record);
-    // If the worker's process has ended, waits a second, so that the code that started it can report its exit status first.
+    // Waits a second after the worker's process has exited, so that the more useful error with its exit status is reported first.
     await delay(isGone ? 1_000 : 200);
     if (isGone) throw endedWorker(log);
   }

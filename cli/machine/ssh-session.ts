@@ -9,8 +9,8 @@ import { shellWord } from '../render/shell-word.ts';
 import { withSignalHandler } from '../signals.ts';
 
 /**
- * Parses the worker's answer with the SSH access to a Machine. Messages never quote it, because it contains a key.
- * @throws GeneralError if a worker of another version gave an answer of another form
+ * Parses the SSH credentials for a Machine that the worker returned. Errors never quote the text, because it contains a private key.
+ * @throws GeneralError if the format is unexpected, for example because the worker has a different version
  */
 export function parseMachineAccess(text: string): MachineAccess {
   const value: unknown = JSON.parse(text);

@@ -25,8 +25,8 @@ export const CHECK_TIMEOUT_MS = 3_600_000;
 const unchanged = 'the cluster was not touched';
 
 /**
- * Checks a backup, shows what will be lost, asks for confirmation, and follows the recovery. For a managed cluster, the
- * request goes to its workflow. For a cluster unknown to Temporal, the recovery starts a new workflow.
+ * Checks a backup, shows what will be lost, asks for confirmation, and recovers the cluster. Uses the cluster's workflow if one is running,
+ * and otherwise starts a new workflow.
  */
 export async function recoverCluster(name: string, flags: RecoverFlags): Promise<void> {
   await followRecovery(name, flags, async (session, wanted) => {
@@ -45,7 +45,7 @@ function backupIdOf({ backup }: RecoverFlags): string | undefined {
 /** The cluster to recover, its state if it is managed, and the content of the file that --key names. */
 export type Wanted = { readonly name: string; readonly state: ClusterState | undefined; readonly key: string | undefined };
 
-/** Follows the recovery whose operation ID `start` returns. `start` returns undefined if the user declined. */
+/** Calls `start` to begin a recovery, and shows its progress. `start` returns the operation's ID, or undefined if the user declined. */
 export async function followRecovery(
   name: string,
   flags: RecoverFlags,

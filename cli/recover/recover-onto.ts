@@ -45,7 +45,7 @@ export function sourceOf({ from, backup }: Pick<RecoverOntoFlags, 'from' | 'back
 }
 
 /**
- * Returns the operation of a running recovery from the same source, so that a repeated `slipway recover` follows it.
+ * Returns the ID of a running recovery with the same source, so that repeating `slipway recover` reattaches to it.
  * @throws ConflictError if another cluster has this name
  */
 function underWay({ identity, recovery, operations }: ClusterState, { from, id }: Source): string {

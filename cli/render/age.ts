@@ -6,7 +6,7 @@ const YEAR = 365 * DAY;
 
 const UNITS = { s: SECOND, m: MINUTE, h: HOUR, d: DAY, y: YEAR };
 
-/** Units in which an age is formatted. The first entry whose `below` (milliseconds) exceeds the age applies. */
+/** Units for formatting an age. The first entry whose limit `below`, in milliseconds, is greater than the age is used. */
 const steps: readonly { readonly below: number; readonly units: readonly (keyof typeof UNITS)[] }[] = [
   { below: 2 * MINUTE, units: ['s'] },
   { below: 10 * MINUTE, units: ['m', 's'] },

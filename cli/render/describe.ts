@@ -6,10 +6,7 @@ import { asTyped } from './next.ts';
 import { segment, type Line, type Segment, type Style } from './text.ts';
 import { renderTree, type TreeNode } from './tree.ts';
 
-/**
- * Conditions that exist only while something is in progress, paused or wrong. They are shown even if the user has not
- * requested conditions.
- */
+/** Conditions that `slipway describe` always shows, because they exist only while something is in progress, paused or wrong. */
 const alwaysShown: ReadonlySet<string> = new Set([
   'RollingOut',
   'RolloutPaused',
@@ -26,9 +23,8 @@ const alwaysShown: ReadonlySet<string> = new Set([
 const header = ['NAME', 'READY', 'STATUS', 'REASON', 'SINCE', 'MESSAGE'];
 
 /**
- * Returns a cluster with its control plane, MachineDeployments and Machines as a tree, each with its summary condition, and further
- * conditions on request. With `grouping`, Machines of one owner with equal summaries share a line, as in clusterctl; a Machine whose
- * conditions are requested keeps its own line.
+ * Renders a cluster's control plane, MachineDeployments and Machines as a tree with their conditions, like `clusterctl describe`. With
+ * `grouping`, sibling Machines in the same state share one line.
  */
 export function renderDescription(described: {
   readonly name: string;
@@ -86,7 +82,7 @@ function groupAlike(machines: readonly MachineConditions[], mayGroup: (name: str
   return [...groups.values()];
 }
 
-/** Returns one line for a group of Machines, such as "3 Machines...". It has the time of the newest condition and names the first two. */
+/** Returns one line for a group of Machines, such as "3 Machines...", with the names of the first two and the latest condition change. */
 function groupNode(alike: readonly MachineConditions[], now: number): TreeNode {
   const names = alike.map(({ machine }) => machine.name).sort();
   const ready = alike.filter(({ conditions }) => conditions[0]?.status === 'True').length;

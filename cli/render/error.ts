@@ -4,8 +4,8 @@ import { asTyped } from './next.ts';
 import { indent } from './text.ts';
 
 /**
- * Returns an error as text: what failed, where, what stayed unchanged, and what to do next. For errors that are no
- * CliError, only the message. `verbose` adds causes and stack traces.
+ * Formats an error for the user: what failed, where, what stayed unchanged, and what to do next. An error that is not a CliError shows only
+ * its message. `verbose` adds causes and stack traces.
  */
 export function renderError(error: unknown, colors: Colors, { verbose = false }: { readonly verbose?: boolean } = {}): string {
   const lines = [`${colors.red(colors.bold('Error:'))} ${messageOf(error)}`];

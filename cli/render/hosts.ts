@@ -32,7 +32,7 @@ export function renderHosts(entries: readonly HostEntry[], { wide, now }: Listin
   });
 }
 
-/** Returns a table of the provisioners' machines that are not hosts in the inventory, such as machines that were only just ordered. */
+/** Returns a table of the machines from host provisioners that are not in the inventory, for example because they were just ordered. */
 export function renderPoolMachines(pools: readonly PoolView[], { now }: ListingOptions): string {
   return renderTable({
     header: ['NAME', 'POOL', 'ADDRESS', 'STATE', 'CLUSTER', 'AGE', 'ID'],

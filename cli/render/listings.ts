@@ -87,7 +87,7 @@ export function renderBreakfix(tickets: readonly BreakfixView[], { wide, now }: 
   });
 }
 
-/** Returns a cluster's phase, followed in parentheses by the first that applies of Blocked, Paused, Repairing and its rollout's state. */
+/** Returns a cluster's phase with its most important status in parentheses, for example "Provisioned (Blocked)". */
 function phaseOf({ phase, operation, paused, rollout, repairing }: ClusterView): string {
   const goesOn = repairing === undefined ? rollout : 'Repairing';
   const beside = operation?.phase === 'Blocked' ? 'Blocked' : paused === undefined ? goesOn : 'Paused';

@@ -5,7 +5,7 @@ export function renderNext(commands: readonly string[]): string {
   return commands.map((command, index) => `${index === 0 ? 'Next:' : '     '}  ${asTyped(command)}`).join('\n');
 }
 
-/** Replaces `slipway` in a suggested command by the invocation that works for this user, because in a checkout it is not on the PATH. */
+/** Replaces `slipway` in a suggested command with the way this user runs the CLI, because a checkout does not put it on the PATH. */
 export function asTyped(proposal: string): string {
   return proposal.replaceAll(/(?<![\w./-])slipway (?=[a-z])/g, () => `${slipwayCommand} `);
 }

@@ -9,8 +9,8 @@ import { counted, paintLines, segment, type Line, type Style } from './text.ts';
 import { renderTree, type TreeNode } from './tree.ts';
 
 /**
- * Returns a plan as text: the changes, then each step with its reason, and the quorum for steps that change etcd's
- * members. `wide`: lists equal steps one by one instead of counting them.
+ * Formats a plan: the changes, then each step with its reason and any effect on etcd's quorum. Identical steps are shown as a count unless
+ * `wide` is set.
  */
 export function renderPlan(plan: ClusterPlan, colors: Colors, { wide = false }: { readonly wide?: boolean } = {}): string {
   const blocks: readonly (readonly Line[])[] = [

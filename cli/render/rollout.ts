@@ -27,10 +27,7 @@ export function renderRollout({ cluster, owners, waitsFor }: ShownRollout, color
   return [table.trimEnd(), ...lines, ...waitsFor.map(waits(`cluster ${cluster}`))].join('\n');
 }
 
-/**
- * Returns the status of a rollout with one line for each control plane or MachineDeployment, and one for each reason why the cluster waits.
- * Each line can be printed alone when it changes.
- */
+/** Returns a rollout's status as self-contained lines: one per control plane or MachineDeployment, and one per reason for waiting. */
 export function describeRollout({ cluster, owners, waitsFor }: ShownRollout): readonly string[] {
   return [...owners.map(describeOwnerRollout), ...waitsFor.map((reason) => `cluster ${cluster} waits: ${printableLine(reason)}`)];
 }

@@ -1,8 +1,6 @@
 import type { PhaseRecord, Step, StepKind } from '../../domain/state/step.ts';
 
-/**
- * Display names of each kind of step: `progress` while it runs, and `history` for the history table, which names the subject separately.
- */
+/** Display names for each kind of step: `progress` is shown while the step runs, and `history` in `slipway history`. */
 const names: Readonly<Record<StepKind, { readonly progress: string; readonly history: string }>> = {
   EnsureInfrastructure: { progress: 'infrastructure', history: 'create' },
   ProvisionMachine: { progress: 'provision', history: 'provision' },
@@ -35,13 +33,13 @@ export function stepLabel(step: Pick<Step, 'kind' | 'machine'>): string {
 
 /** Returns a step's display name without the name of its Machine. */
 export function stepVerb({ kind }: Pick<Step, 'kind'>): string {
-  // A worker of a newer version may run a kind of step that is missing here.
+  // The step's kind may have no display name, because the worker can be newer than the CLI.
   return Object.hasOwn(names, kind) ? names[kind].progress : historyVerb(kind);
 }
 
 /**
- * Returns what a step did, in one or two words. For a kind that this version does not know, splits its name into words,
- * because journals contain steps of other versions.
+ * Returns one or two words for a step in `slipway history`. An unknown kind of step, written by another version of Slipway, is shown as its
+ * name split into words.
  */
 export function historyVerb(kind: string): string {
   const known: Partial<Record<string, { readonly history: string }>> = names;

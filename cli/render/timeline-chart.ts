@@ -7,7 +7,7 @@ import { describeStep, renderTip } from './timeline-details.ts';
 const lane = 22;
 const laneGap = 5;
 const rowPadding = 6;
-/** Share of the chart's width, in percent, that an operation's steps get if an idle period is drawn after them. */
+/** Percentage of the timeline chart's width that is used for steps when idle time is drawn after them. */
 const beforeWait = 86;
 
 /** Returns the chart of an operation's steps on a time axis, with a row for each part of the cluster and each Machine. */
@@ -61,7 +61,7 @@ function segmentOutcome({ step, failed, open, start }: Segment): string {
   return `o-${step.outcome}`;
 }
 
-/** Returns the line that marks the critical path in the timeline chart. It runs below each phase on the path and on to the next. */
+/** Returns the SVG line that underlines and connects the phases of the critical path in the timeline chart. */
 function renderPath(drawn: {
   readonly operation: TimelineOperation;
   readonly critical: readonly Segment[];

@@ -5,7 +5,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 
 /**
  * Returns the cluster that a rollout command acts on, and the KubeadmControlPlane or MachineDeployment if the command names one.
- * @throws NotFoundError; UsageError if several clusters have an owner of that name
+ * @throws NotFoundError; UsageError if the name exists in several clusters
  */
 export async function findTarget(
   session: TemporalSession,

@@ -25,7 +25,7 @@ export type StatusRequest = Polling & {
 
 /**
  * Shows a rollout until it is complete.
- * @throws as `poll` does; OperationBlockedError or OperationCancelledError if the rollout does not continue by itself
+ * @throws TimeoutError; TemporalUnreachableError; OperationBlockedError or OperationCancelledError if the rollout has stopped
  */
 export async function followStatus(request: StatusRequest): Promise<ShownRollout> {
   const { cluster, owner, look, observe, view, pollMs = POLL_MS } = request;
@@ -53,7 +53,7 @@ export async function followStatus(request: StatusRequest): Promise<ShownRollout
 }
 
 function refuseStopped(state: ClusterState): void {
-  // Only a Blocked or cancelled operation is reported as an error, because a running one may still complete the rollout.
+  // Fails only if the rollout's operation is Blocked or cancelled, because a running operation may still complete the rollout.
   const operation = unfinishedOperations(state).find(({ phase }) => phase !== 'Running');
   const cluster = state.identity.name;
   if (operation?.phase === 'Blocked') {

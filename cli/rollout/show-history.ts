@@ -39,7 +39,7 @@ export async function showRevisions(target: RolloutTarget, { revision, cluster: 
   if (answer.leftOut > 0) writeStory(`${answer.leftOut} earlier revisions are not shown: the list would exceed Temporal's size limit`);
 }
 
-/** Returns the value for `rollout history -o json`. Users rely on the keys, so they must not change. Times are in ISO 8601. */
+/** Returns the value for `rollout history -o json`, with times in ISO 8601. Users' scripts rely on the keys, so do not rename them. */
 function viewRevision({ revision, at, actor, reason, changes }: RevisionSummary): object {
   return { kind: 'Revision', revision, at: new Date(at).toISOString(), actor, reason, changes };
 }

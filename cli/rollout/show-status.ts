@@ -18,8 +18,8 @@ import { createStatusView } from './status-views.ts';
 export type StatusFlags = OutputFlags & { readonly watch: boolean; readonly timeout?: number; readonly cluster?: string };
 
 /**
- * Prints the status of a rollout, and follows it with --watch.
- * @throws DetachedError on Ctrl-C; NotFoundError; the errors of followStatus
+ * Prints the status of a rollout, and keeps updating it with --watch.
+ * @throws DetachedError on Ctrl-C; NotFoundError; OperationBlockedError or OperationCancelledError if the rollout has stopped
  */
 export async function showRolloutStatus(target: RolloutTarget, flags: StatusFlags): Promise<void> {
   const { watch, output } = flags;

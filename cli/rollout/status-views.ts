@@ -5,8 +5,8 @@ import { colorsFor, isLiveTerminal, writeData, writeStory } from '../terminal.ts
 import type { StatusView } from './follow-status.ts';
 
 /**
- * Returns the display for `rollout status`: a live table on a terminal, else one line for each change. If `showsProgress` is false (JSON
- * and YAML output), it only reports when Temporal or the workers do not answer.
+ * Returns the display for `rollout status`: a live table on a terminal, otherwise one line per change. If `showsProgress` is false, as for
+ * JSON and YAML output, it reports only outages of Temporal or its workers.
  */
 export function createStatusView({ showsProgress }: { readonly showsProgress: boolean }): StatusView {
   return showsProgress && isLiveTerminal(process.stdout) ? createLiveView() : createLineView(showsProgress ? describeRollout : () => []);

@@ -28,7 +28,7 @@ export async function pauseRollout(owner: Owner, flags: { readonly paused: boole
 export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<void> {
   await withTemporal(async (session) => {
     const cluster = await findOwnerCluster(session, owner, flags.cluster);
-    // Unlike a rollback, a restart sends no hash of the confirmed plan, because the hash covers the restart's time and would not match.
+    // A rollout restart is not checked against the confirmed plan, because the plan's hash includes the restart time and would never match.
     return changeAfterPlan(session, { cluster, command: 'restart', request: { owner, ...currentCaller() }, what: 'a restart' }, flags);
   });
 }

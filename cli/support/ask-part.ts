@@ -8,7 +8,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 const TIMEOUT_MS = 90_000;
 
 /**
- * Fetches one group of a support bundle's files from a worker, such as those of one Machine. Only this process can decrypt the answer.
+ * Fetches part of a support bundle from a worker, for example one Machine's files. Only this process can decrypt the answer.
  * @throws CliError; NotFoundError if the store has never had the cluster
  */
 export async function askPart(session: TemporalSession, name: string, part: SupportPart): Promise<SupportAnswer> {

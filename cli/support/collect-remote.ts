@@ -3,7 +3,7 @@ import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts'
 import { messageOf, NotFoundError } from '../errors.ts';
 import type { Bundle } from './bundle.ts';
 
-/** Requests one group of a support bundle's files from a worker, such as those of one Machine. */
+/** Requests part of a support bundle from a worker, for example one Machine's files. */
 export type AskPart = (part: SupportPart) => Promise<SupportAnswer>;
 
 /** Number of parallel requests for a support bundle's files. It is small, so that they do not overload a worker with two cores. */

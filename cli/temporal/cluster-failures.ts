@@ -47,7 +47,7 @@ export async function explainFailedCommand(session: TemporalSession, cluster: st
   });
 }
 
-/** Returns the error for a command that its plan shows to be refused, with all reasons. */
+/** Returns the error for a command that was refused during planning, listing all reasons. */
 export function explainRefusedPlan({ cluster, refusal = 'Conflict', reasons }: ClusterPlan): CliError {
   return new errorOf[refusal]({
     what: reasons.join('\n'),
@@ -72,7 +72,7 @@ function noSuchCluster(session: TemporalSession, name: string): ErrorFacts {
   };
 }
 
-/** Returns the error for a KubeadmControlPlane or MachineDeployment that no cluster has, or that several have. */
+/** Returns the error for a KubeadmControlPlane or MachineDeployment name that matches no cluster, or more than one. */
 export function noSingleCluster(owner: Owner, clusters: readonly string[]): CliError {
   if (clusters.length === 0) {
     return new NotFoundError({ what: `no cluster has a ${describeOwner(owner)}`, next: ['slipway get clusters -o yaml'] });
@@ -88,8 +88,8 @@ export function noSingleCluster(owner: Owner, clusters: readonly string[]): CliE
 const STUCK_ATTEMPTS = 5;
 
 /**
- * Returns whether a cluster's workflow is stuck: workers fail each attempt, because their code does not fit its
- * history. Returns false if the workflow has ended or Temporal does not answer.
+ * Returns whether a cluster's workflow task keeps failing, as it does when the worker's code cannot replay the history. Returns false if
+ * the workflow has ended or Temporal does not answer.
  */
 export async function isStuck(session: TemporalSession, cluster: string): Promise<boolean> {
   const described = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(cluster)).describe()).catch(

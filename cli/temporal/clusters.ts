@@ -54,8 +54,8 @@ export async function listClusters(session: TemporalSession): Promise<readonly C
 }
 
 /**
- * Returns the clusters for which `matches` is true. Takes the summaries of idle clusters from Temporal's workflow list, and queries only
- * busy ones. Prints a message for an unreadable cluster, and throws its error only if no other cluster matches.
+ * Returns the clusters for which `matches` is true. Only busy clusters are queried; idle ones are read from Temporal's workflow list. An
+ * unreadable cluster causes a warning, or an error if no other cluster matches.
  */
 export async function findClusters(
   session: TemporalSession,
@@ -82,7 +82,7 @@ async function askForSummary(session: TemporalSession, name: string): Promise<Cl
 
 /**
  * Returns the name of the cluster that has this KubeadmControlPlane or MachineDeployment.
- * @throws NotFoundError; UsageError if several clusters have such an owner
+ * @throws NotFoundError; UsageError if the name exists in several clusters
  */
 export async function findOwnerCluster(session: TemporalSession, owner: Owner, cluster: string | undefined): Promise<string> {
   if (cluster !== undefined) return cluster;

@@ -12,11 +12,11 @@ import { isStuck, explainFailedCommand } from './cluster-failures.ts';
 const UPDATE_TIMEOUT_MS = 60_000;
 
 /**
- * Milliseconds for which an update is sent again after the receiving workflow's run has ended. The next run usually starts at once, but a
- * busy worker can take longer.
+ * How long to retry a Temporal update that reached a closing workflow run. The next run usually starts at once, but can be delayed if the
+ * worker is busy.
  */
 const RESEND_MAX_MS = 30_000;
-/** Total milliseconds for which an update is sent again if no answer arrives while workers poll. */
+/** How long to retry a Temporal update that times out even though a worker is running. */
 const SILENT_MAX_MS = 180_000;
 /** Milliseconds to wait for Temporal's workflow list to show a change. SQL visibility takes milliseconds, Elasticsearch up to 2 s. */
 const LISTED_MAX_MS = 3_000;
@@ -33,9 +33,9 @@ export type Delivery<Answer> = {
 };
 
 /**
- * Sends an update until there is an answer. An update can be refused or lose its answer because the workflow is just
- * continuing as a new run; the new run then accepts it.
- * @throws the receiver's refusal, or the last error when time is up
+ * Sends a Temporal update, and retries until it is answered. Retries are needed because an update can be rejected or lost during
+ * continue-as-new.
+ * @throws the workflow's rejection, or the last error if the retries time out
  */
 export async function deliverUpdate<Answer>(delivery: Delivery<Answer>): Promise<Answer> {
   const updateId = randomUUID();
@@ -61,7 +61,7 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 /**
  * Sends a command to a cluster's workflow.
- * @throws CliError by kind of refusal
+ * @throws CliError if the command is refused
  */
 export async function deliverToCluster(
   session: TemporalSession,
@@ -83,8 +83,8 @@ export async function deliverToCluster(
 }
 
 /**
- * Waits until Temporal's workflow list contains the current state of a cluster. The list is updated late, and the user should not see the
- * old state after a command. Gives up after a while without an error.
+ * Waits until Temporal's eventually consistent workflow list shows the cluster's current state, so that the user's next command does not
+ * print stale data. Gives up silently after a timeout.
  */
 async function untilListed(session: TemporalSession, cluster: string): Promise<void> {
   const { client } = session;

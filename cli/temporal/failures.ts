@@ -113,7 +113,7 @@ function isNamed(error: unknown, name: string): error is Error {
 }
 
 function translateCause(error: Error, attempt: Attempt): CliError {
-  // Temporal wraps the original error in failures of the child workflow and the activity, so this searches the chain of causes.
+  // Searches the chain of causes, because Temporal wraps the original error in child workflow and activity failures.
   const causes = causesOf(error);
   const root = causes.find((cause) => cause instanceof ApplicationFailure) ?? causes.at(-1);
   if (root instanceof TimeoutFailure) return tooSlow(attempt, error);

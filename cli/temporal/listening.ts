@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { writeStory } from '../terminal.ts';
 import { hostOf } from './proxies.ts';
 
-/** Milliseconds within which a healthy server answers. After that, the user is told that the command is waiting. */
+/** Milliseconds after which the CLI tells the user that it is still waiting for the Temporal server. */
 const USUAL_MS = 5_000;
 
 /**

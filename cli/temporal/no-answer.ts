@@ -14,7 +14,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
     what: 'no Slipway worker answers',
     where: whereOf({ session: attempt.session }),
     unchanged: attempt.unchanged ?? 'clusters keep running; accepted work continues when a worker is back',
-    // If the user configured the Temporal server, the worker may run on another host, where `slipway up` must then be run.
+    // With a user-configured Temporal server the worker may be on another host, so the advice is to run `slipway up` there.
     next:
       attempt.session.target.origin === 'environment'
         ? ["on the worker's host, run: slipway up", 'slipway status']
@@ -23,10 +23,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
   });
 }
 
-/**
- * Returns the error for an answer that was late although a worker polls. The worker is stuck, or its code does not fit
- * the workflow.
- */
+/** Returns the error for a request that timed out although a worker is polling. The worker is stuck or cannot replay the workflow. */
 export function tooSlow(attempt: Attempt, cause: unknown): NoWorkerError {
   return notYet(attempt, {
     what: 'the worker did not answer in time',
@@ -52,7 +49,7 @@ function whereOf({ where, session: { target } }: Pick<Attempt, 'where' | 'sessio
   return `${where === undefined ? '' : `${where}, `}Temporal at ${target.address}, namespace ${target.namespace}`;
 }
 
-/** Returns the error for a Temporal server that does not answer. `how` continues the headline. */
+/** Returns the error for a Temporal server that does not answer. `how` is appended to the first line of the message. */
 export function unreachable(target: TemporalTarget, cause?: unknown, how = ''): TemporalUnreachableError {
   const proxy = findProxy(target.address);
   const through = proxy === undefined ? '' : ` through the proxy ${proxy.proxy} (${proxy.variable})`;

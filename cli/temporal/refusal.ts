@@ -15,7 +15,7 @@ export async function explainRefusal(error: unknown): Promise<CliError | undefin
       cause: error,
     });
   }
-  // A NeedsAdministratorError is not replaced, because the commands that it lists help more than general advice about roles.
+  // Keeps a NeedsAdministratorError, because it lists exact commands, which help more than general advice about Temporal roles.
   if (!isDenied(error) || error instanceof NeedsAdministratorError) return undefined;
   const reader = await findReader();
   if (reader !== undefined) {

@@ -22,8 +22,8 @@ export type InputOf<Type extends WorkflowType> = Parameters<(typeof workflows)[T
 export type ResultOf<Type extends WorkflowType> = Awaited<ReturnType<(typeof workflows)[Type]>>;
 
 /**
- * Workflow types that change something, and so appear in Temporal's default workflow list. All others are hidden from it, so
- * that read-only requests do not crowd it.
+ * Workflow types that appear in Temporal's default workflow list, because they change something. Read-only workflows are hidden, so that
+ * they do not clutter the list.
  */
 const listed: ReadonlySet<WorkflowType> = new Set([
   'adoptCluster',
@@ -50,7 +50,7 @@ type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {
 
 /**
  * Starts a short workflow and waits for its result.
- * @throws NoWorkerError as soon as it is clear that no worker runs; CliError by kind of failure
+ * @throws NoWorkerError as soon as it is clear that no worker runs; CliError if the workflow fails
  */
 export async function runWorkflow<Type extends WorkflowType>(
   session: TemporalSession,
@@ -112,8 +112,8 @@ async function failWithoutWorker(session: TemporalSession, attempt: Omit<Attempt
 }
 
 /**
- * Returns whether a worker has polled the queue within about the last minute. With `pid`, only that process
- * counts, because the identity of a worker ends with its process ID.
+ * Returns whether a worker has polled the task queue within about the last minute. If `pid` is given, only the worker with that process ID
+ * counts.
  * @throws TemporalUnreachableError
  */
 export async function hasWorker(session: TemporalSession, pid?: number, queue = controlTaskQueue): Promise<boolean> {
@@ -135,8 +135,8 @@ export async function hasWorker(session: TemporalSession, pid?: number, queue = 
 type Metadata = { readonly staticSummary: string; readonly typedSearchAttributes?: SearchAttributePair[] };
 
 /**
- * Returns the summary and search attributes that the Web UI shows for a workflow: what was requested, for which cluster, and by whom. The
- * request and the cluster are read from the workflow's ID, such as "cluster/demo/kubeconfig".
+ * Returns the summary and search attributes that Temporal's Web UI shows for a workflow: the request, the cluster and the user. The first
+ * two are parsed from the workflow ID, such as "cluster/demo/kubeconfig".
  */
 export function requestMetadata(workflowId: string): Metadata {
   const [kind, cluster, ...what] = workflowId.split('/');

@@ -8,7 +8,7 @@ type SealedType = { [Type in WorkflowType]: ResultOf<Type> extends SealedAnswer 
 type SealedQuestion<Type extends SealedType> = {
   readonly type: Type;
   readonly idPrefix: string;
-  /** Label to which the answer's encryption is bound, for example "support". Decryption works only with the same label. */
+  /** Label that is used when encrypting the worker's answer, for example "support". Decryption requires the same label. */
   readonly context: string;
   readonly input: (recipient: string) => InputOf<Type>;
   readonly timeoutMs?: number;

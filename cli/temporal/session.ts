@@ -41,8 +41,8 @@ export async function openSession(
   { patienceMs = BUSY_MAX_MS }: { readonly patienceMs?: number } = {},
 ): Promise<TemporalSession> {
   const dataConverter = payloadConverter(loadPayloadKeys());
-  // Tries a plain connection first, because gRPC would retry a refused one until its timeout. A server on another host is not tried,
-  // because it may only be reachable through a proxy, which gRPC uses.
+  // Probes a local Temporal server with a plain TCP connection, because gRPC would retry a refused connection until its timeout. Remote
+  // servers are not probed, because they may be reachable only through a proxy.
   const isDirect = target.origin === 'local' || isThisHost(hostOf(target.address));
   const refusal = isDirect ? await tryConnection(target.address) : undefined;
   if (refusal !== undefined) throw unreachable(target, refusal);

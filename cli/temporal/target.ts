@@ -9,9 +9,9 @@ export type TemporalTarget = {
   readonly address: string;
   readonly namespace: string;
   /**
-   * - environment: from Temporal's own configuration, TEMPORAL_ADDRESS or a profile in its TOML file
-   * - local: the server that `slipway up` started
-   * - worker: the server for which `slipway up` started its worker
+   * - environment: TEMPORAL_ADDRESS or a profile in Temporal's TOML file names the Temporal server
+   * - local: `slipway up` started the server
+   * - worker: `slipway up` started only a worker, which uses this server
    */
   readonly origin: 'environment' | 'local' | 'worker';
   readonly connection: ClientConnectConfig['connectionOptions'];

@@ -2,10 +2,7 @@ import { isoTimeOrNull } from '../../domain/status/cluster-view.ts';
 import type { ClusterHistory, HistoryItem } from '../history/history.ts';
 import { viewWaiting } from './description-view.ts';
 
-/**
- * Returns the value for `history -o json`. Users rely on the keys, so they must not change. Times are in ISO 8601;
- * docs/cli.md describes the fields.
- */
+/** Returns the value for `history -o json`, which docs/cli.md describes. Users' scripts rely on the keys, so do not rename them. */
 export function viewHistory(history: ClusterHistory): object {
   const { name, uid, clusters, items, earlier, waits = [] } = history;
   return {

@@ -2,8 +2,8 @@ import type { HostEntry } from '../../domain/hosts/host.ts';
 import { describePhase, setbackOf, type PoolState } from '../../domain/hosts/order.ts';
 
 /**
- * Returns a host pool for JSON and YAML output. `machines` lists the provisioner's machines that are not hosts in the inventory: those that
- * are still being delivered, and those that no cluster knows.
+ * Returns a host pool for JSON and YAML output. `machines` lists only machines that are not in the host inventory, for example because the
+ * provisioner is still creating them.
  */
 export function viewPool(pool: PoolState, entries: readonly HostEntry[]) {
   const { name, minMachines, maxMachines, orders, uses, listing } = pool;

@@ -23,7 +23,7 @@ export function selectShown(state: ClusterState, nodes: Observed<readonly Observ
   return { cluster: state.identity.name, owners, complete, waitsFor: complete ? [] : status.waitsFor };
 }
 
-/** Returns the value for `rollout status -o json`. Users rely on the keys, so they must not change. null means unknown. */
+/** Returns the value for `rollout status -o json`; null means unknown. Users' scripts rely on the keys, so do not rename them. */
 export function viewRollout(subject: string, { cluster, owners, complete, waitsFor }: ShownRollout): object {
   return {
     kind: 'RolloutStatus',

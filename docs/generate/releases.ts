@@ -46,7 +46,7 @@ function describeDropped({ featureGates = [], kubeadmFeatureGates = [], etcd = [
   ];
 }
 
-/** Examples and pages that name Kubernetes releases, by their path below docs/. */
+/** Paths, relative to docs/, of the examples and pages that mention Kubernetes versions. */
 const paths = [
   ...['demo', 'every-option', 'ha', 'hosts', 'in-memory', 'node-options', 'openstack', 'upgrade', 'v1beta2'].map(
     (name) => `../examples/${name}.yaml`,
@@ -57,8 +57,8 @@ const paths = [
 ];
 
 /**
- * Maps each documentation file that names Kubernetes releases to a function that updates them. The newest release in the file becomes the
- * newest that Slipway supports, and older ones become the release of the previous minor version.
+ * Maps each documentation file to a function that updates the Kubernetes versions in it. The file's newest version becomes the newest that
+ * Slipway supports, and older ones become the previous minor version.
  */
 export const withCurrentReleases: Readonly<Record<string, () => string>> = Object.fromEntries(
   paths.map((path) => [path, () => renewReleases(readFileSync(new URL(`../${path}`, import.meta.url), 'utf8'))]),
