@@ -18,7 +18,7 @@ const listWords = (text: string): readonly string[] =>
     .map((word) => word.trim())
     .filter((word) => word !== '');
 
-/** Returns the approval gates in a Cluster's annotation, in the order of {@link APPROVAL_GATES}. Validation has refused unknown ones. */
+/** Returns the approval gates that a Cluster's annotation lists, in rollout order. Assumes that the annotation is valid. */
 export const approvalGates = ({ annotations }: Metadata): readonly ApprovalGate[] => {
   const words = listWords(annotations[APPROVE_BEFORE_ANNOTATION] ?? '');
   return APPROVAL_GATES.filter((gate) => words.includes(gate));

@@ -1,7 +1,7 @@
 import { findLongestPause } from './cron-times.ts';
 import { findTimeZone } from './validation/cron.ts';
 
-/** Number of backups that a schedule keeps: the newest ones, and the newest of each of the latest hours and days (UTC). */
+/** How many backups a schedule keeps: the newest ones, plus one for each of the latest hours and days (UTC) that have a backup. */
 export type BackupRetention = { readonly last: number; readonly hourly: number; readonly daily: number };
 
 /** When Slipway backs up a cluster automatically, and how long it keeps the backups. */
@@ -10,12 +10,12 @@ export type BackupSchedule = {
   readonly name: string;
   /** When backups are made: a cron expression with five fields. */
   readonly cron: string;
-  /** Name of the time zone in which {@link cron} counts, such as "Europe/Berlin"; undefined: UTC. */
+  /** Time zone of the cron expression, such as "Europe/Berlin"; undefined: UTC. */
   readonly timeZone?: string;
   readonly keep: BackupRetention;
-  /** Milliseconds. If the newest backup is older, the cluster's backups count as unhealthy. */
+  /** Age in milliseconds of the newest backup at which the cluster's backups count as unhealthy. */
   readonly maxAgeMs: number;
-  /** Milliseconds. A backup that was missed for longer than this is skipped instead of made late. */
+  /** Longest delay in milliseconds with which a missed backup is still taken. After that it is skipped. */
   readonly catchupWindowMs: number;
   readonly paused?: true;
 };
@@ -31,9 +31,8 @@ export const DEFAULT_BACKUP_SCHEDULE = {
 } as const satisfies Omit<BackupSchedule, 'name'>;
 
 /**
- * Returns the default maximum backup age and catch-up window for a cron expression, in milliseconds. Both follow from its
- * longest interval: the newest backup counts as too old shortly after the next one should exist, and a missed backup can be
- * made until the next one.
+ * Derives a backup schedule's default limits from the longest gap between two runs. The newest backup is too old shortly after that gap has
+ * passed, and a missed backup may be taken until the next run.
  */
 export const usualLimits = (cron: string): Pick<BackupSchedule, 'maxAgeMs' | 'catchupWindowMs'> => {
   const pause = findLongestPause(cron);
@@ -53,5 +52,5 @@ export const inTimeZone = (name: string | undefined): Pick<BackupSchedule, 'time
 /** Returns a schedule with its time zone as text, for example "0 2 * * * (Europe/Berlin)". */
 export const describeTime = ({ cron, timeZone = 'UTC' }: Pick<BackupSchedule, 'cron' | 'timeZone'>): string => `${cron} (${timeZone})`;
 
-/** Largest values of `keep`: hours of one year and days of ten years. A larger number is probably a typing error. */
+/** Upper limits on the backups that a schedule keeps: hourly for one year, daily for ten. A larger number is probably a typo. */
 export const RETENTION_LIMITS = { last: 1000, hourly: 8784, daily: 3660 } as const;

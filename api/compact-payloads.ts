@@ -31,7 +31,7 @@ function compactPayload<P extends Payload>(payload: P): P {
   };
 }
 
-/** Decompresses a payload; returns one that is not compressed unchanged. */
+/** Decompresses a Temporal payload. An uncompressed payload is returned unchanged. */
 export function readPayload<P extends Payload>(payload: P): P {
   const { metadata, data } = payload;
   if (data == null || metadata == null || Buffer.from(metadata['encoding'] ?? []).toString() !== compressed) return payload;

@@ -10,9 +10,8 @@ const DAYS = 9 * 366;
 const FIRST_DAY = Date.UTC(2096, 0, 1);
 
 /**
- * Returns the cron expressions for a Temporal schedule. If both day of month and weekday are limited, cron and
- * Kubernetes run on days that match either, but Temporal only on days that match both. Two expressions then have the
- * effect of "either".
+ * Converts a cron expression for a Temporal schedule. If it sets both day of month and weekday, it is split in two, because cron runs when
+ * either matches, while Temporal requires both to match.
  */
 export const toTemporalCron = (cron: string): readonly string[] => {
   const [minute = '*', hour = '*', day = '*', month = '*', weekday = '*'] = cron.split(' ');
@@ -41,8 +40,8 @@ export const findLongestPause = (cron: string): number => {
 };
 
 /**
- * Returns the first time after `after` (epoch milliseconds) at which a valid cron expression runs. If the clocks change,
- * a time that exists twice runs once, and one that does not exist runs an hour later.
+ * Returns the next time after `after` (epoch milliseconds) at which a valid cron expression runs. When daylight saving time changes, a run
+ * in the repeated hour happens once, and a run in the skipped hour happens an hour later.
  */
 export const findNextTime = ({ cron, timeZone = 'UTC' }: { readonly cron: string; readonly timeZone?: string }, after: number): number => {
   const offsetAt = readOffsets(timeZone);

@@ -52,8 +52,8 @@ const isObject = (value: unknown): value is DeliveredObject => {
 export const KEEP_LABEL = 'slipway.dev/keep';
 
 /**
- * True if an object has the label slipway.dev/keep=true. If its ClusterResourceSet has the strategy Reconcile, Slipway restores the object
- * when a user deletes or changes it.
+ * True if an object is labelled slipway.dev/keep=true. A ClusterResourceSet with the strategy Reconcile restores such an object when a user
+ * deletes or changes it.
  */
 export const isKept = ({ metadata: { labels } }: DeliveredObject): boolean => isMap(labels) && labels[KEEP_LABEL] === 'true';
 
@@ -61,8 +61,8 @@ export const isKept = ({ metadata: { labels } }: DeliveredObject): boolean => is
 const CNI_FOLDER = /^\/etc\/cni(\/|$)/;
 
 /**
- * Returns whether an object installs a Pod network. That is a DaemonSet that mounts the folder of CNI configuration
- * from its Node, or an Installation, from which Calico's operator makes such a DaemonSet.
+ * Returns whether an object installs a Pod network: a DaemonSet that mounts the Node's CNI configuration folder, or the Installation object
+ * of Calico's operator.
  */
 export const bringsNetwork = (object: Readonly<Record<string, unknown>>): boolean => {
   if (object['kind'] === 'Installation') return String(object['apiVersion']).startsWith('operator.tigera.io/');

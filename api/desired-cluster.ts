@@ -20,15 +20,12 @@ import type { Taint } from './taint.ts';
  */
 export type SecretValue = { readonly plain: string } | { readonly sealed: string } | { readonly ref: string };
 
-/**
- * Command-line flags by name, without dashes. A list is for a flag that is given several times; only v1beta2 can
- * express that.
- */
+/** Command-line flags by name, without dashes. A repeated flag has a list of values, which requires Cluster API v1beta2. */
 export type ExtraArgs = Readonly<Record<string, string | readonly string[]>>;
 
 /**
- * A taint for the Node of a Machine. Always: Slipway restores it when it is removed. OnInitialization: it is set when
- * the Node registers, and may be removed afterwards.
+ * A taint for a Machine's Node. With propagation Always, Slipway restores the taint if it is removed. With OnInitialization, it is set only
+ * once, when the Node registers.
  */
 export type MachineTaint = Taint & { readonly propagation: 'Always' | 'OnInitialization' };
 
@@ -122,7 +119,7 @@ export type BootstrapSpec = {
   readonly bootCommands?: readonly SecretValue[];
   /** Lines of /etc/fstab, split into fields: device, mount point, type, options, dump, pass. */
   readonly mounts?: readonly (readonly string[])[];
-  /** Log level of kubeadm, its flag -v. */
+  /** Log level of kubeadm (`-v`). */
   readonly verbosity?: number;
   readonly kubeletConfiguration?: KubeletSettings;
 };
@@ -137,7 +134,7 @@ export type KubeadmTimeouts = Readonly<
   >
 >;
 
-/** Settings for `kubeadm init` or `kubeadm join`, except those of the Node's registration. */
+/** Settings for `kubeadm init` or `kubeadm join`, other than nodeRegistration. */
 export type KubeadmCommand = {
   readonly skipPhases?: readonly string[];
   /** Folder on the Machine with patches for the manifests that kubeadm writes. */
@@ -150,7 +147,7 @@ export type ExtraMount = { readonly hostPath: string; readonly containerPath: st
 /** Startup time of a simulated component. `startupJitter` is the largest fraction of that time that is added at random. */
 export type Provisioning = { readonly startupMilliseconds: number; readonly startupJitter: number };
 
-/** DevMachineTemplate.spec.template.spec.backend.inMemory. A component that is left out starts at once. */
+/** Startup times of a simulated machine's components. An omitted component starts immediately. */
 export type InMemoryMachineSpec = {
   readonly vm?: Provisioning;
   readonly node?: Provisioning;
@@ -180,8 +177,8 @@ export type HostRequirements = {
 };
 
 /**
- * What a machine template asks for: a Docker container, a simulated machine or a host. If `inMemory` is set, no other
- * field applies. If `ssh` is set, only preLoadImages applies as well.
+ * The machine that a template describes: a Docker container, a simulated machine (`inMemory`) or an SSH host (`ssh`). The other fields are
+ * for containers, except that preLoadImages also applies to SSH hosts.
  */
 export type MachineInfrastructure = {
   /** Set if the simulator makes the Machine. */
@@ -209,16 +206,12 @@ export type DeletionPolicy = {
 };
 
 export type DesiredControlPlane = {
-  /** Name of the KubeadmControlPlane. */
   readonly name: string;
   /** Labels and annotations of the KubeadmControlPlane itself; undefined if it has none. */
   readonly metadata?: Metadata;
   /** Number of control-plane Machines. Odd, at least 1. */
   readonly replicas: number;
-  /**
-   * True if the manifest names no replicas; `apply` then keeps those of an existing cluster. Set only between reading a
-   * manifest and applying it.
-   */
+  /** True if the manifest omits `replicas`, so that `apply` keeps the current number. The flag is never stored. */
   readonly replicasLeftOut?: true;
   /** Kubernetes version, for example "v1.34.4". */
   readonly version: string;
@@ -237,7 +230,7 @@ export type DesiredControlPlane = {
   readonly bootstrap: BootstrapSpec;
   /** The cluster's security settings, such as encryption of Secrets. They apply to the whole cluster, not only to the control plane. */
   readonly safeguards?: Safeguards;
-  /** Number of the key that encrypts Secrets in etcd; 0: no key encrypts. Stored clusters have it exactly when secretsEncryption is on. */
+  /** Number of the key that encrypts Secrets in etcd; 0: none. In a stored cluster, set only while secretsEncryption is on. */
   readonly secretsKey?: number;
 };
 
@@ -246,7 +239,7 @@ export type DesiredMachineDeployment = {
   /** Labels and annotations of the MachineDeployment itself; undefined if it has none. */
   readonly metadata?: Metadata;
   readonly replicas: number;
-  /** True if the manifest names no replicas; `apply` then keeps those of an existing MachineDeployment. */
+  /** True if the manifest omits `replicas`, so that `apply` keeps the MachineDeployment's current number. */
   readonly replicasLeftOut?: true;
   readonly version: string;
   readonly machineMetadata: Metadata;
@@ -267,10 +260,7 @@ export type DesiredMachineDeployment = {
   readonly join?: KubeadmCommand;
   readonly failureDomain?: string;
   readonly bootstrap: BootstrapSpec;
-  /**
-   * Copy of the cluster's security settings that apply to workers. They are part of the Machine template, so a change replaces the
-   * Machines.
-   */
+  /** The cluster's security settings that apply to worker Machines. Changing them replaces the Machines. */
   readonly safeguards?: Safeguards;
 };
 
@@ -318,9 +308,9 @@ export type FailureDomain = {
   readonly attributes?: Readonly<Record<string, string>>;
 };
 
-/** SSHCluster.spec: address at which the API servers of a cluster of hosts are reached. */
+/** The API endpoint of a cluster on SSH hosts, from SSHCluster.spec. */
 export type DesiredEndpoint = {
-  /** IP address or DNS name at which the API servers are reached. undefined: the provisioner of the pool in `ordered` chooses it. */
+  /** IP address or DNS name of the API endpoint. undefined: the provisioner that creates the load balancer's machines chooses it. */
   readonly host?: string;
   readonly port: number;
   /** Set if Slipway runs the load balancer on machines that it orders from a pool's provisioner. Never set together with `loadBalancer`. */
@@ -350,7 +340,7 @@ export type DesiredCluster = {
   /** 'provided' if the user installs the Pod network; undefined: Slipway installs it. */
   readonly networkAddon?: 'provided';
   readonly pki?: ProvidedPki;
-  /** Backup schedule from the manifest. A schedule that a command has set is stored elsewhere. */
+  /** Backup schedule from the manifest. A schedule that was set with the CLI is stored separately. */
   readonly backupSchedule?: BackupSchedule;
   readonly remediation?: DesiredRemediation;
   /** Settings that differ from Cluster Autoscaler's defaults; undefined: none. */

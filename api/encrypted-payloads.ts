@@ -22,8 +22,8 @@ const TAG_BYTES = 16;
 const CIPHER = 'aes-256-gcm';
 
 /**
- * Parses a file with one key on each line: 32 bytes in base64. The first key encrypts, unless the line "plain" stands
- * before it. A key's ID is derived from the key, so two files cannot give one ID to different keys.
+ * Parses the file of keys that encrypt Temporal payloads: one per line, 32 bytes in base64. The first key encrypts, unless a line "plain"
+ * precedes it. Key IDs are derived from the keys, so they cannot clash between files.
  * @throws PayloadKeyError
  */
 export function parsePayloadKeys(text: string): PayloadKeys {

@@ -14,7 +14,7 @@ export type HostPower = {
 /** Package repository that apt uses instead of the host's own sources. */
 export type PackageRepository = {
   readonly uri: string;
-  /** Suites of the apt source; undefined: the codename of the host's release. A suite that ends with "/" is a folder without components. */
+  /** Suites of the apt source; undefined: the codename of the host's release. A suite that ends with "/" names a flat repository. */
   readonly suites?: readonly string[];
   readonly components?: readonly string[];
   /** Armoured OpenPGP public keys; undefined: the keys that apt on the host trusts. */

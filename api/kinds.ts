@@ -45,9 +45,8 @@ export type Kind = keyof typeof KINDS;
 export type Version<K extends Kind = Kind> = (typeof KINDS)[K]['versions'][number];
 
 /**
- * Kinds that describe a cluster's infrastructure. Each can be used wherever the others can. The Dev kinds are the newer
- * names of the Docker kinds; the SSH kinds are Slipway's own, for hosts. The OpenStack kinds stand for hosts that
- * slipway-openstack makes.
+ * Kinds that a Cluster's infrastructureRef may name. DevCluster is the newer name of DockerCluster, and SSHCluster is Slipway's own kind
+ * for existing hosts.
  */
 export const INFRASTRUCTURE_CLUSTERS = ['DockerCluster', 'DevCluster', 'SSHCluster', 'OpenStackCluster'] as const satisfies readonly Kind[];
 export const MACHINE_TEMPLATES = [

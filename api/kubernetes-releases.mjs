@@ -1,9 +1,7 @@
 // @ts-check
 /**
- * Everything that differs between the minor versions of Kubernetes. No other file names them. Set-up builds from this
- * table, `plan` checks manifests against it, and the planner, the simulator and the tests take their versions from it.
- * It is plain JavaScript, because set-up reads it before any package is installed. CONTRIBUTING.md says how to add a
- * row.
+ * Table of everything that differs between minor versions of Kubernetes; no other file hard-codes a version. It is plain JavaScript,
+ * because set-up reads it before any package is installed. CONTRIBUTING.md says how to add a version.
  */
 
 /**
@@ -32,10 +30,9 @@
  */
 
 /**
- * All supported minor versions, oldest first. New clusters get the newest.
- * The releases of etcd are at least 3.5.26 and 3.6.11, because older ones cannot safely be upgraded to the next minor
- * version of etcd (domain/version/etcd-upgrade.ts). If kubeadm's own choice is older, Slipway passes a newer release to
- * kubeadm. v1.34 keeps kubeadm's choice, because clusters and images with it exist.
+ * The supported minor versions of Kubernetes, oldest first. New clusters get the newest. Slipway raises kubeadm's default etcd to at least
+ * 3.5.26 or 3.6.11, because older releases cannot safely be upgraded to etcd's next minor version. Kubernetes v1.34 is the exception,
+ * because existing clusters and images use its default etcd.
  * @type {Readonly<Record<string, KubernetesMinor>>}
  */
 export const kubernetesMinors = Object.freeze({

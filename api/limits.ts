@@ -1,4 +1,4 @@
-/** Size limits of a manifest. Larger ones are refused at once, because they would fail later inside a workflow. */
+/** Size limits of a manifest. Validation enforces them, because a larger manifest would fail later inside a workflow. */
 export const LIMITS = {
   /** Largest manifest in UTF-8 bytes, roughly the largest request that a Kubernetes API server accepts. */
   manifestBytes: 2 * 1024 * 1024,
@@ -10,12 +10,9 @@ export const LIMITS = {
   /** Largest number of values in all documents together, with aliases expanded. */
   yamlNodes: 50_000,
   yamlDepth: 64,
-  /** Largest number of YAML tokens, including comments and line ends. A value on a line of its own takes eight. */
+  /** Largest number of YAML tokens in a manifest, including comments and line ends. A typical line has about eight. */
   yamlTokens: 400_000,
-  /**
-   * Largest number of documents in a manifest. Even large ones need far fewer: three for each MachineDeployment and one for
-   * each object that a ClusterResourceSet delivers.
-   */
+  /** Largest number of YAML documents in a manifest. A MachineDeployment needs only three, so real manifests stay far below this. */
   documents: 2000,
   /** Largest number of problems that are listed. A longer list would not help the user. */
   problems: 200,
@@ -44,10 +41,7 @@ export const LIMITS = {
   hosts: 1000,
   /** Largest number of suites, and of components, in the apt source of a host pool. */
   packageSuites: 10,
-  /**
-   * Largest length of a package repository's signing keys, in characters; enough for Debian's and Ubuntu's. The inventory
-   * stores them with each host.
-   */
+  /** Largest length of a package repository's signing keys, in characters. Debian's and Ubuntu's fit. Each host's record stores a copy. */
   signingKeyLength: 20_000,
   /** Largest number of arguments of a command that switches a host on or off. */
   powerArguments: 40,
@@ -61,9 +55,8 @@ export const LIMITS = {
 } as const;
 
 /**
- * Longest names of objects. A Machine's name is its host name, which has at most 63 characters, and consists of its
- * owner's name and a suffix: "-x2f9k" for a control plane, "-7d9f4-x2f9k" for a MachineDeployment, where the first part
- * is a hash of the template.
+ * Maximum lengths of object names. A Machine's name is a host name, so it must fit in 63 characters, including the suffix that Slipway
+ * appends: "-x2f9k" to a control plane's name, "-7d9f4-x2f9k" to a MachineDeployment's.
  */
 export const NAME_LENGTHS = {
   cluster: 50,

@@ -1,6 +1,6 @@
 /**
- * Annotation of a Cluster that says whether Slipway or the user installs the Pod network. Without it, Slipway installs one unless a
- * ClusterResourceSet delivers one. docs/adr/0006 has the reasons.
+ * Cluster annotation that chooses who installs the Pod network: Slipway or the user. By default Slipway does, unless a ClusterResourceSet
+ * contains a Pod network (ADR 6).
  */
 export const NETWORK_ADDON_ANNOTATION = 'slipway.dev/network-addon';
 export const NETWORK_ADDON_VALUES = ['slipway', 'provided'] as const;

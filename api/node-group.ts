@@ -23,10 +23,7 @@ export type GroupOptions = { readonly [Name in (typeof shares | typeof times)[nu
 export type GroupAnnotations = {
   readonly minSize: number;
   readonly maxSize: number;
-  /**
-   * Resources of a new Node of this group, by name. cpu is in thousandths of a core, others are in their own unit.
-   * undefined: unknown until the group has a Node.
-   */
+  /** Resources of a new Node of the node group, by name; cpu is in millicores. undefined: unknown until the group has a Node. */
   readonly capacity?: Amounts;
   readonly labels: Texts;
   readonly taints: readonly Taint[];
@@ -37,7 +34,7 @@ export type GroupAnnotations = {
 type ReadGroup = {
   /** Autoscaler settings of the MachineDeployment; undefined if it is not a node group, so that the autoscaler ignores it. */
   readonly group?: GroupAnnotations;
-  /** Annotations with invalid values. Manifests with them are refused, but clusters made by older releases may have them. */
+  /** Autoscaler annotations with invalid values. Validation refuses them, but clusters made by older releases may still have some. */
   readonly problems: readonly { readonly annotation: string; readonly wrong: Wrong }[];
   /** Warnings about autoscaler annotations that have no effect because another annotation is missing. */
   readonly notes: readonly string[];

@@ -4,9 +4,8 @@ const SYNCED_DOMAINS = ['node-restriction.kubernetes.io', 'node.cluster.x-k8s.io
 const ANNOTATION_DOMAIN = 'node.cluster.x-k8s.io';
 
 /**
- * Returns the labels of a Machine that are copied to its Node. As in Cluster API, these are the labels of
- * node-role.kubernetes.io, and of node-restriction.kubernetes.io and node.cluster.x-k8s.io with their subdomains. They
- * are written through the Kubernetes API, because a kubelet may not set most of them itself.
+ * Returns the Machine labels that Cluster API copies to the Node, such as node-role.kubernetes.io/*. Slipway sets them through the
+ * Kubernetes API, because a kubelet is not allowed to set most of them.
  */
 export const selectNodeLabels = (machineLabels: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
   Object.fromEntries(

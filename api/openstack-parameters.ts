@@ -17,7 +17,7 @@ export const DEFAULT_OPENSTACK_CIDR = '10.6.0.0/24';
 const word = z.string().min(1);
 const words = z.array(word);
 
-/** Names one resource of the cloud: by its name or ID, or by a filter that only this resource matches. */
+/** Selects one OpenStack resource, such as a network, by name, by ID or by a filter that matches exactly one. */
 const selector = z.union([
   word,
   z.strictObject({ name: word, projectID: word, cidr: word, tags: words, tagsAny: words, notTags: words, notTagsAny: words }).partial(),

@@ -8,8 +8,8 @@ export const isReachedAtMachine = ({ controlPlane, endpoint }: Pick<DesiredClust
   controlPlane.infrastructure.ssh !== undefined && endpoint === undefined;
 
 /**
- * Default virtual router ID: the last number of the endpoint's address. It mostly differs between clusters of one
- * network, because their addresses differ. VRRP does not allow 0, so 255 takes its place.
+ * Returns the default VRRP router ID: the last byte of the endpoint's address, which usually differs between clusters in one network. 0
+ * becomes 255, because VRRP does not allow 0.
  */
 export const defaultRouterID = (address: string): number => Number(address.split('.').at(-1)) || 255;
 

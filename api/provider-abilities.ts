@@ -14,9 +14,9 @@ export type ProviderAbilities = {
   readonly upgradesInPlace?: true;
   /** True if Slipway can update the packages of the Machines' operating system. Undefined: the system comes from an image. */
   readonly takesPatches?: true;
-  /** Milliseconds that a Machine may need to boot, with its firmware's checks. Undefined: it starts within seconds. */
+  /** Milliseconds that a Machine may need to boot, including firmware self-tests. Undefined: it starts within seconds. */
   readonly bootMs?: number;
-  /** Command with which a user starts stopped Machines; their names follow it. undefined if there is none. */
+  /** Command that users run to start stopped Machines, without the Machine names; undefined if the provider has none. */
   readonly startCommand?: string;
 };
 

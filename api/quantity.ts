@@ -1,8 +1,8 @@
 declare const unitOf: unique symbol;
 
 /**
- * A number with a unit that the compiler checks: TypeScript refuses arithmetic on it and comparisons with plain numbers or other units, so
- * cores cannot be mistaken for thousandths of a core. At run time and in JSON it is a plain number.
+ * A number with a unit that TypeScript checks, so that cores cannot be mixed up with millicores. Direct arithmetic on it does not compile.
+ * At run time and in JSON it is a plain number.
  */
 type Quantity<Unit extends string> = { readonly [unitOf]: Unit };
 

@@ -24,8 +24,8 @@ export type RemediationRule = {
 };
 
 /**
- * A KubeadmControlPlane or MachineDeployment whose Machines a MachineHealthCheck selects. The check selects all of these Machines, because
- * they have the same labels.
+ * A KubeadmControlPlane or MachineDeployment that a MachineHealthCheck covers. Its Machines share their labels, so the selector matches
+ * either all of them or none.
  */
 export type HealthCheckedOwner = { readonly role: 'control-plane' | 'worker'; readonly name: string };
 
@@ -54,11 +54,11 @@ export type MachineHealthCheck = {
 
 /** Remediation settings of a KubeadmControlPlane. */
 export type ControlPlaneRemediation = {
-  /** Largest number of times that the replacement of a Machine is itself replaced; undefined: 3. */
+  /** How many times remediation retries when the replacement Machine fails too; undefined: 3. */
   readonly maxRetry?: number;
   /** Seconds to wait before a failed replacement is replaced; undefined: 0. */
   readonly retryPeriodSeconds?: number;
-  /** Seconds after which a new failure counts as a first one and not as a retry; undefined: 3600. */
+  /** Seconds after a remediation from which a new failure no longer counts as a retry; undefined: 3600. */
   readonly minHealthyPeriodSeconds?: number;
 };
 
@@ -76,9 +76,8 @@ export type DesiredRemediation = {
 const seconds = { atOnce: 0, short: 10, while: 120, lasting: 300, long: 1800 } as const;
 
 /**
- * Remediation rules of clusters without a RemediationPolicy. Problems of hardware, kernel and file systems need a
- * person ('breakfix'), because a restart would hide the problem and its traces. A deleted Node needs a new Machine,
- * because a restart would not restore the labels and taints that kubeadm set.
+ * Default remediation rules. Hardware, kernel and file system faults keep the machine for inspection ('breakfix'), because a restart would
+ * hide the evidence. A deleted Node gets a new Machine, because a restart would not restore kubeadm's labels and taints.
  */
 export const BUILT_IN_RULES: readonly RemediationRule[] = [
   { signal: 'MachineStopped', rung: 'restart', afterSeconds: seconds.atOnce },

@@ -1,6 +1,6 @@
 /**
- * How Machines are replaced, as set in a manifest. An undefined field means Cluster API's default, which its readers
- * apply: RollingUpdate, maxSurge 1, maxUnavailable 0, minReadySeconds 0, progressDeadlineSeconds 600.
+ * Rollout settings from a manifest. An undefined field means Cluster API's default: RollingUpdate, maxSurge 1, maxUnavailable 0,
+ * minReadySeconds 0, progressDeadlineSeconds 600.
  */
 
 /** A number of Machines, or a share of the replicas from "0%" to "100%". */
@@ -10,7 +10,7 @@ export type Amount = number | `${number}%`;
 export type ControlPlaneRollout = {
   /** 1: a new control-plane Machine joins before an old one is removed. 0: an old one is removed first, which needs at least 3 replicas. */
   readonly maxSurge?: 0 | 1;
-  /** Epoch milliseconds. From this time on, Machines that were made earlier are replaced. */
+  /** Once this time (epoch milliseconds) has passed, Slipway replaces all Machines that were created before it. */
   readonly after?: number;
   /** Machines whose certificates expire within this number of days are replaced; at least 7. */
   readonly certificatesExpiryDays?: number;
@@ -24,6 +24,6 @@ export type DeploymentRollout = {
   readonly maxSurge?: Amount;
   /** Replicas that may be missing during a rollout. A percentage is rounded down. */
   readonly maxUnavailable?: Amount;
-  /** Epoch milliseconds. From this time on, Machines that were made earlier are replaced. */
+  /** Once this time (epoch milliseconds) has passed, Slipway replaces all Machines that were created before it. */
   readonly after?: number;
 };

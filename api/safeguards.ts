@@ -16,7 +16,7 @@ export type SafeguardName = keyof typeof SAFEGUARDS;
 export const SAFEGUARD_NAMES = Object.keys(SAFEGUARDS).filter((name): name is SafeguardName => name in SAFEGUARDS);
 
 /**
- * Which security settings of a cluster are on. In a manifest, an omitted setting means that the user has not chosen. A stored cluster omits
- * settings that are off instead of storing false, so that clusters older than these settings keep their template hashes.
+ * Which security settings of a cluster are on. An omitted setting means "not chosen" in a manifest, but "off" in a stored cluster. Storing
+ * false would change the Machine template hashes of older clusters.
  */
 export type Safeguards = { readonly [Name in SafeguardName]?: boolean };

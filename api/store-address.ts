@@ -29,8 +29,8 @@ export function parseStoreAddress(text: string, source: string): StoreAddress {
   const wrong = (problem: string): StoreAddressError => new StoreAddressError(`${source} ${problem}`);
   if (!/^postgres(ql)?:\/\//.test(text)) throw wrong(`is not a store address: use ${storeAddressForms}`);
   const url = URL.canParse(text) && !/[#\s]|%(?![\da-f]{2})/i.test(text) ? new URL(text) : undefined;
-  // Requires a plain database name, because an unescaped "/" or "?" in a password would put part of the password into the URL's path, which
-  // messages show.
+  // Requires a plain database name. An unescaped "/" or "?" in a password would otherwise leak part of the password into the URL's path,
+  // which error messages show.
   if (url === undefined || !/^\/[^/@]+$/.test(url.pathname)) {
     throw wrong('is not of the form postgres://USER@HOST:PORT/DATABASE; percent-encode special characters of a password');
   }

@@ -1,7 +1,7 @@
 /** Label of a tenant's Namespaces. Its value is the tenant's name. */
 export const TENANT_LABEL = 'slipway.dev/tenant';
 
-/** Label and taint of the Nodes in a tenant's pool. A kubelet may not give its own Node a label of this domain. */
+/** Key of the label and taint that dedicate a Node to a tenant. Kubernetes does not let a kubelet set labels of this domain. */
 export const POOL_KEY = 'node-restriction.kubernetes.io/tenant';
 
 /** Longest name of a tenant. It leaves room for the prefixes that Slipway adds in object names and in the admin's certificate. */

@@ -3,9 +3,8 @@ import { DEFAULT_REPLICAS } from './defaults.ts';
 import { readNodeGroup } from './node-group.ts';
 
 /**
- * Returns the replicas of a MachineDeployment whose manifest names none. As in Cluster API, a node group starts with
- * its smallest size, and existing replicas are kept but brought within its sizes. Other MachineDeployments keep theirs
- * or start with one.
+ * Returns the replicas of a MachineDeployment whose manifest omits them: the current number, or 1 if it is new. As in Cluster API, an
+ * autoscaled MachineDeployment starts at its minimum size and is kept between its minimum and maximum.
  * @param existing current replicas; undefined for a new MachineDeployment
  */
 export const usualReplicas = (annotations: Readonly<Record<string, string>> = {}, existing?: number): number => {

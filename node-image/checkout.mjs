@@ -9,8 +9,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 export const isCheckout = existsSync(new URL('../package-lock.json', import.meta.url));
 
 /**
- * The command that starts the CLI, for messages to users. It depends on the current folder, because outside the checkout npx would look for
- * a package named slipway.
+ * The CLI command that messages tell users to run. It depends on the current folder, because npx finds the CLI only inside the checkout.
  */
 export const slipwayCommand = isCheckout ? callInCheckout() : 'slipway';
 

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Finds the Docker engine that the user has chosen, by the same rules as Docker's own command line. Set-up uses that
- * command line, and workers must use the same engine.
+ * Finds the user's Docker engine by the same rules as the docker command, so that Slipway's worker uses the engine in which set-up built
+ * the images.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';

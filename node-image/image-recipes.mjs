@@ -1,5 +1,5 @@
 // @ts-check
-/** Recipes of the container images in a machine image. Contains only names, files and configuration. */
+/** Names, files and configuration of the container images that are preloaded into a Machine image. */
 import { flannelImage, networkPoliciesImage, probeImage } from './versions.mjs';
 
 /** @typedef {import('./versions.mjs').KubernetesRelease} KubernetesRelease */

@@ -26,8 +26,8 @@ export const etcdPackages = Object.freeze({
 });
 
 /**
- * Returns one set of Go modules from which all programs of a Machine are built. CoreDNS, etcd, containerd and flannel share most libraries
- * with Kubernetes, and Go only reuses compiled packages if their versions are the same.
+ * Returns the Go module versions for all programs of a Machine. Kubernetes, CoreDNS, etcd and the others share one set of versions, so that
+ * Go compiles each common library only once.
  * @param {KubernetesRelease} release
  * @returns {ModuleSet}
  */
@@ -43,12 +43,12 @@ export function machineModules(release) {
       ...(withEtcd ? versionsOfEtcd(release) : {}),
     },
     libraries: [
-      // Libraries that write etcd's data have the versions with which etcd was released.
+      // etcd's own libraries stay at the versions in etcd's release, because they write its data.
       ...(withEtcd ? [{ of: etcdPackages.etcd, below: 'go.etcd.io/' }] : []),
       { of: kubernetesModule, below: '' },
     ],
-    // flannel requires a version of Tencent's SDK that was later split into incompatible modules. The backend that uses it is left out
-    // anyway.
+    // Pins Tencent's SDK, because the version that flannel requires was later split into incompatible modules. flannel's Tencent backend is
+    // not compiled anyway.
     pins: { 'github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/common': 'v1.1.25' },
     behavesAs: release.goDefaults,
   };
@@ -63,8 +63,8 @@ export function etcdModules(release) {
 }
 
 /**
- * Returns the Go modules from which containerd is built. Its own libraries and the CRI have the versions with which it was released. It
- * shares all other libraries with Kubernetes.
+ * Returns the Go module versions for building containerd. Its own libraries and the CRI API follow containerd's release; all other
+ * libraries follow Kubernetes.
  * @param {KubernetesRelease} release
  * @param {string} version of containerd
  * @returns {ModuleSet}
@@ -76,8 +76,7 @@ export function containerdModules(release, version) {
 }
 
 /**
- * True if etcd compiles with the versions of libraries that Kubernetes requires. The last releases of etcd 3.5 need
- * newer ones.
+ * True if etcd compiles with the library versions that Kubernetes uses. Recent releases of etcd 3.5 need newer libraries.
  * @param {KubernetesRelease} release
  */
 function sharesLibraries({ etcd }) {

@@ -42,8 +42,8 @@ export function readVariableFile(variable, env = process.env) {
 }
 
 /**
- * Reads Temporal's environment variables and the profile in its configuration file. Temporal's
- * library fails if the file contains no profile, for example because it is empty. That is treated like a missing file.
+ * Loads Temporal's client settings from the environment and its configuration file. A file without profiles is treated as missing, because
+ * Temporal's library would fail on it.
  * @returns {ReturnType<typeof loadClientConnectConfig>}
  */
 function loadProfile() {

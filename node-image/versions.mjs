@@ -1,8 +1,8 @@
 // @ts-check
 /**
- * Versions of everything that Slipway builds, downloads or installs. api/kubernetes-releases.mjs has the Kubernetes
- * versions and what belongs to each. package.json bundles Node 24, the oldest version that runs Slipway, so that the tests
- * find what it lacks; a host's own Node 24 or 26 takes precedence.
+ * Versions of everything that Slipway builds, downloads or installs, except those that depend on the Kubernetes version
+ * (api/kubernetes-releases.mjs). package.json bundles Node.js 24, the oldest supported version, so that tests catch the use of newer
+ * features. A host's own Node.js 24 or 26 takes precedence.
  */
 import { kubernetesMinors, newestRelease } from '../api/kubernetes-releases.mjs';
 
@@ -10,8 +10,8 @@ export const versions = Object.freeze({
   /** Default Kubernetes version of Machines. */
   kubernetes: newestRelease,
   /**
-   * Version of Temporal's CLI. It must not be raised: the development server of v1.9 opens a database of v1.5 without the tables and
-   * columns added since, and SQLite databases have no migration.
+   * Version of Temporal's CLI. Do not raise it: the development server does not migrate its SQLite database, so v1.9 would miss tables and
+   * columns in a database created by v1.5.
    */
   temporal: 'v1.5.1',
   /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */

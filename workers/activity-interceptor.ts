@@ -17,9 +17,8 @@ const tellMs = 2000;
 const steps: readonly string[] = Object.values(stepWorkflowTypes) satisfies (keyof typeof workflows)[];
 
 /**
- * Wraps every activity. Sends heartbeats with its progress, so that Temporal notices a killed worker within seconds.
- * Removes secrets from failures, and drops causes and stacks, because Temporal stores them as plain text for its whole
- * retention time.
+ * Intercepts every activity to send heartbeats, so that Temporal notices a killed worker within seconds. It also strips secrets, causes and
+ * stack traces from failures, because Temporal stores failures as plain text.
  */
 export class ActivityGuard implements ActivityInboundCallsInterceptor {
   readonly #context: Context;
@@ -42,15 +41,14 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
   }
 
   /**
-   * Signals the workflow that an activity is being retried. A workflow otherwise only sees the activity's result, but
-   * the history of steps shows the number of attempts, also if a worker died. Errors are ignored, so that they never
-   * fail the activity.
+   * Signals the workflow when an activity is retried, so that Slipway can show the number of attempts; Temporal itself does not tell
+   * workflows about retries. A failed signal never fails the activity.
    */
   async #tellRetry(): Promise<void> {
     const { attempt, activityId, workflowExecution, workflowType } = this.#context.info;
     if (attempt === 1 || workflowExecution === undefined || workflowType === undefined) return;
-    // A cluster's workflow only counts attempts of the steps that it runs itself, whose activity IDs begin with its
-    // workflow ID.
+    // Only retries within a step are reported. A step is either its own workflow, or activities whose IDs start with the cluster's workflow
+    // ID.
     if (!steps.includes(workflowType) && !activityId.startsWith(`${workflowExecution.workflowId}/`)) return;
     try {
       const handle = this.#context.client.workflow.getHandle(workflowExecution.workflowId, workflowExecution.runId);
@@ -70,7 +68,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),
       nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : false,
       details: [details],
-      // A cluster that waits for a provisioner's hosts causes this error often. As a benign failure, Temporal neither logs nor counts it.
+      // Waiting for a provisioner to deliver hosts is normal, so that error is marked benign and Temporal neither logs nor counts it.
       ...(error instanceof HostsOrderedError && { category: 'BENIGN' }),
     });
     failure.stack = '';

@@ -13,11 +13,11 @@ export class ForeignStoreError extends Error {
 }
 
 /**
- * Binds a Temporal namespace to one store and its first provider host. The first worker writes both into the namespace's data. A worker
- * with another store or host refuses to start, because it would not know the clusters' keys, or would consider the Machines on another
- * host's Docker engine lost. A copy of a store has the same ID, so the namespace also records the newest copy that a worker has used, and
- * refuses older copies and the original. It records the newest payload encryption key too, because a worker without that key would fail
- * every task that it takes.
+ * Binds a Temporal namespace to the store and host of the first worker that uses it. Refuses to start a later worker that has:
+ * - another store, because it would not know the clusters' keys
+ * - an outdated copy of the store, such as the original after `slipway store copy`
+ * - another host (unless the store tracks several), because it would consider the first host's Docker Machines lost
+ * - no access to the newest payload encryption key, because it would fail every task
  */
 export async function claimNamespace(request: {
   readonly connection: Connection;
@@ -30,7 +30,7 @@ export async function claimNamespace(request: {
    * database was lost.
    */
   readonly clusterHosts: readonly string[];
-  /** True if the store keeps its own list of provider hosts, so that the namespace need not restrict workers to the first host. */
+  /** True if the store itself tracks which hosts may run workers. The Temporal namespace is then not restricted to a single host. */
   readonly admitsHosts?: boolean;
 }): Promise<void> {
   const { connection, namespace, host, clusterHosts, payloadKeys } = request;

@@ -55,7 +55,7 @@ export type WorkerConfig = {
   readonly payloadKeys?: PayloadKeys;
   /** Name of this provider host. It is a part of the task queue's name. */
   readonly host: string;
-  /** Identity of the Docker engine that this host had before, if the user has confirmed that it is gone. */
+  /** ID of this host's previous Docker engine. The user sets it to confirm that the engine is gone for good. */
   readonly replacedEngine?: string;
   readonly backups: DestinationConfig;
   readonly identity: string;
@@ -63,7 +63,7 @@ export type WorkerConfig = {
   readonly simulatorAccess: string;
   /** Address for Prometheus, host:port. Undefined means no metrics. */
   readonly metricsAddress?: string;
-  /** Receiver of notices. Undefined means that none are sent. */
+  /** Webhook to which the worker sends notifications; undefined: it sends none. */
   readonly webhook?: { readonly url: string; readonly tokenFile?: string };
   /** Address on which the worker receives Alertmanager's alerts. Undefined means that it receives none. */
   readonly alerts?: { readonly address: ListenAddress; readonly tokenFile: string };

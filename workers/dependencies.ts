@@ -149,7 +149,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createAdoptKubeadmActivities({ ...services, ...hosts, addresses: providers.ssh.addresses, isServing }),
     ...createTakeOverActivities({ older: createOlderWorkflows({ client, start: takeOverStart }) }),
   };
-  // Only PostgreSQL can be shared by several provider hosts.
+  // Workers on several hosts can share the store only if it is PostgreSQL.
   const isShared = config.store.kind !== 'directory';
   const runOn = createRunOnHost(client, {
     workflowType: workflowTypes.runOnHost,
@@ -176,7 +176,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     now,
   });
   const host = {
-    // The host queue also serves the activities that workers of other provider hosts forward to this host.
+    // This host's task queue also runs the activities that workers on other hosts forward to it.
     ...Object.fromEntries(Object.entries(local).filter(([name]) => name in routed)),
     ...createJoinActivities(services.destination),
     ...createAutoscalerActivities(autoscaler, ledger),
@@ -212,9 +212,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     watch,
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
-    /**
-     * Background loop: cleans SSH hosts that answer again, and orders and removes machines through provisioners, until the signal aborts.
-     */
+    /** Runs until aborted: cleans up SSH hosts that are reachable again, and has provisioners create and delete machines. */
     tendHosts: async (signal: AbortSignal) => {
       await Promise.all([
         tendHosts({ ...hosts, forgetNode, signal, warn }),
@@ -290,7 +288,7 @@ function composeAutoscaler({ client, ...deps }: AutoscalerDependencies): Autosca
         workflowId: `${clusterWorkflowId(cluster.name)}/autoscaler`,
         taskQueue: hostTaskQueue(deps.host),
         args: [input],
-        // Only one autoscaler workflow runs for a cluster at a time, because each scaling changes the input of the next.
+        // Only one autoscaler workflow runs per cluster at a time, because each decision depends on the result of the previous one.
         workflowIdConflictPolicy: 'USE_EXISTING',
         typedSearchAttributes: [{ key: clusterNameKey, value: cluster.name }],
         staticSummary: `decision ${decided.id}`,

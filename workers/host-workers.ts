@@ -1,14 +1,14 @@
 import { Worker, type WorkerOptions } from '@temporalio/worker';
 import { controlTaskQueue, hostTaskQueue, makingTaskQueue, waitingTaskQueue } from '../workflows/contracts/contracts.ts';
 
-/** Maximum number of parallel activities that do work, such as starting containers, running kubeadm and uploading. */
+/** Maximum number of concurrent resource-heavy activities, such as starting containers, running kubeadm and uploading. */
 const atWork = 40;
-/** Maximum number of parallel activities that only wait. They poll occasionally and need few resources. */
+/** Maximum number of concurrent activities that only wait for a condition. They poll occasionally and need few resources. */
 const waiting = 1000;
 
 /**
- * Creates the Temporal worker of the control queue. It also runs all activities of clusters on SSH hosts, so it has enough slots for both
- * working and waiting activities.
+ * Creates the Temporal worker for the task queue of cluster workflows. It has many activity slots, because it also runs all activities of
+ * clusters on SSH hosts.
  */
 export function createControlWorker(
   common: Omit<WorkerOptions, 'taskQueue'>,
@@ -19,8 +19,8 @@ export function createControlWorker(
 }
 
 /**
- * Creates the Temporal workers of a provider host. Activities that only wait have a task queue and slots of their own.
- * Otherwise forty Nodes waiting for their network add-on would use all slots, and its installation could not start.
+ * Creates the Temporal workers for this host's machines. Activities that only wait get a separate task queue. Otherwise forty Nodes waiting
+ * for the network add-on could fill all activity slots and block the add-on's installation.
  */
 export function createHostWorkers(
   common: Omit<WorkerOptions, 'taskQueue'>,

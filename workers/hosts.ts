@@ -7,7 +7,7 @@ import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
 import { cacheDir } from '../node-image/tool-paths.mjs';
 
-/** Access to the SSH hosts of the inventory. `runner` logs in with the key that the user gave for a host, even if it runs a Machine. */
+/** Access to the SSH hosts of the inventory. `runner` always logs in with the user's key, even after a host has joined a cluster. */
 export type HostAccess = { readonly inventory: Inventory; readonly runner: CommandRunner; readonly software: HostSoftware };
 
 export function createHostAccess(deps: { readonly store: Store; readonly box: SecretBox; readonly docker: Docker }): HostAccess {

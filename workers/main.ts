@@ -5,7 +5,7 @@ import { runWorkerProcess } from './worker-process.ts';
 try {
   await runWorkerProcess(process.env, composeActivities);
 } catch (error) {
-  // Prints the error itself, because Node would print an uncaught error's source line, which has tens of kilobytes in the bundle.
+  // Catches and prints the error, because for an uncaught error Node.js would print a bundled source line of tens of kilobytes.
   process.stderr.write(`the worker has ended: ${scrub(error instanceof Error ? (error.stack ?? error.message) : String(error))}\n`);
   process.exit(1);
 }

@@ -17,7 +17,7 @@ export function countNotices(): (kind: NoticeKind, outcome: Exclude<Delivery, 'u
   return (kind, outcome) => counter.add(1, { kind, outcome });
 }
 
-/** Each gauge counts the managed clusters that meet a condition on their search attributes. */
+/** Prometheus gauges. Each counts the cluster workflows whose search attributes match a condition. */
 const gauges = [
   { name: 'slipway_clusters', help: 'managed clusters', condition: '' },
   {

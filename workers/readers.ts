@@ -22,8 +22,8 @@ export function readerSinks(client: WorkflowClient): InjectedSinks<ReaderSinks> 
   return {
     readers: {
       start: {
-        // Runs the sink during replay too, because Temporal's SDK may treat a query as a replay. Queries are not in the history, so the
-        // sink never runs twice for one.
+        // Enabled during replay, because Temporal's SDK may treat a query as a replay. This causes no duplicate calls, because queries are
+        // not recorded in the history.
         callDuringReplay: true,
         async fn(_workflow, read) {
           await startUnlisted((typedSearchAttributes) =>

@@ -7,13 +7,13 @@ const usualTimes = { lookMs: 2_000, stopMs: 10_000 };
 type Runnable = Pick<Worker, 'run' | 'getState' | 'shutdown'> & { readonly options: { readonly taskQueue: string } };
 
 /**
- * Runs the workers of one process until they have stopped. If one of them fails, stops the others and throws, because
- * a process that no longer polls one of its queues would still look healthy to its supervisor.
+ * Runs Temporal workers until all have stopped. If one fails, stops the others and throws, because the process would otherwise look healthy
+ * while one task queue goes unserved.
  */
 export async function runWorkers(workers: readonly Runnable[], { lookMs, stopMs } = usualTimes): Promise<void> {
   const runs = workers.map((worker) => worker.run());
   const { promise: failed, reject } = Promise.withResolvers<never>();
-  // After Temporal has refused a worker's polls for a minute, its state is FAILED, but run() never settles.
+  // Checks each Temporal worker's state, because run() never settles if the worker fails after a minute of refused polls.
   const timer = setInterval(() => {
     const queue = workers.find((worker) => worker.getState() === 'FAILED')?.options.taskQueue;
     if (queue !== undefined) {

@@ -6,7 +6,7 @@ import { loadTemporalConfig } from '../node-image/temporal-config.mjs';
 
 /** How often the worker reads its token and certificates again. */
 const RENEW_EVERY_MS = 5_000;
-/** How long a Temporal connection stays open for running calls after a certificate renewal has replaced it. A long poll takes 60 s. */
+/** How long the old Temporal connection stays open after a certificate renewal, so that long polls (60 s) can finish. */
 const LINGER_MS = 90_000;
 
 type Options = ReturnType<typeof loadTemporalConfig>['connectionOptions'];
@@ -27,7 +27,7 @@ export async function connectTemporal() {
       logger.info('the worker uses a new token for Temporal');
     }
     if (tls === undefined || isDeepStrictEqual(tls, current.options.tls)) return;
-    // Opens new connections with the renewed certificates, because a connection keeps its old ones and fails to reconnect once they expire.
+    // Reconnects with the renewed certificates, because an open connection keeps the old ones and would fail once they expire.
     const before = current;
     current = await connectPair({ ...before.options, tls });
     for (const worker of workers) worker.connection = current.native;
@@ -56,7 +56,7 @@ export async function connectTemporal() {
 async function connectPair(options: Options): Promise<Pair> {
   const client = Connection.lazy(options);
   try {
-    // Opens the native connection first, because its errors say why a TLS handshake failed. No compression, because messages are
+    // Opens Temporal's native connection first, because its errors explain a failed TLS handshake. Compression is off, because messages are
     // small.
     const native = await NativeConnection.connect({ ...options, grpcCompression: { codec: 'none' } });
     return { options, client, native };

@@ -20,14 +20,14 @@ import { untilGone } from './until-gone.ts';
 
 type Composed = Awaited<ReturnType<typeof composeActivities>>;
 
-/** What a worker process runs. `control` and `host` are the activities of its two task queues, which tests may wrap. */
+/** The activities and services of a worker process. `control` and `host` hold each task queue's activities, which tests may wrap. */
 type HostedActivities = Omit<Composed, 'control' | 'host'> & Readonly<Record<'control' | 'host', UntypedActivities>>;
 
 type ComposeActivities = (...request: Parameters<typeof composeActivities>) => Promise<HostedActivities>;
 
 /**
- * Runs a worker process from start to end. Its control queue serves clusters, requests and the store; its host queue
- * serves steps and this host's machines. `compose` creates the activities.
+ * Runs Slipway's worker process until it stops. The control task queue handles cluster workflows, user requests and the store; the host
+ * task queue handles the work on this host's machines.
  */
 export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeActivities): Promise<void> {
   const config = readWorkerConfig(env);
@@ -58,7 +58,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     dataConverter,
     // Time for running activities to stop when the worker shuts down. Commands on Machines continue without the worker.
     shutdownGraceTime: '5 seconds',
-    // Sends heartbeats every second, because cancellations arrive with them and the default throttle would add up to eight seconds.
+    // Sends heartbeats every second, because Temporal delivers cancellations in heartbeat replies. The default could take eight seconds.
     maxHeartbeatThrottleInterval: '1 second',
     defaultHeartbeatThrottleInterval: '1 second',
     interceptors: { activity: [(context) => ({ inbound: new ActivityGuard(context) })] },
@@ -68,8 +68,8 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     workflowBundle: await findWorkflows(logger),
     maxCachedWorkflows: 200,
     sinks: readerSinks(client.workflow),
-    // Loading the workflows can take long on a busy machine, and Temporal's default timeout of five seconds would end
-    // the process. The SDK's types lack this option.
+    // Raises the SDK's five-second timeout for loading workflows, which a busy host can exceed, ending the process. The SDK's types lack
+    // this option.
     isolateExecutionTimeout: '1 minute',
   };
   const control = await createControlWorker({ ...common, ...workflows }, activities);
@@ -86,7 +86,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const stopped = new AbortController();
   const { signal } = stopped;
   const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, signal);
-  // Aborts the health checks' workflow queries at shutdown, because they would otherwise wait for workers that have just stopped.
+  // Aborts the health checks' workflow queries at shutdown, because the stopped Temporal workers would never answer them.
   const watching = client.withAbortSignal(signal, () =>
     keepWatching(watch, { signal, failed: warnOf('control planes could not be watched') }),
   );
@@ -98,7 +98,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const keeping = config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${store.id}, host ${config.host}\n`);
   const renewing = temporal.keepRenewing(workers, signal);
-  // If a worker fails, the clean-up below is skipped, because it could hang on a Temporal server that refuses its calls.
+  // If a Temporal worker fails, the clean-up below is skipped, because it could hang while the server refuses calls.
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
   alerts?.closeAllConnections();
@@ -108,8 +108,8 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
 }
 
 /**
- * Stops the workers if the store's key file was removed, because nothing written later could be read again. Most likely
- * the user has deleted the whole installation.
+ * Stops the Temporal workers if the store's key file is deleted, because data written after that could never be decrypted. Usually the user
+ * has deleted the whole installation.
  */
 async function endWithoutKey(
   workers: readonly Worker[],

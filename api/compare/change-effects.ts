@@ -11,7 +11,7 @@ export type ChangeEffect = 'immutable' | 'rollout' | 'nodes' | 'machines' | 'rec
 /** A field of a DesiredCluster, and its name in a manifest of v1beta2. */
 export type Field = {
   readonly path: readonly string[];
-  /** Kind of the object that holds the field, when it differs from the compared object. */
+  /** Kind that holds the field in a manifest, such as a machine template. Default: the kind that is being compared. */
   readonly kind?: string;
   readonly field: string;
   /** What a change of the field does to an existing cluster. Default: 'rollout'. */
@@ -25,7 +25,7 @@ const inSeconds = (value: unknown): unknown => (typeof value === 'number' ? valu
 
 const NETWORK = 'spec.clusterNetwork';
 
-/** Maps the fields of a DesiredCluster to their manifest names and effects. The first entry whose path is a prefix of a field's applies. */
+/** Manifest name of each field of a DesiredCluster, and the effect of changing it. The first entry with a matching path prefix wins. */
 export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['name'], field: 'metadata.name', effect: 'immutable' },
   { path: ['namespace'], field: 'metadata.namespace', effect: 'immutable' },
@@ -50,7 +50,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['autoscaler'], kind: 'ClusterAutoscaler', field: 'spec', effect: 'record' },
 ];
 
-/** Fields of a MachineHealthCheck. All are 'record', because they are read at every check of the Machines. */
+/** Fields of a MachineHealthCheck. A change only needs to be stored, because each health check reads the current values. */
 export const HEALTH_CHECK_FIELDS: readonly Field[] = [
   { path: ['owners'], field: 'spec.selector', effect: 'record' },
   { path: ['unhealthyNodeConditions'], field: 'spec.checks.unhealthyNodeConditions', effect: 'record' },
@@ -62,7 +62,7 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
 /** Fields of a ClusterResourceSet. If one changes, Slipway applies the objects of all the cluster's sets again. */
 export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
 
-/** Returns the entries for deletion timeouts. They are read only when a Machine is removed, so a change is only stored. */
+/** Describes the timeouts for removing a Machine, such as the drain timeout. Changing them does not replace any Machine. */
 const deletionFields = (owner: string): readonly Field[] => [
   { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.deletion.nodeDrainTimeoutSeconds`, effect: 'record', show: inSeconds },
   {

@@ -28,9 +28,8 @@ export type DesiredChange = {
 };
 
 /**
- * Returns the fields that differ between two versions of a cluster; empty if there are none. Ignores the order of keys
- * and of objects of one kind. Secrets are compared as stored, so both versions must hold them in the same form (plain,
- * sealed or ref).
+ * Returns the fields that differ between a cluster's old and new specification, ignoring the order of keys and objects. Secrets must have
+ * the same form in both (plain text, encrypted or a reference), because they are compared as they are.
  */
 export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): readonly DesiredChange[] => [
   ...compareFields(`Cluster/${next.name}`, CLUSTER_FIELDS, viewCluster(previous), viewCluster(next)),
@@ -85,11 +84,11 @@ const viewCluster = ({
   ...selectProvided(pki),
   remediation: viewPolicy(remediation),
   controlPlane: { name: controlPlane.name },
-  // Reads the backend from the control plane, because all Machines of a cluster have the same. `inMemory` may be an empty map.
+  // All Machines of a cluster have the same backend, so the control plane's is used. `inMemory` may be an empty map.
   backend: controlPlane.infrastructure.inMemory === undefined ? 'docker' : 'inMemory',
 });
 
-/** Returns a cluster's `pki` for the diff of the Cluster. Leaves out validityDays, because manifests set it in the KubeadmControlPlane. */
+/** Returns the user's certificates and keys for the Cluster's diff. The CA validity is left out: it is a KubeadmControlPlane field. */
 const selectProvided = ({ validityDays: _days, ...pki }: ProvidedPki = {}): Pick<DesiredCluster, 'pki'> =>
   Object.keys(pki).length === 0 ? {} : { pki };
 
@@ -112,7 +111,7 @@ const fillIn = <T extends Owner>(owner: T) => ({
   join: { ...owner.join, timeouts: owner.join?.timeouts ?? {} },
 });
 
-/** Compares objects of one kind by name: MachineDeployments, for example. An object in only one of the lists is one change. */
+/** Compares two lists of named objects, such as MachineDeployments. An added or removed object counts as a single change. */
 const compareNamed = <T extends { readonly name: string }>(request: {
   readonly previous: readonly T[];
   readonly next: readonly T[];
@@ -164,7 +163,7 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
   ...defined({ taint }),
 });
 
-/** Returns a MachineHealthCheck as a diff shows it: its selected owners, Node conditions and unhealthy range are texts. */
+/** Formats a MachineHealthCheck for a diff, with readable values such as "Ready=False for 5m" and "[3-5]". */
 const viewHealthCheck = ({ name: _name, owners, nodeConditions, maxUnhealthy, unhealthyRange, ...rest }: MachineHealthCheck) => ({
   ...rest,
   owners: owners.map(({ role, name }) => `${role === 'worker' ? 'MachineDeployment' : 'KubeadmControlPlane'}/${name}`),

@@ -48,7 +48,7 @@ const readTotal = <Amount>(range: string | undefined, amount: (count: number) =>
 
 type ReadFields = { readonly autoscaler: DesiredAutoscaler } | { readonly problem: string };
 
-/** Reads the settings of an autoscaler from texts by field name, as a command line passes them. */
+/** Parses autoscaler settings that were given on the command line, where every value is a string. */
 export const readAutoscalerFields = (fields: Readonly<Record<string, string>>): ReadFields => {
   const values = Object.fromEntries(Object.entries(fields).map(([name, text]) => [name, readText(name, text)]));
   const result = autoscalerFields.safeParse(values);

@@ -93,10 +93,7 @@ export const convertCommand = (manifest: CommandManifest | undefined, timeoutFor
 /** kubeadm's default timeout for the components of a control plane. */
 const DEFAULT_TIMEOUT_MS = 240_000;
 
-/**
- * Returns kubeadm's timeouts in seconds. v1beta2 has a field for each; v1beta1 has one duration, for the control plane
- * alone.
- */
+/** Returns kubeadm's timeouts in seconds. Cluster API v1beta1 can set only the control plane's timeout; v1beta2 can set all of them. */
 const convertTimeouts = (seconds: CommandManifest['timeouts'] = {}, forControlPlane = ''): KubeadmTimeouts => {
   const milliseconds = unless<number>(DEFAULT_TIMEOUT_MS, parseDuration(forControlPlane));
   return defined({

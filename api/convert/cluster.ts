@@ -137,8 +137,8 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
 };
 
 /**
- * Returns the safeguards that the manifest's ClusterSafeguards sets. settleSafeguards fills in the others later, because their values
- * depend on whether the cluster exists.
+ * Returns the security settings that the manifest sets explicitly. Defaults are added later, because they depend on whether the cluster
+ * already exists.
  */
 const convertSafeguards = (resources: readonly Resource[]): Pick<DesiredControlPlane, 'safeguards' | 'secretsKey'> => {
   const spec = findResource(resources, 'ClusterSafeguards')?.manifest?.spec;

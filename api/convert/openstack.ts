@@ -15,8 +15,8 @@ export const findOpenStackPool = (resources: readonly Resource[]): string =>
   nameOpenStackPool(findManifest(resources, 'Cluster').metadata.name);
 
 /**
- * Adds the host pool for the manifest's OpenStackCluster to `pools`. If an SSHHostPool has the same name, the two are merged, and the
- * OpenStackCluster's settings take precedence.
+ * Adds the host pool that an OpenStackCluster implies. It is merged with an SSHHostPool of the same name, if there is one; the
+ * OpenStackCluster's settings win.
  */
 export const withOpenStackPool = (
   resources: readonly Resource[],
@@ -53,7 +53,7 @@ export const convertOpenStackEndpoint = (
   cluster: { readonly pool: string; readonly apiServerPort: number },
 ): DesiredEndpoint => {
   const hasAddress = parameters.endpointFloatingIP !== undefined;
-  // Without a load balancer or floating IP of its own, Cluster API leaves the endpoint to the user, for example to kube-vip.
+  // As in Cluster API, the user must serve the API endpoint (with kube-vip, say) if there is no load balancer and no floating IP.
   const isUsers = host !== undefined && !hasLoadBalancer && !hasAddress;
   return {
     port: port ?? cluster.apiServerPort,

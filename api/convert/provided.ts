@@ -16,8 +16,8 @@ import { findManifest } from '../read/find-manifest.ts';
 import { defined } from '../defined.ts';
 
 /**
- * Returns a DesiredCluster's `resourceSets`, `networkAddon` and `pki` from a manifest. Omits each field that the manifest does not set, so
- * that the result still equals a cluster that was stored without that field.
+ * Reads a manifest's ClusterResourceSets, choice of network add-on and certificates. Unset fields are omitted, so that the result compares
+ * equal to a cluster that was stored without them.
  */
 export const convertProvided = (
   resources: readonly Resource[],

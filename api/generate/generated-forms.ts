@@ -25,7 +25,7 @@ type Form = Infrastructure & {
 
 const NODE_REGISTRATION = { nodeRegistration: {} };
 
-/** Follows Cluster API's own templates for Docker: v1beta1 uses the Docker kinds, v1beta2 the Dev kinds. */
+/** Kinds and fields to generate per API version. As in Cluster API's templates, v1beta1 has DockerCluster and v1beta2 DevCluster. */
 export const FORMS: Readonly<Record<'v1beta1' | 'v1beta2', Form>> = {
   v1beta1: {
     infrastructureCluster: 'DockerCluster',

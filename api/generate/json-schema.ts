@@ -11,10 +11,7 @@ const UNSET = {
   ],
 };
 
-/**
- * Replaces a reference by a copy of its target where other keywords, such as a description, stand beside it, because
- * JSON schema readers ignore keywords beside a $ref.
- */
+/** Inlines each $ref that has sibling keywords, such as a description, because JSON schema tools ignore the siblings of a $ref. */
 const spread = (schema: unknown, parts: JsonSchema): unknown => {
   if (Array.isArray(schema)) return schema.map((item: unknown) => spread(item, parts));
   if (!isMap(schema)) return schema;
@@ -30,8 +27,8 @@ type Parts = { readonly properties: JsonSchema; readonly definitions: JsonSchema
 const GENERATED = /^#\/definitions\/(__schema\d+)$/;
 
 /**
- * Makes zod's JSON schema easier to read. Shared parts are named after the field at which they are used first, short
- * parts are written out in place, and null is allowed for optional fields.
+ * Tidies the JSON schema that zod generates: gives shared subschemas readable names, inlines short ones, and allows null for optional
+ * fields.
  */
 export const cleanSchema = (schema: unknown): Parts => {
   const written = isMap(schema) && isMap(schema['definitions']) ? schema['definitions'] : {};
@@ -116,13 +113,10 @@ const allowNull = (schema: unknown, shared: JsonSchema): unknown => {
   return { ...changed, properties: Object.fromEntries(entries) };
 };
 
-/**
- * Returns whether a field is not supported. Schemas mark such fields, and those that only an API server writes, with
- * doNotSuggest, so that editors do not offer them.
- */
+/** Returns whether a JSON schema describes a field that Slipway does not support. Such a field is marked doNotSuggest but not readOnly. */
 const isRefused = (field: JsonSchema): boolean => field['doNotSuggest'] === true && field['readOnly'] !== true;
 
-/** Returns whether a field accepts null already: one that is not supported, has no constraints, or lists null as a value. */
+/** Returns whether a field's JSON schema already accepts null. */
 const takesNull = (field: JsonSchema): boolean =>
   Object.keys(field).length === 0 ||
   field['doNotSuggest'] === true ||

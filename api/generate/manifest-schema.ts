@@ -44,7 +44,7 @@ const convertSchemas = () => {
       // zod omits the default of a field that it transforms.
       const usual = z.globalRegistry.get(zodSchema)?.['default'];
       if (usual !== undefined) jsonSchema.default = usual;
-      // zod loses "required" for fields that it transforms, so each field is tested with undefined instead.
+      // zod drops "required" for transformed fields, so the list is rebuilt from the fields that reject undefined.
       if (!(zodSchema instanceof z.ZodObject)) return;
       const required = listRequired(zodSchema);
       delete jsonSchema.required;
@@ -57,7 +57,7 @@ const convertSchemas = () => {
 const listRequired = ({ shape }: z.ZodObject): string[] =>
   Object.entries<z.ZodType>(shape).flatMap(([name, field]) => (field.safeParse(undefined).success ? [] : [name]));
 
-/** Returns the conditions that tie a kind to its apiVersions, and each apiVersion to its schema. */
+/** Returns the JSON schema conditions that check a kind's apiVersion and select the schema for that version. */
 const listCases = (kind: Kind): readonly JsonSchema[] => {
   const isKind = { properties: { kind: { const: kind } }, required: ['kind'] };
   const versions = apiVersionsOf(kind);

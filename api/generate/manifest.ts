@@ -49,8 +49,8 @@ export const generateManifest = (options: GenerateOptions): string => {
 };
 
 /**
- * Manifest fields that the generator copies directly from the user's options. Only their validation problems are reported, because problems
- * of derived fields would be duplicates.
+ * Manifest fields that are copied directly from the user's options. Problems in other fields are not reported, because they would only
+ * repeat the problems in these.
  */
 const OWN_FIELDS = new Set(['metadata.name', 'metadata.namespace', 'spec.replicas', 'spec.version']);
 
@@ -67,8 +67,8 @@ const selectOwn = (problems: readonly ManifestProblem[]): readonly ManifestProbl
 };
 
 /**
- * Returns the networks of clusterctl's template. With a /24 for each Node, its /16 for Pods has room for 255 Machines
- * and one replacement during a rollout.
+ * Returns the Pod and Service networks for a generated manifest. Clusters of 256 or more Machines get a larger Pod network, because a /16
+ * holds only 256 Node subnets and a rollout needs a spare one.
  */
 const networkFor = (machines: number, isOfHosts: boolean) => ({
   // Clusters on SSH hosts get Flannel's Pod network, because the template's 192.168.0.0/16 overlaps many home networks.

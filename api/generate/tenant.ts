@@ -8,7 +8,7 @@ import { POOL_KEY, TENANT_LABEL, tenantGroup } from '../tenant.ts';
 export type TenantRequest = {
   readonly name: string;
   readonly cluster: string;
-  /** Namespace of the objects in the manifest. */
+  /** Namespace of the generated ClusterResourceSet and ConfigMap. */
   readonly targetNamespace?: string;
   /** The tenant's Namespaces in the cluster. */
   readonly namespaces: readonly string[];
@@ -19,7 +19,7 @@ export type TenantRequest = {
 };
 
 /**
- * Taints for which Kubernetes adds tolerations to Pods. A Namespace's allowlist of tolerations must contain them, or no Pod is admitted.
+ * Taints that Kubernetes makes Pods tolerate automatically. A Namespace's toleration allowlist must include them, or no Pod is admitted.
  */
 const USUAL_TAINTS = ['not-ready', 'unreachable', 'memory-pressure', 'disk-pressure', 'pid-pressure', 'unschedulable'];
 
@@ -124,10 +124,7 @@ const adminsOf = (namespace: string, { name }: TenantRequest) => ({
 
 const IS_CLUSTER_ADMIN = "authorizer.group('').resource('resourcequotas').namespace(request.namespace).check('delete').allowed()";
 
-/**
- * Admission rules that forbid a tenant some requests that the ClusterRole admin allows. A request passes if the rule's expressions are
- * true.
- */
+/** Admission rules that restrict a tenant further than the ClusterRole `admin` does. A request must satisfy a rule's expressions. */
 const RULES = [
   {
     rule: 'network',

@@ -29,7 +29,7 @@ const readYaml = (text: string): unknown => {
   try {
     return document.errors.length === 0 ? document.toJS() : undefined;
   } catch {
-    // clouds.yaml cannot be converted, because a YAML alias has no anchor or expands to too many values.
+    // clouds.yaml is unusable: a YAML alias has no anchor, or expands to too many values.
     return undefined;
   }
 };

@@ -14,7 +14,7 @@ type Decoded = { readonly text: string } | { readonly problem: ManifestProblem }
 const FILE_BYTES = 2 * LIMITS.manifestBytes;
 
 /**
- * Decodes a manifest file. Refuses files larger than a manifest may be without reading all of them.
+ * Decodes a manifest file to text. Stops reading and refuses the file as soon as it exceeds the size limit.
  * @param source the file's name, for messages
  */
 export const decodeManifest = async (bytes: AsyncIterable<Uint8Array>, source: string): Promise<Decoded> => {
@@ -42,24 +42,20 @@ const describeEncoding = (encoding: Encoding): Wrong => ({
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /**
- * Returns UTF-16 if the text begins with its byte order mark, as Windows PowerShell writes it, or if one of the first
- * two bytes is 0; else UTF-8. YAML begins with an ASCII character, so this is how the YAML specification detects
- * encodings.
+ * Detects a file's encoding as the YAML specification does: UTF-16 if it starts with a UTF-16 byte order mark or one of its first two bytes
+ * is 0, else UTF-8. Windows PowerShell writes UTF-16.
  */
 const findEncoding = ([first, second]: Uint8Array): Encoding => {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : 'utf-8';
 };
 
-/**
- * Returns the position of the first byte that is not valid. TextDecoder does not report it, so this searches by halves
- * for the longest beginning that can be decoded.
- */
+/** Finds the first byte that is invalid in the file's encoding. Uses binary search, because TextDecoder does not report the position. */
 const findWrongByte = (bytes: Uint8Array, encoding: Encoding): Position => {
   let [good, bad] = [0, bytes.length];
   while (bad - good > 1) {
     const middle = Math.floor((good + bad) / 2);
-    // With `stream: true`, a character that is cut off at the end is no error.
+    // A character that is cut off at the end of the prefix does not count as invalid.
     if (isGood(bytes.subarray(0, middle), encoding)) good = middle;
     else bad = middle;
   }

@@ -4,8 +4,8 @@ import { listTexts, readSecretData } from './provided-data.ts';
 import { findResource, ofKind, type Resource } from './read-resources.ts';
 
 /**
- * Returns whether the Machines' files and the ClusterResourceSets' objects alone exceed the size limit of a cluster. A manifest can refer
- * to one compressed Secret many times, so this is checked before the cluster is built in memory.
+ * Returns whether a manifest's files and add-on objects exceed the size limit once decompressed. This is checked before the cluster is
+ * built in memory, because a manifest can refer to one compressed Secret many times.
  */
 export const expandsTooFar = (resources: readonly Resource[]): boolean => {
   let bytes = 0;

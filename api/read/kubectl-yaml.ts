@@ -27,8 +27,8 @@ const BINARY: ScalarTag = {
 };
 
 /**
- * Custom scalar tags for the `yaml` package. `kubectl` types each unquoted word as kubectl does. `core` leaves `yes` and `1_000` as text,
- * for callers that know the type of each field, but reads `0644` as octal, where the package would read 644.
+ * Rules for typing unquoted YAML values. The set `kubectl` follows kubectl. The set `core` keeps `yes` and `1_000` as strings, but still
+ * reads `0644` as octal.
  */
 export const TAGS = {
   kubectl: [BINARY, tagOf('bool', BOOLEAN), tagOf('int', INTEGER), tagOf('float', FLOAT)],
@@ -37,8 +37,8 @@ export const TAGS = {
 } as const satisfies Record<string, readonly ScalarTag[]>;
 
 /**
- * Returns a lexer that accepts any indentation inside `[…]`, `{…}` and quotes, as kubectl does. The library has no
- * option for this, so its private minimum of indentation is set to 0 while it reads those.
+ * Returns a YAML lexer that accepts any indentation inside brackets, braces and quotes, as kubectl does. It overrides a private field of
+ * the `yaml` package, which has no option for this.
  */
 export const createLenientLexer = (): Lexer => {
   const lexer = new Lexer();

@@ -7,10 +7,7 @@ export const CLUSTER_LABEL = 'cluster.x-k8s.io/cluster-name';
 export const DEPLOYMENT_LABEL = 'cluster.x-k8s.io/deployment-name';
 export const CONTROL_PLANE_LABEL = 'cluster.x-k8s.io/control-plane';
 
-/**
- * Returns the objects that make Machines, and for each the labels that all of its Machines have: those of its template,
- * and those that Cluster API adds. MachineDeployments are sorted by name.
- */
+/** Returns the manifest's KubeadmControlPlane and MachineDeployments (sorted by name), each with the labels that its Machines get. */
 export const listMachineOwners = (resources: readonly Resource[]): readonly LabelledOwner[] => {
   const cluster = { [CLUSTER_LABEL]: findResource(resources, 'Cluster')?.name ?? '' };
   return [
@@ -28,7 +25,7 @@ export const listMachineOwners = (resources: readonly Resource[]): readonly Labe
   ];
 };
 
-/** Returns the labels by which a ClusterResourceSet selects a Cluster: its own, and its name. */
+/** Returns the labels that a ClusterResourceSet's selector is matched against: the Cluster's labels plus the cluster-name label. */
 export const labelsOfCluster = (metadata: {
   readonly name: string;
   readonly labels?: Readonly<Record<string, string>> | undefined;

@@ -13,7 +13,7 @@ export type ManifestDocument = {
   /** Position of the YAML document in its file, from 1. Empty documents are not counted. */
   readonly number: number;
   readonly value: Readonly<Record<string, unknown>>;
-  /** Returns the line and column of the value at a YAML path. For a missing path, returns those of its nearest ancestor's key. */
+  /** Returns the line and column of the value at a YAML path. If the path is missing, points to the closest parent key that exists. */
   readonly locate: (path: Path) => Position;
   /** Returns the line and column of the key at a YAML path. */
   readonly locateKey: (path: Path) => Position;

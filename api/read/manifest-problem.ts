@@ -32,7 +32,7 @@ export type ManifestProblem = {
   readonly reason: ProblemReason;
   /** The value as the user wrote it, with strings in quotes; "(hidden)" if the field may hold a secret. */
   readonly value?: string;
-  /** What is wrong with the value, for the user. */
+  /** Message that tells the user what is wrong with the value. */
   readonly message: string;
   /** How the user can correct the value, as an instruction. */
   readonly expected: string;

@@ -6,9 +6,8 @@ const BODY = /^([A-Za-z0-9+/]+={0,2})(?:=([A-Za-z0-9+/]{4}))?$/;
 const PUBLIC_KEY_PACKET = 6;
 
 /**
- * Returns OpenPGP public keys in the form that `gpg --armor --export` prints, without comments. The result does not
- * depend on line ends and indentation, or on the dots that apt sources write for empty lines. undefined if the text is
- * no key, is damaged, or holds several blocks, of which apt would read only the first.
+ * Normalises OpenPGP public keys to the output of `gpg --armor --export`, without comments. Returns undefined if the text is not a valid
+ * key, or if it has several armoured blocks, because apt would read only the first.
  */
 export const readSigningKey = (text: string): string | undefined => {
   const [block, ...others] = [...text.matchAll(BLOCK)];

@@ -32,7 +32,7 @@ export type ManifestResult =
 export const parseManifest = (text: string, { source }: { readonly source?: string } = {}): ManifestResult =>
   parseDocuments(readDocuments(text, source), source);
 
-/** Does the same as {@link parseManifest} for documents that are parsed already. */
+/** Validates parsed YAML documents and converts them to the cluster that they describe. */
 export const parseDocuments = (read: ReadDocuments, source?: string): ManifestResult => {
   const lacking: Wrong = {
     reason: 'Required value',

@@ -13,9 +13,8 @@ const CURVES = new Set(['prime256v1', 'secp384r1', 'secp521r1']);
 type Finding = Wrong & { readonly key: typeof CERTIFICATE_KEY | typeof PRIVATE_KEY_KEY };
 
 /**
- * Returns what is wrong with the key pair of a cluster's Secret; undefined if it is valid. The pair must be a
- * certificate authority with its key or, for "sa", the public and private key that sign service account tokens. If
- * `certificate` holds several, only the first is checked.
+ * Validates a certificate authority and its private key, or the key pair that signs service account tokens. Returns undefined if the pair
+ * is valid. Of several certificates, only the first is checked.
  */
 export const checkKeyPair = (purpose: PkiPurpose, certificate: string, privateKey: string): Finding | undefined => {
   const key = readPrivateKey(privateKey);

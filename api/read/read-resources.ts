@@ -36,9 +36,9 @@ export const findResource = <K extends Kind>(resources: readonly Resource[], kin
 type Read = {
   readonly resources: readonly Resource[];
   readonly problems: readonly ManifestProblem[];
-  /** True if the kind of a document could not be determined. An object that seems to be missing may be that document. */
+  /** True if some document's kind is unreadable. An object that seems to be missing from the manifest may be in that document. */
   readonly hasUnreadable: boolean;
-  /** True if a document has a kind that Slipway does not read. It may refer to objects that otherwise seem to be unused. */
+  /** True if the manifest has a document of an unsupported kind. That document may refer to objects that seem to be unused. */
   readonly hasOtherKinds: boolean;
 };
 
@@ -65,7 +65,7 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
       kind,
       ...defined({ version }),
       name: textAt(document, ['metadata', 'name']) ?? '',
-      // An object without a namespace is in "default", as for kubectl.
+      // As in kubectl, the namespace defaults to "default".
       namespace: textAt(document, ['metadata', 'namespace']) ?? 'default',
       document,
       manifest: parsed?.data,
@@ -78,8 +78,8 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
 const [OLD_BOOLEAN, OLD_NUMBER] = [/^(y|yes|on|n|no|off)$/i, /_|^[-+]?0[a-z]/i];
 
 /**
- * Validates a document, and accepts the booleans and numbers of kubectl's YAML 1.1, such as `yes` and `1_000`. Converts
- * them only in fields that refuse them as text, so `off` and `2024_01` stay valid labels.
+ * Validates a manifest document, and accepts YAML 1.1 booleans and numbers such as `yes` and `1_000`, as kubectl does. They are converted
+ * only where a string is invalid, so `off` remains a valid label value.
  */
 export const parseAsKubectl = <Parsed extends { readonly error?: { readonly issues: readonly Issue[] } | undefined }>(
   document: ManifestDocument,
@@ -103,8 +103,8 @@ const change = (value: unknown, [first, ...rest]: readonly PropertyKey[], to: (b
 };
 
 /**
- * References that a Cluster with spec.topology leaves out. They are not reported as missing, because the topology itself is
- * reported as unsupported.
+ * References that a Cluster omits if it uses spec.topology. They are not reported as missing, because spec.topology is already reported as
+ * unsupported.
  */
 const INSTEAD_OF_TOPOLOGY = ['spec.controlPlaneRef', 'spec.infrastructureRef'];
 

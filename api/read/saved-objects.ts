@@ -14,8 +14,8 @@ const WRITTEN: readonly Path[] = [
 ];
 
 /**
- * Path of controlPlaneEndpoint, which Cluster API fills in if the user has not set it. Slipway removes the field only from objects saved
- * from an API server, and never from an SSHCluster, where the user sets it.
+ * Path of controlPlaneEndpoint. Slipway ignores it in `kubectl get -o yaml` output, because Cluster API may have filled it in. It is kept
+ * in an SSHCluster, where the user sets it.
  */
 const ENDPOINT: Path = ['spec', 'controlPlaneEndpoint'];
 
@@ -48,10 +48,7 @@ const MADE: ReadonlySet<unknown> = new Set([
 export const isMadeByController = (document: ManifestDocument): boolean =>
   MADE.has(document.value['kind']) && itemsAt(document, ['metadata', 'ownerReferences']).length > 0;
 
-/**
- * Returns at most one warning for the whole file, at the first object that a controller created, because `kubectl get`
- * may print many of them.
- */
+/** Warns about objects that a controller created. Reports only the first, because `kubectl get` output may contain many. */
 export const warnOfMade = (documents: readonly ManifestDocument[]): readonly ManifestProblem[] => {
   const first = documents.find(isMadeByController);
   return first === undefined ? [] : [problemAt(first, ['kind'], ARE_MADE)];
@@ -63,10 +60,7 @@ const ARE_MADE: Wrong = {
   expected: 'remove them, or ignore this warning',
 };
 
-/**
- * Returns at most one warning for the whole file, at the first field that an API server wrote, because a saved object
- * has many of them.
- */
+/** Warns about fields that an API server added. Reports only the first, because `kubectl get` output contains many. */
 export const warnOfWritten = (documents: readonly ManifestDocument[]): readonly ManifestProblem[] => {
   for (const document of documents.filter((one) => !isMadeByController(one))) {
     const [first] = sortProblems(withoutWritten(document).written.map((path) => problemAt(document, toShown(path), HAS_NO_EFFECT)));
@@ -82,7 +76,7 @@ const HAS_NO_EFFECT: Wrong = {
 };
 
 /**
- * Shortens the path of an annotation to metadata.annotations for a warning, because the warning would otherwise show kubectl's
- * last-applied-configuration, which may contain a Secret.
+ * Makes a warning point to metadata.annotations instead of a single annotation, because kubectl's last-applied-configuration annotation may
+ * contain a Secret.
  */
 const toShown = (path: Path): Path => (path[1] === 'annotations' ? path.slice(0, 2) : path);

@@ -2,7 +2,7 @@ import { defined } from '../defined.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
-/** Returns a problem of the file's text as a whole, not of a field. `document` is 1 unless given. */
+/** Creates a problem that concerns a manifest file's text, such as its encoding, rather than a field. */
 export const problemOfText = ({
   source,
   document = 1,

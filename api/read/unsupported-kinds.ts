@@ -51,7 +51,7 @@ const OTHER_TOOLS: Readonly<Record<string, string>> = {
 /** Returns the advice for a file of another tool; undefined if the API group belongs to no known tool. */
 export const findOtherTool = (group: string): string | undefined => (Object.hasOwn(OTHER_TOOLS, group) ? OTHER_TOOLS[group] : undefined);
 
-/** Files of other tools that have no kind, recognised by one of their top-level fields. */
+/** Top-level fields that identify files of other tools, such as Docker Compose, which have no `kind`. */
 const WITHOUT_KIND: readonly (readonly [field: string, message: string, expected: string])[] = [
   ['resources', 'is missing: this looks like a Kustomization', 'build it first, and use the output: kubectl kustomize FOLDER'],
   ['services', 'is missing: this looks like a file of Docker Compose', GENERATE],
@@ -65,10 +65,7 @@ export const describeWithoutKind = (fields: Readonly<Record<string, unknown>>): 
   return message === undefined || expected === undefined ? undefined : { reason: 'Required value', message, expected };
 };
 
-/**
- * Advice for kinds of other Cluster API providers, by the end of their names: AWSMachineTemplate, RKE2ControlPlane,
- * TalosConfigTemplate.
- */
+/** Advice for kinds of other Cluster API providers, chosen by suffix: for example "MachineTemplate" in AWSMachineTemplate. */
 const BY_ENDING: readonly (readonly [ending: RegExp, instead: string])[] = [
   [/MachinePool(Template)?$/, NO_POOLS],
   [/(Cluster|ControlPlane)Template$/, WRITE_OUT],
@@ -78,10 +75,7 @@ const BY_ENDING: readonly (readonly [ending: RegExp, instead: string])[] = [
   [/Cluster$/, 'use a DevCluster, or an SSHCluster for machines that you own'],
 ];
 
-/**
- * Returns whether objects of an apiVersion belong inside a cluster. These are all except those of Cluster API and its
- * providers.
- */
+/** Returns whether an apiVersion is for ordinary Kubernetes objects, that is, not for Cluster API or one of its providers. */
 export const isForWorkloads = (apiVersion: string): boolean => apiVersion !== '' && !/(^|\.)cluster\.x-k8s\.io\//.test(apiVersion);
 
 /** Returns what to use instead of a kind that is known but not supported; undefined for an unknown kind. */

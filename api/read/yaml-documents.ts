@@ -12,9 +12,8 @@ import { composeDocuments } from './yaml-stream.ts';
 import { toValues, type Budget, type Find } from './yaml-values.ts';
 
 /**
- * Returns the objects of a Kubernetes list as documents of their own; any other document unchanged. Reads a `List`, as
- * `kubectl get -o yaml` prints it, and lists such as `ClusterList`, as an API server returns them, whose objects may
- * lack apiVersion and kind.
+ * Splits a Kubernetes list, such as `List` or `ClusterList`, into one document per item. Other documents are returned unchanged. The items
+ * of a `ClusterList` may lack apiVersion and kind.
  */
 const splitList = (document: ManifestDocument): readonly ManifestDocument[] => {
   const { kind, apiVersion } = document.value;
@@ -57,13 +56,13 @@ const A_LIST: Wrong = {
   expected: 'write each object as a document of its own, with --- between them',
 };
 
-/** Matches the tags whose values kubectl checks. It ignores all other tags. */
+/** Matches the YAML tags that kubectl validates, such as !!int. kubectl ignores other tags. */
 const TYPE_TAG = /^!!(int|float|bool|null)$/;
 const UNKNOWN_TAG: Wrong = { reason: 'Not used', message: 'the tag has no effect', expected: 'leave it out' };
 
 /**
- * Parses YAML documents into plain values. Returns problems instead of throwing: size, syntax, and aliases that
- * expand too far. `documents` contains only those without such problems.
+ * Parses YAML documents into plain values. Syntax errors and exceeded size limits are returned as problems instead of thrown, and the
+ * affected documents are left out.
  */
 export const readDocuments = (
   text: string,
@@ -108,7 +107,7 @@ export const readDocuments = (
       find(cause?.offset ?? first.pos[0], cause?.wrong ?? describeSyntaxError(first.code));
     }
     if (found.length === 0) {
-      // An unquoted `{{ .Values.name }}` is valid YAML: a map whose key is a map. It is reported as a template instead.
+      // An unquoted `{{ .Values.name }}` parses as a YAML map, but is reported as an unrendered Helm template.
       const findValue: Find = (offset, wrong) => find(offset, findTemplateAction(lineAt(unmarked, offset)) ?? wrong);
       const { value, ...places } = toValues({ parsed: one, toPosition, find: findValue, warn, budget });
       if (found.length === 0 && isMap(value)) documents.push(...splitList({ ...defined({ source }), number, value, ...places }));
@@ -139,8 +138,8 @@ const lineAt = (text: string, offset: number): string => {
 const LINES_BEFORE = 50;
 
 /**
- * Returns the likely cause of a YAML syntax error in its line or the one before: a Unicode lookalike of an ASCII character, a Markdown
- * fence or a Helm template. The parser reads such a line as text and reports an error only after it.
+ * Looks for a common cause of a YAML syntax error: a Unicode lookalike, a Markdown fence or a Helm template. Also searches the previous
+ * line, because the parser often reports the error one line late.
  */
 const findCause = (text: string, offset: number): { readonly offset: number; readonly wrong: Wrong } | undefined => {
   let end = text.indexOf('\n', offset);
@@ -158,16 +157,13 @@ const findCause = (text: string, offset: number): { readonly offset: number; rea
   return undefined;
 };
 
-/**
- * Line ends of old Macs. They are valid in YAML, but the YAML library treats them as part of the line, for example of a
- * comment.
- */
+/** Matches a lone carriage return. It is a valid line end in YAML, but the `yaml` package does not recognise it. */
 const LONE_RETURNS = /\r(?!\n)/g;
 
 /** Byte order marks. A file that was joined from several can have one at the beginning of each part. */
 const MARKS = /^\uFEFF/gm;
 
-/** Checks the length in UTF-16 first, because it is known at once and never larger than the length in UTF-8. */
+/** Returns whether a manifest is too large. Checks the string's length first, because that is cheap and never exceeds its UTF-8 size. */
 const isTooLarge = (text: string): boolean =>
   text.length > LIMITS.manifestBytes || new TextEncoder().encode(text).length > LIMITS.manifestBytes;
 

@@ -35,10 +35,7 @@ const OPTIONS = { prettyErrors: false, uniqueKeys: false, resolveKnownTags: fals
 /** YAML lexemes that begin a value. The `yaml` package emits U+001F before each unquoted value. */
 const BEGIN_VALUES: ReadonlySet<string> = new Set(['\u001F', '-', '[', '{']);
 
-/**
- * Limits of a YAML text. The allowed number of tokens is proportional to `values`. `schema` decides how plain values
- * are typed.
- */
+/** Limits for parsing a YAML text; the token limit is derived from `values`. `schema` chooses how unquoted values are typed. */
 export type StreamLimits = {
   readonly depth: number;
   readonly values: number;
@@ -61,8 +58,7 @@ type Counted = { readonly lexemes: readonly string[]; readonly excess?: Stopped 
 const countLexemes = (text: string, values: number, lexer: Lexer): Counted => {
   const lexemes: string[] = [];
   const most = (values / LIMITS.yamlNodes) * LIMITS.yamlTokens;
-  // Remaining budget of lexemes that begin a YAML value. It is twice the limit on values, because a key and its value count one
-  // each.
+  // Number of keys and values that the text may still contain. It starts at twice the value limit, because each value may have a key.
   let left = 2 * values;
   let [offset, documents] = [0, 0];
   const findExcess = (): Wrong | undefined => {
@@ -87,8 +83,8 @@ const SEPARATOR = '---';
 const BETWEEN = /^(\s*|#.*)$/;
 
 /**
- * Returns a function that detects the start of a further JSON object without `---` before it, as `jq` prints them and
- * kubectl reads them. In other YAML a `{` after a complete `{…}` is an error.
+ * Returns a function that detects where one JSON object follows another without `---`. `jq` prints such output and kubectl accepts it,
+ * although it is invalid YAML.
  */
 const findJsonInARow = (): ((lexeme: string) => boolean) => {
   let depth = 0;
@@ -114,10 +110,7 @@ type Composed = { readonly documents: readonly Document.Parsed[] } | { readonly 
 
 const hasErrors = (composed: Composed): boolean => 'documents' in composed && composed.documents.some(({ errors }) => errors.length > 0);
 
-/**
- * Parses the documents of a text. Tries YAML's strict indentation first, because it finds a missing quote or bracket in
- * the line where it is missing.
- */
+/** Parses YAML documents. Tries strict indentation rules first, because they report a missing quote or bracket on the right line. */
 export const composeDocuments = (text: string, lineCounter: LineCounter, limits: StreamLimits = OF_MANIFESTS): Composed => {
   lineCounter.addNewLine(0);
   for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) lineCounter.addNewLine(at + 1);
@@ -141,7 +134,7 @@ const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core
     // The depth limit has a margin of 3, because the YAML parser's stack also contains the document and the value that is being read.
     if (parser.stack.length > depth + 3) return TOO_DEEP;
     if (documents.length > LIMITS.documents) return TOO_MANY_DOCUMENTS;
-    // Limits the number of directives: YAML has only %YAML and %TAG, so two for each document are enough.
+    // Refuses a flood of YAML directives. A document needs at most two: %YAML and %TAG.
     if (parser.stack.length === 0 && lexeme.startsWith('%')) directives += 1;
     return directives > 2 * (documents.length + 2) ? describeSyntaxError('BAD_DIRECTIVE') : undefined;
   };
@@ -155,7 +148,7 @@ const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core
     if (wrong !== undefined) return { stopped: { offset: parser.offset, wrong } };
     if (isNextJson(lexeme)) {
       compose(parser.next(SEPARATOR));
-      // Corrects the parser's offset, because the document separator inserted between two JSON objects is not in the text.
+      // Corrects the parser's offset, because the `---` that was inserted between two JSON objects is not in the original text.
       parser.offset -= SEPARATOR.length;
     }
     compose(parser.next(lexeme));
@@ -163,7 +156,7 @@ const composeWith = (lexer: Lexer, text: string, { depth, values, schema = 'core
   if (excess !== undefined) return { stopped: excess };
   compose(parser.end());
   documents.push(...composer.end());
-  // kubectl accepts a comment directly after a quote or bracket.
+  // Drops errors about a comment directly after a quote or bracket, because kubectl accepts that.
   for (const document of documents) {
     document.errors = document.errors.filter(({ message }) => !message.startsWith('Comments must be separated'));
   }

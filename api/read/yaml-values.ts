@@ -17,7 +17,7 @@ export type Budget = { nodes: number; readonly depth: number };
 type Place = { readonly value: number; readonly key: number; readonly below: Places };
 type Places = Map<string | number, Place>;
 
-/** Location of a YAML value: its path and the offset of its key. The value's own offsets are recorded in `siblings`. */
+/** Location of a YAML value: its path, the offset of its key, and the map in which the value's offsets are recorded. */
 type Where = { readonly path: Path; readonly keyOffset: number; readonly siblings: Places };
 
 const KEY_NOT_TEXT: Wrong = describeSyntaxError('NON_STRING_KEY');
@@ -127,7 +127,7 @@ export const toValues = ({
     siblings.set(path.at(-1) ?? '', { value: offset, key: keyOffset, below });
     if (node === null || node === undefined) return null;
     if (isAlias(node)) {
-      // Reports an alias without an anchor, because the YAML library does so only in its own conversion to values, which is not used.
+      // Reports an alias without an anchor here, because the `yaml` package checks this only in its own conversion, which Slipway skips.
       if (anchors.has(node.source)) return visit(anchors.get(node.source), where);
       find(offset, describeSyntaxError('UNRESOLVED_ALIAS'));
       return undefined;
@@ -155,10 +155,7 @@ export const toValues = ({
   };
 };
 
-/**
- * Returns a problem if a key begins with a character that only looks like a space. YAML reads such indentation as part
- * of the key, and the parent of the key stays empty.
- */
+/** Reports a YAML key that is indented with a Unicode lookalike of a space, which YAML would read as part of the key. */
 const describeKey = (key: string): Wrong | undefined => {
   const lookalike = findLookalike(key.slice(0, 1));
   return lookalike === undefined ? undefined : describeLookalike(lookalike);
@@ -166,10 +163,7 @@ const describeKey = (key: string): Wrong | undefined => {
 
 type Field = { readonly value: unknown; readonly place: Place | undefined };
 
-/**
- * Returns the fields that a YAML merge key (`<<`) adds; undefined if one of its values is not a map. Those of the first map
- * come last, because they take precedence.
- */
+/** Returns the fields that a YAML merge key (`<<`) adds, with later entries overriding earlier ones; undefined if a value is not a map. */
 const listMaps = (value: unknown, place: Place | undefined): readonly (readonly [name: string, field: Field])[] | undefined => {
   if (Array.isArray(value)) {
     const maps = (value as readonly unknown[]).map((one, index) =>

@@ -11,7 +11,7 @@ const period = text(checkDuration, checkAtLeast(60_000, 'one minute', '30m'));
 
 const usual = DEFAULT_BACKUP_SCHEDULE.keep;
 
-/** Slipway's own kind: when a cluster is backed up automatically. `last` is at least 1, so the newest backup is always kept. */
+/** Schema of Slipway's BackupSchedule kind. `keep.last` is at least 1, so the newest backup is always kept. */
 export const backupScheduleSchema = object({
   ...headOf('BackupSchedule'),
   spec: object({

@@ -77,7 +77,7 @@ const settings = {
 export const autoscalerFields = object(settings);
 export type AutoscalerFields = z.output<typeof autoscalerFields>;
 
-/** Slipway's own kind: how the autoscaler adds Machines to the cluster's MachineDeployments and removes them. */
+/** Schema of Slipway's ClusterAutoscaler kind, which configures how the autoscaler adds and removes worker Machines. */
 export const clusterAutoscalerSchema = object({
   ...headOf('ClusterAutoscaler'),
   spec: object({

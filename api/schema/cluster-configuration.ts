@@ -109,7 +109,7 @@ export const clusterConfigurationSchema = object({
       .describe('How long kubeadm waits for the control plane; at most 8 minutes have an effect.'),
   }).optional(),
   ...clusterConfigurationFields(argumentMap),
-  // Fields that repeat settings of the Cluster and the KubeadmControlPlane. checkRepeatedSettings compares them.
+  // These kubeadm fields duplicate settings of the Cluster and the KubeadmControlPlane. Validation checks that the values match.
   networking: object({
     serviceSubnet: z.string().optional(),
     podSubnet: z.string().optional(),

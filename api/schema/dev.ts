@@ -34,8 +34,7 @@ const inMemoryMachine = object({ vm: part, node: part, apiServer: part, etcd: pa
 );
 
 /**
- * Schemas of the Dev kinds, the newer names of the Docker kinds. Their field `backend` contains either the fields of
- * the Docker kinds or those of simulated machines. Without a backend the machines are Docker containers, as in Cluster
+ * Schema of `backend` in a DevCluster or DevMachineTemplate: Docker containers or simulated machines. The default is Docker, as in Cluster
  * API.
  */
 const backendOf = <Docker extends z.ZodType, InMemory extends z.ZodType>(docker: Docker, inMemory: InMemory) =>

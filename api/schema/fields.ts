@@ -2,18 +2,18 @@ import { z } from 'zod';
 import { isMap } from '../read/manifest-document.ts';
 import { quoteAll, type Check, type Wrong } from '../validation/wrong.ts';
 
-/** Removes known fields that are null, because Kubernetes reads null as "not set". `matchLabels:` without a value is valid. */
+/** Removes known fields that are null, such as `matchLabels:` without a value, because Kubernetes reads null as "not set". */
 const dropNulls = (fields: z.ZodRawShape) => (value: unknown) =>
   isMap(value) && Object.values(value).includes(null)
     ? Object.fromEntries(Object.entries(value).filter(([key, field]) => field !== null || !Object.hasOwn(fields, key)))
     : value;
 
-/** Schemas of fields that are never suggested for a misspelt field name: those that are always refused, and deprecated names. */
+/** Schemas of unsupported and deprecated fields, which "did you mean" hints must not suggest. */
 const notSuggested = new WeakSet<object>();
 
 /**
- * Schema of a map that allows only the given fields. For an unknown key, the zod issue's message lists the known fields, so that Slipway
- * can suggest the right spelling. A "!" before a name in that list marks a field that must not be suggested.
+ * Schema of a map that allows only the given fields. The error for an unknown key lists the known fields, for "did you mean" hints. Fields
+ * that must not be suggested are prefixed with "!".
  */
 export const object = <Fields extends z.ZodRawShape>(fields: Fields) =>
   z.preprocess(
@@ -37,10 +37,7 @@ export const addWrong = (context: z.RefinementCtx, path: (string | number)[], wr
   if (wrong !== undefined) context.addIssue({ code: 'custom', message: wrong.message, path, params: { wrong } });
 };
 
-/**
- * Schema of a string. If the value is a number or boolean that would be invalid even in quotes, the message of the
- * `invalid_type` issue says what to write instead.
- */
+/** Schema of a string field. If the user wrote a number or boolean that quotes would not fix, the error says what to write instead. */
 export const text = (...checks: readonly Check<string>[]) =>
   checked(
     z.string({
@@ -96,10 +93,7 @@ export const notEmpty =
   ({ length }) =>
     length === 0 ? { reason: 'Required value', message: 'must not be empty', expected } : undefined;
 
-/**
- * Returns whether a value is null or a zero value of Go. Cluster API cannot distinguish these from a missing field, so
- * Slipway does not either.
- */
+/** Returns whether a value counts as "not set". As in Cluster API, that includes Go's zero values, such as "", 0 and false. */
 export const isUnset = (value: unknown): boolean => {
   if (value === undefined || value === null || value === '' || value === 0 || value === false) return true;
   if (Array.isArray(value)) return value.length === 0;
@@ -130,7 +124,7 @@ export const writtenByServer = z
   .meta({ description: 'Written by the API server; Slipway ignores it', readOnly: true, doNotSuggest: true });
 notSuggested.add(writtenByServer);
 
-/** Schema of a Cluster API field that Slipway cannot vary. It accepts only the values that match Slipway's fixed behaviour. */
+/** Schema of a Cluster API field that is not configurable in Slipway. It accepts only the values that match what Slipway does anyway. */
 export const only = (
   accepted: readonly (string | number | boolean)[],
   { message, expected }: { readonly message: string; readonly expected?: string },

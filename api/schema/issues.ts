@@ -30,7 +30,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   sudo: 'write a rule of sudoers, such as "ALL=(ALL) NOPASSWD:ALL"',
 };
 
-/** Advice for fields that are a map in v1beta1 and a list in v1beta2, when the form of the other version is used. */
+/** Advice for a user who wrote a list where Cluster API v1beta1 expects a map, or a map where v1beta2 expects a list. */
 const OTHER_FORMS: Readonly<Record<string, { readonly record: string; readonly array: string }>> = {
   arguments: {
     record: 'write one "name: value" per line: only v1beta2 uses lists of name and value',
@@ -118,8 +118,8 @@ const describeUnknown = (document: ManifestDocument, parent: Path, key: string, 
   const other = findOtherSpelling(document, [...parent, key]);
   const nearest = findNearest(key, known);
   const isKnown = other !== undefined || nearest !== undefined;
-  // An unknown key that resembles a known field is a typo, so the message may quote it. Any other key below `files` or `users` may be part
-  // of a secret.
+  // An unknown key is quoted in the message if it looks like a typo of a known field. Other keys under `files` or `users` are hidden,
+  // because they may be part of a secret.
   const shown = isKnown ? key : showKey(parent, key);
   const choices = usable.length === 0 ? 'leave it out: nothing can be set here' : `use one of ${usable.join(', ')}`;
   const advice = nearest === undefined ? choices : `did you mean ${nearest}?`;

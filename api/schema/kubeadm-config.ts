@@ -50,7 +50,7 @@ const command = text((value) => {
 });
 const commands = list(command, { max: LIMITS.commands }).optional();
 
-/** Phases of kubeadm that a manifest may skip. Slipway or Machines that join later depend on all others. */
+/** kubeadm phases that a manifest may skip. All other phases are needed by Slipway or by Machines that join later. */
 const OPTIONAL_PHASES = {
   init: ['preflight', 'mark-control-plane', 'show-join-command', 'addon', 'addon/coredns', 'addon/kube-proxy'],
   join: ['preflight', 'control-plane-join/mark-control-plane'],
@@ -173,8 +173,8 @@ const timeouts = object({
 const nodeRegistration = makeNodeRegistration(argumentList).optional();
 
 /**
- * Schema of kubeadm's configuration in v1beta2. Unlike in v1beta1, arguments are lists, timeouts have their own field,
- * and fields that repeated other objects do not exist (networking, kubernetesVersion, clusterName, apiVersion, kind).
+ * Schema of a control plane's kubeadm configuration in Cluster API v1beta2. Unlike in v1beta1, arguments are lists, timeouts have their own
+ * field, and duplicated fields such as networking and kubernetesVersion are gone.
  */
 export const controlPlaneConfigV1Beta2 = object({
   ...commonFields,

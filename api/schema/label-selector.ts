@@ -19,7 +19,7 @@ const requirement = object({
   addWrong(context, ['values'], wrong);
 });
 
-/** Schema of Kubernetes' LabelSelector. An empty selector is valid unless `whenEmpty` describes why it is not. */
+/** Schema of Kubernetes' LabelSelector. If `whenEmpty` is given, an empty selector is refused with that message. */
 export const labelSelector = (whenEmpty?: { readonly message: string; readonly expected: string }) =>
   object({
     matchLabels: labels.optional(),

@@ -5,7 +5,6 @@ import { taintFields } from './node-registration.ts';
 import { checkVersion } from '../validation/versions.ts';
 import type { Check } from '../validation/wrong.ts';
 
-/** Schema of a Kubernetes version, for example "v1.34.4". */
 export const versionField = text(checkVersion).meta({
   pattern: '^v\\d+\\.\\d+\\.\\d+',
   description:

@@ -25,7 +25,7 @@ import { sshHostPoolSchema } from './ssh-host-pool.ts';
 
 const safeguard = (name: SafeguardName) => z.boolean().optional().meta({ description: SAFEGUARDS[name], default: true });
 
-/** Slipway's own kind: switches the protections of a cluster on or off. A field that is left out keeps its value in an existing cluster. */
+/** Schema of Slipway's ClusterSafeguards kind, which switches security settings on or off. An omitted field keeps its current value. */
 const clusterSafeguardsSchema = object({
   ...headOf('ClusterSafeguards'),
   spec: object({

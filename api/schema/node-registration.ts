@@ -37,7 +37,7 @@ export const makeNodeRegistration = (extraArgs: ArgumentsSchema) =>
     taints: list(taint, { max: LIMITS.taints, key: ({ key, effect }) => `${key}:${effect}` })
       .optional()
       .describe("On a control plane these replace kubeadm's default taint; [] means no taints."),
-    // Accepts the kubelet's cloud provider flags here. checkOpenStack checks them, because only manifests for OpenStack may have them.
+    // The kubelet's cloud provider flags pass this schema. A later check refuses them unless the manifest is for OpenStack.
     kubeletExtraArgs: extraArgs((name) => (CLOUD_ARGUMENTS.includes(name) ? () => undefined : checkKubeletArgument(name)))
       .optional()
       .describe('Extra arguments. Those that kubeadm or Slipway set are refused.'),

@@ -12,8 +12,8 @@ import { headOf, status } from './metadata.ts';
 const DATA_KEY = /^[-._A-Za-z0-9]{1,253}$/;
 
 /**
- * Schema of `data` in a ConfigMap or Secret. Messages name only keys that are valid and do not look secret, because a
- * line of a secret is read as a key when its indentation is lost.
+ * Schema of `data` in a ConfigMap or Secret. Error messages hide invalid or secret-looking keys, because YAML reads a badly indented line
+ * of a secret as a key.
  */
 const data = z.record(z.string(), z.unknown()).transform((entries, context) => {
   const texts: Record<string, string> = {};

@@ -26,7 +26,7 @@ const rule = object({
     .describe(
       'A condition of a Node with its status (`Ready=Unknown`; `=True` may be left out), `MachineStopped`, `MachineGone`, `NodeGone`, or an alert of Prometheus (`alert/KubeNodeNotReady`).',
     ),
-  // A rule needs `action` or its older name `rung`. The transform below checks that, and `anyOf` declares it in the JSON schema.
+  // A remediation rule needs `action` or its older name `rung`. Both are optional here, because a later check requires one of them.
   action: ACTIONS.optional().describe('What Slipway tries first; `ignore`: nothing.'),
   rung: olderName(ACTIONS.optional(), 'action'),
   after: text(checkDuration).optional().meta({ description: 'How long the signal must last before the action begins.', default: '0s' }),

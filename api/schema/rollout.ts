@@ -89,10 +89,7 @@ export const rolloutType = z
 
 const isNone = (value: Amount): boolean => value === 0 || value === '0%';
 
-/**
- * Refuses maxSurge and maxUnavailable that are both 0, because then no Machine could ever be replaced. Cluster API
- * refuses this too, but accepts "0%".
- */
+/** Refuses a rollout strategy in which maxSurge and maxUnavailable are both 0 or "0%", because it could never replace a Machine. */
 export const checkAmounts = ({ type, rollingUpdate }: DeploymentStrategy, context: z.RefinementCtx): void => {
   const { maxSurge = 1, maxUnavailable = 0 } = rollingUpdate ?? {};
   if (type === 'OnDelete' || !isNone(maxSurge) || !isNone(maxUnavailable)) return;

@@ -11,7 +11,7 @@ import { conflictsWith, missing } from '../validation/wrong.ts';
 
 const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
 
-/** Schema of an apt source. It uses separate fields instead of apt's own syntax, because that has options that Slipway cannot support. */
+/** Schema of an apt source. It has separate fields, because apt's one-line syntax allows options that Slipway cannot support. */
 const packageRepository = object({
   uri: text(checkRepositoryUri).describe('`http://`, `https://`, or `file://` for a folder of the host.'),
   suites: names(checkSuite).optional().describe("Default: the host's own release, `bookworm` or `noble`. Use `./` for a flat repository."),

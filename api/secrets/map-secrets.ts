@@ -37,10 +37,7 @@ const mapSet = (set: ResourceSet, fn: Convert): ResourceSet => ({
 
 const RESOURCE_SETS = 'resourceSets';
 
-/**
- * Returns whether a secret is delivered by a ClusterResourceSet. Such secrets are large, and commands on a Machine
- * never use them.
- */
+/** Returns whether a secret belongs to a ClusterResourceSet. Such secrets are large and never appear in commands on a Machine. */
 export const isDelivered = (path: string): boolean => path.startsWith(`${RESOURCE_SETS}[`);
 
 const mapPki = (pki: NonNullable<DesiredCluster['pki']>, fn: Convert): NonNullable<DesiredCluster['pki']> => ({
@@ -80,8 +77,7 @@ export const collectSecrets = (cluster: DesiredCluster): readonly FoundSecret[] 
 };
 
 /**
- * Does the same as {@link mapSecrets} with an asynchronous `fn`. Converts one secret at a time, because `fn` may write
- * to a store that takes a lock.
+ * Replaces each secret of a cluster with the result of an asynchronous `fn`. The calls run one at a time, because `fn` may lock the store.
  */
 export const mapSecretsAsync = async (
   cluster: DesiredCluster,

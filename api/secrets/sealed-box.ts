@@ -105,7 +105,7 @@ export function unseal(privateKey: string | KeyObject, sealed: string, context: 
     decipher.setAuthTag(box.subarray(HEADER_BYTES, HEADER_BYTES + TAG_BYTES));
     return Buffer.concat([decipher.update(box.subarray(HEADER_BYTES + TAG_BYTES)), decipher.final()]);
   } catch {
-    // Node's decryption error is dropped, because it explains less than this one and might contain the input.
+    // Replaces Node.js's decryption error, which is unhelpful and might contain the input.
     throw new SealedBoxError(`the sealed value for ${context} was altered or was sealed for another place; seal it again`);
   }
 }
@@ -119,10 +119,7 @@ function deriveKey(exchange: { readonly privateKey: KeyObject; readonly publicKe
   return { key: derived.subarray(0, 32), nonce: derived.subarray(32) };
 }
 
-/**
- * Returns the shared secret of two keys. OpenSSL refuses the few public keys that give the same known secret with every
- * private key.
- */
+/** Computes the X25519 shared secret. Fails for weak public keys, which OpenSSL refuses because they give a predictable secret. */
 function agree(pair: { readonly privateKey: KeyObject; readonly publicKey: KeyObject }): Buffer {
   try {
     return diffieHellman({ privateKey: pair.privateKey, publicKey: pair.publicKey });

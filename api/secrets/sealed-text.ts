@@ -10,12 +10,12 @@ const COMPRESS_FROM = 8 * 1024;
 /** First bytes of compressed data. No UTF-8 text begins with them, so they show whether a text was compressed. */
 const GZIP = Buffer.from([0x1f, 0x8b]);
 
-/** Encrypts a text as `seal` does, and compresses long ones first. */
+/** Encrypts a text to a public key. Long texts are compressed first. */
 export const sealText = (publicKey: string, text: string, context: string): string =>
   seal(publicKey, Buffer.byteLength(text) < COMPRESS_FROM ? text : gzipSync(text), context);
 
 /**
- * Returns the text that `sealText` encrypted, from the decrypted bytes.
+ * Converts decrypted bytes back to text, and decompresses them if needed.
  * @throws RangeError if it is larger than a manifest may be
  */
 export const readSealedText = (bytes: Uint8Array): string => {

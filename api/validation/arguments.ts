@@ -106,10 +106,7 @@ export const checkArgument =
     return undefined;
   };
 
-/**
- * kubelet flags for a cloud controller manager. They never reach a kubelet: a manifest for OpenStack gets a warning for them, and any
- * other is refused.
- */
+/** kubelet flags for a cloud controller manager. They are ignored with a warning in OpenStack manifests, and refused in all others. */
 export const CLOUD_ARGUMENTS: readonly string[] = ['cloud-provider', 'provider-id'];
 
 export const checkKubeletArgument =

@@ -22,7 +22,7 @@ export const checkClusterNameRules = (resources: readonly Resource[]): readonly 
     }),
   );
 
-/** Checks that a cluster name in another object matches the manifest's Cluster. Other checks report an invalid or a second Cluster. */
+/** Checks that an object's clusterName matches the manifest's Cluster. An invalid or duplicate Cluster is reported elsewhere. */
 export const checkClusterName = (resources: readonly Resource[], named: string | undefined): Wrong | undefined => {
   const names = ofKind(resources, 'Cluster').map(({ name }) => name);
   const [first = ''] = names;

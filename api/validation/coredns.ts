@@ -14,8 +14,8 @@ export const checkDnsTag: Check<string> = (tag) =>
       };
 
 /**
- * Returns the CoreDNS version that kubeadm deploys with a Kubernetes version. It is also the newest that this kubeadm
- * can migrate. With a newer one, the next upgrade would fail after all control-plane Machines have been replaced.
+ * Returns the CoreDNS version that kubeadm deploys for a Kubernetes version. kubeadm cannot migrate a newer CoreDNS, so with one the next
+ * upgrade would fail after replacing the whole control plane.
  */
 export const defaultCoreDns = (kubernetesVersion: string): string | undefined => {
   const version = parseVersion(kubernetesVersion);

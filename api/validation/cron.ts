@@ -39,10 +39,7 @@ export const checkTimeZone: Check<string> = (name) =>
     ? undefined
     : { message: 'is not the name of a time zone', expected: 'write one such as "Europe/Berlin" or "UTC"' };
 
-/**
- * Returns the name of a time zone with correct upper and lower case, which Temporal requires; undefined if there is no
- * such zone.
- */
+/** Returns a time zone's name with the exact capitalisation that Temporal requires; undefined if there is no such zone. */
 export const findTimeZone = (name: string): string | undefined => {
   try {
     return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone;
@@ -70,7 +67,7 @@ export const checkCron: Check<string> = (text) => {
     return { message: `the ${name} must be within ${min} and ${max}, and is ${JSON.stringify(parts[index])}`, expected: EXPECTED };
   }
   const [, , [firstDay = 1] = [], months = []] = values;
-  // A cron expression that names weekdays runs on those even if its day of the month never occurs.
+  // An impossible date such as 30 February is harmless if the cron expression also names weekdays, because it still runs on those.
   const comesNever = parts[4] === '*' && months.every((month) => firstDay > (DAYS[month - 1] ?? 0));
   return comesNever ? { message: 'never runs: none of its months has such a day', expected: EXPECTED } : undefined;
 };

@@ -45,14 +45,14 @@ const checkClusterNames = ({ document }: Resource, clusterName: string): readonl
     expected: `use "${clusterName}"`,
   };
   const labels = [LABELS, SELECTOR].map((path): Path => [...path, CLUSTER_LABEL]);
-  // If the Cluster's own name is invalid, mismatching cluster names are not reported, because the advice would suggest the invalid name.
+  // Skips the comparison if the Cluster's own name is invalid, because the error would advise using that invalid name.
   if (checkObjectName(clusterName) !== undefined) return [];
   return [...CLUSTER_NAMES, ...labels]
     .filter((path) => (textAt(document, path) ?? clusterName) !== clusterName)
     .map((path) => problemAt(document, path, wrong));
 };
 
-/** Checks the failure domain of a MachineDeployment. If the infrastructure names none, any valid name is accepted. */
+/** Checks that a MachineDeployment's failure domain exists. If the cluster defines no failure domains, any valid name is accepted. */
 const checkFailureDomains = ({ document }: Resource, domains: readonly string[]): readonly ManifestProblem[] => {
   const path: Path = ['spec', 'template', 'spec', 'failureDomain'];
   const name = textAt(document, path) ?? '';
@@ -66,7 +66,7 @@ const checkFailureDomains = ({ document }: Resource, domains: readonly string[])
 
 const checkSelector = ({ document, name }: Resource): readonly ManifestProblem[] => {
   const labels = textsAt(document, LABELS);
-  // Every Machine gets the labels with the names of its Cluster and MachineDeployment, whether the template has them or not.
+  // A selector may use the cluster-name and deployment-name labels even if the template lacks them, because every Machine gets them.
   const matches = ([key, value]: readonly [string, string]): boolean =>
     key === CLUSTER_LABEL || labels[key] === value || (key === DEPLOYMENT_LABEL && value === name);
   return Object.entries(textsAt(document, SELECTOR))

@@ -9,8 +9,8 @@ const hasNone = ({ document }: Resource): boolean =>
   ['controlPlaneEndpoint', 'loadBalancer'].every((field) => isUnset(valueAt(document, ['spec', field])));
 
 /**
- * Checks that a cluster of SSH hosts with several control-plane Machines has an API endpoint. Without an endpoint, clients use one
- * Machine's address, and Slipway runs a load balancer for hosts only if the manifest asks for it.
+ * Requires an API endpoint for a cluster on SSH hosts with several control-plane Machines. Without one, all clients would depend on a
+ * single Machine's address.
  */
 export const checkEndpoint = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const replicas = numberAt(findResource(resources, 'KubeadmControlPlane')?.document, ['spec', 'replicas']) ?? DEFAULT_REPLICAS;

@@ -2,7 +2,7 @@
 
 export const HIDDEN = '(hidden)';
 
-/** Fields whose value, or any value inside, may be a secret. content, passwd and token can appear anywhere if indentation is lost. */
+/** Fields that may contain a secret. `content`, `passwd` and `token` count anywhere, because bad indentation can move them. */
 const SECRET_FIELDS = new Set([
   'files',
   'users',
@@ -21,8 +21,8 @@ const SECRET_FIELDS = new Set([
 /** Fields inside {@link SECRET_FIELDS} that hold no secret. Their values are shown, because they help to find a mistake. */
 const HARMLESS_FIELDS = new Set(['path', 'owner', 'permissions', 'encoding', 'append', 'name', 'shell', 'groups']);
 /**
- * Matches one short word, the only kind of value that messages show for {@link HARMLESS_FIELDS}. A secret that got into such a
- * field by mistake, for example through a folded line, does not match.
+ * Matches a single short word. Even in harmless fields, error messages show only such values, because a YAML mistake can move a secret into
+ * any field.
  */
 const SHORT_WORD = /^[\w./:@+-]{1,64}$/;
 
@@ -83,10 +83,7 @@ export const showValue = (path: readonly PropertyKey[], value: unknown): string 
   return undefined;
 };
 
-/**
- * Returns a field name as messages show it. Hides names that may be lines of a secret, which are read as names when
- * their indentation is lost.
- */
+/** Returns a field name for an error message, or "(hidden)" if it may be a badly indented line of a secret that YAML read as a key. */
 export const showKey = (path: readonly PropertyKey[], key: string): string => {
   const isPlain = /^[A-Za-z][\w./-]{0,62}$/.test(key) && !looksSecret(key);
   return isPlain && !isSecretPath(path) ? key : HIDDEN;

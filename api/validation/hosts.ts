@@ -3,7 +3,7 @@ import { isDnsSubdomain } from './names.ts';
 import { checkPublicKey } from './ssh-keys.ts';
 import { checkThat, type Check, type Wrong } from './wrong.ts';
 
-/** Checks for the addresses, users and keys of hosts, and for the endpoint of API servers. */
+/** Validation of host addresses, SSH users, SSH host keys and API endpoints. */
 
 /** Checks the address of a host: IPv4, IPv6 or a DNS name in any letter case. */
 export const checkHostAddress: Check<string> = (address) => {

@@ -30,7 +30,7 @@ export const checkMachineRules = (resources: readonly Resource[]): readonly Mani
   ...checkNames(resources),
 ];
 
-/** Checks the cluster's total number of Machines, and reports an excess at the MachineDeployment that takes the total over the limit. */
+/** Checks the cluster's total number of Machines. The error points to the MachineDeployment that pushes the total over the limit. */
 const checkCount = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   let total = 0;
   for (const owner of listOwners(resources)) {

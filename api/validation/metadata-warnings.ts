@@ -18,10 +18,7 @@ const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 /** Slipway's own annotations of a Cluster. */
 const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION];
 
-/**
- * Returns why an annotation has no effect; undefined if it is fine. Without this warning, a misspelt approval gate
- * would be ignored silently.
- */
+/** Returns a warning for an annotation that has no effect, so that a misspelt annotation is not silently ignored. */
 const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined => {
   if (kind === 'MachineDeployment' && Object.values(GROUP_ANNOTATIONS).some((prefix) => key.startsWith(prefix))) return undefined;
   if (/(^|\.)cluster\.x-k8s\.io\//.test(key)) return notUsed("annotations for Cluster API's controllers have no effect");

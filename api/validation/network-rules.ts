@@ -39,7 +39,7 @@ export const checkNetworkRules = (resources: readonly Resource[]): readonly Mani
     // If the controller manager's node CIDR mask flag is given several times, the last value applies.
     const nodeMask = readNodeMask(Object.fromEntries(managerArguments.map(({ name, value }) => [name, value])));
     const counted = countMachines(resources);
-    // A machine count above the limit is reported elsewhere, so it must not also be reported as a Pod network that is too small.
+    // If the cluster has too many Machines, another check reports that, so the Pod network is not also reported as too small.
     const machines = counted <= LIMITS.machines ? counted : 1;
     return [
       ...at(PODS, pods && checkPodNetworkSize(pods, nodeMask, machines)),

@@ -32,9 +32,8 @@ const listReferences = (resources: readonly Resource[]): readonly Reference[] =>
 ];
 
 /**
- * Checks that the manifest contains every ConfigMap and Secret that it refers to, and refers to every one that it
- * contains. Secrets with the cluster's certificates need no reference. Must be called only if all documents could be
- * read.
+ * Reports ConfigMaps and Secrets that are referenced but missing, or present but unused. Secrets with the cluster's certificates need no
+ * reference. Call it only if all documents of the manifest could be read.
  */
 export const checkProvidedReferences = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const references = listReferences(resources);

@@ -40,8 +40,8 @@ const checkNetworkAddon = ({ document }: Resource<'Cluster'>): readonly Manifest
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 /**
- * A provided certificate authority that expires within this many days causes a warning, because it cannot be replaced in an
- * existing cluster and the certificates of Machines should last a year.
+ * Slipway warns if a user's certificate authority expires within this many days. A cluster's CA cannot be replaced, and Machine
+ * certificates should last a year.
  */
 const AUTHORITY_WARNING_DAYS = 365;
 
@@ -135,7 +135,7 @@ const checkSources = (resources: readonly Resource[]): readonly ManifestProblem[
 
 const checkSecretValue = (value: Uint8Array, use: SecretSource['use']): Wrong | undefined => {
   if (use === 'passwd') return checkPasswordHash(decodeText(value)?.trimEnd() ?? '');
-  // A value that is not UTF-8 is checked as "\0", so that it is refused with the same message as a NUL character.
+  // A value that is not UTF-8 is replaced by "\0", so that the check for NUL characters refuses it.
   if (use === 'variable') return checkVariableValue(decodeText(value) ?? '\0');
   return decodeContent(value, use) === undefined
     ? { message: `is not encoded as ${use}`, expected: 'encode it again, or leave encoding out' }

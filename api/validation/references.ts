@@ -93,7 +93,7 @@ const checkNamespaces = (resources: readonly Resource[]): readonly ManifestProbl
     referencesOf(resource).flatMap(({ path }) => {
       const { document } = resource;
       const named = valueAt(document, [...path, 'namespace']);
-      // A reference may name only the namespace of the Cluster or SSHHostPool.
+      // A reference must not point to another namespace.
       if (typeof named !== 'string' || named === owner.namespace) return [];
       const wrong = {
         message: 'must be the namespace of the object itself',
@@ -116,7 +116,7 @@ type Target = { readonly kind: Kind; readonly name: string };
 /** Returns the kind and name that a field refers to; undefined if it has no name. */
 const readTarget = (resource: Resource, { path, to }: Pick<Reference, 'path' | 'to'>): Target | undefined => {
   const { name, kind } = mapAt(resource.document, path);
-  // If a reference has a wrong kind, which the schema reports, its name is still looked up among objects of the first allowed kind.
+  // If a reference names a wrong kind, the first allowed kind is assumed. The schema reports the wrong kind separately.
   return typeof name === 'string' ? { name, kind: to.find((known) => known === kind) ?? to[0] } : undefined;
 };
 
@@ -127,7 +127,7 @@ export const checkTargets = (resources: readonly Resource[]): readonly ManifestP
       const target = readTarget(resource, reference);
       if (target === undefined) return [];
       const names = resources.filter(({ kind }) => kind === target.kind).map(({ name }) => name);
-      // A reference is not reported as dangling if an object of its kind has an invalid name, because that may be the intended target.
+      // Does not report a missing target while an object of that kind has an invalid name, because the user may have meant that object.
       if (names.includes(target.name) || !names.every(isObjectName)) return [];
       const nearest = findNearest(target.name, names) ?? (names.length === 1 ? names[0] : undefined);
       return [problemAt(resource.document, [...reference.path, 'name'], notFound(target.kind, nearest))];
@@ -141,12 +141,12 @@ export const notFound = (kind: Kind, nearest: string | undefined): Wrong => {
   return { reason: 'Not found', message: `there is no ${kind} of this name in the manifest`, expected };
 };
 
-/** Reports objects, such as templates, that have an effect only through a reference and to which no document refers. */
+/** Reports objects, such as machine templates, that are unused because no other document refers to them. */
 export const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const references = resources.flatMap((resource) =>
     referencesOf(resource).map((reference) => ({ to: reference.to, target: readTarget(resource, reference) })),
   );
-  // A reference without a name could mean any object of its allowed kinds, so none of those objects is reported as unused.
+  // If a reference lacks a name, no object of the kinds that it allows is reported as unused, because any of them may be meant.
   const open = new Set<Kind>(references.flatMap(({ to, target }) => (target === undefined ? to : [])));
   const targets = new Set(references.flatMap(({ target }) => (target === undefined ? [] : [`${target.kind}/${target.name}`])));
   return resources

@@ -12,8 +12,8 @@ const SELECTOR: Path = ['spec', 'selector'];
 const OF_SYSTEM = /^(\/usr)?(\/local)?\/s?bin\//;
 
 /**
- * Returns warnings for programs that node-problem-detector's monitors run, but that no file in the manifest installs.
- * Gives no warning if a custom image, a host or a command may install them.
+ * Warns if a node-problem-detector monitor runs a program that the manifest does not install. Gives no warning if the program may come from
+ * a custom image, the host or a bootstrap command.
  */
 export const findMissingPrograms = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const bringsOwn = resources.some(
@@ -48,7 +48,7 @@ export const findMissingPrograms = (resources: readonly Resource[]): readonly Ma
  */
 export const checkRemediationRules = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const owners = [...ofKind(resources, 'Cluster'), ...ofKind(resources, 'KubeadmControlPlane'), ...ofKind(resources, 'MachineDeployment')];
-  // Selectors are not checked while the Cluster or an owner of Machines is invalid, because its labels are then unknown.
+  // Skips the selector check if the Cluster, control plane or a MachineDeployment is invalid, because Machine labels are then unknown.
   if (owners.some(({ manifest }) => manifest === undefined)) return [];
   const labelled = listMachineOwners(resources);
   return ofKind(resources, 'MachineHealthCheck').flatMap(({ document, manifest }) => {

@@ -81,7 +81,7 @@ export const REMOVED_FIELDS: readonly RemovedField[] = [
   })),
 ];
 
-/** Advice for fields of references that exist in only one of the versions. */
+/** Advice for a user who mixes up the v1beta1 and v1beta2 fields of an object reference, such as apiVersion and apiGroup. */
 const IN_REFERENCES: Readonly<Record<string, (reference: Readonly<Record<string, unknown>>) => string>> = {
   apiVersion: ({ apiVersion }) => `in v1beta2 this is apiGroup, the group without its version${quote(apiVersion)}`,
   apiGroup: () => 'in v1beta1 this is apiVersion, the group with a version',
@@ -115,7 +115,7 @@ const describeBackend = (kind: unknown, path: Path): string | undefined => {
   return known?.dev === kind && known?.fields.includes(key) ? `write it as ${place}.backend.docker.${key}` : undefined;
 };
 
-/** Returns advice for an unknown field that exists in the other API version, or in the matching Docker or Dev kind. */
+/** Returns advice for an unknown field that would be valid in another Cluster API version or a related kind (DockerCluster/DevCluster). */
 export const findOtherSpelling = (document: ManifestDocument, path: Path): string | undefined => {
   const { kind, apiVersion } = document.value;
   const version = typeof apiVersion === 'string' ? apiVersion.split('/')[1] : undefined;
@@ -137,9 +137,7 @@ export const findOtherSpelling = (document: ManifestDocument, path: Path): strin
 
 const isWithin = (field: string, parent: string): boolean => field === parent || field.startsWith(`${parent}.`);
 
-/**
- * Returns the paths of all leaf fields of a value. Each is looked up separately, because the other API version may have moved only some.
- */
+/** Returns the paths of all leaf fields, because fields of one map may have moved to different places between v1beta1 and v1beta2. */
 const listLeaves = (value: unknown, field: string): readonly string[] =>
   isMap(value) && Object.keys(value).length > 0
     ? Object.entries(value).flatMap(([key, inner]) => listLeaves(inner, `${field}.${key}`))

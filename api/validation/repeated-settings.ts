@@ -26,8 +26,8 @@ const listSettings = (cluster: ManifestDocument, controlPlane: ManifestDocument)
 };
 
 /**
- * Checks that kubeadm settings which duplicate values of the Cluster or KubeadmControlPlane, such as podSubnet, match those values. They
- * are allowed, because Cluster API fills them in and exported manifests contain them.
+ * Checks that kubeadm settings such as podSubnet agree with the Cluster and the KubeadmControlPlane. Such duplicates are allowed, because
+ * manifests exported from Cluster API contain them.
  */
 export const checkRepeatedSettings = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const cluster = findResource(resources, 'Cluster');

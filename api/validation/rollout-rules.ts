@@ -22,10 +22,7 @@ const SURGES: readonly Path[] = [
   ['spec', 'rollout', 'strategy', 'rollingUpdate', 'maxSurge'],
 ];
 
-/**
- * Refuses maxSurge 0 for fewer than three replicas, as Cluster API does, because removing one would leave etcd without
- * a majority.
- */
+/** Refuses maxSurge 0 for a control plane with fewer than three replicas, because removing a Machine first would cost etcd its quorum. */
 const checkSurge = ({ document }: Resource): readonly ManifestProblem[] => {
   const replicas = numberAt(document, ['spec', 'replicas']) ?? DEFAULT_REPLICAS;
   if (replicas >= 3) return [];

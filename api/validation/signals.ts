@@ -69,8 +69,8 @@ export const checkConditionStatus = ({ type, status }: { readonly type: string; 
 const OWNED = /^([^/]*\.)?(kubernetes|k8s|x-k8s)\.io\//;
 
 /**
- * Refuses taints that Kubernetes or Cluster API manages. Slipway removes a rule's taint when its signal ends, and would
- * remove theirs as well.
+ * Refuses taints that Kubernetes or Cluster API manages in a remediation rule, because Slipway removes the rule's taint when the Node
+ * recovers.
  */
 export const checkTaint: Check<string> = (key) =>
   OWNED.test(key)

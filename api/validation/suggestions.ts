@@ -13,10 +13,7 @@ const distance = (a: string, b: string): number => {
   return previous[b.length] ?? 0;
 };
 
-/**
- * Returns the known word that a mistyped one is probably meant to be; undefined if none is similar enough. Ignores
- * letter case.
- */
+/** Returns the known word that is closest to a mistyped word, ignoring case; undefined if none is close enough. */
 export const findNearest = (word: string, known: readonly string[]): string | undefined => {
   if (word.length > 64) return undefined;
   const ranked = known.map((name) => ({ name, edits: distance(word.toLowerCase(), name.toLowerCase()) })).sort((a, b) => a.edits - b.edits);

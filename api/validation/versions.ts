@@ -80,10 +80,7 @@ export const checkSkew = ({ controlPlane, workers }: { readonly controlPlane: st
 
 type Dropped = (typeof kubernetesMinors)[string]['dropped'];
 
-/**
- * Returns the minor version, for example "v1.36", that dropped a feature, if `version` is that one or newer; undefined
- * if `version` still has the feature.
- */
+/** Returns the Kubernetes minor version that removed a feature, for example "v1.36"; undefined if `version` still has the feature. */
 export const findDropped = (
   version: string,
   names: (dropped: Dropped) => readonly string[] | undefined,

@@ -25,7 +25,7 @@ import type { Wrong } from './wrong.ts';
 import { labelsOfCluster } from '../read/machine-owners.ts';
 import { isUnset } from '../schema/fields.ts';
 
-/** Returns whether the user has set a field. Unlike in `isUnset`, 0 and a map with any field count as set. */
+/** Returns whether the user has set a field. The number 0 and any non-empty map count as set. */
 const isSet = (value: unknown): boolean => value === 0 || (isMap(value) ? Object.keys(value).length > 0 : !isUnset(value));
 
 /** Paths of a MachineDeployment's strategy in v1beta1 and v1beta2. */

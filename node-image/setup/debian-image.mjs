@@ -103,10 +103,7 @@ function labels(content) {
   return ['--change', 'CMD ["/bin/sh"]', '--change', `LABEL ${contentLabel}=${content}`];
 }
 
-/**
- * Returns the package sources of this host if it runs the same Debian release, else nothing, so that mmdebstrap uses
- * its default.
- */
+/** Returns this host's apt sources if it runs the same Debian release as the image. Otherwise mmdebstrap uses its default mirror. */
 async function sourcesOfHost() {
   const release = await readFile('/etc/os-release', 'utf8').catch(() => '');
   if (!release.includes(`VERSION_CODENAME=${versions.debian}`) || !/^ID=debian$/m.test(release)) return [];

@@ -8,8 +8,8 @@ import { CommandError, runCommand, tryCommand } from './run-command.mjs';
 export const contentLabel = 'slipway.dev/content';
 
 /**
- * Prefix for names of set-up's own containers, so that a later run with the same cache can remove leftovers. Labels are
- * not suitable, because they pass from a container to the image created from it, and so to every Machine.
+ * Returns the name prefix of set-up's containers, by which a later run finds leftovers. A label would not work, because images inherit
+ * their container's labels and pass them on to every Machine.
  */
 function containerPrefix() {
   return `slipway-set-up-${createHash('sha256').update(cacheDir()).digest('hex').slice(0, 8)}-`;

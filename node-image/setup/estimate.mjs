@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Estimates how long set-up takes. docs/setup.md shows the same numbers. Work that several programs share is counted
- * for the first of them.
+ * Estimates how long set-up takes; docs/setup.md shows the same numbers. Compiling a shared library is counted only for the first program
+ * that needs it.
  */
 
 /**
@@ -34,8 +34,8 @@ export const costs = Object.freeze({
 const small = { cpu: 2, alone: 5 };
 
 /**
- * Returns the estimated seconds on an idle host as fast as the reference host of the step timings: the total work
- * divided by the cores, or the longest chain of steps if that takes longer.
+ * Estimates set-up's duration in seconds on an idle host of reference speed: total CPU time divided by the cores, or the longest chain of
+ * dependent steps if that is longer.
  * @param {readonly {cost: string, name: string, after: readonly string[]}[]} steps
  * @param {number} cores
  */

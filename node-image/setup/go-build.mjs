@@ -13,8 +13,8 @@ import { registryProblem } from './problems.mjs';
 /** @typedef {import('./go-toolchain.mjs').Go} Go */
 
 /**
- * Go compiles one package per core in parallel, and by default each compiler uses several cores too. That adds a tenth more work and pays
- * off only with many cores, so on small hosts each compiler gets one.
+ * On hosts with few cores, each Go compiler process is limited to one core. Go already compiles packages in parallel, and multi-threaded
+ * compilers cost a tenth more CPU time.
  */
 const cores = availableParallelism();
 const oneCoreEach = cores <= 4;
@@ -28,7 +28,7 @@ export const compileFlags = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwar
  */
 export const forCompiler = { GOGC: '400', GOMEMLIMIT: `${Math.floor(totalmem() / 8)}`, ...(oneCoreEach ? { GOMAXPROCS: '1' } : {}) };
 
-/** Go downloads as many modules in parallel as GOMAXPROCS allows. This raises it, because downloads mostly wait for the network. */
+/** Raises GOMAXPROCS for module downloads, because it limits how many run in parallel and they mostly wait for the network. */
 const asksAtOnce = { GOMAXPROCS: '16' };
 
 /**
@@ -106,8 +106,7 @@ export async function buildFromSource({ part, from, go, work, log }) {
 export function renderGoMod({ part, build, libraries = [] }) {
   const { modules, pins = {}, behavesAs } = build.set;
   const versioned = Object.entries({ ...modules, ...pins, ...Object.fromEntries(libraries.map(({ path, version }) => [path, version])) });
-  // Lists the libraries of Kubernetes' own repository explicitly in go.mod. Otherwise Go includes some only for programs that use them, and
-  // programs would no longer be built from the same modules.
+  // Requires Kubernetes' staging libraries (k8s.io/api and so on) explicitly, so that every program is built from the same set of modules.
   const required = [...Object.keys(modules), ...libraries.filter(({ beside }) => beside).map(({ path }) => path)];
   const tools = build.main === undefined ? Object.values(build.packages) : [];
   return [
@@ -140,8 +139,7 @@ export async function pinLibraries({ modules, libraries = [] }, ask) {
     const others = libraries.slice(0, index);
     for (const { Path: path, Version: named } of await ask(`${of}@${version}`)) {
       if (!path.startsWith(below) || path in modules || others.some((other) => path.startsWith(other.below))) continue;
-      // Libraries in Kubernetes' own repository have the version v0.0.0 there. They are published as v0 with the
-      // version of Kubernetes.
+      // Kubernetes' go.mod lists its staging libraries as v0.0.0. They are published as v0.X.Y for Kubernetes v1.X.Y.
       const beside = named === 'v0.0.0';
       pinned.set(path, { path, version: beside ? version.replace(/^v1\./, 'v0.') : named, beside });
     }
@@ -177,7 +175,7 @@ export function goEnvironment(platform) {
  * @returns {Promise<{Path: string, Version: string}[]>}
  */
 async function requirements(module, run) {
-  // Lets the go command read the module's go.mod, because Go may run in a container whose files are not accessible here.
+  // Reads the module's go.mod through the go command, because Go may run in a container whose files set-up cannot access.
   const { GoMod } = JSON.parse(await run(['list', '-mod=mod', '-m', '-json', module]));
   return JSON.parse(await run(['mod', 'edit', '-json', String(GoMod)]))['Require'] ?? [];
 }

@@ -22,9 +22,7 @@ export async function findGo(minimum) {
   return { go: (args, options) => runCommand('go', args, options), found };
 }
 
-/**
- * Runs go in the container, then gives files that root created in the container back to this user, so that they can be moved and deleted.
- */
+/** Shell command that runs go in a container and then chowns the output to the host's user, who could not move or delete it otherwise. */
 const goAndGiveBack = 'go "$@"; status=$?; chown -R --reference=/work /work; exit $status';
 
 /**
@@ -43,8 +41,8 @@ export function containerGo(image) {
 }
 
 /**
- * Limits a toolchain to one build at a time. Each build uses all cores, and reuses packages that earlier ones compiled.
- * The next build starts while the previous one is linking, because linking uses only one core.
+ * Makes Go builds run one at a time, because each uses all cores and reuses what earlier builds compiled. The next build starts as soon as
+ * the previous one is linking, which uses only one core.
  * @param {Go} go
  * @returns {Go}
  */

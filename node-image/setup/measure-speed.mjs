@@ -10,8 +10,7 @@ const turns = 20;
 const warmUp = 4;
 
 /**
- * Runs a workload like a compiler's and returns its milliseconds. It handles many small objects, texts and look-ups,
- * which exceed a core's own caches.
+ * Runs a CPU benchmark and returns its duration in milliseconds. Like a compiler, it uses more small objects than fit in a core's cache.
  */
 function takeTurn() {
   const started = performance.now();
@@ -27,8 +26,7 @@ function takeTurn() {
 }
 
 /**
- * Returns how many times longer work takes here than on the reference host; 1 means equally fast. The measurement
- * takes about half a second.
+ * Measures how much slower this host is than the host on which set-up was timed; 1 means equally fast. Takes about half a second.
  * @param {number} cores
  * @returns {Promise<number>}
  */
@@ -48,7 +46,6 @@ function measureCore() {
 
 if (!isMainThread && parentPort !== null) {
   const took = Array.from({ length: turns }, takeTurn).slice(warmUp);
-  // Uses the average of the measurements and not the fastest, because other programs that are busy now will probably
-  // stay busy.
+  // Reports the average time rather than the best, because other load on the host will probably continue during set-up.
   parentPort.postMessage(took.reduce((sum, one) => sum + one, 0) / took.length);
 }

@@ -10,7 +10,7 @@ import { registryProblem, stepProblem } from './problems.mjs';
 /** @typedef {{packages?: Record<string, {version?: string, integrity?: string, optional?: boolean}>}} Lockfile */
 
 /**
- * Compares versions and checksums instead of file times, because a checkout changes times.
+ * True if node_modules matches the lock file. Compares versions and checksums, because `git checkout` changes file times.
  * @param {Lockfile} locked package-lock.json
  * @param {Lockfile} installed node_modules/.package-lock.json, which npm writes
  */
@@ -24,7 +24,7 @@ export function isInstalled(locked, installed) {
 }
 
 /**
- * True if all npm packages are installed. In a published package npm has installed them.
+ * True if all npm dependencies are installed. Always true if Slipway itself was installed as an npm package.
  * @param {string} checkout
  */
 export async function packagesPresent(checkout) {
@@ -40,9 +40,8 @@ export async function packagesPresent(checkout) {
 }
 
 /**
- * Installs npm packages with `npm install --no-save`, which uses the locked versions and does not change the lock file.
- * `npm ci` fails if the lock file was written where the registry lacks optional packages for other systems. Install
- * scripts are skipped, because none is needed and some call a C++ compiler. Only the checkout's own `prepare` runs.
+ * Installs the locked npm packages with `npm install --no-save`, because `npm ci` fails if the lock file lacks optional packages for other
+ * platforms. Skips the dependencies' install scripts, because none is needed and some call a C++ compiler.
  * @param {{checkout: string, log: string}} task
  */
 export async function installPackages({ checkout, log }) {

@@ -116,8 +116,8 @@ async function downloadAll({ part, into, detail }) {
 }
 
 /**
- * Returns the path of a program with exactly this version, among another component's programs in the cache or on PATH. The caller copies it
- * into the cache, because the original may change.
+ * Looks on PATH and in set-up's cache for an existing copy of a program with exactly the required version. The caller must copy the file,
+ * because the original may change.
  * @param {Part} part
  */
 async function findOnHost(part) {

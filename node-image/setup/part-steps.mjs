@@ -21,7 +21,7 @@ export async function chooseSources(missing) {
 }
 
 /**
- * True if the build of another missing component also produces this component's program.
+ * True if a component needs no build of its own because another build produces it, as Kubernetes' build produces kubectl.
  * @param {Part} part
  * @param {readonly Part[]} others
  */
@@ -30,8 +30,7 @@ function comesWith({ alsoIn, version, platform }, others) {
 }
 
 /**
- * Plans a set-up step for each missing component, such as etcd. All run in parallel, but those that are built use the compiler one after
- * the other.
+ * Plans a set-up step for each missing component, such as etcd. The steps run in parallel, but only one compiles at a time.
  * @param {{sources: Sources, go: () => Promise<Go>}} wanted
  */
 export function planParts({ sources, go }) {

@@ -45,7 +45,7 @@ export class Progress {
     let detail = '';
     let reminded = '';
     const remind = () => {
-      // Does not repeat a step's unchanged progress line if another line was printed recently.
+      // Skips printing a step's progress if it has not changed and other output appeared recently.
       if (detail !== '' && detail === reminded && this.#now() - this.#lastLine < 1.5 * reminderMs) return;
       reminded = detail;
       this.line(shown());

@@ -92,8 +92,8 @@ async function unpack({ file, partial, into }) {
 }
 
 /**
- * Reads a checksum file up to a limit, because a proxy may send a page of any size instead. The longest of these files
- * have a line for each of a hundred platforms.
+ * Reads a checksum file, up to a size limit, because a proxy may send an arbitrarily large page instead. Real files have at most about a
+ * hundred lines.
  * @param {Response} answer
  */
 async function readChecksums(answer) {

@@ -47,7 +47,7 @@ export async function planSteps(found, kubernetesVersion) {
   const release = releaseOf(kubernetesVersion);
   const { engine } = found;
   const decision = engine === undefined ? 'use' : decideEngine(await engineFacts(engine));
-  // Set-up cannot see which images exist until Docker runs. This plan therefore starts Docker, and a second plan does the rest.
+  // Set-up cannot list images until Docker runs, so it only starts Docker now and plans the remaining steps afterwards.
   if (decision === 'start') {
     return { steps: [engineStep(decision)], estimate: [], looksAgain: true };
   }
@@ -115,8 +115,7 @@ export async function removeLeftWork() {
 }
 
 /**
- * Chooses a Go toolchain before any step runs, so that a missing one is reported first. The returned function provides
- * the toolchain for the first build.
+ * Chooses a Go toolchain before any set-up step runs, so that a missing toolchain is reported early. Returns a function that provides it.
  * @param {{toBuild: readonly Part[], engineReady: boolean}} facts
  * @returns {Promise<() => Promise<Go>>}
  */
@@ -130,7 +129,7 @@ async function planGo({ toBuild, engineReady }) {
   const problem = goProblem({ found, minimum: versions.go.minimum, parts: names(toBuild), withPip });
   if (toBuild.length > 0 && !pullable) throw problem;
   return async () => {
-    // Go is needed after all, because an expected official release was not published. Tries to pull Go's image now.
+    // A download was unavailable, so the program must be built from source after all. Pulls the Go image for that build.
     if (!pullable) await docker(['pull', '--quiet', image]).catch(() => Promise.reject(problem));
     return inTurn;
   };
