@@ -22,11 +22,11 @@ import { chooseTiming } from './rules/timing.ts';
 import type { Operation, RequestOf, AnswerOf } from './protocol.ts';
 
 type Handler<Request, Answer> = (cluster: SimulatedCluster, request: Request) => Outcome<Answer>;
-/** Handler of a simulator request that also receives the simulated Machine that the request names. */
+/** Handles a simulator request that concerns one Machine. */
 type MachineHandler<Request, Answer> = (cluster: SimulatedCluster, request: Request, machine: SimulatedMachine) => Outcome<Answer>;
 type OfMachine = { readonly machine: string };
 
-/** The simulator's operations on a single cluster. The others concern the whole process, and server.ts handles them. */
+/** Simulator operations that act within a single cluster. server.ts handles the rest, such as listing clusters. */
 export type ClusterOperation = Exclude<Operation, 'ping' | 'deleteCluster' | 'control/list' | 'control/advance'>;
 
 /** The handler of each operation: a pure function that applies it to a simulated cluster at that cluster's current time. */
@@ -90,7 +90,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   installUpdates: overSsh((cluster, _request, { update = 'installed', ...machine }) =>
     answer(replaceMachine(cluster, { ...machine, update }), { packages: ['kernel'], needsReboot: update === 'installed' }),
   ),
-  /** Stops the simulated API server permanently: restarting the Machine does not start it again. stopControlPlane is permanent too. */
+  /** Stops the simulated API server permanently: restarting the Machine does not start it again. */
   stopApiServer: overSsh((cluster, _request, { apiServer: _apiServer, ...rest }) => done(replaceMachine(cluster, rest))),
   stopControlPlane: overSsh((cluster, _request, { apiServer: _apiServer, etcd: _etcd, kubelet: _kubelet, ...rest }) =>
     done(replaceMachine(cluster, rest)),

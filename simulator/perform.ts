@@ -15,8 +15,8 @@ export type Performed = {
 };
 
 /**
- * The simulator's reducer. Computes the new cluster and the answer from the old cluster, the call and the time. The
- * same input always gives the same result.
+ * Applies one call to a simulated cluster, and returns the new cluster and the answer. A pure function: the same input always gives the
+ * same result.
  */
 export function perform<O extends ClusterOperation>(cluster: SimulatedCluster, call: Call<O>): Performed {
   const { operation, request, now } = call;

@@ -46,8 +46,8 @@ const workloadObject = z.discriminatedUnion('kind', [
 ]);
 
 /**
- * Effect of an injected fault. fail: the call returns an error. hang: the call gets no answer. With `after`, both happen after the
- * operation has taken effect. late: the operation takes effect, but the answer is delayed.
+ * Effect of an injected fault. fail: the call returns an error. hang: the call gets no answer. late: the answer is delayed. With `after`, a
+ * call takes effect before it fails or hangs.
  */
 const effect = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('fail'), after: z.boolean().exactOptional(), message: z.string().max(1000).exactOptional() }),
@@ -132,7 +132,7 @@ const requests = {
   listComponents: z.object({ cluster }),
   listAddonRollouts: z.object({ cluster }),
   updateNode: z.object({ ...node, labels, annotations: labels, taints: z.array(taint).exactOptional() }),
-  /** Cordons or uncordons a Node. With `marked`, uncordons only a Node that Slipway cordoned. Without it, acts like a user's kubectl. */
+  /** Cordons or uncordons a Node, like kubectl. With `marked`, uncordons the Node only if Slipway cordoned it. */
   cordonNode: z.object({ ...node, unschedulable: z.boolean(), marked: z.boolean().exactOptional() }),
   taintBreakfix: z.object(node),
   declareOutOfService: z.object(node),
@@ -144,7 +144,7 @@ const requests = {
   evictPod: z.object({ ...pod, graceSeconds }),
   deletePod: z.object({ ...pod, graceSeconds }),
 
-  /** Operations for tests, benchmarks and experiments. Real components have nothing like them. */
+  /** Operations that control the simulator itself, for tests, benchmarks and experiments. */
   'control/read': z.object({ cluster }),
   'control/list': z.object({}),
   'control/setPower': z.object({ ...machine, on: z.boolean() }),
@@ -154,7 +154,7 @@ const requests = {
   'control/stopKubelet': z.object(machine),
   'control/setUnreachable': z.object({ ...machine, unreachable: z.boolean() }),
   'control/setAlarm': z.object({ ...machine, alarm: z.enum(['NOSPACE', 'CORRUPT']), active: z.boolean() }),
-  /** Sets how many spare machines the simulated provider reports. With 0, Slipway upgrades in place, as on hosts without a spare one. */
+  /** Sets how many spare machines the simulated provider reports. With 0, Slipway upgrades Machines in place. */
   'control/setFreeMachines': z.object({ cluster, count: z.number().int().min(0) }),
   'control/setEtcdVersion': z.object({ ...machine, version: name }),
   /** Sets a condition of a Node, as node-problem-detector would. */

@@ -122,9 +122,7 @@ export class Simulator {
     for (const wake of this.#waiting.get(uid) ?? []) wake();
   }
 
-  /**
-   * Sleeps until the simulated time `until`, the real time limit or an abort. Unless `deaf` is set, a change of the cluster ends it too.
-   */
+  /** Sleeps until simulated time `until`, a real-time limit or an abort. Also wakes when the cluster changes, unless `deaf` is set. */
   async #sleep(
     uid: string,
     until: number | undefined,

@@ -24,8 +24,8 @@ export type ScaleUp = {
 export type ScaleDown = { readonly nodes: readonly { readonly node: string; readonly group: string; readonly pods: number }[] };
 
 /**
- * Machines that did not become Nodes in time, or cannot be created. The autoscaler stops waiting for them and lowers
- * `replicas`.
+ * Machines that did not register a Node in time, or could not be created. The autoscaler gives up on them and lowers their node group's
+ * replicas.
  */
 export type GiveUp = {
   readonly group: string;
@@ -46,7 +46,7 @@ export type Waiting = {
   readonly groups: Readonly<Record<string, Refusal | Skip>>;
 };
 
-/** A Node that the autoscaler keeps, and why. `lookedAt` is set if the reason is cached from an earlier decision, and is that time. */
+/** A Node that the autoscaler keeps, and why. `lookedAt`: when the reason was found, if it is cached from an earlier decision. */
 export type Staying = { readonly node: string; readonly reason: Stay; readonly unneededSince?: number; readonly lookedAt?: number };
 
 /** A resource whose amount in a node group's capacity annotations differs from that of its real Node. The Node's amount is used. */

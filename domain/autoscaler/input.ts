@@ -31,7 +31,7 @@ export type NodeFacts = {
   /** True if the Machine of this Node is being removed. */
   readonly deleting?: true;
   /**
-   * Annotation `cluster-autoscaler.kubernetes.io/scale-down-disabled`: true, or its text if that is neither "true" nor
+   * The Node's annotation `cluster-autoscaler.kubernetes.io/scale-down-disabled`. Holds the raw text if the value is neither "true" nor
    * "false".
    */
   readonly scaleDownDisabled?: true | string;
@@ -43,13 +43,13 @@ export type NodeFacts = {
 export type NodeGroup = GroupAnnotations & {
   readonly namespace: string;
   readonly name: string;
-  /** The MachineDeployment's `spec.replicas`. */
+  /** Desired size of the node group: its MachineDeployment's `spec.replicas`. */
   readonly target: number;
   /** True while a rollout replaces the node group's Machines. The autoscaler does not scale the group meanwhile. */
   readonly rollingOut?: true;
   /**
-   * Set while a cluster operation keeps the node group from shrinking. `holdsGrowth`: it cannot grow either. Only an operation that
-   * replaces a single Machine allows growth.
+   * Set while another operation changes the node group, so that the autoscaler must not shrink it. With `holdsGrowth` the group must not
+   * grow either; that flag is unset only if the operation replaces a single Machine.
    */
   readonly busy?: { readonly message: string; readonly holdsGrowth?: true };
   /** Labels, taints and extended resources that the group's Nodes get from the manifest and from Slipway. */
@@ -66,7 +66,7 @@ export type NodeGroup = GroupAnnotations & {
    * Number of the node group's Machines that wait for a provisioner to deliver a host. They have no name yet, so `unregistered` lacks them.
    */
   readonly ordered?: number;
-  /** The latest failure to create or remove a Machine of this group. Without `machine`, it concerns all its Machines that have no Node yet. */
+  /** The latest failure to create or remove a Machine of this node group. If it names no Machine, it applies to all that lack a Node. */
   readonly failure?: {
     readonly at: number;
     readonly message: string;
@@ -80,7 +80,6 @@ export type PodDisruptionBudget = {
   readonly namespace: string;
   readonly name: string;
   readonly selector?: LabelSelector;
-  /** The budget's `status.disruptionsAllowed`. */
   readonly disruptionsAllowed: number;
 };
 
@@ -117,7 +116,7 @@ export type AutoscalerInput = {
   readonly claims: Readonly<Record<string, VolumeClaim>>;
   /** Labels of namespaces, for selectors that use them. */
   readonly namespaces: Readonly<Record<string, Labels>>;
-  /** Replicas of controllers by `NAMESPACE/KIND/NAME`. A controller that is missing here does not exist. undefined: unknown. */
+  /** Replica counts of Pod controllers by `NAMESPACE/KIND/NAME`. An unlisted controller does not exist. Undefined if they are unknown. */
   readonly controllers?: Readonly<Record<string, number>>;
   readonly memory: AutoscalerMemory;
 };

@@ -37,10 +37,7 @@ export type AutoscalerMemory = {
   readonly lastScaleDownFailure: Times;
 };
 
-/**
- * Restores what the autoscaler remembers of some node groups to the state before a decision, because the requested
- * change was not carried out.
- */
+/** Rolls back the autoscaler's memory of scale requests for the given node groups. Called when a requested change was not carried out. */
 export function forgetRequests(memory: AutoscalerMemory, before: AutoscalerMemory, groups: readonly string[]): AutoscalerMemory {
   const restore = <Value>(now: Readonly<Record<string, Value>>, then: Readonly<Record<string, Value>>): Readonly<Record<string, Value>> =>
     Object.fromEntries([

@@ -57,7 +57,7 @@ export type HostPort = { readonly protocol: string; readonly port: number; reado
 export type PodClass = {
   readonly namespace: string;
   readonly labels: Labels;
-  /** The Pod's controller. `group`: its API group, if that is not Kubernetes' own group for this kind. */
+  /** The Pod's controller. `group` is its API group, set only for controllers that are not built into Kubernetes. */
   readonly owner?: { readonly kind: string; readonly name: string; readonly group?: string };
   /** True if an annotation tells the autoscaler to treat the Pod like one of a DaemonSet. */
   readonly daemonSetPod?: true;
@@ -83,7 +83,7 @@ export type PodClass = {
   readonly localVolumes?: readonly string[];
   /** Milliseconds that the Pod must wait before Nodes are added for it. */
   readonly scaleUpDelay?: number;
-  /** Values of autoscaler annotations that cannot be read, by the last part of the annotation's key. */
+  /** Invalid values of the Pod's autoscaler annotations, by short annotation name, such as "safe-to-evict". */
   readonly unreadable?: Readonly<Partial<Record<UnreadableAnnotation, string>>>;
 };
 

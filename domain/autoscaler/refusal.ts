@@ -46,7 +46,7 @@ export type Stop =
   | { readonly code: 'Held'; readonly message: string }
   | { readonly code: 'NodesUnready'; readonly unready: number; readonly nodes: number };
 
-/** Why no Node is added for a Pod, independent of the groups. */
+/** A reason for not adding a Node for a pending Pod that applies to all node groups alike. */
 export type NoScaleUp =
   | Stop
   | { readonly code: 'Expendable'; readonly priority: number; readonly cutoff: number }

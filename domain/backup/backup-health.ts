@@ -32,15 +32,12 @@ export type BackupFacts = {
   readonly key?: { readonly keyId: string; readonly exportedAt?: number };
 };
 
-/**
- * Age in milliseconds from which the newest backup of a cluster without a schedule counts as too old. It is longer than
- * for scheduled backups.
- */
+/** Age in milliseconds at which the newest backup counts as too old if the cluster has no backup schedule. */
 const UNSCHEDULED_MAX_AGE_MS = 24 * 3_600_000;
 
 /**
- * Returns the condition BackupsHealthy: whether the cluster can be recovered from its backups without losing more data
- * than agreed. Reports the most serious problem first.
+ * Returns the condition BackupsHealthy, which says whether the cluster has a usable backup that is recent enough. If there are several
+ * problems, reports the most serious.
  */
 export function backupCondition(cluster: string, facts: BackupFacts, now: number): Condition {
   const type = 'BackupsHealthy';
@@ -84,8 +81,8 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
 }
 
 /**
- * Returns the age in milliseconds from which the newest backup is too old. If the schedule's `maxAgeMs` is the default of half an hour,
- * derives the age from the cron expression instead, because earlier releases stored that default even for daily schedules.
+ * Returns the age in milliseconds at which the newest backup counts as too old. A stored limit of 30 minutes is replaced by one derived
+ * from the cron expression, because earlier releases stored that default even for daily schedules.
  */
 function limitOf({ cron, maxAgeMs }: { readonly cron: string; readonly maxAgeMs: number }): number {
   return maxAgeMs === DEFAULT_BACKUP_SCHEDULE.maxAgeMs ? usualLimits(cron).maxAgeMs : maxAgeMs;

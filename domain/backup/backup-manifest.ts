@@ -7,7 +7,7 @@ import type { Sayings } from '../state/standing.ts';
 /** Version of the backup format. It increases when older versions of Slipway would misread a backup, so that they refuse it. */
 export const BACKUP_FORMAT_VERSION = 1;
 
-/** scheduled: removed by the retention of the schedule. manual: requested by a user, and kept until a user deletes it. */
+/** How a backup came about. Retention deletes old scheduled backups; a manual backup stays until a user deletes it. */
 export type BackupOrigin = 'scheduled' | 'manual';
 
 /** Metadata of a backup. It is stored unencrypted at the beginning of the backup, so it can be read without the backup key. */
@@ -16,7 +16,7 @@ export type BackupHeader = {
   readonly id: string;
   readonly origin: BackupOrigin;
   readonly cluster: ClusterIdentity;
-  /** Workflow time just before the etcd snapshot was taken, in epoch milliseconds. Later changes are not in the backup. */
+  /** Time just before the etcd snapshot was taken, in epoch milliseconds. Later changes are not in the backup. */
   readonly createdAt: number;
   /**
    * Kubernetes version that the control plane runs, for example "v1.34.4". During an upgrade it is older than that in
@@ -31,7 +31,7 @@ export type BackupHeader = {
   readonly recipient: {
     /** ID of the backup key that opens the backup: 16 hexadecimal digits. */
     readonly keyId: string;
-    /** The AES-256 key that encrypts this backup, itself encrypted with the backup key (api/secrets/sealed-box.ts). */
+    /** The AES-256 data key of this backup, wrapped with the backup key (api/secrets/sealed-box.ts). */
     readonly sealedKey: string;
   };
 };
@@ -76,7 +76,7 @@ export type BackupPartPath = (typeof BACKUP_PARTS)[number];
 export type BackupManifest = Pick<BackupHeader, 'formatVersion' | 'id' | 'cluster' | 'createdAt' | 'kubernetesVersion' | 'etcd'> & {
   /** Name of the provider host on which the cluster ran. */
   readonly host: string;
-  /** Network and ports of the cluster, including the addresses in certificates and of etcd's peers. */
+  /** The cluster's network and ports, including the addresses that appear in certificates and etcd's peer URLs. */
   readonly allocation: ClusterAllocation;
   /** Address of the API server in kubeconfigs inside the cluster, for example "https://172.30.4.2:6443". */
   readonly endpoint: string;
@@ -97,7 +97,7 @@ export type BackupManifest = Pick<BackupHeader, 'formatVersion' | 'id' | 'cluste
   readonly parts: readonly BackupPart[];
 };
 
-/** The texts of all secrets that other files of the backup only refer to. */
+/** Content of a backup's secrets.json: certificates, keys and secret values. The backup's other files hold only references to them. */
 export type BackupSecrets = {
   readonly pki: {
     readonly ca: KeyPair;

@@ -6,7 +6,7 @@ import type { BackupHeader } from './backup-manifest.ts';
 export type ListedBackup = Omit<BackupHeader, 'recipient'> & {
   readonly keyId: string;
   readonly bytes: number;
-  /** Damage that the latest `verify` found; undefined if there was none. */
+  /** Damage found when the backup was last verified; undefined if there was none. */
   readonly damaged?: BackupDamage;
 };
 
@@ -85,8 +85,8 @@ export type ScheduleRequest =
   | { readonly kind: 'pause'; readonly paused: boolean };
 
 /**
- * A request to show, remove, pause or trigger a cluster's backup schedule. With `settled`, the answer waits until the Temporal schedule
- * matches the one stored with the cluster.
+ * A request to show, remove, pause or trigger a cluster's backup schedule. With `settled`, the answer waits until the latest change has
+ * reached the Temporal schedule.
  */
 export type ScheduleQuestion =
   | { readonly kind: 'show'; readonly settled?: true }

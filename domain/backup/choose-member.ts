@@ -9,9 +9,8 @@ export type MemberChoice<M extends SnapshotMachine> =
   | { readonly action: 'refuse'; readonly reasons: readonly string[] };
 
 /**
- * Chooses the Machine whose etcd member makes the snapshot. The member must vote, answer requests and not be about to
- * leave. Prefers members that are not the leader, then the first by name. An alarm about disk space is ignored, because
- * a snapshot only reads. Members with corrupt data are never used.
+ * Chooses the Machine that takes the etcd snapshot. Its member must be a responsive voter with intact data that is not about to be removed.
+ * Prefers followers, then sorts by name. Ignores etcd's disk space alarm, because a snapshot only reads.
  */
 export function chooseSnapshotMember<M extends SnapshotMachine>(request: {
   readonly machines: readonly M[];

@@ -1,6 +1,6 @@
 /**
- * Messages of etcdutl and its database (bbolt) for a damaged snapshot. A wrong SHA-256 is not among them: it was
- * correct while the backup was read, so the local copy was damaged later.
+ * Errors of etcdutl and bbolt that mean that a backup's snapshot is damaged. A SHA-256 mismatch is not listed: Slipway checked the hash
+ * while reading the backup, so only the local copy can be damaged.
  */
 const corruption = [
   /snapshot file integrity check failed/,

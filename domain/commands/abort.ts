@@ -16,8 +16,8 @@ import { accept, operationFor, refuse, type Decision, type Refusal } from './com
 import { continueOperation, withDecision } from './continue-operation.ts';
 
 /**
- * Aborts a Blocked or Cancelled operation: the specification of its owners returns to what it was before, and Machines
- * that the operation created are removed again.
+ * Aborts a Blocked or Cancelled operation: restores the earlier specification of the control plane or MachineDeployments that it changed.
+ * Machines that the operation created are removed.
  */
 export function abort(state: ClusterState, operation: Operation, decision: OperationDecision): Decision {
   const { id, verb, phase, scope } = operation;
@@ -86,8 +86,8 @@ function machinesAskedToGo(state: ClusterState, { id }: Operation): ReadonlySet<
 }
 
 /**
- * Restores the settings that CLI commands had made before the aborted operation: field overrides and the backup schedule. Keeps newer
- * overrides of a control plane or MachineDeployment that the operation did not change.
+ * On abort, restores the field overrides and the backup schedule that CLI commands had set before the operation began. Keeps newer
+ * overrides on control planes and MachineDeployments outside the operation's scope.
  */
 function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since: number, scope: Scope): ClusterState {
   const { previousSettings = {} } = state;
@@ -102,8 +102,8 @@ function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since:
 }
 
 /**
- * Returns a Machine's record after an abort. Cancels its removal unless another operation requested it. If the aborted operation created
- * the Machine, marks it to be removed first, regardless of its owner's deletePolicy.
+ * Updates a Machine's record for an abort. Cancels the Machine's removal, unless another operation requested it. A Machine that the aborted
+ * operation created is marked to be removed first, regardless of deletePolicy.
  */
 function asBefore({ deletion, ...machine }: Machine, { since, isAsked }: { readonly since: number; readonly isAsked: boolean }): Machine {
   const kept = deletion !== undefined && (isAsked || deletion.beside === true) ? { ...machine, deletion } : machine;

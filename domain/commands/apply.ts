@@ -22,7 +22,7 @@ import { accept, operationFor, refuse, refuseStale, type Caller, type Decision }
 import { checkEncryption, settleSafeguards } from './settle-safeguards.ts';
 
 export type ApplyRequest = Caller & {
-  /** Specification as the admission workflow returned it. It contains references instead of secrets. */
+  /** The validated specification of the cluster, with its secrets replaced by references. */
   readonly desired: DesiredCluster;
   /** UID and provider host that the admission workflow chose for the cluster. Used only if the cluster is new. */
   readonly placement: ClusterPlacement;
@@ -112,7 +112,7 @@ function takeOverFields(state: ClusterState, manifest: DesiredCluster): ClusterS
   return merged.overrides.length === overrides.length ? state : bump(withOverrides(state, merged));
 }
 
-/** Resumes all stopped operations as one new operation, with the verb of the newest. */
+/** Starts one new operation that continues all stopped ones. It has the same kind, such as `scale`, as the newest of them. */
 function resumeStopped(state: ClusterState, request: ApplyRequest, now: number): ClusterState {
   const { actor, reason, onFailureByDefault } = request;
   const stopped = unfinishedOperations(state).filter(({ phase }) => phase !== 'Running');
@@ -137,8 +137,8 @@ function scopeOfAll(operations: readonly Operation[]): Scope {
 }
 
 /**
- * Returns the user-confirmed plan that a resumed Blocked operation must keep to. Undefined if the operation is not Blocked, or if it
- * blocked because its steps deviated from that plan: by resuming, the user accepts the new steps.
+ * Returns the plan that a Blocked operation must still follow after it is resumed. Undefined if the operation is not Blocked, or if it
+ * blocked for deviating from the plan that the user confirmed: resuming accepts the deviation.
  */
 export function agreedOnResume(operation: Operation | undefined): AgreedPlan | undefined {
   return operation?.phase === 'Blocked' && operation.evidence?.error !== planChangedError ? operation.plan : undefined;

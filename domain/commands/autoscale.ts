@@ -33,9 +33,9 @@ export function whyNotScaled(state: ClusterState): string | undefined {
 }
 
 /**
- * Returns the operation of a person, a remediation or a rollout that the autoscaler has to wait for before it changes a
- * MachineDeployment. An operation with a wider scope counts only while it still changes this MachineDeployment. An
- * operation that replaces a single Machine only prevents shrinking.
+ * Returns the operation that the autoscaler must wait for before it scales a MachineDeployment, such as a user's change or a rollout. An
+ * operation on several parts of the cluster counts only until it has finished with this MachineDeployment. Replacing a single Machine only
+ * prevents shrinking.
  */
 export function operationAt(state: ClusterState, owner: Owner, change: 'grow' | 'shrink'): Operation | undefined {
   const isOfOthers = operationOfOwner(state, owner)?.actor !== autoscaler;
@@ -83,7 +83,7 @@ export function autoscaleGroup(state: ClusterState, { group, from, to, machines 
   if (other !== undefined) return refuse('Conflict', `operation ${other.id} is changing ${describeOwner(owner)}`);
   const decision = scale(letGoFirst(state, machines), { owner, replicas: to, actor: autoscaler, reason }, now);
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return refuse('Conflict', ...decision.reasons);
-  // `instead` records the replicas that a user last set. While the manifest has that number, `apply` keeps the autoscaler's replicas.
+  // Remembers the replicas from before autoscaling, so that applying a manifest with that number does not undo the autoscaler's change.
   const field = replicasField(owner);
   const instead = state.overrides?.find((override) => override.field === field)?.instead ?? from;
   const overrides = (decision.state.overrides ?? []).map((override) => (override.field === field ? { ...override, instead } : override));

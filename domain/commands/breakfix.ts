@@ -16,9 +16,7 @@ export type BreakfixEnd = (typeof breakfixEnds)[number];
 
 export type BreakfixRequest = Caller & { readonly machine: string; readonly how: BreakfixEnd };
 
-/**
- * Ends the breakfix of a Machine. The Machine returns to the cluster's list, either to serve again or to be removed.
- */
+/** Ends the breakfix (manual repair) of a Machine. The cluster manages the Machine again, and either uses it or removes it. */
 export function breakfix(state: ClusterState, request: BreakfixRequest, now: number): Decision {
   const { machine: name, how, actor, reason } = request;
   const { breakfix: tickets = [], ...others } = state;

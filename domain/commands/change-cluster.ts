@@ -41,8 +41,8 @@ export function mayChange(state: ClusterState, owners: readonly Owner[]): Refusa
 }
 
 /**
- * Keeps the plans that users have confirmed valid after `scale` or `restart`, which change the specification but no Machine template. Steps
- * are still compared with the plan. The plan's hash is no longer checked, because it was computed from the earlier specification.
+ * Keeps a plan that the user confirmed valid after `scale` or `restart`, which change no Machine template. Steps must still match the plan,
+ * but its hash is no longer checked, because the hash covers the old specification.
  */
 export function keepAgreed(state: ClusterState, change: Pick<AgreedPlan, 'scaled'> = {}): ClusterState {
   const operations = state.operations.map((operation) =>
@@ -68,14 +68,14 @@ export function setFields(
   return { ...started, overrides: [...others, ...fields.map((field) => ({ field, ...set }))] };
 }
 
-/** Stores a new specification and starts the operation that applies it to the owners whose fields have changed. */
+/** Stores a new specification and starts an operation on the control plane and MachineDeployments that it changes. */
 export function changeDesired(
   state: ClusterState,
   { verb, desired }: { readonly verb: OperationVerb; readonly desired: DesiredCluster },
   changeRequest: ChangeRequest,
 ): ClusterState {
   const scope = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), state.desired, desired) : undefined;
-  // Only `scale` and `restart` keep the plan that the user confirmed earlier, because other commands may change templates.
+  // Only `scale` and `restart` inherit an earlier confirmed plan, because other commands may change Machine templates and so the steps.
   const plan = changeRequest.plan ?? (verb === 'scale' || verb === 'restart' ? agreedBefore(state, scope) : undefined);
   return startOperation(withDesired(state, desired), { verb, ...changeRequest, ...defined({ scope, plan }) });
 }
@@ -86,8 +86,8 @@ export function mayBeSideBySide(state: ClusterState): boolean {
 }
 
 /**
- * Returns the user-confirmed plan that a new operation inherits: from an operation that it supersedes, or from a rollout that was paused or
- * waited for approval.
+ * Returns the confirmed plan that a new operation inherits from the operation that it supersedes, or else from a rollout that stopped at a
+ * pause or an approval gate.
  */
 export function agreedBefore(state: ClusterState, scope: Scope): AgreedPlan | undefined {
   const superseded = unfinishedOperations(state).findLast(
@@ -105,8 +105,8 @@ export function hasRolloutLeft(state: ClusterState): boolean {
 export function withDesired(state: ClusterState, desired: DesiredCluster): ClusterState {
   // Keeps the hashes of the configuration and add-ons that the cluster has now. The planner compares them with the new specification.
   const before = publishedBefore(state);
-  // Marks a key change as unfinished, so that Secrets are encrypted again even if the user reverts the rotation half-way. The manifest
-  // would then name the old key, and the planner would see no difference.
+  // Records that the encryption key of Secrets is changing. Otherwise, if the user reverted a rotation half-way, the planner would see no
+  // change and would not re-encrypt the Secrets.
   const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);
   const published = isOtherKey ? { ...before, secretsKey: 'changing' } : before;
   const words = wordsThatCount({ ...state, desired });
@@ -127,16 +127,16 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
   });
 }
 
-/** Returns the specification and settings that an abort restores: the last ones that the cluster had reached completely. */
+/** Returns the specification and settings that an abort restores: the latest that were fully rolled out. */
 export function wholeBefore(state: ClusterState): Pick<ClusterState, 'previous' | 'previousSettings'> {
   const { desired, previous, overrides, backupSchedule } = state;
   const isWhole = unfinishedOperations(state).length === 0 && !hasRolloutLeft(state);
-  // While an earlier change is unfinished, keeps the stored `previous` specification, so that an abort goes back to before that change.
+  // If an earlier change is still unfinished, its rollback point is kept, so that an abort reverts both changes.
   if (!isWhole && previous !== undefined) return {};
   return { previous: desired, previousSettings: defined({ overrides, backupSchedule }) };
 }
 
-/** Removes pauses of owners that no longer exist. Also removes approvals and choices of in-place upgrades made for an earlier rollout. */
+/** Drops the rollout pauses of deleted MachineDeployments, and the approvals and in-place upgrade choices of earlier rollouts. */
 function wordsThatCount({ rollouts, desired }: Pick<ClusterState, 'rollouts' | 'desired'>): Pick<ClusterState, 'rollouts'> {
   if (rollouts === undefined) return {};
   const { paused = [], approvals = [], ways, ...others } = rollouts;

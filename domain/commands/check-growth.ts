@@ -8,9 +8,8 @@ import { resolveAmounts } from '../state/resolve-amount.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /**
- * Checks the limits for the number of Machines when replicas change without a manifest: by `scale`, or by an apply that
- * leaves the replicas out.
- * @returns the violated limit as a sentence; undefined if the cluster stays within its limits or does not grow
+ * Checks the limits on the number of Machines for replicas that no manifest has validated, as with `slipway scale`.
+ * @returns a message about the violated limit; undefined if the cluster stays within its limits or does not grow
  */
 export function checkGrowth({ desired: before, allocation }: ClusterState, after: DesiredCluster): string | undefined {
   const { replicas } = after.controlPlane;

@@ -18,7 +18,7 @@ export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal 
   return state.phase === 'Provisioned' ? undefined : refuse('Conflict', `${cluster} is ${state.phase}: try again when it has been created`);
 }
 
-/** Refuses changes that the control plane can reach neither by new Machines nor by an upgrade in place. */
+/** Refuses control-plane changes that can be made neither by replacing Machines nor by upgrading them in place. */
 export function mayReach(state: ClusterState, changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
   const against = noWayBackInPlace(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);

@@ -104,8 +104,8 @@ export function refuseStale({ identity, revision }: ClusterState, { seenRevision
 }
 
 /**
- * Returns the actor, reason, changes and on-failure setting for a new operation on an existing cluster. If a step fails, the operation
- * blocks and waits for a person, because a change is never undone automatically.
+ * Returns the common fields of a new operation on an existing cluster. Such an operation blocks if a step fails, because Slipway never
+ * undoes a change automatically.
  */
 export function operationFor({ actor, reason }: Caller, changes: readonly string[], now: number) {
   return { actor, onFailure: 'block' as const, changes, now, ...defined({ reason }) };

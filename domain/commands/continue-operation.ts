@@ -4,7 +4,7 @@ import type { Operation, OperationDecision } from '../state/operation.ts';
 import type { SkippedPhase } from '../state/step.ts';
 import { bump, withOperation } from '../state/update-state.ts';
 
-/** Resumes an operation under its own ID. Phases that were skipped before stay skipped. */
+/** Resumes an operation without giving it a new ID. Phases that the user skipped earlier stay skipped. */
 export function continueOperation(
   state: ClusterState,
   operation: Operation,
@@ -14,7 +14,7 @@ export function continueOperation(
   const { evidence, plan, ...rest } = operation;
   // If the operation stopped because its plan had changed, the user accepts the new plan by resuming it.
   const agreed = plan === undefined || evidence?.error === planChangedError ? {} : { plan };
-  // A create that was being undone resumes with the undo, because the store has already marked its cluster as deleted.
+  // If a failed create was being rolled back, the rollback resumes, because the store has already marked the cluster as deleted.
   const phase = operation.verb === 'create' && state.phase === 'Deleting' ? 'Undoing' : 'Running';
   const resumed = withOperation(state, { ...withDecision(rest, decision), ...agreed, phase });
   return skipped.length === 0 ? resumed : bump({ ...resumed, skipped: [...(state.skipped ?? []), ...skipped] });

@@ -17,8 +17,8 @@ export function correctDrift(state: ClusterState, now: number): ClusterState {
 }
 
 /**
- * Starts a repair that uncordons a Node which a patch has left cordoned. If an operation is changing the Machine's owner, that operation
- * uncordons the Node instead.
+ * Starts an operation that uncordons a Node that a host patch left cordoned. Does nothing while another operation changes the Node's
+ * control plane or MachineDeployment, because that operation uncordons the Node.
  */
 function uncordonPatched(state: ClusterState, now: number): ClusterState {
   const machine = leftCordoned(state).find((each) => operationOfOwner(state, ownerOf(each)) === undefined);
@@ -29,8 +29,8 @@ function uncordonPatched(state: ClusterState, now: number): ClusterState {
 }
 
 /**
- * Starts a repair if settings of the manifest were never applied and no operation is left to apply them. Release 8f7c8551 caused this by
- * losing settings that a user applied while a Machine was joining.
+ * Starts an operation that applies settings of the manifest that never reached the cluster. Release 8f7c8551 lost such settings if a user
+ * applied them while a Machine was joining.
  */
 function applyMissingSettings(state: ClusterState, now: number): ClusterState {
   const controlPlane = ownerOfControlPlane(state.desired);
@@ -51,8 +51,8 @@ const missing: Partial<Readonly<Record<StepKind, string>>> = {
 const changedByHand = 'changed by hand';
 
 /**
- * Starts a repair of cluster settings that were changed outside of Slipway, such as the endpoint or the labels of Nodes. It repeats the
- * steps that made them, which restore only what is missing. Starts nothing while another operation changes the control plane.
+ * Starts an operation that corrects drift, for example of the load balancer or of Node labels. The operation reruns the original setup
+ * steps, which restore only what is missing. Does nothing while another operation changes the control plane.
  */
 function restoreSettings(state: ClusterState, now: number): ClusterState {
   const drift = state.health?.drift ?? [];

@@ -5,7 +5,7 @@ import { type Decision, accept, operationFor, type Caller } from './command.ts';
 /** Deletes the cluster with everything that belongs to it. */
 export function deleteCluster(state: ClusterState, request: Caller, now: number): Decision {
   const operation = currentOperation(state);
-  // A delete that has just succeeded counts as under way, because the cluster workflow is about to close and could not run another one.
+  // A repeated delete also attaches to a delete that has just succeeded, because the cluster workflow is about to close.
   const isUnderWay = operation?.verb === 'delete' && (operation.phase === 'Running' || operation.phase === 'Succeeded');
   const cluster = state.identity.name;
   if (isUnderWay || operation?.phase === 'Undone') {

@@ -8,8 +8,8 @@ import { ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
 import { agreedBefore, mayBeSideBySide, type ChangeRequest } from './change-cluster.ts';
 
 /**
- * Continues rollouts after a pause has ended or a gate was approved. A running operation continues by itself. For rollouts without one,
- * this starts a new operation that keeps to the plan that the user confirmed.
+ * Continues rollouts after a pause ends or a gate is approved. If a rollout's operation has already ended, starts a new operation with the
+ * plan that the user confirmed.
  */
 export function goOn(state: ClusterState, changeRequest: ChangeRequest): ClusterState {
   const left = rolloutsLeft(state);
@@ -19,8 +19,8 @@ export function goOn(state: ClusterState, changeRequest: ChangeRequest): Cluster
 }
 
 /**
- * Returns the control plane and MachineDeployments whose rollout is held by a pause or an approval gate and has no operation. If the
- * control plane's rollout is held, also returns the MachineDeployments that wait for it.
+ * Returns the control plane and MachineDeployments whose rollout stopped at a pause or an approval gate and needs a new operation. Includes
+ * MachineDeployments that wait for the control plane's rollout.
  */
 function rolloutsLeft(state: ClusterState): readonly Owner[] {
   const { holdUps = [], desired } = state;

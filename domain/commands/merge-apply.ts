@@ -34,13 +34,11 @@ export function mergeApply({ current, overrides, manifest }: Merge): MergedApply
     const override = overrides.find(({ field }) => field === storedName(change.field));
     return override === undefined || override.instead !== undefined || restarted.has(override.field) ? [] : [{ change, override }];
   });
-  // A value set by a command stays an override only if the manifest leaves that field out. Otherwise the manifest owns the field again.
+  // After an apply, a value set by a command such as `scale` survives only if the manifest omits that field.
   return { desired, changes, conflicts, overrides: overrides.filter(({ field }) => leftOut.has(field)) };
 }
 
-/**
- * Keeps the autoscaler's replicas on apply if the manifest still has the number from before autoscaling, by treating the field as omitted.
- */
+/** Ignores the replicas in an applied manifest if they are unchanged since autoscaling began, so that the autoscaler's number stays. */
 function leaveToAutoscaler(manifest: DesiredCluster, overrides: readonly FieldOverride[]): DesiredCluster {
   const isSame = ({ name, replicas }: DesiredMachineDeployment): boolean =>
     overrides.some(({ field, instead }) => instead === replicas && field === replicasField({ role: 'worker', name }));
@@ -51,8 +49,8 @@ function leaveToAutoscaler(manifest: DesiredCluster, overrides: readonly FieldOv
 }
 
 /**
- * Keeps the current replicas where the manifest leaves them out. A node group is brought within its minimum and
- * maximum, but replicas that a person set stay as long as these limits do not change.
+ * Keeps the current replicas if the manifest omits them. An autoscaled group is clamped to its minimum and maximum size, unless a user set
+ * its replicas and those limits are unchanged.
  */
 function keepReplicas(current: DesiredCluster, manifest: DesiredCluster, overrides: readonly FieldOverride[]): DesiredCluster {
   const plain = withoutMarks(manifest);
@@ -74,9 +72,9 @@ function keepReplicas(current: DesiredCluster, manifest: DesiredCluster, overrid
 }
 
 /**
- * Keeps the time of the last `slipway restart` if the manifest has none or an earlier one. Otherwise, applying the
- * manifest again would stop a restart half-way.
- * @returns the specification, and the names of the rollout.after fields that keep such a time
+ * Keeps the rollout.after time that `slipway restart` set, unless the manifest has a later one. Otherwise, applying the manifest again
+ * would stop a restart half-way.
+ * @returns the specification, and the names of the fields whose time was kept
  */
 function keepRestarts(current: DesiredCluster, manifest: DesiredCluster, overrides: readonly FieldOverride[]) {
   const restarted = new Set<string>();
@@ -92,8 +90,8 @@ function keepRestarts(current: DesiredCluster, manifest: DesiredCluster, overrid
 }
 
 /**
- * Converts a field name from `compareDesired` to the key under which the field's override is stored. The keys are Cluster API's v1beta1
- * names, because records and backups of released versions use them.
+ * Returns the key under which Slipway records that a command such as `scale` has overridden a manifest field. Keys use Cluster API's
+ * v1beta1 field names, because existing records and backups contain them.
  */
 export function storedName(field: string): string {
   const [renamed] = RENAMED_FIELDS.filter(

@@ -77,8 +77,8 @@ export function schedulePatches(state: ClusterState, { schedule, actor }: PatchS
 const catchUpMs = 60 * 60_000;
 
 /**
- * Starts the scheduled patch when its time has come. Skips that time if it was missed, if the cluster is paused, or if
- * the command would be refused, as it is while an earlier patch is Blocked.
+ * Starts a scheduled host patch when it is due. Skips the run if it is too late, if the cluster is paused, or if patching is refused, for
+ * example because an earlier patch is Blocked.
  */
 export function beginScheduledPatch(state: ClusterState, now: number): ClusterState {
   const { patchSchedule: schedule } = state;

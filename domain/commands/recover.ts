@@ -7,7 +7,7 @@ import { accept, operationFor, refuse, type Caller, type Decision, type CommandA
 import { controlPlanesOf } from '../state/machine.ts';
 
 export type RecoverRequest = Caller & {
-  /** Backup as `checkBackup` returned it. `cluster` is the cluster that was backed up. */
+  /** The backup to restore, already checked. `cluster` identifies the cluster that was backed up. */
   readonly backup: Restorable & { readonly cluster: { readonly name: string; readonly uid: string } };
 };
 
@@ -58,8 +58,8 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
 }
 
 /**
- * Returns the answer to a repeated `slipway recover --key`: it follows the open recovery from the same backup instead of starting another.
- * Undefined: there is none to follow. `backupId` is undefined for the newest backup.
+ * Attaches a repeated `slipway recover --key` to the unfinished recovery from the same backup, instead of starting another. Returns
+ * undefined if there is no such recovery. An undefined `backupId` means the newest backup.
  */
 export function attachToRecovery(
   state: ClusterState,

@@ -101,7 +101,7 @@ function startAction(state: ClusterState, { machine, rung, signal, reasons, aske
   return { ...begun, remediations: [...(begun.remediations ?? []), remediation] };
 }
 
-/** A user's request to remediate a Machine. `rung` is the action to begin with; undefined: the next one that was not tried. */
+/** A user's request to remediate a Machine. `rung` is the first action, such as restart; it defaults to the next untried action. */
 export type RemediateRequest = Caller & { readonly machine: string; readonly rung?: RemediationAction };
 
 /** Remediates one Machine now, even if a limit holds automatic remediations. */
@@ -142,8 +142,8 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
 }
 
 /**
- * Starts the replacement of a Machine. Undefined if `replace` starts no operation, for example because a Blocked operation on the Machine's
- * owner waits for a person.
+ * Starts an operation that replaces an unhealthy Machine. Returns undefined if none starts, for example because an operation on the
+ * Machine's MachineDeployment is Blocked.
  */
 function beginReplacement(
   state: ClusterState,
@@ -166,7 +166,7 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
     if (remediation.phase === 'Replacing') {
       // The user has aborted the operation, which cancelled the Machine's removal.
       if (isStaying(machine)) return endRemediation(before, remediation, { outcome: 'CalledOff', now });
-      // A Machine that became healthy again is kept, but only once its removal step has stopped (see stepsToStop).
+      // A Machine that recovers while it is being replaced is kept, but only after the step that removes it has stopped.
       const stays = isWellAgain(before, machine.name) && !isStepRunning(before, machine, ['RemoveMachine']);
       return stays ? keepMachine(before, machine.name, now) : before;
     }
@@ -189,8 +189,8 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
   const waiting = remediationsUnderWay(state).filter(
     (each) => isSameOwner(each.owner, owner) && !state.machines.some(({ name }) => name === each.machine),
   ).length;
-  // Several remediations can wait for a replacement at once, because a failed replacement gets a remediation of its own. Each new Ready
-  // Machine ends only one of them.
+  // Each new Ready Machine completes only one remediation. Several can be waiting at once, because a replacement Machine that fails gets
+  // its own remediation.
   const decidedAt = tried.at(-1)?.at ?? now;
   const served = (state.remediations ?? []).filter(
     (each) => isSameOwner(each.owner, owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,

@@ -28,7 +28,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   const fixed = whyIrreplaceable(state.desired, owner);
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const operation = operationOfOwner(state, owner);
-  // `replace` attaches to a removal in progress only if its operation is still open, because a cancelled one will not remove the Machine.
+  // If the Machine is already being removed, attaches to that operation, unless it has ended or was cancelled.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
     const message = `Machine ${name} is already being removed`;
     return accept(confirmReplacement(state, name, actor), 'attached', { message });
@@ -54,8 +54,8 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
 }
 
 /**
- * Returns the scope of the operation that replaces a Machine: normally only that Machine. If it has to supersede a stopped operation on the
- * Machine's owner, it takes that operation's scope.
+ * Returns the scope of an operation that replaces a Machine: normally only that Machine. If the replacement supersedes a stopped operation
+ * on the Machine's control plane or MachineDeployment, it inherits that operation's scope.
  */
 function scopeOfReplace(state: ClusterState, machine: Machine): Scope {
   if (!mayBeSideBySide(state)) return undefined;

@@ -13,9 +13,8 @@ import { keepAgreed, setFields } from './change-cluster.ts';
 export type RestartRequest = Caller & { readonly owner: Owner };
 
 /**
- * Replaces all Machines of one owner that were created before `now`, although the template is unchanged (Cluster API's
- * rollout.after). As in clusterctl, it is refused if the rollout is paused or the manifest has a rollout.after in the
- * future.
+ * Replaces all existing Machines of a control plane or MachineDeployment without changing their template (Cluster API's rollout.after).
+ * Like clusterctl, refuses if the rollout is paused or the manifest has a rollout.after in the future.
  */
 export function restart(state: ClusterState, request: RestartRequest, now: number): Decision {
   const { owner } = request;

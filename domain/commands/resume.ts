@@ -13,9 +13,9 @@ import { isSkippable, listSkippable } from './skippable-phase.ts';
 
 /**
  * What `slipway resume` does with an operation:
- * retry  repeats the failed phase
- * skip   skips the failed phase, which only waits, drains and add-ons allow; or ends the waits in `running`
- * abort  returns the cluster to its state before the operation
+ *   retry  repeats the failed phase
+ *   skip   skips a failed wait, drain or add-on, or makes a running Machine removal stop waiting
+ *   abort  returns the cluster to its state before the operation
  */
 export type ResumeHow = 'retry' | 'skip' | 'abort';
 
@@ -23,7 +23,7 @@ export type ResumeRequest = Caller & {
   readonly how: ResumeHow;
   /** ID of the operation to retry, skip or abort. May be undefined if only one operation qualifies. */
   readonly operationId?: string;
-  /** Phases of running removals in which the user wants to stop waiting. */
+  /** Waits that the user wants to end in running Machine removals, such as a drain. */
   readonly running?: readonly SkippedPhase[];
 };
 
@@ -96,8 +96,8 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
 }
 
 /**
- * Makes running Machine removals stop waiting for Pods or volumes. The removals may belong to this operation or to a Machine replacement
- * that runs at the same time.
+ * Makes running Machine removals stop waiting for Pods or volumes. This includes removals by a concurrent operation that replaces a
+ * Machine.
  */
 function endWaits(state: ClusterState, operation: Operation, running: readonly SkippedPhase[], decision: OperationDecision): Decision {
   const { id, phase: phaseOfOperation } = operation;
@@ -125,8 +125,8 @@ function skippedPhase({ evidence }: Operation): SkippedPhase | undefined {
 }
 
 /**
- * Returns the Machine that `--skip` leaves out of a Blocked patch. Undefined if the patch stopped at a drain: then only the drain is
- * skipped.
+ * Returns the Machine that `resume --skip` leaves unpatched when a host patch is Blocked. Undefined if the patch blocked at a drain,
+ * because then only the drain is skipped.
  */
 export function hostToSkip({ steps }: ClusterState, operation: Operation): string | undefined {
   if (operation.verb !== 'patch' || skippedPhase(operation) !== undefined) return undefined;

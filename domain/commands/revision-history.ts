@@ -55,8 +55,8 @@ function cut(line: string): string {
 }
 
 /**
- * Chooses the revision that `undo` returns to, as kubectl does: the one that was named, or the newest earlier one with
- * another template.
+ * Chooses the revision that `undo` returns to, as kubectl does: the one that the user named, or else the newest earlier revision with a
+ * different Machine template.
  */
 export function chooseUndoTarget(
   revisions: readonly Revision[],
@@ -85,8 +85,8 @@ export function chooseUndoTarget(
 }
 
 /**
- * Returns the newest revision after `since` that restarted the owner's Machines by setting rollout.after. `undo` needs it so that a user
- * who wants to undo a restart does not undo the upgrade before it by accident.
+ * Returns the newest revision after `since` that was a rolling restart (rollout.after). This keeps a user who wants to undo a restart from
+ * accidentally undoing the upgrade before it.
  */
 function restartSince(revisions: readonly Revision[], since: number, owner: Owner): number | undefined {
   const afterOf = (revision: Revision | undefined): number | undefined =>

@@ -51,8 +51,8 @@ function scaleToSame(state: ClusterState, request: ScaleRequest, now: number): D
 }
 
 /**
- * Returns why a repeated `scale` resumes this stopped operation: it scaled the same owner, or left one of its Machines half removed. Empty:
- * the operation is not resumed.
+ * Returns the reasons why repeating `scale` should resume a stopped operation, or none. It does if the operation scaled the same control
+ * plane or MachineDeployment, or left one of its Machines half removed.
  */
 function reasonsToResume(state: ClusterState, owner: Owner, { id, phase, verb, changes = [] }: Operation): readonly string[] {
   const isStopped = phase === 'Blocked' || phase === 'Cancelled' || phase === 'Failed';

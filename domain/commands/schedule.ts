@@ -42,9 +42,8 @@ function wantedBy(change: ScheduleRequest, kept: BackupSchedule | undefined): Ba
 }
 
 /**
- * Merges new settings into the existing backup schedule. A paused schedule stays paused, and settings that are not given stay
- * as they are. If maximum age and catch-up window were the defaults for the old cron expression, they become those for the new
- * one.
+ * Merges new settings into the existing backup schedule. Omitted settings and the paused state are kept. If the maximum age and the
+ * catch-up window had default values, they are derived again from the new cron expression.
  */
 function completeSchedule(given: Partial<BackupSchedule>, kept: BackupSchedule | undefined): BackupSchedule {
   const { timeZone: before, ...former }: Omit<BackupSchedule, 'name'> = kept ?? DEFAULT_BACKUP_SCHEDULE;

@@ -6,8 +6,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 
 /**
- * Safeguards that are built into a worker Machine at its creation. networkPolicies is one, because the Machine needs the image of the
- * program that enforces NetworkPolicies.
+ * Safeguards that a worker Machine can only get when it is created. They include networkPolicies, because the Machine needs the container
+ * image that enforces NetworkPolicies.
  */
 const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'privateFiles', 'nodeLimits', 'networkPolicies'];
 

@@ -2,7 +2,7 @@ import { addonsRolledOut } from '../kubeadm/upgrade-scripts.ts';
 
 const phases = ['drain', 'volumes detached', 'Node ready', 'network add-on', 'add-on images', addonsRolledOut, 'backup'] as const;
 
-/** A phase of a step that a person may skip. No later phase needs its result, so skipping it can affect only users' Pods. */
+/** A phase of a step, such as a drain, that a user may skip. No later phase needs its result, so skipping can affect only workloads. */
 export type SkippablePhase = (typeof phases)[number] | `ClusterResourceSet ${string}`;
 
 export function isSkippable(phase: string): phase is SkippablePhase {

@@ -47,7 +47,6 @@ export type DrainProgress =
   | { readonly action: 'giveUp'; readonly reasons: readonly string[] }
   | { readonly action: 'timeout'; readonly reasons: readonly string[] };
 
-/** Result of one round of evictions. */
 export type DrainRound = {
   readonly decisions: readonly PodDecision[];
   readonly answers: ReadonlyMap<string, EvictionAnswer>;
@@ -57,8 +56,8 @@ export type DrainRound = {
 };
 
 /**
- * Decides whether the drain needs another round. It continues while a budget refuses an eviction or a Pod is ending. It
- * gives up if another round cannot help: Kubernetes cannot evict a Pod with several budgets (error 500).
+ * Decides whether a drain needs another round of evictions: it does while a PodDisruptionBudget refuses one or a Pod is terminating. Gives
+ * up if several budgets select a Pod, because Kubernetes can never evict such a Pod (error 500).
  */
 export function decideDrain({ decisions, answers, elapsedMs, timeoutMs = 0 }: DrainRound): DrainProgress {
   const left = decisions.filter(({ action }) => action === 'evict' || action === 'wait');

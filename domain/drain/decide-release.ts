@@ -3,18 +3,16 @@ import { decideVolumeDetach, type AttachedVolume, type WaitDecision } from './de
 import type { DrainPod } from './drain-pod.ts';
 
 /**
- * How long Slipway waits for Kubernetes to release the Pods and volumes of a lost Node. Kubernetes marks the Node as
- * not reporting after 50 s, which it checks every 5 s. The Pod garbage collector runs every 20 s
- * (node_lifecycle_controller.go, podgc gc_controller.go). That gives 75 s, plus one more round for a busy control
- * plane.
+ * How long Slipway waits for Kubernetes to release the Pods and volumes of a lost Node. The sum of: 50 s until the Node counts as
+ * unresponsive, 5 s between Node checks (node_lifecycle_controller.go), and two 20 s rounds of the Pod garbage collector
+ * (gc_controller.go). The second round allows for a busy control plane.
  */
 export const releaseTimeoutMs = 95_000;
 
 /**
- * Decides whether the Node of a lost Machine can be deleted. While the Node exists with the out-of-service taint,
- * Kubernetes removes its ending Pods and detaches their volumes quickly. Without the Node, the Pods would remain for a
- * minute and the volumes for six, and a StatefulSet would not create new Pods until then. After the timeout Slipway
- * stops waiting, and Kubernetes finishes later.
+ * Decides whether the Node of a lost Machine can be deleted yet. Slipway waits, up to a timeout, until the Node's Pods and volumes are
+ * released, which the out-of-service taint makes fast. Deleting the Node earlier would leave its Pods for one minute and its volumes for
+ * six, and so delay new StatefulSet Pods.
  */
 export function decideRelease(facts: {
   readonly pods: readonly DrainPod[];

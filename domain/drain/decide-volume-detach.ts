@@ -22,9 +22,9 @@ export type WaitDecision =
   | { readonly action: 'giveUp'; readonly left: readonly string[] };
 
 /**
- * Decides whether the Machine's removal still has to wait for volumes. It does not wait if the kubelet that would
- * unmount them does not answer (Cluster API machine_controller.go, shouldWaitForNodeVolumes), nor for volumes of Pods
- * that the drain does not evict. Removing the Machine's infrastructure detaches the volumes that are left.
+ * Decides whether a Machine's removal must keep waiting for volumes to detach. Like Cluster API (shouldWaitForNodeVolumes), it does not
+ * wait if the kubelet is unreachable, and ignores volumes of Pods that the drain does not evict. Deleting the machine detaches any
+ * remaining volumes.
  */
 export function decideVolumeDetach(facts: VolumeDetachFacts): WaitDecision {
   const { attached, claimsOfLeftPods, reachable, elapsedMs, timeoutMs = 0 } = facts;

@@ -23,8 +23,8 @@ type Seen = {
 };
 
 /**
- * Judges whether a Node's kubelet answers. Kubernetes sets Ready to Unknown if the kubelet has not reported for 50 s,
- * for which a busy network or host is enough.
+ * Classifies a Node's kubelet as answering, silent or lost. Ready=Unknown alone does not mean lost, because a busy network or host can
+ * delay the kubelet's reports by the 50 s that Kubernetes allows.
  */
 export function judgeNode({ node, machine, now }: Seen): NodeStanding {
   if (node?.ready !== 'Unknown') return 'answers';

@@ -10,10 +10,7 @@ const keyOf = {
   nodes: ({ machine, signal }: NodeSignal) => `${machine} ${signal}`,
 };
 
-/**
- * Combines two successive checks of the health watch into a report. A finding appears or disappears only if both checks agree on it.
- * Otherwise it stays as it was last reported.
- */
+/** Debounces the periodic health checks of a cluster: a finding enters or leaves the report only if two successive checks agree on it. */
 export function confirmHealth(
   told: HealthReport,
   { before, seen }: { readonly before: HealthReport; readonly seen: HealthReport },
@@ -38,7 +35,7 @@ export function confirmHealth(
     ...defined({
       quorumLost: agreeOnText('quorumLost'),
       unseen,
-      // After an API server outage, keeps the list of Machines whose kubelets have yet to report until two checks agree that the outage is
+      // Remembers which kubelets have not reported since an API server outage, until two successive health checks agree that the outage is
       // over.
       returning: unseen === undefined ? undefined : (seen.returning ?? told.returning),
       expiring: unlessEmpty(agree(({ expiring }) => expiring, keyOf.expiring)),

@@ -23,8 +23,8 @@ export function seeEndpoint(
   const missing = joinedControlPlanes(machines).filter((machine) => !backends.value.some(({ name }) => name === machine.name));
   const reasons = [
     ...(missing.length === 0 ? [] : [`the load balancer does not forward to ${missing.map(({ name }) => name).join(', ')}`]),
-    // A load balancer host that was down when the backends changed has an outdated list. The health watch cannot tell which host is right,
-    // so the repair writes the backends to all of them.
+    // Reports drift if the load balancer's hosts have different backends, for example because one was down during a change. Any host could
+    // be the outdated one, so the repair rewrites all of them.
     ...backends.value.flatMap(({ name, missingOn }) =>
       missingOn === undefined ? [] : [`not all hosts of the load balancer forward to ${name}: ${missingOn.join(', ')} does not`],
     ),

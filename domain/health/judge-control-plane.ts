@@ -35,8 +35,8 @@ export type MembersAnswer = {
 };
 
 /**
- * Builds a cluster's health report from one check of the health watch. If the check could not read something, the related findings stay as
- * in the previous report, `before`.
+ * Builds a cluster's health report from one periodic health check. Findings that the check could not read are copied from the previous
+ * report.
  */
 export function judgeControlPlane(
   cluster: { readonly machines: readonly Machine[]; readonly desired: DesiredCluster },
@@ -79,8 +79,8 @@ function isUp(machine: string, { infrastructure, backends }: WatchedFacts): bool
 }
 
 /**
- * Returns why the health watch cannot tell whether Nodes are Ready. For a while after an outage of the API server it ignores Ready=Unknown,
- * because kubelets need time to report.
+ * Returns why the readiness of Nodes is unknown; undefined if it is known. Ready=Unknown is not trusted shortly after an API server outage,
+ * because kubelets need time to report again.
  */
 function whyUnseen(nodes: Observed<readonly WatchedNode[]>): string | undefined {
   if (!nodes.known) return nodes.reason;
@@ -101,8 +101,8 @@ function findReturning(running: readonly Machine[], nodes: Observed<readonly Wat
 const apiServerDown = 'APIServerDown';
 
 /**
- * Returns a signal for each API server that does not answer. An API server uses the etcd member on its own Machine and
- * answers only while that does.
+ * Reports each control-plane Machine whose API server is down. This also covers etcd, because an API server stops answering when the etcd
+ * member on its Machine does.
  */
 function judgeApiServers(running: readonly Machine[], backends: NonNullable<WatchedFacts['backends']>): readonly NodeSignal[] {
   if (!backends.known) return [];

@@ -9,13 +9,12 @@ import { ownerOf } from '../state/owner.ts';
 
 export type WatchedNode = NamedNode & { readonly conditions: readonly NodeCondition[] };
 
-/** Maximum length of a signal's message, because the text comes from any program that writes conditions. */
+/** Length to which the message of a Node condition is cut in health reports, because any program can write such a message. */
 const longestMessage = 300;
 
 /**
- * Returns health signals from the conditions of Nodes: those that a rule names, and always a Ready condition that is
- * not True. If the Nodes cannot be read there are no signals, because the Nodes may be healthy. The time limits then
- * start again when they can be read.
+ * Returns the unhealthy conditions of Nodes: those that a health check rule names, and Ready if it is not True. Reports nothing if the
+ * Nodes cannot be read, because they may be healthy. The conditions' timeouts restart once the Nodes can be read again.
  */
 export function judgeNodes(
   { machines, desired }: { readonly machines: readonly Machine[]; readonly desired: DesiredCluster },
@@ -46,8 +45,8 @@ function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: Des
   }
   const faults = all.filter((seen) => isAskedFor(seen) || (seen.signal.startsWith('Ready=') && seen.signal !== nodeReady));
   if (phase === 'Running') return faults;
-  // Reports the health of a Machine that is not Running yet only if a MachineHealthCheck selects it. Otherwise its join step alone waits
-  // for the Node.
+  // A Machine that is not Running yet gets health reports only if a MachineHealthCheck selects it. Otherwise only the step that joins the
+  // Machine watches its Node.
   if (healthChecksOf(desired, ownerOf(machine)).length === 0) return [];
   return faults.length > 0 ? faults : [{ signal: nodeRegistered, message: `Machine ${name} has a Node` }];
 }

@@ -50,8 +50,8 @@ function partsOf(health: ControlPlaneHealth | undefined): readonly unknown[] {
 }
 
 /**
- * True if an operation has succeeded since the health watch began this health check. The drift that the check found may be corrected by
- * now; if it is not, the next check finds it again.
+ * True if an operation has succeeded since a health check began, so the drift that the check found may already be corrected. Any remaining
+ * drift is found by the next check.
  */
 function isOvertaken({ operations }: ClusterState, lookedAt = Number.POSITIVE_INFINITY): boolean {
   return operations.some(({ phase, endedAt = 0 }) => phase === 'Succeeded' && endedAt >= lookedAt);

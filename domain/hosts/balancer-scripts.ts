@@ -90,21 +90,21 @@ serve ${holder} "$keepalived"
 
 export const askServingScript = `! systemctl is-active --quiet ${balancerUnits.haproxy} || ! ${isHolderActive} || echo running`;
 
-/** Prints whether this host's services run and whether it has the virtual address, for parseStanding. */
+/** Prints whether the load balancer's services run on this host, and whether the host holds the virtual IP address. */
 export function askStandingScript(address: string): string {
   return `${askServingScript}
 [ -z "$(ip -4 -o address show to ${quote(address)})" ] || echo holds`;
 }
 
-/** Prints whether this host's services run, whether it has the virtual address, and whether it can connect to it. */
+/** Prints whether the load balancer's services run on this host, and whether the host holds the virtual IP address and can reach it. */
 export function tryAddressScript({ address, port }: { readonly address: string; readonly port: number }): string {
   return `${askStandingScript(address)}
 ! socat -u OPEN:/dev/null TCP4:${quote(address)}:${port},connect-timeout=2 2>/dev/null || echo reaches`;
 }
 
 /**
- * Removes the load balancer from a host and checks that nothing is left. Can be run repeatedly. Keeps the packages, as
- * when a Machine is removed, and never touches services of the host's owner.
+ * Removes the load balancer from a host and checks that nothing is left. Idempotent. Keeps the installed packages, and never touches
+ * services that the host's administrator has set up.
  */
 export const removeBalancerScript = `set -u
 address=$(sed -n 's|.* address delete \\([0-9.]*\\)/32 dev .*|\\1|p' ${balancerTrace} 2>/dev/null)

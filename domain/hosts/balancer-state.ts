@@ -96,8 +96,8 @@ type SeenBackend = {
 };
 
 /**
- * Returns the load balancer's backends as the host with the virtual address sees them. Backends that only other hosts list are added with
- * the state "maintenance", because a host that was unreachable during a change still has old ones.
+ * Returns the backends of the load balancer host that holds the virtual IP address. Backends that only other hosts list are added in the
+ * state "maintenance"; such leftovers occur if a host was unreachable during a change.
  */
 export function mergeBackends(
   hosts: readonly { readonly host: string; readonly holds: boolean; readonly backends: readonly SeenBackend[] }[],

@@ -1,8 +1,7 @@
 import type { HaproxyPaths } from '../network/haproxy-config.ts';
 
 /**
- * Files of the load balancer on a host. The names are Slipway's own, so that an HAProxy or keepalived of the host's
- * owner is not affected.
+ * Paths of the load balancer's files on a host. They are specific to Slipway, so that an existing HAProxy or keepalived is not affected.
  */
 export const balancerPaths: HaproxyPaths & { readonly keepalived: string } = {
   config: '/etc/slipway/haproxy.cfg',
@@ -50,8 +49,8 @@ RestartSec=500ms
 [Install]
 WantedBy=multi-user.target
 `,
-    // A killed keepalived leaves its PID file, which would prevent the next start, and the virtual address, which
-    // another host takes over. The unit removes both.
+    // Cleans up after a killed keepalived: its PID file would prevent the next start, and its virtual IP address would conflict with the
+    // host that takes over.
     [balancerUnits.keepalived]: `[Unit]
 Description=Virtual address of the API servers of a Kubernetes cluster (Slipway)
 Wants=network-online.target
@@ -69,8 +68,8 @@ RestartSec=500ms
 [Install]
 WantedBy=multi-user.target
 `,
-    // Unit that holds the virtual address instead of keepalived if there is only one host. It adds the address repeatedly, because a
-    // network manager removes addresses of other programs when it configures the interface again.
+    // Holds the virtual IP address if the load balancer has only one host, and so no keepalived. The unit keeps re-adding the address,
+    // because a network manager drops it when reconfiguring the interface.
     [balancerUnits.address]: `[Unit]
 Description=Address of the API servers of a Kubernetes cluster (Slipway)
 Wants=network-online.target

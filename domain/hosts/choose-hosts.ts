@@ -11,9 +11,7 @@ export type HostRequest = {
   readonly failureDomain?: string;
   /** Role that Slipway passes to the provisioner when it orders the host; undefined means worker. */
   readonly role?: MachineRole | 'load-balancer';
-  /**
-   * Hash of the machine specification that a provisioner's host must have been ordered with. If undefined, no provisioner's host matches.
-   */
+  /** Hash of the required machine specification. A host from a provisioner matches only if it was ordered with the same hash. */
   readonly spec?: string;
 };
 
@@ -66,8 +64,8 @@ export function countHostsFor(request: Omit<HostRequest, 'machine'>, entries: re
 }
 
 /**
- * Returns the message about Machines without a host, for example "2 Machines have no host: of 3 hosts …". Leaves out the Machines' names,
- * because they were never created and will have other names next time.
+ * Returns a message such as "2 Machines have no host: of 3 hosts …". It omits the Machines' names, because the Machines were never created
+ * and get new names at the next attempt.
  */
 export function describeLack(without: HostChoice['without']): string {
   const machines = Map.groupBy(without, ({ reason }) => reason);

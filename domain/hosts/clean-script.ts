@@ -19,8 +19,8 @@ const units = [
 ];
 const links = ['cni0', 'flannel.1', 'kube-ipvs0', 'kube-bridge', 'vxlan.calico', 'cilium_host', 'cilium_vxlan', 'weave', 'antrea-gw0'];
 /**
- * Matches the iptables chains of kube-proxy and network add-ons. Only these are removed. The host's own firewall stays,
- * because it may be what allows SSH. `$cni` matches those chains of CNI plugins that do not serve the owner's containers.
+ * Matches the iptables chains of kube-proxy and network add-ons, which are removed when a host is cleaned. The host's firewall stays,
+ * because SSH may depend on it. `$cni` matches CNI chains, except those of other container tools such as Podman.
  */
 const chains = '(KUBE-|FLANNEL-|cali-|CILIUM_|WEAVE|ANTREA-|$cni)';
 /** Folders that cleaning a host deletes. Not all of /var/lib/etcd, because Debian's own etcd keeps its data in /var/lib/etcd/default. */
@@ -38,10 +38,8 @@ const folders = [
 export const cleanMark = 'slipway: clean';
 
 /**
- * Removes everything that a Machine has left on its host, and checks that it is gone, because `kubeadm reset` can
- * succeed with mere warnings. Can be run repeatedly. Prints one line for each thing that is left, and then exits with
- * status 3.
- * Keeps the installed software and its images, because the next Machine needs them.
+ * Removes everything that a Machine has left on its host, then verifies the result, because `kubeadm reset` only warns about failures.
+ * Idempotent. Prints any leftovers and then exits with status 3. Keeps the installed software and images for the next Machine.
  */
 export function cleanScript({ user }: { readonly user: string }): string {
   return `set -u
@@ -78,7 +76,7 @@ ${verify}
 `;
 }
 
-/** Ends all containers. Their shim processes survive containerd, so those that containerd no longer knows are ended by name. */
+/** Stops all Kubernetes containers. Also kills shim processes by name, because they can outlive containerd's record of them. */
 const endContainers = `if systemctl is-active --quiet containerd; then
   for task in $(ctr --namespace k8s.io tasks list --quiet 2>/dev/null); do ctr --namespace k8s.io tasks delete --force "$task" >/dev/null 2>&1; done
   for container in $(ctr --namespace k8s.io containers list --quiet 2>/dev/null); do ctr --namespace k8s.io containers delete "$container" >/dev/null 2>&1; done
@@ -95,8 +93,8 @@ for space in /run/netns/cni-*; do
 done`;
 
 /**
- * Removes the network of Pods. Deletes the rules that refer to its iptables chains first, then the chains. Other rules
- * are not changed.
+ * Removes the Pod network's interfaces and iptables chains from a host. Rules that jump to these chains are deleted first; all other rules
+ * stay.
  */
 const forgetNetwork = `for link in ${links.join(' ')}; do ip link delete "$link" 2>/dev/null; done
 for command in iptables ip6tables; do

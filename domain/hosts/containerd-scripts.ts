@@ -17,9 +17,9 @@ export const tooOldContainerd = /^1[.][0-5][.]/;
 export const containerdVersion = `containerd --version | grep -oE '[0-9]+[.][0-9]+[.][0-9]+' | head -n 1`;
 
 /**
- * Moves the host's own containerd configuration aside, and starts containerd with Slipway's. Idempotent. The kubelet gets the cgroup driver
- * by a flag, because containerd before 2.0 cannot report it. If the host is itself a container, disables AppArmor and restricts OOM scores,
- * because it may neither load profiles nor lower scores.
+ * Moves the host's containerd configuration aside and starts containerd with Slipway's. Idempotent. Passes the cgroup driver to the kubelet
+ * as a flag, because containerd before 2.0 cannot report it. On a host that is itself a container, disables AppArmor and restricts OOM
+ * scores, because the host lacks the privileges for them.
  */
 export const configureContainerd = `if ${containerdVersion} | grep -qE ${quote(tooOldContainerd.source)}; then
   echo "containerd $(${containerdVersion}) is too old: install 1.6 or newer" >&2
@@ -93,9 +93,9 @@ WantedBy=timers.target
 };
 
 /**
- * Imports Kubernetes' images and protects them from deletion; the previous version's images lose that protection. A kubelet with a full
- * disk deletes unused images, even the sandbox image that every Pod needs, and the host may reach no registry. Debian 12's containerd
- * cannot pin images, so the script makes their content a garbage collection root, and a timer restores their names.
+ * Imports Kubernetes' images and protects them, instead of the previous version's, from deletion. A kubelet with a full disk deletes unused
+ * images, even the sandbox image, and the host may have no registry access. Debian 12's containerd cannot pin images, so the script marks
+ * their content as a garbage collection root, and a timer restores their names.
  */
 export function importImages(archive: string): string {
   return `${ctr} images import --no-unpack ${archive} >/dev/null

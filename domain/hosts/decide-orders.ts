@@ -9,8 +9,8 @@ import type { Order, OrderSpec, PoolState, PoolUse, Setback } from './order.ts';
 export type NewOrder = { readonly pool: PoolState; readonly spec: OrderSpec };
 
 /**
- * How Machines get their hosts. `claim`: each has a free host. `wait`: a provisioner is making hosts; the caller stores the new orders in
- * `order` and removes the idle hosts in `discard` to make room. `held`: the provisioner keeps failing. `lack`: no provisioner can help.
+ * How Machines get hosts. `claim`: enough hosts are free. `wait`: a provisioner is creating hosts. `held`: the provisioner keeps failing.
+ * `lack`: no provisioner can help. With `wait`, the caller stores the new orders and deletes the idle hosts in `discard` to make room.
  */
 export type SupplyDecision = {
   readonly action: 'claim' | 'wait' | 'held' | 'lack';
@@ -80,7 +80,7 @@ function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly
   const order = missing.slice(0, Math.max(0, pool.maxMachines - pool.orders.length));
   const blocking = order.length < missing.length ? pool.orders.filter(({ phase }) => phase === 'leaving') : [];
   const setbacks = [...new Set([...awaited, ...blocking].flatMap((each) => setbackOf(each, pool)?.message ?? []))];
-  // Reports the provisioner's failure only once no pending order can succeed any more, so that the autoscaler knows how many hosts it got.
+  // Reports a provisioner's failure only after all pending machines have failed, so that the autoscaler knows how many were delivered.
   if (missing.length === 0 && awaited.every(isHeld)) return { action: 'held', ...nothing, reasons: setbacks };
   return {
     action: 'wait',
@@ -91,8 +91,8 @@ function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly
 }
 
 /**
- * The next action for a provisioner's pool: a call of the provisioner or a write to the store. `retire` marks an order for removal unless a
- * Machine has claimed its host.
+ * The next task for a pool of hosts that a provisioner creates. `retire` marks an ordered machine for deletion, unless a cluster has
+ * claimed it.
  */
 export type PoolTask =
   | { readonly action: 'create' | 'admit' | 'delete' | 'retire'; readonly order: Order; readonly reasons: readonly string[] }
@@ -123,7 +123,7 @@ export function decidePool(facts: PoolFacts): readonly PoolTask[] {
 function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly PoolTask[] {
   const { pool, deleted, now } = facts;
   let aboveLeast = orders.filter(({ phase }) => phase !== 'leaving').length - pool.minMachines;
-  // Retires unfinished orders first, so that the machines kept to satisfy the pool's minMachines are ones that already work.
+  // When a pool shrinks, machines that are still being created are dropped first, so that the pool keeps those that already work.
   return orders
     .toSorted((a, b) => Number(isComing(b)) - Number(isComing(a)))
     .flatMap((order): readonly PoolTask[] => {

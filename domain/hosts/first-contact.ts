@@ -14,15 +14,15 @@ export function renderUserData({
   const config = {
     ssh_keys: { ed25519_private: hostKey.privateKey, ed25519_public: hostKey.publicKey },
     ...(user === 'root' ? { disable_root: false } : {}),
-    // "default" keeps the image's default user, for whom the cloud installs the account owner's SSH key.
+    // "default" keeps the OS image's default user, to which the cloud provider adds the SSH key of the cloud account.
     users: ['default', { name: user, ...rights, ssh_authorized_keys: [loginKey] }],
   };
   return `#cloud-config\n${JSON.stringify(config)}\n`;
 }
 
 /**
- * Replaces the SSH host key that a new machine got from its user data with the private key on standard input. Waits for cloud-init, which
- * may still hold apt's lock. Ignores cloud-init's exit status, because the host check finds the problems that matter to Slipway.
+ * Replaces a new machine's initial SSH host key, which came from its user data, with the key on standard input. Waits for cloud-init, which
+ * may hold apt's lock. Ignores cloud-init's exit status, because Slipway checks the host afterwards.
  */
 export const replaceHostKeyScript = `set -eu
 umask 077

@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { HostSummary } from './host.ts';
 
-/** The operating system, hardware and network settings that a host check has read. judge-host.ts derives problems from them. */
+/** The operating system, hardware and network settings that Slipway reads when it checks a host. */
 export type HostFacts = {
   /** The host's distribution from /etc/os-release, for example id "debian", version "12", name "Debian GNU/Linux 12 (bookworm)". */
   readonly system: { readonly id: string; readonly version: string; readonly name: string };

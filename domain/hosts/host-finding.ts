@@ -28,7 +28,7 @@ export type HostFinding = {
   /** `failure`: no Machine can be created on the host. `warning`: the host is usable, with a limitation. */
   readonly severity: 'failure' | 'warning';
   readonly message: string;
-  /** Advice for the host's owner on how to solve the problem. */
+  /** Advice for the host's administrator on how to solve the problem. */
   readonly next: string;
 };
 

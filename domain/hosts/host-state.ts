@@ -3,7 +3,7 @@ import type { Host, HostClaim, HostEntry } from './host.ts';
 
 export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked' | 'being removed';
 
-/** Placeholder for the cluster's UID in the claim on a host that a provisioner is about to delete. */
+/** Stands in for a cluster UID to reserve a host that a provisioner is about to delete. */
 const removalUid = 'removal';
 
 /** Returns a placeholder claimant for a host that a provisioner is about to delete, so that no Machine can claim the host meanwhile. */

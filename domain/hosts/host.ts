@@ -75,7 +75,7 @@ export type HostSummary = {
   readonly machineId: string;
 };
 
-/** Who uses a host: a Machine, or the load balancer of a cluster. */
+/** The record that a host is in use, either by a Machine or by a cluster's load balancer. */
 export type HostClaim = {
   readonly cluster: ClusterIdentity;
   /** Name of the Machine; undefined if the host is part of the load balancer. */

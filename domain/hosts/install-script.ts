@@ -49,14 +49,14 @@ ${Object.entries(packages)
 # A package that an installation has left half-way has its command already.
 dpkg-query --show --showformat='\${db:Status-Status} \${Package}\\n' ${Object.values(packages).join(' ')} 2>/dev/null | sed -nE 's/^(unpacked|half-[a-z]+) /missing=/p'`;
 
-/** Options of apt that keep the owner's configuration files. dpkg would otherwise ask about each, and fail without a terminal. */
+/** apt options that keep locally edited configuration files. dpkg would otherwise ask about each file, and fail without a terminal. */
 export const keepConfiguration = '-o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold';
 
 /** Installs missing packages. `repository` replaces the host's own package sources. */
 export function installPackagesScript(missing: readonly string[], repository?: PackageRepository): string {
   const { prepare, options } = repository === undefined ? { prepare: '', options: '' } : renderPackageSource(repository);
-  // apt's options make it remove none of the host's packages, show dpkg's errors (hidden on a terminal) and wait for
-  // unattended-upgrades to release its lock. NEEDRESTART_SUSPEND keeps needrestart from restarting the host's other services.
+  // These apt options forbid removing packages, keep dpkg's errors visible, and wait for the lock of unattended-upgrades.
+  // NEEDRESTART_SUSPEND keeps needrestart from restarting the host's other services.
   const install = `DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get${options} -o Dpkg::Use-Pty=0 -o DPkg::Lock::Timeout=120 ${keepConfiguration} install --yes --no-remove --no-install-recommends`;
   // The first `apt-get install` may fail because package lists are old or missing, or an earlier installation was interrupted. The script
   // then finishes that installation, updates the lists and tries again.

@@ -2,7 +2,7 @@ import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fail, type HostFinding } from './host-finding.ts';
 
-/** The clock and architecture of the Slipway installation, with which a host check compares the host's. */
+/** The clock and CPU architecture of the Slipway installation. Each host's values are compared with them. */
 export type Installation = {
   /** Time on Slipway's own clock when the host was checked, in epoch milliseconds. */
   readonly clock: number;
@@ -16,7 +16,7 @@ export type SeenHost = HostEntry & { readonly facts?: HostFacts; readonly instal
 type Looked = { readonly host: Host; readonly facts: HostFacts; readonly installation: Installation };
 
 const clockLimitMs = 30_000;
-/** Smallest number of clocks to compare before a majority can show which host's clock is wrong. */
+/** Minimum number of clocks needed to tell by majority which host's clock is wrong. */
 const fewClocks = 3;
 
 /**

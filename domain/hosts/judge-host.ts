@@ -74,7 +74,7 @@ function* judgeSystem({ system, systemd, architecture, missingTools }: HostFacts
 }
 
 function* judgeContainerd({ containerd: { installed, offered } }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
-  // Ignores the containerd version that the host's package sources offer if its pool has a package repository, which replaces them.
+  // If containerd is missing, checks the version that apt would install, unless Slipway installs from the pool's own package repository.
   const version = installed === '' && packageRepository === undefined ? offered : installed;
   if (!tooOldContainerd.test(version)) return;
   yield fail(
@@ -197,7 +197,7 @@ function* judgeLeftovers({ cluster: { files, networks, server } }: HostFacts, { 
 }
 
 function* judgePorts({ ports, cluster }: HostFacts, isClaimed: boolean): Iterable<HostFinding> {
-  // Ports used by Kubernetes' own processes are not reported if the host is in use, or if judgeLeftovers has reported that cluster.
+  // Ignores ports held by Kubernetes' processes if Slipway uses the host, or if a leftover cluster on the host is reported anyway.
   const isKnown = isClaimed || cluster.files.length > 0;
   const taken = ports.filter(({ process }) => !isKnown || (process !== undefined && !clusterProcesses.includes(process)));
   if (taken.length === 0) return;

@@ -94,7 +94,7 @@ export const readAuthoritiesScript = `cd ${pki} || exit 1
 for name in ca.crt front-proxy-ca.crt etcd/ca.crt sa.pub ${authorityKeys.join(' ')}; do echo "$name $(base64 -w 0 "$name" 2>/dev/null)"; done
 `;
 
-/** Tools that Slipway needs on Machines and that kubeadm clusters lack. They are taken from the archive for hosts. */
+/** Tools that Slipway installs on the Machines of an adopted kubeadm cluster, from its software archive for hosts. */
 export const ownTools = [
   'usr/bin/etcdctl',
   'usr/bin/etcdutl',

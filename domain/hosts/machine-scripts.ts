@@ -14,8 +14,8 @@ const updateGuards: Readonly<Record<string, string>> = {
 };
 
 /**
- * Adds the cluster's SSH key to a host that becomes one of its Machines, and keeps automatic updates from restarting the container runtime.
- * Slipway uses the key of the host's owner only to manage the inventory.
+ * Authorizes the cluster's SSH key on a host that becomes a Machine, and keeps automatic updates from restarting the container runtime. The
+ * SSH key of the host's administrator is used only to manage the inventory.
  */
 export function admitClusterScript({ user, authorizedKey }: { readonly user: string; readonly authorizedKey: string }): string {
   return `set -eu

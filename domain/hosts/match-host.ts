@@ -20,8 +20,8 @@ export type HostRefusal = {
 };
 
 /**
- * A host's settings as the user gave them. `isWhole`: they come from a manifest, so a stored failure domain, power commands or package
- * repository that the manifest omits is removed.
+ * A host's settings as the user gave them. `isWhole` is set if they come from a manifest: then an omitted failure domain, power commands or
+ * package repository is cleared instead of kept.
  */
 export type DescribedHost = Omit<ListedHost, 'keyFile'> & { readonly user: string; readonly isWhole?: true };
 
@@ -83,7 +83,7 @@ export function matchHost(
 }
 
 /**
- * Returns advice on how to take a host out of use. The advice warns that a control plane's host cannot be drained if its address is the
+ * Returns advice on how to free a host that is in use. For a control-plane host, adds that it cannot be drained if its address is the
  * cluster's endpoint.
  */
 export function howToFree(host: string, { cluster, machine, made }: HostClaim): string {
@@ -97,7 +97,7 @@ function mayMove({ claim }: HostEntry): boolean {
   return claim?.made?.role === 'worker';
 }
 
-/** Returns a host's package repository: the one that the user gave, else (except for hosts from a manifest) that of a host in its pool. */
+/** Returns a host's package repository. A host added by command without one inherits the repository of another host in its pool. */
 function findRepository(
   { packageRepository: own, isWhole }: DescribedHost,
   pool = 'default',

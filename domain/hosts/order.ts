@@ -9,8 +9,8 @@ import { countHostsFor, type HostRequest } from './choose-hosts.ts';
 import type { HostEntry } from './host.ts';
 
 /**
- * Specification of a machine to order from a provisioner. The machine serves only host requests with the same `hash`, which includes the
- * cluster's UID.
+ * Specification of a machine to order from a provisioner. `hash` matches the machine to requests for hosts. It includes the cluster's UID,
+ * so no other cluster gets the machine.
  */
 export type OrderSpec = {
   readonly hash: string;
@@ -21,12 +21,12 @@ export type OrderSpec = {
 
 /**
  * Progress of a machine that was ordered from a provisioner:
- * ordered: the order is stored, and no machine exists for it
- * sent:    Slipway has begun the CreateRequest, so a machine may exist
- * made:    the machine has an address
- * ready:   the machine is a host of the inventory
- * undoing: the attempt failed; what it left is removed, and the order starts again
- * leaving: the machine is removed, and then the order
+ *   ordered  the order is stored, and no machine exists yet
+ *   sent     Slipway has begun the CreateRequest, so a machine may exist
+ *   made     the machine has an address
+ *   ready    the machine is a host in the inventory
+ *   undoing  creation failed; its leftovers are removed before a retry
+ *   leaving  the machine is being deleted, after which the order is deleted
  */
 export type OrderPhase = 'ordered' | 'sent' | 'made' | 'ready' | 'undoing' | 'leaving';
 
@@ -47,9 +47,7 @@ export type Order = {
   /** ID of the order. It is also the name of the host, and the value of the machine's tag. */
   readonly id: string;
   readonly pool: string;
-  /**
-   * Number in the order's store key. Clusters that order at the same time compete for the same key, so the pool never exceeds maxMachines.
-   */
+  /** Position of an ordered machine in its pool. It is part of the store key, so concurrent orders cannot exceed maxMachines. */
   readonly slot: number;
   readonly cluster: ClusterIdentity;
   readonly spec: OrderSpec;
@@ -59,13 +57,13 @@ export type Order = {
   readonly setback?: Setback;
 };
 
-/** The record that a cluster uses a provisioner's pool. It exists from the cluster's first order until its CleanUpRequest has succeeded. */
+/** Records that a cluster uses a provisioner, from its first ordered machine until the provisioner has cleaned up after the cluster. */
 export type PoolUse = {
   readonly cluster: ClusterIdentity;
   readonly prepared?: ProvisionerAnswer<'PrepareRequest'>;
   /** Hash of the parameters that the pool had when the provisioner answered the PrepareRequest. */
   readonly preparedFor?: string;
-  /** Set once the provisioner has failed a CleanUpRequest. While it is unset, `setback` describes a failed PrepareRequest. */
+  /** Set once the provisioner has failed to clean up after the cluster. While unset, a recorded failure is that of a PrepareRequest. */
   readonly phase?: 'leaving';
   readonly setback?: Setback;
 };
@@ -79,7 +77,7 @@ export type PoolListing = {
   readonly failure?: string;
 };
 
-/** A host pool and the machines ordered for it. It lacks the provisioner's command and environment, so Temporal's histories may show it. */
+/** A host pool and its ordered machines. Omits the provisioner's command and environment, so that it is safe in Temporal's histories. */
 export type PoolState = Pick<Provisioner, 'parameters' | 'minMachines' | 'maxMachines' | 'idleTimeoutMs'> & {
   readonly name: string;
   /** When the pool was last changed, in epoch milliseconds. */
@@ -91,7 +89,7 @@ export type PoolState = Pick<Provisioner, 'parameters' | 'minMachines' | 'maxMac
 
 type Need = Omit<HostRequest, 'machine'>;
 
-/** Returns the provisioner's pool that can serve a host request, and the specification of the machine to order; undefined if none can. */
+/** Returns the pool whose provisioner can create a requested host, and the specification to order. Undefined if there is no such pool. */
 export function findSpec(
   { requirements, role = 'worker', failureDomain: wanted }: Need,
   cluster: Pick<ClusterIdentity, 'uid'>,
@@ -138,12 +136,12 @@ export function nodeLabelsOf({ parameters, failureDomain }: Omit<OrderSpec, 'has
   return { ...parameters.labels, ...defined({ 'topology.kubernetes.io/zone': failureDomain }) };
 }
 
-/** Returns the failure that delays an order: its own, or that of its cluster's PrepareRequest. */
+/** Returns the provisioner error that delays an ordered machine: either from creating it, or from preparing for its cluster. */
 export function setbackOf(order: Order, { uses }: PoolState): Setback | undefined {
   if (order.phase === 'made') return undefined;
   if (order.setback !== undefined || order.phase !== 'ordered') return order.setback;
   const { setback } = uses.find(({ cluster }) => cluster.uid === order.cluster.uid) ?? {};
-  // A PrepareRequest that failed before this order was placed counts only if its back-off lasts minutes.
+  // A provisioner's failure from before this machine was ordered counts only if it caused a long back-off.
   return setback !== undefined && (setback.at >= order.orderedAt || setback.isUndone === true) ? setback : undefined;
 }
 

@@ -2,14 +2,14 @@ import type { PackageRepository } from '../../api/host-pool.ts';
 import { quote } from '../kubeadm/quote.ts';
 
 /**
- * Path of Slipway's temporary apt source, which a reboot deletes. It is outside /etc/apt, because apt would fail if the host's owner had
- * configured the same source with another key.
+ * Path of Slipway's temporary apt source, which a reboot deletes. It is outside /etc/apt, because apt would fail if the host's
+ * administrator had configured the same source with another key.
  */
 export const packageSourcePath = '/run/slipway-packages.sources';
 
 /**
- * Returns a shell command that writes the package source (`prepare`), and the options that make apt use only that
- * source. Lists of the host's own sources are kept.
+ * Returns a shell command that writes a temporary apt source, and the options that make apt use only that source. The package lists of the
+ * host's other sources are kept.
  */
 export function renderPackageSource({ uri, suites, components, signingKey }: PackageRepository): {
   readonly prepare: string;

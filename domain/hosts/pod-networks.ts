@@ -1,16 +1,13 @@
 /** Folder in which containerd looks for the Pod network. It uses the first file by name. */
 const networkFolder = '/etc/cni/net.d';
 
-/** A CNI file with one of these words in its name belongs to a container tool of the host's owner, not to a cluster. */
+/** A CNI file with one of these words in its name belongs to another container tool on the host, not to a cluster. */
 const ownersTools = ['podman', 'nerdctl', 'crio'];
 
 /** Suffix that hides a host's own CNI configuration files from containerd while the host is a Machine. */
 const aside = '.before-slipway';
 
-/**
- * Defines the shell function `is_owners`, which returns whether a CNI file belongs to container tools that the host's owner
- * uses, such as Podman, and not to a cluster.
- */
+/** Defines a shell function that tests whether a CNI file belongs to another container tool, such as Podman, and not to a cluster. */
 const isOwners = `is_owners() { case "\${1##*/}" in ${ownersTools.map((tool) => `*${tool}*`).join('|')}) true ;; *) false ;; esac; }`;
 
 const eachNetwork = (folder: string): string => `for file in ${folder}/*.conf ${folder}/*.conflist ${folder}/*.json`;
@@ -44,7 +41,7 @@ export function nameOwnersNetworks(folder: string = networkFolder): string {
 owners=$(for file in ${folder}/*; do ! is_owners "$file" || sed -n 's/.*"name": *"\\([^"]*\\)".*/\\1/p' "$file" | head -n 1; done 2>/dev/null | paste -s -d '|')`;
 }
 
-/** Returns a script that deletes the IP leases that CNI plugins stored for Pods. It keeps those of the networks in $owners. */
+/** Returns a script that deletes the IP leases that CNI plugins stored for Pods. Keeps those of other container tools, such as Podman. */
 export function removeLeases(folder: string = leasesFolder): string {
   return `if [ -z "$owners" ]; then rm -rf ${folder}; fi
 for leases in ${folder}/flannel ${folder}/networks/*; do

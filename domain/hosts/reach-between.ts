@@ -39,8 +39,8 @@ export type Way = { readonly from: string; readonly to: string; readonly port: s
 export type ReachFinding = HostFinding & { readonly host: string };
 
 /**
- * Returns which hosts take part in the connection test, and with which ports. Opens no ports on a host in use, because
- * a new Machine may need them. Skips hosts with the same address, which cannot be told apart; judgeHost reports them.
+ * Plans which ports each host opens to test the connections between hosts. A host in use opens none, because a new Machine may need them.
+ * Hosts that share an address are skipped, because the test cannot tell them apart.
  */
 export function planReach(hosts: readonly SeenHost[], { node, controlPlane, pods }: ClusterPorts): readonly ReachSite[] {
   return hosts.flatMap(({ host, claim, facts }) => {
@@ -72,8 +72,8 @@ export function judgeReach(trials: readonly ReachTrial[], { node, pods }: Cluste
     for (const [ports, from] of Map.groupBy(others, closedFrom)) {
       if (ports === '') continue;
       const isNeeded = ports.split(', ').some((port) => needed.includes(port));
-      // A blocked port is only a warning if only a control plane needs it, or if the hosts are in different pools and so maybe different
-      // networks.
+      // A blocked port is a failure if every Node needs it and the hosts are in the same pool. Otherwise it is a warning, because only
+      // control planes need the port, or the hosts may be in separate networks.
       const report = isNeeded && from.some(({ pool }) => pool === host.pool) ? fail : warn;
       yield report(
         'reach',

@@ -3,13 +3,13 @@ import { quote } from '../kubeadm/quote.ts';
 import { installScript, unpackScript } from './install-script.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
 
-/** Scripts that put the software of the next Kubernetes version beside the one that a host runs. */
+/** Scripts that copy the next Kubernetes version's software to a host while the current version keeps running. */
 
 const archive = `${stagedFolder}/software.tgz`;
 /** File with the ID of the staged software. It exists only if the archive is complete. */
 const idPath = `${stagedFolder}/id`;
 
-/** Prints the ID of the staged software, and whether Slipway has installed the software that the host runs. */
+/** Prints the ID of the software staged for an upgrade, and whether Slipway installed the host's current Kubernetes software. */
 export const lookForStagedScript = `echo "staged=$(cat ${idPath} 2>/dev/null)"
 if [ -e ${softwarePath} ] || [ -e ${idPath} ]; then echo installed; fi`;
 

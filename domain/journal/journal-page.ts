@@ -1,6 +1,6 @@
 import type { JournalEntry } from './journal.ts';
 
-/** One cluster among those that have had the same name over time. The UID tells them apart. */
+/** Identifies one of the clusters that have used the same name over time. */
 export type ClusterIncarnation = {
   readonly uid: string;
   /** When the cluster was created, in epoch milliseconds. Undefined if the store knows only the cluster's name. */
@@ -21,8 +21,8 @@ const maxPageBytes = 300_000;
 const maxText = 8_000;
 
 /**
- * Returns the last entries of a journal, or those before the previous page. A page has at least one entry if there are
- * any. Unusually long texts are shortened.
+ * Returns a page of a cluster's journal: the newest entries, or those before position `before`. Very long texts are shortened. A page has
+ * at least one entry if there are any.
  */
 export function pageOf(
   journal: readonly JournalEntry[],

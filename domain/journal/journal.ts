@@ -25,7 +25,7 @@ export type JournalEntry = {
   readonly changes?: readonly string[];
   readonly startedAt?: number;
   readonly endedAt?: number;
-  /** Highest number of attempts of any activity in the step, or of kubeadm if that is more. Undefined: not known. */
+  /** Number of attempts that the step's most retried activity or kubeadm command needed. Undefined if unknown. */
   readonly attempts?: number;
   readonly outcome: 'accepted' | 'done' | 'blocked' | 'cancelled' | 'failed';
   /** Why a step was blocked or an operation has failed. Contains no secrets. */
@@ -103,8 +103,8 @@ function outcomeOf({ phase, evidence, cancelled }: Operation): JournalEntry['out
 const overtaken: readonly string[] = ['Superseded', 'Cancelled'];
 
 /**
- * Returns the error text for a step's journal entry. A step stores only the beginning of the text, so for the step that blocked its
- * operation this uses the operation's full text.
+ * Returns the error text for a step's journal entry. Steps store a truncated text, so the full text is taken from the operation if this
+ * step blocked it.
  */
 function evidenceOf(state: ClusterState, step: Step): string | undefined {
   const evidence = step.state === 'Blocked' ? state.operations.find(({ id }) => id === step.operation)?.evidence : undefined;
@@ -112,17 +112,14 @@ function evidenceOf(state: ClusterState, step: Step): string | undefined {
   return isOfStep ? evidence.message : step.evidence;
 }
 
-/**
- * Returns the ID of a step's journal entry. A step that is started again has a new generation and so gets another
- * entry.
- */
+/** Returns the ID of a step's journal entry. Each restart of a step gets a separate entry. */
 function stepEntryId({ operation, id, generation }: Step): string {
   return `${operation}/${id}/${generation}`;
 }
 
 /**
- * Removes ended steps of earlier operations, and users' decisions, from the workflow's state once the journal has them. Otherwise the state
- * would grow with every operation.
+ * Drops old steps and users' decisions from the cluster workflow's state once they are in the journal. Otherwise the state would grow with
+ * every operation.
  */
 export function forgetJournaled(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
   const kept = new Set([...plannedOperations(state), ...state.operations.slice(-1)].map(({ id }) => id));

@@ -7,16 +7,15 @@ import { draining, type StepKind } from '../state/step.ts';
 const patient: readonly StepKind[] = [...draining, 'TakeBackup', 'UpgradeAddons'];
 
 /**
- * Decides whether the cluster workflow must save its state to the store at once. If Temporal's database is lost, the
- * store alone knows the names of the Machines and the generation numbers of steps; a Machine refuses a generation that
- * it has already seen. The progress of a step is not saved at once, because Machines report it themselves: it is saved
- * with the next change.
+ * Decides whether the cluster workflow must save its state to the store at once. Machine names and the attempt numbers of steps must
+ * survive a loss of Temporal's database, because a Machine refuses an attempt number that it has already seen. A step's progress can wait
+ * for the next save, because it can be read from the Machine again.
  */
 export function mustBeRecorded(state: ClusterState, recorded: ClusterState | undefined): boolean {
   const running = runningSteps(state);
   if (recorded === undefined || running.length === 0 || running.some(({ kind }) => patient.includes(kind))) return true;
   const known = new Set(runningSteps(recorded).map(({ id, generation }) => `${id} ${generation}`));
-  // Only the start of a child workflow forces a save, because only steps in child workflows send a generation number to a Machine.
+  // A new step forces a save only if it runs as a child workflow, because only such steps send an attempt number to a Machine.
   const hasBegun = running.some(({ id, generation, runsIn }) => runsIn === undefined && !known.has(`${id} ${generation}`));
   return hasBegun || !hasSameMachines(state, recorded) || saidOf(state) !== saidOf(recorded);
 }

@@ -1,6 +1,6 @@
 import { hasJoined, type Machine } from '../state/machine.ts';
 
-/** The Machine whose kubeadm uploads the configuration, and the Node that the configuration file names. */
+/** The Machine that uploads kubeadm's ClusterConfiguration, and an existing Node to name in kubeadm's configuration file. */
 export type Uploader = { readonly machine: Machine; readonly node: string };
 
 /**

@@ -6,8 +6,8 @@ import { extraArgs } from './extra-args.ts';
 import { guardApiServer } from './api-server-safeguards.ts';
 
 /**
- * Raises the controller manager's limit on requests. At start and at each change of leader it makes about 130 requests
- * for accounts and tokens. With its default of 20 per second, it could not sign kubelet certificates for five seconds.
+ * Raises the controller manager's API rate limit. After each start or leader change it makes about 130 requests for service accounts and
+ * tokens, which at the default of 20 per second delay the signing of kubelet certificates by five seconds.
  */
 const controllerManagerArgs: ExtraArgs = { 'kube-api-qps': '100', 'kube-api-burst': '200' };
 

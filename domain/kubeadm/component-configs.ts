@@ -2,8 +2,8 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { providerOf } from '../../api/provider-name.ts';
 
 /**
- * Settings for a kubelet in a container: no negative OOM scores, and no disk limits, because the disk is shared with the
- * engine's host, so its fill level says nothing about this Node. Hosts get Kubernetes' defaults instead.
+ * Settings for a kubelet that runs in a container. It gets no negative OOM score. Disk thresholds are off, because the container shares its
+ * disk with the Docker host, so disk usage says nothing about this Node.
  */
 const kubeletInContainer = {
   oomScoreAdj: 0,

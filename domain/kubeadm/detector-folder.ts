@@ -6,8 +6,8 @@ export const conditionsFile = `${folder}/conditions`;
 const ownersFolder = `${folder}.before-slipway`;
 
 /**
- * Command that deletes Slipway's configuration of node-problem-detector and restores the host's own. It runs after the detector's
- * conditions were removed from the Node. It recognises Slipway's folder by the file that lists these conditions.
+ * Deletes Slipway's configuration of node-problem-detector, which it recognises by a marker file, and restores the host's own. Runs after
+ * the detector's conditions were removed from the Node.
  */
 export const removeDetector = `[ ! -e ${conditionsFile} ] || rm -rf ${folder}
 [ -e ${folder} ] || [ ! -e ${ownersFolder} ] || mv ${ownersFolder} ${folder}`;

@@ -18,9 +18,7 @@ export function renderEncryptionConfig(keys: SecretsKeys, writing: number): stri
   ]);
 }
 
-/**
- * Returns the number of the key that encrypts Secrets until all API servers have loaded key `next`: the newest other key, or 0 for none.
- */
+/** Returns the number of the key that keeps encrypting Secrets until all API servers have loaded the key `next`; 0 if there is none. */
 export function keyBefore(keys: SecretsKeys, next: number): number {
   const numbers = Object.keys(keys).map(Number);
   return Math.max(0, ...numbers.filter((number) => number !== next));

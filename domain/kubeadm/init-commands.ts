@@ -27,8 +27,8 @@ export function initCommands(machine: Machine, options: KubeadmOptions, flags = 
 }
 
 /**
- * Replaces kubeadm's phase "kubelet-finalize": from its next start on, the kubelet reads the certificate file that it
- * renews itself.
+ * Points kubelet.conf at the client certificate that the kubelet rotates itself, in place of kubeadm's phase "kubelet-finalize". Takes
+ * effect when the kubelet next starts.
  */
 function finalizeKubelet({ skipPhases, kubeletCertificates = '/var/lib/kubelet/pki' }: KubeadmOptions): readonly string[] {
   if (skipPhases.some((phase) => phase.startsWith('kubelet-finalize'))) return [];

@@ -23,10 +23,7 @@ type InitPhase = (typeof initPhases)[number];
 /** Phases of the first of three `kubeadm init` runs: only what the API server needs, because its clients would slow down its start. */
 const start: readonly InitPhase[] = ['preflight', 'certs', 'kubeconfig', 'etcd', 'control-plane/apiserver', 'kubelet-start'];
 
-/**
- * Phases of the last of three `kubeadm init` runs, which waits until the control plane is healthy. It comes after the cluster's
- * configuration is written.
- */
+/** Slipway splits `kubeadm init` into three runs. The last run only waits until the control plane is healthy. */
 const check: readonly InitPhase[] = ['wait-control-plane'];
 
 /** Phases of `kubeadm init` that Slipway's script performs itself, because kubeadm would restart the kubelet for them. */

@@ -22,9 +22,8 @@ export const joinPhases = [
 export type JoinPhase = (typeof joinPhases)[number];
 
 /**
- * Returns the phases for `--skip-phases`, so that kubeadm of that version runs only those in `kept`. Includes
- * `alsoSkipped`, because the flag replaces the list in kubeadm's configuration file. Leaves out phases that the version
- * no longer has, because kubeadm would refuse their names.
+ * Returns the `--skip-phases` list that makes `kubeadm join` run only the phases in `kept`. Adds the manifest's skipped phases, because the
+ * flag overrides the configuration file. Omits phases that this kubeadm version lacks, because kubeadm would reject them.
  */
 export function skipAllBut(kept: readonly JoinPhase[], { version, alsoSkipped }: SkipRequest): readonly string[] {
   const skipped = joinPhases.filter(

@@ -102,8 +102,8 @@ export function dropInArgs(owner: Owner, registration: NodeRegistration): ExtraA
 }
 
 /**
- * Returns the file with the kubelet's settings for one Machine, if it has any. kubeadm's own file is the same for all Nodes, and
- * `kubeadm upgrade` replaces it. The name sorts first, so that the manifest's files in that folder win.
+ * Returns the drop-in file with one Machine's kubelet settings, if any. kubeadm's file cannot hold them, because it is the same on all
+ * Nodes and upgrades overwrite it. The drop-in's name sorts first, so that drop-ins from the manifest override it.
  */
 export function renderDropIn(
   owner: Owner,

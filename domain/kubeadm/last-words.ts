@@ -15,9 +15,8 @@ const prefix = 'slipway: does not start: ';
 const watchEverySeconds = 5;
 
 /**
- * Shell functions and traps for the bootstrap script. If a component can never start, kubeadm would still wait for
- * minutes; a background process detects its error and ends the script. If the script fails for another reason, the
- * latest error of each component is printed as well.
+ * Shell code that makes the bootstrap script fail fast. A background process watches the kubelet and control plane for fatal errors,
+ * because kubeadm would wait minutes for a component that can never start. After any other failure, prints each component's latest error.
  */
 export const tellLastWords = [
   'slipway_since=$(date +%s)',

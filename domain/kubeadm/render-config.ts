@@ -16,8 +16,8 @@ export type KubeadmConfigRequest = {
 };
 
 /**
- * Returns the configuration file for `kubeadm init`. kubeadm always creates a bootstrap token. Slipway does not use it,
- * because Machines join with a short-lived client certificate, so it expires after a minute.
+ * Returns the configuration file for `kubeadm init`. The bootstrap token, which kubeadm always creates, expires after a minute, because
+ * Machines join with a short-lived client certificate instead.
  */
 export function renderInitConfig(request: KubeadmConfigRequest & { readonly unusedToken: string; readonly etcdImageTag?: string }): string {
   const { desired, machine, unusedToken } = request;

@@ -7,9 +7,8 @@ import { criSocket } from './node-registration.ts';
 import { renderDocuments } from './render-documents.ts';
 
 /**
- * Returns the configuration file for `kubeadm init phase upload-config all`, which Machines of `version` read when they
- * join. kubeadm up to v1.33 also writes to the Node that the file names, and fails if it does not exist. The file
- * therefore names an existing Node, even if kubeadm runs on another Machine.
+ * Returns the configuration file for `kubeadm init phase upload-config all`. The file must name an existing Node, even if kubeadm runs on
+ * another Machine, because kubeadm up to v1.33 updates that Node and fails if it is missing.
  */
 export function renderUploadConfig(request: {
   readonly desired: DesiredCluster;

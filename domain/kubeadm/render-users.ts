@@ -65,7 +65,7 @@ function authorizeKeys({ name: user, sshAuthorizedKeys }: BootstrapUser): readon
   const group = `"$(id -gn ${name})"`;
   return [
     `install -d -m 0700 -o ${name} -g ${group} ${home}/.ssh`,
-    // Appends to authorized_keys, as cloud-init does, because on a host the file may have the keys of its owner and of Slipway.
+    // Appends to authorized_keys, as cloud-init does, because the file may already hold keys of the host's administrator and of Slipway.
     `keys=${home}/.ssh/authorized_keys`,
     `[ -z "$(tail -c 1 "$keys" 2>/dev/null)" ] || echo >> "$keys"`,
     `for key in ${sshAuthorizedKeys.map(quote).join(' ')}; do grep -qsxF -- "$key" "$keys" || printf '%s\\n' "$key" >> "$keys"; done`,

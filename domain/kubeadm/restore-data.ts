@@ -27,7 +27,7 @@ export function restoreDataScript({ name, address }: Pick<Machine, 'name' | 'add
       `--name ${name} --initial-cluster ${name}=${peerUrl} --initial-advertise-peer-urls ${peerUrl}`,
       `--initial-cluster-token slipway-${backup} --bump-revision ${revisionBump} --mark-compacted`,
     ].join(' '),
-    // `mv -T` replaces /var/lib/etcd only if it is empty, because anything in it belongs to the host's owner.
+    // `mv -T` fails unless /var/lib/etcd is empty, which protects any data that the host's administrator keeps there.
     '  mv -T /var/lib/etcd.restored /var/lib/etcd',
     'fi',
   ];

@@ -26,9 +26,8 @@ import {
 export type BootstrapRole = 'init' | 'join-control-plane' | 'join-worker';
 
 /**
- * Part of kubeadm's work that runs on a Machine as one command. A control-plane Machine joins in three stages:
- * `prepare` can run at any time, `etcd` changes the membership and is as short as possible, and `serve` starts the API
- * server, while the next Machine may already join etcd. `restore` is an init with the data of a backup.
+ * A part of kubeadm's work that runs on a Machine as one command. `restore` is an init from a backup. A control plane joins in three
+ * stages, so that joins can overlap: `prepare` runs at any time, `etcd` only adds the etcd member, and `serve` starts the API server.
  */
 export type KubeadmStage = 'init' | 'restore' | 'join' | 'prepare' | 'etcd' | 'serve';
 
@@ -152,7 +151,7 @@ const useAdminConf = `install -m 0600 /etc/kubernetes/admin.conf ${discoveryPath
 /** Unit that configures the Pod network once flannel has a lease, and removes the lease when it stops. */
 const podNetworkUnit = 'slipway-pod-network.service';
 
-/** Messages that resetScript prints if kubeadm's work need not be undone, because a manifest's command failed before or after it. */
+/** Messages for when `kubeadm reset` is skipped, because a command from the manifest failed and not kubeadm itself. */
 export const nothingUndone = {
   before: 'nothing of kubeadm is to be undone: a command of the manifest failed before it',
   after: 'nothing of kubeadm is to be undone: a command of the manifest failed after it',

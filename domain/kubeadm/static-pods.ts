@@ -29,8 +29,8 @@ export function startupProbePatches({ patches, timeouts }: KubeadmCommand = {}):
 }
 
 /**
- * Returns a command that waits up to 15 s until the API shows the Machine's static Pods as Ready, and always succeeds. The
- * cluster workflow plans the next removal when the command ends, and its preflight reports Pods that are still not Ready.
+ * Returns a command that waits up to 15 s for a Machine's static Pods to be Ready. It always succeeds, because the preflight check before
+ * the next Machine removal reports Pods that are still not Ready.
  */
 export function waitForStaticPods({ name }: Pick<Machine, 'name'>): string {
   const pods = staticPods.map((pod) => quote(`pod/${pod}-${name}`)).join(' ');

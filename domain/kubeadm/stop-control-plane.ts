@@ -26,9 +26,8 @@ ${waitUntilGone(2 * graceSeconds)}
 `;
 
 /**
- * Stops the API server, but first lets it answer its current requests. The API server accepts no new connections after SIGTERM, but
- * would wait up to half a minute for its watches. Three seconds are enough for requests, and clients restart their watches elsewhere.
- * Can be run repeatedly.
+ * Stops the API server with SIGTERM and gives running requests three seconds to finish. Idempotent. Does not wait for watches, which could
+ * take half a minute; clients reopen them on another API server.
  */
 export const stopApiServerScript = `set -eu
 rm -f /etc/kubernetes/manifests/kube-apiserver.yaml

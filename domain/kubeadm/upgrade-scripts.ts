@@ -39,7 +39,6 @@ export type UpgradeRequest = {
   readonly addon?: string;
   /** Options for `kubeadm upgrade node` and its preflight. */
   readonly node?: NodeOptions;
-  /** Kubernetes version to upgrade to. */
   readonly version: string;
   /** Log level of kubeadm, its flag -v. */
   readonly verbosity?: number;
@@ -73,9 +72,9 @@ export function upgradeScript(request: UpgradeRequest): string {
 }
 
 /**
- * Allows the API server to call kubelets, for `kubectl logs`, `exec` and `port-forward`. Since 1.35.11, 1.36.1 and
- * 1.37.1 kubeadm no longer puts the API server's client certificate into the group of administrators. It creates this
- * binding in `kubeadm init` and in its own upgrade, neither of which runs when an older cluster gets new Machines.
+ * ClusterRoleBinding that lets the API server call kubelets for `kubectl logs`, `exec` and `port-forward`. Since 1.35.11, 1.36.1 and
+ * 1.37.1, kubeadm gives the API server's client certificate no admin rights. kubeadm creates the binding only in `init` and `upgrade`, so a
+ * cluster that is upgraded by replacing Machines would lack it.
  */
 const kubeletAccess = JSON.stringify({
   apiVersion: 'rbac.authorization.k8s.io/v1',

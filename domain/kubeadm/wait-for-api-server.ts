@@ -6,8 +6,8 @@ const credentials =
   '--cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key';
 
 /**
- * Returns commands that wait for the Machine's own API server, as long as kubeadm would. On a timeout they print its answer or the error.
- * `until` selects the first answer or readiness. A new API server is ready about three seconds after its first answer.
+ * Returns commands that wait until the Machine's own API server answers or is ready, which comes about three seconds later. They use
+ * kubeadm's timeout, and then print the last answer or error.
  */
 export function waitForApiServer(
   { address }: Pick<Machine, 'address'>,

@@ -67,7 +67,7 @@ export const phasesOf: Readonly<Record<KubeadmStage, readonly [KubeadmPhase, ...
 /** Amount by which a restore raises etcd's revision. A real restore passes the same to `etcdutl snapshot restore --bump-revision`. */
 const revisionBump = 1_000_000_000;
 
-/** The rule for each phase of a simulated kubeadm command. It keeps waiting, continues with the next phase or ends the command. */
+/** Simulates each phase of a kubeadm command. A phase either keeps waiting, advances to the next phase, or ends the command. */
 const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) => SimulatedCluster> = {
   preflight: (cluster, machine) => {
     const problem = findProblem(cluster, machine);
@@ -184,7 +184,7 @@ function finishInit(cluster: SimulatedCluster, { version }: SimulatedMachine): S
   return { ...applyObject(cluster, kubeProxy), uploadedVersion: version, addonsVersion: version };
 }
 
-/** For each kubeadm stage with a preflight check: the role for which kubeadm's input files must have been written to the Machine. */
+/** The role, such as "join-worker", for which a Machine must have received kubeadm's input files to pass the simulated preflight check. */
 const dataFor: Partial<Record<KubeadmStage, BootstrapRole>> = {
   init: 'init',
   restore: 'init',
@@ -245,7 +245,7 @@ function patience(phase: KubeadmPhase): number {
   return phase === 'etcd-add' || phase === 'etcd-promote' ? protocolTimes.kubeadmEtcd : protocolTimes.kubeadmWait;
 }
 
-/** Returns the times at which a running kubeadm command may advance without another event. */
+/** Returns the future times at which simulated kubeadm commands may stop waiting, for example because of a timeout. */
 export function nextKubeadmTimes(cluster: SimulatedCluster): readonly number[] {
   return cluster.machines.filter(isRunning).flatMap((machine) => {
     const { run, timing } = machine;

@@ -8,8 +8,8 @@ import type { KubeadmRun, SimulatedCluster, SimulatedMachine } from './state.ts'
 type CommandRequest = RequestOf<'runCommand'>;
 
 /**
- * Size of the range of generation numbers that Temporal's retries of one activity use. All these retries get the stored failure of a failed
- * kubeadm command. The command runs again only for a generation in a later range.
+ * Number of generations (attempt numbers) reserved for Temporal's retries of one activity. These retries get the stored error of a failed
+ * kubeadm command; only a generation beyond them runs the command again.
  */
 const block = 1000;
 

@@ -7,8 +7,8 @@ import { nextPodTimes, updatePods } from './pods.ts';
 import type { SimulatedCluster, MembershipEntry } from './state.ts';
 
 /**
- * The simulator's rules, ordered so that causes come before their effects. Each updates one aspect of a cluster, such as etcd or its Nodes,
- * to the cluster's simulated time.
+ * The functions that advance a simulated cluster to its current time. Each updates one part, such as etcd or the Nodes. Causes come before
+ * their effects in this order.
  */
 const rules = [updateMembers, electLeader, updateReadyz, runKubeadm, updateNodes, updatePods, logMembership] as const;
 

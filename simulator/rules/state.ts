@@ -84,7 +84,7 @@ export type SimulatedMachine = {
   /** Whether the API server's `/readyz` answers ok, and since when. */
   readonly readyz: { readonly ok: boolean; readonly since: number };
   readonly kubelet?: { readonly upAt: number };
-  /** Identifies the last restart request by its `since` field, so that a repeated request does not restart the Machine again. */
+  /** Timestamp of the last restart request, kept so that a repeated request does not restart the Machine again. */
   readonly restartedFor?: number;
   /** Snapshots of the Machine's etcd member, by the backup's ID. Removed when they are discarded. */
   readonly snapshots?: Readonly<Record<string, EtcdSnapshot>>;
@@ -123,7 +123,7 @@ export type KubeadmPhase =
   | 'node';
 
 export type KubeadmRun = {
-  /** Name of the durable command, "kubeadm-join" or "kubeadm-reset-12". */
+  /** Name of the kubeadm command, for example "kubeadm-join" or "kubeadm-reset-12". */
   readonly operation: string;
   readonly stage: KubeadmStage;
   /** Kubernetes version to which this kubeadm command upgrades the cluster or the Machine. */
@@ -139,7 +139,7 @@ export type KubeadmRun = {
   /** Set if an injected fault stalls the kubeadm command in its current phase, until the time `until` or kubeadm's timeout. */
   readonly held?: { readonly until?: number };
   readonly ended?: { readonly at: number; readonly exitCode: number; readonly output: string };
-  /** True after `kubeadm reset` has reverted this kubeadm command. It may run again, but older attempts stay refused. */
+  /** True after `kubeadm reset` has reverted this command. The command may then run again, but not for an outdated attempt. */
   readonly undone?: true;
 };
 

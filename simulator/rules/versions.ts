@@ -7,8 +7,8 @@ function minorOf(kubernetes: string): number {
 }
 
 /**
- * Returns kubeadm's error if its version cannot read this configuration, else undefined. kubeadm reads configurations
- * of its own minor version, the previous one and later ones (docs/upgrade-facts.md).
+ * Returns kubeadm's error if the cluster's configuration is more than one minor version older than kubeadm, else undefined
+ * (docs/upgrade-facts.md).
  */
 export function refusedConfiguration(kubeadm: string, configuration: string): string | undefined {
   const oldest = minorOf(kubeadm) - 1;
@@ -30,8 +30,8 @@ export function configurationProblem(
   if (uploadedVersion === undefined) return undefined;
   const refused = refusedConfiguration(version, uploadedVersion);
   if (refused !== undefined) return `unable to fetch the kubeadm-config ConfigMap: ${refused}`;
-  // A joining control plane needs the images of the version in kubeadm's uploaded configuration. It has only those of its own version, and
-  // the simulator has no registry.
+  // A joining control plane needs the images of the version in the cluster's kubeadm configuration. The simulated pull fails unless that is
+  // the Machine's own version, because the simulator has no registry.
   if (role === 'worker' || version === uploadedVersion) return undefined;
   return `[ERROR ImagePull]: failed to pull image registry.k8s.io/kube-apiserver:${uploadedVersion}`;
 }

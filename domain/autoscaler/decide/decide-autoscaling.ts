@@ -12,8 +12,8 @@ import { Snapshot } from '../place/snapshot.ts';
 import { compareNames } from '../../scale/failure-domains.ts';
 
 /**
- * Decides which node groups grow for waiting Pods and which unneeded Nodes are removed, and gives the reasons for
- * everything that stays as it is. Depends on nothing but the input.
+ * Decides which node groups grow for pending Pods and which unneeded Nodes are removed. Also explains why the other groups and Nodes stay
+ * unchanged. A pure function.
  */
 export function decideAutoscaling(facts: AutoscalerInput): AutoscalerDecision {
   const input = withFailedRemovals(facts);

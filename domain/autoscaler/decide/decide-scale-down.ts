@@ -45,7 +45,7 @@ export function decideScaleDown(
     }
   }
 
-  // Closes Nodes that do not exist yet, so that the scale-down simulation moves no Pod of a removed Node onto them.
+  // The scale-down simulation must not move Pods onto Nodes that are still being created, so it marks those Nodes as unavailable.
   for (const { slots } of snapshot.pools) for (const slot of slots) if (slot.like.name === undefined) slot.isOpen = false;
   const emptier = new NodeEmptier(input, snapshot);
   const mark = snapshot.mark();
@@ -85,8 +85,8 @@ export function decideScaleDown(
 }
 
 /**
- * Returns as many unneeded Nodes as can be removed together. Each Node has passed a simulated removal on its own; this simulates moving the
- * Pods of all of them at once, as the scheduler will have to.
+ * Returns the unneeded Nodes that can be removed together. Simulates moving the Pods of all these Nodes at once, because so far each Node's
+ * removal was only simulated separately.
  */
 function keepPlaceable(emptier: NodeEmptier, leaving: readonly Unneeded[]): readonly Unneeded[] {
   let going = leaving;
@@ -121,7 +121,7 @@ function byPrecedence(a: Omit<Unneeded, 'isSlow'>, b: Omit<Unneeded, 'isSlow'>):
   return Number(a.moving.size > 0) - Number(b.moving.size > 0) || a.since - b.since || compareNames(a.node, b.node);
 }
 
-/** Returns why a Node cannot be removed, as far as that does not depend on other Nodes; undefined if nothing was found. */
+/** Returns why the autoscaler must keep a Node, using only the checks that need no simulated move of Pods. Undefined if all pass. */
 function findEarlyStay(
   node: NodeFacts,
   pods: readonly PodRow[],

@@ -153,8 +153,8 @@ function sum(numbers: ReadonlyMap<unknown, number>): number {
 type Shared = { readonly shared: readonly Room[]; readonly estimate: Estimate };
 
 /**
- * Repeats the estimate for a scale-up of several node groups, limited to `most` new Nodes in total. If sharing these Nodes among the groups
- * places no Pod, tries giving all of them to a single group.
+ * Estimates a scale-up of several node groups again, with at most `most` new Nodes in total. If no Pod fits when the Nodes are divided
+ * among the groups, tries giving all the Nodes to one group.
  */
 function estimateWithin(
   snapshot: Snapshot,
@@ -189,8 +189,7 @@ function toScaleUp(
     scores: choice.scores.get(candidate.group) ?? {},
   }));
   const sizes = new Map(views.map(({ group }) => [group.name, group]));
-  // Groups are not balanced for Pods with spread rules, because these rules have already decided where the Nodes must
-  // be.
+  // A scale-up skips balancing the sizes of node groups if its Pods have affinity or spread rules, because those rules dictate the zones.
   const isSpread = [...chosen.estimate.placed.keys()].some((index) => (snapshot.shapes[index]?.rules.length ?? 0) > 0);
   const nodes = settings.balanceSimilarNodeGroups && !isSpread ? balanceNodes(chosen, sizes) : chosen.estimate.nodes;
   const groups = [...nodes].flatMap(([group, count]) =>
@@ -200,8 +199,7 @@ function toScaleUp(
 }
 
 /**
- * Distributes new Nodes so that the groups get similar sizes. Nodes with Pods that are bound to a group's zone stay in
- * that group.
+ * Distributes new Nodes so that the node groups get similar sizes. A Node stays in its group if one of its Pods needs that group's zone.
  */
 function balanceNodes({ groups, estimate }: Option, sizes: ReadonlyMap<string, NodeGroup>): ReadonlyMap<string, number> {
   const { nodes, bound } = estimate;

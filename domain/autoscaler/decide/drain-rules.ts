@@ -19,8 +19,8 @@ export function findDrainRule(row: PodRow, input: AutoscalerInput, budgets: Budg
   const podClass = input.classes[index];
   if (podClass === undefined || podClass.mirror === true || isLongTerminating(row, now)) return undefined;
   const { owner, namespace, safeToEvict, localVolumes = [], unreadable } = podClass;
-  // A Pod's controller counts as deleted if `input.controllers` lacks it. This holds only for built-in kinds, because the autoscaler does
-  // not list custom controllers.
+  // Detects a Pod whose controller, such as a ReplicaSet, was deleted. This works only for built-in kinds, because the autoscaler does not
+  // list custom controllers.
   if (owner !== undefined && owner.group === undefined && controllers.includes(owner.kind) && input.controllers !== undefined) {
     const replicas = input.controllers[`${namespace}/${owner.kind}/${owner.name}`];
     if (replicas === undefined) return { code: 'ControllerGone' };
@@ -91,8 +91,8 @@ export class Budgets {
   }
 
   /**
-   * Returns the PodDisruptionBudgets to check before a Node is chosen for removal. For Pods annotated as safe to evict there are none;
-   * their budgets apply only at the eviction.
+   * Returns the PodDisruptionBudgets that can keep the autoscaler from choosing a Pod's Node for removal. A Pod annotated as safe to evict
+   * has none, because its budgets are only checked during the drain.
    */
   #asked(index: number): readonly number[] {
     return this.#classes[index]?.safeToEvict === 'true' ? [] : this.of(index);

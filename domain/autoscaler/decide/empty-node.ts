@@ -5,14 +5,14 @@ import { placePods } from '../place/place-pods.ts';
 import { setOpen, type Pool, type Slot, type Snapshot } from '../place/snapshot.ts';
 
 /**
- * A Node that a scale-down may remove. `slot` and `pool` locate it in the simulated cluster. `names` has one example Pod for each class of
- * equal Pods on it.
+ * A Node that a scale-down may remove, with its position in the scheduling simulation. `names` has one example Pod name for each class of
+ * equal Pods on the Node.
  */
 export type Leaver = { readonly slot: Slot; readonly pool: Pool; readonly names: ReadonlyMap<number, string> };
 
 /**
- * Tests whether Nodes can be removed, by moving their Pods to other Nodes of the snapshot. A failed test changes
- * nothing. After a successful one the moved Pods keep their places, so that the next test sees less room.
+ * Tests whether Nodes can be removed, by simulating the move of their Pods to other Nodes. A failed test changes nothing. After a
+ * successful test the Pods stay on their new Nodes, so later tests have less room.
  */
 export class NodeEmptier {
   readonly #input: AutoscalerInput;

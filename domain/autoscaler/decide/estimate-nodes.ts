@@ -14,7 +14,7 @@ export type Estimate = {
   readonly nodes: ReadonlyMap<string, number>;
   /** Number of Pods that would run thanks to the new Nodes, by class. */
   readonly placed: ReadonlyMap<number, number>;
-  /** Number of new Nodes that must be in a specific node group because one of their Pods needs that group's zone, by group. */
+  /** For each node group, the number of new Nodes that no other group could provide, because their Pods need this group's zone. */
   readonly bound: ReadonlyMap<string, number>;
 };
 
@@ -30,7 +30,7 @@ export function estimateNodes(snapshot: Snapshot, groups: readonly Room[], pendi
   return estimate;
 }
 
-/** Estimates the new Nodes for pending Pods like `estimateNodes`, but does not undo the simulated placements. The caller must undo them. */
+/** Places pending Pods on simulated new Nodes and returns how many Nodes they need. The caller must undo the placements. */
 export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: readonly Pending[]): Estimate {
   const pools: Pool[] = [];
   const owners = new Map<Slot['like'], string>();
@@ -41,13 +41,13 @@ export function packPods(snapshot: Snapshot, groups: readonly Room[], pending: r
     owners.set(slot.like, name);
     snapshot.addSlot(pools, slot);
   }
-  // Registers the zones of all groups that grow together, so that Pods are spread over groups that have no Node yet.
+  // Tells the spread constraints about the zones of all growing node groups, so that Pods also spread to zones that have no Node yet.
   const forget = groups.length > 1 ? snapshot.knowDomains(pools) : undefined;
   const [first] = groups;
   const sizes = new Map(pending.map(({ index }) => [index, sizeOn(snapshot, first?.template, index)]));
   const placed = new Map<number, number>();
   for (const { index, pods } of pending.toSorted((a, b) => (sizes.get(b.index) ?? 0) - (sizes.get(a.index) ?? 0))) {
-    // If the Pods' spread constraint has minDomains, existing Nodes are tried too: they may take more Pods once enough Nodes are added.
+    // With minDomains, a spread constraint may allow more Pods on existing Nodes once enough Nodes are added, so those are tried too.
     const hasMinDomains = snapshot.shapes[index]?.nodeRules.some((rule) => rule.kind === 'spread' && rule.minDomains > 1) === true;
     const count = placePods(snapshot, hasMinDomains ? [...snapshot.pools, ...pools] : pools, index, pods);
     if (count > 0) placed.set(index, count);

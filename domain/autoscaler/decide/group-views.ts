@@ -23,8 +23,8 @@ export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): rea
     const example = node && { node, pods: (onNodes[input.nodes.indexOf(node)] ?? []).flatMap((row) => input.classes[row[1]] ?? []) };
     const before = input.memory.templates[group.name];
     const seen = example === undefined ? before : rememberNode(example, group, input.settings);
-    // A Node whose devices, such as GPUs, have not appeared yet serves as the group's template for this decision only. The stored template
-    // is kept, because it has the devices.
+    // A Node whose GPUs or other devices have not appeared yet does not overwrite its node group's stored Node template, because the
+    // template would lose the devices.
     const remembered = node !== undefined && findMissingDevice(node, input) !== undefined ? before : seen;
     return { group, remembered, template: templateOf(group, input, { example, remembered: seen }), progress: progressOf(group, input) };
   });

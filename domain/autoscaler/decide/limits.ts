@@ -28,12 +28,12 @@ export function totalsOf(
   );
 }
 
-/** Returns `left`, the cores, memory or Nodes still allowed by a cluster-wide autoscaling limit; Infinity if the limit is 0 (no limit). */
+/** Returns how many more cores, bytes or Nodes a cluster-wide autoscaling limit allows. A limit of 0 means unlimited. */
 function unlessNone(limit: number, left: number): number {
   return limit === 0 ? Number.POSITIVE_INFINITY : left;
 }
 
-/** Returns how many Nodes of a template the cluster may still get, and the limit that decides this. */
+/** Returns how many more Nodes of this size the cluster-wide autoscaling limits allow, and which limit is the tightest. */
 export function roomInCluster(
   { settings }: AutoscalerInput,
   totals: Totals,

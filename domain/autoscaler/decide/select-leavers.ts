@@ -15,14 +15,14 @@ export type Unneeded = {
   readonly leaver: Leaver;
   /** Number of Pods to evict before the Node is removed, for each class of Pods with equal scheduling needs. */
   readonly moving: ReadonlyMap<number, number>;
-  /** True if a PodDisruptionBudget allows evicting its Pods only one by one. Such Nodes are removed last. */
+  /** True if a PodDisruptionBudget allows evicting the Node's Pods only one by one. Such Nodes are removed last. */
   readonly isSlow: boolean;
   readonly since: number;
 };
 
 type Selection = { readonly leaving: readonly Unneeded[]; readonly held: ReadonlyMap<string, Stay> };
 
-/** Decides which unneeded Nodes are removed now. Considers delays, how many may be removed at once, and minimum sizes. */
+/** Chooses the unneeded Nodes to remove now, respecting scale-down delays, the limit on parallel removals, and minimum group sizes. */
 export function selectLeavers(
   input: AutoscalerInput,
   unneeded: readonly Unneeded[],

@@ -15,7 +15,7 @@ export type AutoscalerView = {
   readonly groups: readonly GroupStatus[];
   readonly waiting: readonly WaitingPods[];
   readonly nodes: readonly NodeStatus[];
-  /** The autoscaler's replica changes. `refused` says why the cluster does not accept a change now. */
+  /** Replica changes that the autoscaler wants. `refused` says why a change cannot be made now. */
   readonly changes: readonly (GroupChange & { readonly refused?: string })[];
   /** For a scale-up: all options with the scores of the expanders. */
   readonly options: readonly ScaleUpOption[];

@@ -5,14 +5,14 @@ const size = 32;
 type Room = { readonly free: readonly number[]; readonly isOpen: boolean };
 
 /**
- * Up to `size` consecutive Nodes with their free resources in flat arrays. The placement simulation scans these arrays to skip full Nodes
- * quickly, because most Nodes refuse a Pod for lack of resources.
+ * Caches the free resources of a run of consecutive Nodes in flat arrays. The scheduling simulation scans the arrays to skip full Nodes
+ * quickly, because most Nodes have no room for a given Pod.
  */
 export class Chunk {
-  /** Index just after this chunk's last Node in the pool's list of Nodes. */
+  /** End index (exclusive) of the range of Nodes that this cache covers. */
   end = 0;
   readonly #nodes: Room[] = [];
-  /** Free resources of the chunk's Nodes, indexed by resource and then by Node. */
+  /** Cached free resources, indexed by resource and then by Node. */
   readonly #free: Float64Array[] = [];
   #isStale = true;
 

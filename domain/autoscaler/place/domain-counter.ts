@@ -1,11 +1,11 @@
 import type { NodeOfKind } from './node-kinds.ts';
 
 /**
- * Counts the Pods of some classes in each domain of a topology key, for example in each zone. Domains are numbered. A
- * domain is known once it contains a Node or a Pod.
+ * Counts matching Pods in each topology domain, such as each zone, for an affinity or spread rule. Domains are identified by number, and
+ * are registered once they contain a Node or a Pod.
  */
 export class DomainCounter {
-  /** Index of the topology key in `Pool.domains`; −1 if each Node is its own domain. */
+  /** Index of the topology key, such as the zone label, by which Pods are counted; −1 if they are counted per Node. */
   readonly key: number;
   readonly classes: ReadonlySet<number>;
   /** Selects the Nodes whose Pods are counted; undefined selects all Nodes. */
@@ -35,7 +35,7 @@ export class DomainCounter {
     return true;
   }
 
-  /** Unregisters a topology domain whose planned Node is not created after all. A domain with Pods stays registered. */
+  /** Unregisters a topology domain, such as a zone, that only had a simulated new Node. A domain with Pods stays registered. */
   forget(domain: number): void {
     if (this.#knownBy[domain] !== 'Node') return;
     this.#knownBy[domain] = 'Pod';

@@ -88,7 +88,7 @@ class Linker {
     own.countedBy.push(owners);
   }
 
-  /** Adds the rules for required Pod affinity. Only Pods that match all terms count, and each term needs one in its topology domain. */
+  /** Adds a Pod's required Pod affinity to the simulation. Other Pods satisfy the affinity only if they match all of its terms. */
   keepTogether(index: number, terms: readonly PodAffinityTerm[]): void {
     const sets = terms.map(({ pods }) => this.#index.find(pods));
     const named = sets.reduce((both, set) => new Set([...both].filter((other) => set.has(other))));

@@ -3,8 +3,8 @@ import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import type { Stop } from '../refusal.ts';
 
 /**
- * Returns a device, such as a GPU, that this Node lacks although its group's annotations or other current or earlier Nodes have it. The
- * device plugin has then not started yet, or is broken. undefined if no device is missing.
+ * Returns a device, such as a GPU, that a Node should have but lacks, because its device plugin is starting or broken. The expected devices
+ * come from the node group's annotations and its other Nodes, past or present. Undefined if none is missing.
  */
 export function findMissingDevice(
   { group: name, allocatable }: NodeFacts,
@@ -22,8 +22,8 @@ export function findMissingDevice(
 }
 
 /**
- * Returns, for each node group, the devices (such as GPUs) that any of its Nodes has. After Slipway's worker restarts, only the existing
- * Nodes and the capacity annotations show which devices the group's Nodes should have.
+ * Returns the devices, such as GPUs, on the existing Nodes of each node group. The autoscaler needs them because it forgets its stored Node
+ * templates when the Temporal worker restarts.
  */
 const devicesByGroup = once((nodes: readonly NodeFacts[]) => {
   const devices = new Map<string | undefined, NodeFacts['allocatable']>();

@@ -53,8 +53,8 @@ export function templateOf(
 }
 
 /**
- * Returns the Node that new Nodes of the group will resemble most: the newest that has been ready for a while and has
- * all its devices. Uses a Node that has just started only if nothing else is known of the group.
+ * Picks the existing Node that serves as the template for a node group's new Nodes: the newest that has been Ready for a while and has all
+ * its devices. A Node that has just started is the last resort.
  */
 export function exampleOf({ name, capacity }: NodeGroup, input: AutoscalerInput): NodeFacts | undefined {
   const { nodes, now, memory } = input;

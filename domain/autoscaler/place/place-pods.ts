@@ -18,8 +18,8 @@ export function placePods(snapshot: Snapshot, pools: readonly Pool[], index: num
 }
 
 /**
- * Places equal Pods that have no Pod affinity or spread rules. A Node that refused one never takes a later one, so the search never goes
- * back.
+ * Places equal Pods that have no affinity or spread rules. The search never revisits a Node, because a Node that refused one of these Pods
+ * would refuse the rest too.
  */
 function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, index }: PodOfClass, pods: number): number {
   const floor = Number.POSITIVE_INFINITY;
@@ -47,8 +47,8 @@ function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, inde
 }
 
 /**
- * Places equal Pods that have Pod affinity or spread rules. Adds Nodes only when no existing Node can take a Pod. After that it tries the
- * existing ones again, because the rules may allow them now.
+ * Places equal Pods that have affinity or spread rules. Adds new Nodes only if no existing Node can take a Pod. Then retries the existing
+ * Nodes, because the rules may now allow more Pods there.
  */
 function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClass, pods: number): number {
   const { shape } = pod;
@@ -70,8 +70,8 @@ function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClas
 }
 
 /**
- * Fills one topology domain after the other with Pods as far as their rules allow. Repeats this until no domain takes a Pod, because a Pod
- * in one domain may allow more Pods in another.
+ * Places as many Pods in each topology domain, such as a zone, as their rules allow. Repeats until no more Pods fit, because a Pod in one
+ * zone may let a spread constraint allow more in another.
  */
 function placeOnce(
   snapshot: Snapshot,
@@ -95,9 +95,7 @@ function placeOnce(
   return pods - left;
 }
 
-/**
- * Skips Nodes that are too full for a Pod, starting at `from`. Returns the index of the first slot (set of identical Nodes) that is not.
- */
+/** Returns the index of the first Node at or after `from` that is not too full for a Pod. */
 function skipFull(slots: readonly Slot[], { resources, amounts }: Shape, from: number): number {
   const isFull = ({ isUsed, free }: Slot): boolean =>
     isUsed && resources.some((resource, place) => (free[resource] ?? 0) < (amounts[place] ?? 0));
@@ -108,7 +106,7 @@ function skipFull(slots: readonly Slot[], { resources, amounts }: Shape, from: n
 
 type PodOfClass = { readonly shape: Shape; readonly index: number };
 
-/** State of the simulated placement of equal Pods on a pool of Nodes. `floor`: number of such Pods on the emptiest Node. */
+/** Parameters for placing equal Pods in the scheduling simulation. `floor`: lowest count of matching Pods on any Node. */
 type Filling = PodOfClass & { readonly pool: Pool; readonly from: number; readonly floor: number; readonly newNodes: NewNodes };
 
 function fill(
@@ -132,13 +130,13 @@ function fill(
     filled.isUsed = true;
     snapshot.place(pool, filled, index, each);
     left -= each * nodes;
-    // All Pods are placed. The next search starts at these same Nodes, because they may have room for more.
+    // Stops without advancing the search position, because the Nodes just used may have room for more Pods.
     if (left === 0) break;
   }
   return { placed: pods - left, next: place };
 }
 
-/** Returns the index of the next slot (set of identical Nodes) that accepts Pods. Skips existing Nodes without enough resources. */
+/** Returns the index of the next Node that the simulation may place a Pod on. Skips existing Nodes without enough free resources. */
 function findOpen({ slots }: Pool, shape: Shape, from: number): number {
   let place = from;
   for (let slot = slots[place]; slot !== undefined; slot = slots[place]) {
@@ -149,7 +147,7 @@ function findOpen({ slots }: Pool, shape: Shape, from: number): number {
   return place;
 }
 
-/** Splits `nodes` Nodes off a slot (set of identical Nodes), so that they can get other Pods than the rest. Returns their slot. */
+/** Splits a set of identical simulated Nodes in two, so that each part can get different Pods. Returns the part with `nodes` Nodes. */
 function split(pool: Pool, place: number, nodes: number): Slot {
   const slot = pool.slots[place];
   if (slot === undefined) throw new RangeError(`no slot ${place}`);
@@ -165,7 +163,7 @@ function isForOneNode({ nodeRules }: Shape): boolean {
   return nodeRules.some(({ kind }) => kind === 'together');
 }
 
-/** Returns how many more Pods of a class fit on each Node of a slot (set of identical Nodes). */
+/** Returns how many more Pods of one class fit on a single simulated Node. */
 function roomOnNode(snapshot: Snapshot, shape: Shape, slot: Slot, index: number, floor: number): number {
   let room = Number.POSITIVE_INFINITY;
   for (let place = 0; place < shape.resources.length; place += 1) {
@@ -182,7 +180,7 @@ function roomOnNode(snapshot: Snapshot, shape: Shape, slot: Slot, index: number,
   return room;
 }
 
-/** Returns how many more Pods an affinity or spread rule by host name allows on a Node. `floor`: Pod count of the emptiest Node. */
+/** Returns how many more Pods a per-Node affinity or spread rule allows on a Node. `floor`: lowest count of matching Pods on any Node. */
 export function roomByNodeRule(rule: DomainRule, slot: Slot, floor: number): number {
   const here = countOn(rule.counter, slot);
   if (rule.kind === 'spread') {
@@ -211,8 +209,8 @@ export function roomByRule(rule: DomainRule, domain: number): number {
 }
 
 /**
- * Returns the counts that a spread constraint by host name needs. `floor`: number of matching Pods on the Node with the fewest; Infinity if
- * there is no such Node. `missing`: number of further Nodes that `minDomains` requires. While Nodes are missing, the floor is 0.
+ * Returns the inputs for a constraint that spreads Pods over Nodes. `floor`: lowest count of matching Pods on any Node (Infinity without
+ * Nodes). `missing`: number of Nodes still needed to reach minDomains; until then `floor` is 0.
  */
 export function levelOfNodes(
   snapshot: Snapshot,

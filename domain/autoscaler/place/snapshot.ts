@@ -22,33 +22,33 @@ export type Slot = {
   readonly like: NodeLike;
   readonly kind: number;
   count: number;
-  /** Free resources of each of these identical Nodes, by the index of the resource. */
+  /** Free resources per Node, indexed by resource. */
   readonly free: number[];
-  /** Number of Pods on each of these identical Nodes, by class of equal Pods. */
+  /** Number of Pods per Node, by class of equal Pods. */
   readonly pods: Map<number, number>;
   /** Whether the simulation may place Pods on these Nodes. For existing Nodes only `setOpen` may change it. */
   isOpen: boolean;
   /** False for new Nodes on which the scale-up simulation has placed no Pod. Such Nodes need not be created. */
   isUsed: boolean;
-  /** Cache of the free resources of a run of neighbouring Nodes that includes this Node. Undefined for Nodes that do not exist yet. */
+  /** Cache of the free resources of this Node and its neighbours in the list. Undefined for Nodes that do not exist yet. */
   chunk?: Chunk;
 };
 
 /** Nodes that share all topology domains that Pods refer to, such as zone and region. The host name is not considered. */
 export type Pool = { readonly domains: readonly number[]; readonly slots: Slot[] };
 
-/** An entry of the undo log: Pods that were placed on a slot of identical Nodes. `nodes`: the slot's number of Nodes at that time. */
+/** An undo log entry of the scheduling simulation: `pods` Pods were placed on each of `nodes` identical Nodes. */
 type Placed = { readonly pool: Pool; readonly slot: Slot; readonly index: number; readonly pods: number; readonly nodes: number };
 
-/** Where the scheduling simulation starts its search for a Node with room: the index of a pool of Nodes, and a position in that pool. */
+/** Position in the simulated cluster's lists of Nodes at which the search for a Node with room starts. */
 export type Start = { readonly pool: number; readonly place: number };
 const beginning: Start = { pool: 0, place: 0 };
 
-/** The Nodes of a cluster with their Pods, for testing placements. A log allows undoing them. */
+/** A model of the cluster's Nodes and Pods on which the autoscaler simulates scheduling. Placements can be undone. */
 export class Snapshot {
   readonly shapes: readonly Shape[];
   readonly pools: Pool[] = [];
-  /** Slot of each existing Node, by the Node's index in `input.nodes`. */
+  /** Simulated state of each existing Node, in the order of the autoscaler's input. */
   readonly slots: readonly Slot[];
   readonly resources: string[] = [];
   readonly #input: AutoscalerInput;
@@ -62,7 +62,7 @@ export class Snapshot {
   readonly #domains: readonly Map<string, number>[];
   readonly #log: Placed[] = [];
   readonly #starts = new Map<number, Start>();
-  /** Undo log of the positions at which the search for a Node with room starts. `at`: length of the placement log at that time. */
+  /** Earlier start positions of the search for a Node with room, kept so that undoing placements can restore them. */
   readonly #earlierStarts: { readonly at: number; readonly index: number; readonly start: Start }[] = [];
 
   /** @param others Pod classes in addition to `input.classes`, such as those of DaemonSets; their indexes follow those of the input */
@@ -117,12 +117,12 @@ export class Snapshot {
     return { like, kind: this.#kinds.numberOf(like), count, free, pods: new Map(), isOpen: true, isUsed: like.name !== undefined };
   }
 
-  /** Returns the pool of an existing Node: the Nodes in the same topology domains. */
+  /** Returns the set of Nodes that are in the same topology domains, such as zone and region, as an existing Node. */
   poolOf(slot: Slot): Pool | undefined {
     return this.#pools.get(slot);
   }
 
-  /** Adds a slot of identical Nodes to the pool of Nodes that are in the same topology domains. */
+  /** Adds identical Nodes to the simulation, grouped with the Nodes in the same topology domains, such as zone and region. */
   addSlot(pools: Pool[], slot: Slot): Pool {
     const domains = this.#topologyKeys.map((key, place) => this.#domainOf(place, key === CLUSTER ? CLUSTER : slot.like.labels[key]));
     let pool = pools.find((each) => each.domains.every((domain, place) => domain === domains[place]));
@@ -139,7 +139,7 @@ export class Snapshot {
     return pool;
   }
 
-  /** Returns a slot that stands for identical new Nodes of a group's template, with the Pods that DaemonSets create on each. */
+  /** Creates `count` identical simulated Nodes from a node group's template, each with its DaemonSet Pods. */
   makeNew(template: KnownTemplate, count: number): Slot {
     const slot = this.#makeSlot({ labels: template.labels, taints: template.taints }, template, count);
     for (const name in template.overhead) {
@@ -155,7 +155,7 @@ export class Snapshot {
     return slot;
   }
 
-  /** Places Pods on each of the identical Nodes in a slot; a negative number removes them. */
+  /** Simulates adding `pods` Pods to each Node in a set of identical Nodes. If `pods` is negative, removes that many Pods. */
   place(pool: Pool, slot: Slot, index: number, pods: number): void {
     const placed = { pool, slot, index, pods, nodes: slot.count };
     this.#move(placed, pods);
@@ -163,8 +163,8 @@ export class Snapshot {
   }
 
   /**
-   * Returns the position at which to start searching for a Node with room for a class of Pods. The Nodes before it have refused such a Pod,
-   * and cannot gain room until `undo` is called.
+   * Returns where to start searching for a Node with room for a class of Pods. Earlier Nodes have already refused such a Pod, and only
+   * undoing placements can free room on them.
    */
   startFor(index: number): Start {
     return this.#starts.get(index) ?? beginning;
@@ -175,7 +175,7 @@ export class Snapshot {
     this.#starts.set(index, start);
   }
 
-  /** Returns the current position in the log of Pod placements. `undo` reverts the placements after it. */
+  /** Returns a checkpoint of the scheduling simulation, so that later Pod placements can be undone. */
   mark(): number {
     return this.#log.length;
   }
@@ -219,8 +219,8 @@ export class Snapshot {
   }
 
   /**
-   * Registers the topology domains of these Nodes with the spread rules, because a zone counts even if none of the Pods runs there.
-   * @returns a function that removes the newly registered domains
+   * Registers the topology domains of the given Nodes, because a spread constraint counts a zone even if no matching Pod runs there.
+   * @returns a function that unregisters the newly added domains
    */
   knowDomains(pools: readonly Pool[]): () => void {
     const news: (() => void)[] = [];
@@ -246,10 +246,7 @@ export class Snapshot {
     return refuseNodeAffinity(podClass, like) ?? refuseTaints(podClass, like.taints) ?? refuseVolumes(podClass, like, this.#input.claims);
   }
 
-  /**
-   * Converts the numbers of a topology key and a domain to their names, such as "topology.kubernetes.io/zone" and a zone's name.
-   * @param key index of the topology key, as in `DomainCounter.key`
-   */
+  /** Returns the names of a topology key and a domain from their indexes, for example "topology.kubernetes.io/zone" and "zone-a". */
   nameDomain(key: number, domain: number): { readonly topologyKey: string; readonly domain?: string } {
     const topologyKey = this.#topologyKeys[key] ?? HOSTNAME;
     const name = [...(this.#domains[key]?.keys() ?? [])][domain];
@@ -273,8 +270,8 @@ export class Snapshot {
 }
 
 /**
- * Adds separate Pod classes for Pods that are being deleted or whose Node is being removed, so that spread constraints can ignore them.
- * @returns the index of each new class by the index of the class that it copies
+ * Creates separate Pod classes for Pods that are terminating or whose Node is being removed, so that spread constraints can ignore them.
+ * @returns a map from the index of each original class to the index of its copy
  */
 function separateLeaving(input: AutoscalerInput, onNodes: PlacedPods['onNodes'], classes: PodClass[]): ReadonlyMap<number, number> {
   const twins = new Map<number, number>();

@@ -1,7 +1,7 @@
 import type { AutoscalerInput } from '../input.ts';
 import type { PodClass } from '../pod-class.ts';
 
-/** Pods that do not exist, for which the user wants to know what the autoscaler would do. */
+/** Hypothetical Pods, with which a user asks what the autoscaler would do if they were created. */
 export type ExtraPods = { readonly name: string; readonly podClass: PodClass; readonly count: number };
 
 /** Adds hypothetical Pods to the autoscaler's input. They have no Node, and are old enough to trigger a scale-up. */

@@ -20,7 +20,7 @@ import { kubeletSettings, type HostSize } from '../../kubeadm/kubelet-drop-in.ts
 import { countRoom, findSpec, nodeLabelsOf, withSpec, type OrderSpec, type PoolState } from '../../hosts/order.ts';
 
 export type Installation = {
-  /** Hosts of the inventory, if Machines are hosts. */
+  /** Hosts in Slipway's inventory. Set only if the cluster's Machines run on hosts. */
   readonly hosts?: readonly HostEntry[];
   readonly pools?: readonly PoolState[];
   /** CPU architecture of all Machines, as in the Node label kubernetes.io/arch. */

@@ -10,9 +10,9 @@ type Values = Readonly<Record<string, unknown>>;
 const annotations = Object.values(POD_ANNOTATIONS);
 
 /**
- * Returns whether `classifyPod` gives the same result for two Pods of one owner. This is much cheaper than classifying,
- * and most Pods equal a known one. May return false for equal Pods, which only costs time. A watch starts with all Pods
- * of a cluster, so the fields that every Pod has are compared by name, without allocating memory.
+ * Cheaply checks whether two Pods of one controller have the same scheduling properties, so that only the first must be classified. A false
+ * negative only costs time. The check allocates no memory for common fields, because it runs for every Pod of the cluster when a watch
+ * starts.
  */
 export function isAlike(a: KubernetesPod, b: KubernetesPod): boolean {
   const [one, other] = [a.spec, b.spec];

@@ -5,8 +5,8 @@ import { parseResources } from './quantity.ts';
 type Amounts = Record<string, number>;
 
 /**
- * Returns the resources that a Pod needs on its Node, by the scheduler's rules: the maximum of what it needs at any
- * time, either while one of its init containers runs beside the sidecars started before it, or afterwards.
+ * Returns a Pod's effective resource requests as the scheduler computes them: the peak over its lifetime. The peak is either an init
+ * container plus the sidecars started before it, or all regular containers plus all sidecars.
  */
 export function podRequests({ spec }: KubernetesPod): Resources {
   const running: Amounts = {};

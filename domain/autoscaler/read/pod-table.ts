@@ -16,7 +16,7 @@ type Row = {
   readonly deletionAt: number | undefined;
 };
 
-/** Largest number of known Pods of the same owner that a new Pod is compared with, to reuse their class instead of computing it. */
+/** Maximum number of Pods of the same controller that a new Pod is compared with, to avoid classifying an equal Pod again. */
 const compared = 8;
 
 /** The Pods of a cluster, as a watch reports them. Classifies each Pod once and then keeps only a short row. */
@@ -45,7 +45,7 @@ export class PodTable {
   set(pod: KubernetesPod): void {
     const before = this.#rows.take(pod.metadata.uid);
     this.add(pod);
-    // Releases the Pod's old class only after the add. Otherwise a class with only this Pod would be dropped and computed again.
+    // Adds the updated Pod before releasing its old class, so that a class with only this Pod is not dropped and computed again.
     if (before !== undefined) this.#release(before.known);
   }
 

@@ -79,8 +79,8 @@ function readBound(
 }
 
 /**
- * Reads a PersistentVolumeClaim that is not bound to a volume.
- * @param free volumes of its StorageClass that are not claimed
+ * Returns on which Nodes an unbound PersistentVolumeClaim could get a volume.
+ * @param free unclaimed volumes of the claim's StorageClass
  */
 function readUnbound(
   { metadata, spec = {} }: KubernetesClaim,

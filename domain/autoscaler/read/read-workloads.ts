@@ -8,7 +8,7 @@ export function podsOf(workload: WorkloadManifest): ExtraPods {
   const { name, namespace = 'default' } = metadata;
   const template = templateOf(workload);
   const { labels = {}, annotations = {} } = template.metadata ?? {};
-  // The simulated Pod's owner is named after the workload. A real ReplicaSet has another name, but the autoscaler ignores the difference.
+  // The simulated Pod's controller gets the workload's name. A real ReplicaSet would have a suffix, which the autoscaler does not need.
   const ownerReferences = kind === 'Pod' ? [] : [{ kind: makers[kind] ?? kind, name, uid: '', controller: true }];
   const { spec } = template;
   return {

@@ -1,8 +1,8 @@
 const size = 1000;
 
 /**
- * A map that spreads its entries over small maps of a thousand entries each. One large map for all Pods of a big cluster does not fit into
- * the processor's cache, which makes filling it slow. A lookup searches all small maps, which is fast enough for single Pods.
+ * A map made of small maps with a thousand entries each. It fills faster than one large map of all Pods, which would not fit into the CPU
+ * cache. A lookup searches every small map, which is fast enough for single Pods.
  */
 export class SplitMap<Value> {
   readonly #parts: Map<string, Value>[] = [];
