@@ -32,8 +32,8 @@ export function createAdoptActivities({ host, records, provider, workload }: Ser
         ...defined({ allocation }),
         machines: record.machines,
         ...defined({ standing: record.standing }),
-        // If the API server does not answer, the load balancer may be stopped too. The adopted cluster's workflow then checks its network
-        // and load balancer, and creates or starts them as needed.
+        // If the API server does not answer, the load balancer may be stopped too. After the adoption, the cluster workflow then creates or
+        // starts the network and load balancer as needed.
         infrastructurePresent: answers,
         provisioned: machines.filter((machine) => machine.state === 'running').map((machine) => machine.machine),
         nodes: nodes.map((node) => node.name),

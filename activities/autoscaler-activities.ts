@@ -24,8 +24,8 @@ export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: Autos
 
   return {
     /**
-     * Returns the node group changes of an autoscaler decision, and stores the decision's result. Unless `decided` is passed, computes the
-     * changes from the decision's stored input, so that a retry gives the same answer.
+     * Stores the result of an autoscaler decision and returns its node group changes. If the caller passes no result (`decided`), computes
+     * it from the stored input, so that a retry gives the same answer.
      */
     async decideAutoscaling({ cluster, decision: id, decided }: Stored & { readonly decided?: LedgerEntry }): Promise<Changes> {
       const entry = decided ?? (await decideAgain(cluster, id));
@@ -49,8 +49,8 @@ export function createAutoscalerActivities(autoscaler: Autoscaler, ledger: Autos
     },
 
     /**
-     * Returns what the autoscaler would do now, or would have done in the recorded decision `replay`. `pods` and
-     * `settings` add assumed Pods and settings. Changes nothing.
+     * Runs the autoscaler as a dry run, on the current cluster or on the input of a past decision (`replay`). The caller can add
+     * hypothetical Pods and settings.
      */
     async simulateAutoscaling(request: {
       readonly cluster: ClusterIdentity;

@@ -63,8 +63,8 @@ export function createBackupActivities({ members, snapshots, destination, keys, 
     },
 
     /**
-     * Streams the backup to its destination. If a backup with this ID exists, returns that one. If both packing and
-     * storing fail, throws the error that came first, because the other is only its consequence.
+     * Streams a backup to its destination, or returns the existing backup with the same ID. If both packing and uploading fail, throws the
+     * earlier error, which caused the later one.
      */
     async uploadBackup(task: UploadTask): Promise<ListedBackup> {
       const key = backupKeyOf(task.cluster, task.id);

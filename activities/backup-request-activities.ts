@@ -66,8 +66,8 @@ export function createBackupRequestActivities(
     async findBackupSource(request: { cluster: string; uid?: string }): Promise<BackupSource> {
       const state = await findManaged(clusters, request.cluster);
       const { identity, desired, machines, steps } = state;
-      // Refuses the backup if its cluster was deleted and a new one has the same name. Does not remove the backup schedule, which may
-      // belong to the new cluster by now.
+      // Refuses the backup if the cluster was deleted and recreated under the same name. The backup schedule stays, because it may now
+      // belong to the new cluster.
       if (request.uid !== undefined && request.uid !== identity.uid) {
         throw new ClusterNotFoundError(
           `cluster ${request.cluster} was deleted and created again (UID ${identity.uid}, not ${request.uid}). No backup was taken. If this happens again, remove the old cluster's schedule: slipway backup schedule cluster/${request.cluster} --remove`,
@@ -129,8 +129,8 @@ export function createBackupRequestActivities(
     },
 
     /**
-     * Checks a backup. `key` is an exported key file, sealed to the installation's key; if undefined, the store's keys
-     * are used. A damaged backup keeps a damage mark until a later check succeeds.
+     * Verifies a backup, and sets or clears its damage mark. Decrypts it with the user's exported key file (`key`, encrypted by the CLI) if
+     * there is one, else with the keys in the store.
      */
     async verifyBackup(request: { cluster: string; id: string; restore: boolean; key?: string }): Promise<VerifiedBackup> {
       const { cluster, id, restore } = request;
@@ -156,9 +156,7 @@ export function createBackupRequestActivities(
       await removeBackup(key, cancellationSignal());
     },
 
-    /**
-     * Returns the backup's file path or download URL. It is sealed to the CLI's key, because anyone with the URL can download the backup.
-     */
+    /** Returns a backup's file path or download URL, encrypted for the CLI because anyone with the URL can download the backup. */
     async locateBackup(request: { cluster: string; id: string; recipient: string }): Promise<{ sealed: string }> {
       const { key, backup } = await catalog.find(request.cluster, request.id, cancellationSignal());
       return {

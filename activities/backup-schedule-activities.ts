@@ -12,8 +12,8 @@ import type { Services } from './services.ts';
 
 const pollMs = 200;
 /**
- * Milliseconds to wait until the cluster workflow has written its backup schedule to Temporal. The shorter limit applies once an attempt to
- * write it has failed, because a user is waiting at a terminal.
+ * Milliseconds to wait for the cluster workflow to write its backup schedule to Temporal. The wait is shorter after a failed write, because
+ * a user is waiting at a terminal.
  */
 const patienceMs = { failing: 10_000, slow: 50_000 } as const;
 

@@ -12,8 +12,8 @@ const atOnce = 10;
 export function createDetectorActivities({ bootstrapper, workload }: Services) {
   return {
     /**
-     * Runs node-problem-detector with these monitors on each Machine, or stops it if `detector` is undefined. Leaves a Machine alone that
-     * already has these settings, because a restarted detector forgets the problems it has seen.
+     * Runs node-problem-detector on each Machine, or stops it if `detector` is undefined. Skips Machines whose settings are unchanged,
+     * because a restart makes the detector forget the problems it has seen.
      * @returns messages about monitors or detectors that do not run, "Machine w-1: monitor gpu-monitor does not run: …"
      */
     async configureDetector(

@@ -17,7 +17,7 @@ const firstStartMs = 180_000;
 export function createInfrastructureActivities({ provider, secrets, waitForSsh }: Services) {
   const ensureMachine = async (task: ProvisionedMachine): Promise<void> => {
     const { cluster, machine, serviceSubnets } = task;
-    // Creates only SSH keys. The certificate authorities are left to ensureInfrastructure, which knows whether the manifest provides them.
+    // Generates only SSH keys. Certificate authorities are created with the cluster's infrastructure, as the manifest may provide them.
     const [sshAuthorizedKey, hostKey] = await Promise.all([secrets.ensureSshKey(cluster), secrets.ensureHostKey(cluster.uid, machine.uid)]);
     await provider.machines.ensure(
       {

@@ -55,7 +55,7 @@ export function createInventoryActivities(deps: {
       await cleanFreeHost({ inventory, runner, forgetNode, now }, name, cancellationSignal());
     },
 
-    /** Keeps new Machines off the host. `cordoned` undefined allows them again. @throws HostNotFoundError */
+    /** Cordons a host, so that it gets no new Machine, or uncordons it if `cordoned` is undefined. @throws HostNotFoundError */
     async cordonHost({ name, cordoned }: { readonly name: string; readonly cordoned?: Omit<HostNote, 'at'> }): Promise<void> {
       await inventory.update(name, ({ cordoned: before, ...rest }) =>
         cordoned === undefined ? rest : { ...rest, cordoned: { at: before?.at ?? now(), ...cordoned } },
@@ -63,9 +63,9 @@ export function createInventoryActivities(deps: {
     },
 
     /**
-     * Removes a host from the inventory. A machine that a provisioner created is also deleted by that provisioner, even if the machine is
-     * not in the inventory.
-     * @returns the pool of that provisioner, if there is one
+     * Removes a host from the inventory. If a provisioner created the machine, asks it to delete the machine, even one that is not in the
+     * inventory.
+     * @returns the name of the provisioner's pool, if there is one
      * @throws HostNotFoundError, HostInUseError
      */
     async removeHost({ name }: { readonly name: string }): Promise<{ readonly pool?: string }> {
@@ -84,7 +84,7 @@ export function createInventoryActivities(deps: {
 
     listPools: (_request: Record<string, never>): Promise<readonly PoolState[]> => inventory.pools.list(),
 
-    /** `pools` are ProvisionedPools as JSON, sealed to the installation's key. Returns the names of the new and changed ones. */
+    /** Saves host pools that the CLI has sent as encrypted JSON. Returns the names of the new and changed pools. */
     async savePools({ pools, dryRun }: { readonly pools: readonly string[]; readonly dryRun: boolean }): Promise<readonly string[]> {
       const read = pools.map((sealed): ProvisionedPool => JSON.parse(readSealedText(box.unseal(sealed, 'host-pool'))));
       return (await Promise.all(read.map(async (pool) => ((await inventory.pools.save(pool, { dryRun })) ? [pool.name] : [])))).flat();

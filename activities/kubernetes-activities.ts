@@ -14,7 +14,7 @@ import { sshTarget } from './ssh/ssh-target.ts';
 import { whileWatchingKubelet } from './watch/watch-kubelet.ts';
 
 const pollMs = 250;
-/** How long to wait for a kubelet's serving certificate once its Node is Ready. The periodic health check approves later requests. */
+/** How long to wait for a kubelet's serving certificate once its Node is Ready. After that, the periodic health check approves the CSR. */
 const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */
@@ -42,9 +42,8 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets }: 
     },
 
     /**
-     * Waits until the Node exists and is Ready. Writes the Machine's labels and annotations before it is Ready, so that
-     * Pods which select these labels can be scheduled immediately. With `servingCertificate`, also approves the kubelet's
-     * request for one, because `kubectl logs` and `exec` need it.
+     * Waits until a Machine's Node is Ready. Sets its labels and annotations first, so that Pods which select them can be scheduled
+     * immediately. With `servingCertificate`, also approves the kubelet's CSR, which `kubectl logs` and `exec` need.
      */
     async waitForNode(task: MachineTask & NodeMetadata & { readonly servingCertificate?: true }): Promise<void> {
       const signal = cancellationSignal();

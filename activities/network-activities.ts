@@ -21,8 +21,8 @@ type InfrastructureRequest = ClusterScope & {
 export function createNetworkActivities({ provider, secrets }: Services) {
   return {
     /**
-     * Claims a new cluster's network, and an SSH port or a host for each Machine in `names`. Machines in `others` keep their claims.
-     * Releases the claims that an earlier attempt made for any other Machine.
+     * Claims a new cluster's network, and an SSH port or a host for each Machine in `names`. Releases leftover claims of an earlier
+     * attempt, except for the Machines in `others`.
      */
     async allocateNewCluster({
       names,
@@ -32,8 +32,8 @@ export function createNetworkActivities({ provider, secrets }: Services) {
     }: Omit<AllocationRequest, 'firstPlace'> & PlacesRequest): Promise<ClusterAllocation & { readonly places: MachinePlaces }> {
       const claim = (): Promise<MachinePlaces> =>
         provider.addresses.claimPlaces({ cluster: request.cluster, names, ...defined({ others, hosts, endpoint: request.endpoint }) });
-      // Claims hosts before the cluster's network, because the first host's address may become the API endpoint. For Machines that are not
-      // hosts, the network comes first and their SSH ports second.
+      // Hosts are claimed before the network is allocated, because the first host's address may become the API endpoint. Other providers
+      // allocate the network first and SSH ports second.
       const claimed = hosts === undefined ? undefined : await claim();
       const firstPlace = claimed?.[names[0] ?? ''];
       const allocation = await provider.addresses.allocate({ ...request, ...defined({ firstPlace }) }, cancellationSignal());

@@ -66,7 +66,7 @@ export function createPlanActivities({ clusters, provider, workload, members, bo
       return nodes.known ? findNodeDrift(request.desired, request.machines, nodes.value) : [];
     },
 
-    /** Returns a manifest's specification with each secret replaced by the reference that admitCluster would give it. Stores nothing. */
+    /** Returns a manifest's specification with its secrets replaced by references, as a real apply would, but stores nothing. */
     async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {
       const { desired, uid = 'new' } = request;
       await checkImages(provider, desired);

@@ -30,15 +30,15 @@ export function currentAttempt(): number {
 
 /** Input of an activity that runs a durable command on a Machine. */
 export type CommandTask = {
-  /** Generation of the step. A command that has failed runs again only in a later generation. */
+  /** Generation of the workflow step, which grows each time the step is restarted. A failed command only runs again in a new generation. */
   readonly generation: number;
-  /** How often the step has scheduled this activity before, because its SSH connection failed. Temporal counts attempts from 1 each time. */
+  /** Number of times that the workflow has rescheduled this activity after an SSH failure. Each time, Temporal's attempts restart at 1. */
   readonly retries: number;
 };
 
 /**
- * Returns the fencing token for this attempt's commands: a Machine refuses a lower token than it has seen. Each generation has 1000
- * tokens, ten for each retry, because Temporal makes up to ten attempts. Attempts after the 99th retry share the last token.
+ * Returns a fencing token that grows with each attempt, so that a Machine can refuse commands from outdated attempts. Each generation of a
+ * step has 1000 tokens: ten Temporal attempts for each of 100 retries. Further retries share the last token.
  */
 export function attemptGeneration({ generation, retries }: CommandTask): number {
   return generation * 1000 + Math.min(retries * 10 + currentAttempt(), 999);

@@ -26,7 +26,7 @@ export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
   readonly from?: string;
 };
 
-/** Request to prepare a new cluster from the backup `id` of the cluster `of`. The new cluster's `uid` must be unused. */
+/** Request to prepare a new cluster from another cluster's backup. `of` is the backed-up cluster, and `uid` must be unused. */
 export type NewSeedRequest = {
   readonly name: string;
   readonly uid: string;
@@ -48,8 +48,8 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps) {
   const { catalog, clusters, records, secrets, provider, installation, host } = deps;
 
   /**
-   * Returns why the name cannot be used, or undefined if it is free. A cluster with a record but no workflow counts
-   * too, because `slipway adopt` can bring it back.
+   * Returns why a new cluster cannot have this name, or undefined if it can. A stored cluster without a workflow also blocks its name,
+   * because `slipway adopt` can bring that cluster back.
    */
   const whyTaken = async (name: string): Promise<string | undefined> => {
     const uid = (await clusters.find(name))?.identity.uid ?? (await records.findByName(name))?.identity.uid;
@@ -64,7 +64,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps) {
 
   return {
     /**
-     * Reads the whole backup, checks that images for its versions exist, and looks up both clusters. Changes nothing.
+     * Checks that a backup is intact and its images exist, and reports whether the new cluster's name is taken. Changes nothing.
      * @throws the errors of openBackup, BackupNotFoundError, VersionNotAvailableError
      */
     async checkSource(request: SourceRequest): Promise<CheckedSource> {
@@ -88,8 +88,8 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps) {
     },
 
     /**
-     * Stores the secrets of the backed-up cluster's manifest under the new cluster's UID. If `keys` is 'kept', also stores its certificate
-     * authorities; if 'own', the new cluster generates them. It always generates its own SSH keys.
+     * Copies the manifest's secrets from a backup to a new cluster. Copies the certificate authorities only if `keys` is 'kept', and never
+     * copies SSH keys.
      * @throws the errors of openBackup, RecordConflictError if the name has been taken meanwhile
      */
     async seedNewCluster(request: NewSeedRequest): Promise<SeededCluster> {

@@ -49,9 +49,9 @@ export function createRecoveryActivities(deps: {
   const { catalog, keys, snapshots, bootstrapper, maintenance, workload } = deps;
   return {
     /**
-     * Stops the control plane of a Machine before etcd is restored. Returns `stopped: false` for a Machine that cannot
-     * be reached, to which the load balancer sends no requests any more. If the Machine was reached but may still run
-     * its control plane, fails so that Temporal retries, up to `stopAttempts` times.
+     * Stops a Machine's control plane before etcd is restored. An unreachable Machine yields `stopped: false`; the load balancer no longer
+     * sends it requests. If the Machine is reachable but the stop is not confirmed, fails so that Temporal retries, up to `stopAttempts`
+     * times.
      */
     async stopControlPlane(task: MachineTask): Promise<{ readonly stopped: boolean }> {
       const signal = cancellationSignal();
@@ -88,7 +88,7 @@ export function createRecoveryActivities(deps: {
       await snapshots.deliver(sshTarget(task), { id, bytes, sha256, content }, signal);
     },
 
-    /** Deletes Nodes without a Machine, and their Pods, because controllers would wait for them. */
+    /** Deletes Nodes that belong to no Machine. Deletes their Pods too, because controllers would otherwise wait for those Pods. */
     async deleteLostNodes(request: ClusterScope & { readonly known: readonly string[] }): Promise<{ readonly deleted: readonly string[] }> {
       const signal = cancellationSignal();
       const access = apiAccess(request);
@@ -101,8 +101,8 @@ export function createRecoveryActivities(deps: {
     },
 
     /**
-     * Points clients inside the cluster to the new API server. Runs before other Machines join, because the snapshot of
-     * another cluster contains that cluster's address.
+     * Points in-cluster clients to the new API server address, because a restored snapshot contains the address of the backed-up cluster.
+     * Runs before other Machines join.
      */
     async moveEndpoint(request: ClusterScope & { readonly apiServerPort: number; readonly from: RecoverySource }): Promise<void> {
       const { allocation, apiServerPort, from } = request;
@@ -114,7 +114,7 @@ export function createRecoveryActivities(deps: {
       await workload.moveEndpoint(apiAccess(request), { from: from.endpoint, to, keys: from.keys }, cancellationSignal());
     },
 
-    /** True if the cluster that the backup was taken of still answers this worker. */
+    /** True if this worker can still reach an API server of the cluster that the backup was taken of. */
     async isSourceServing({ backup, source }: CheckedSource): Promise<boolean> {
       const { endpoint, hostAddress, caCertificate } = source;
       const { infrastructure } = backup.desired.controlPlane;

@@ -10,7 +10,7 @@ import type { Services } from './services.ts';
 
 type BackupCheckDeps = Pick<Services, 'catalog' | 'keys' | 'box'>;
 
-/** Selects the backup to read. `key` is an exported key file, sealed to the installation's key. */
+/** Selects the backup to read. `key` is the user's exported backup key file, encrypted by the CLI. */
 export type BackupCheck = {
   readonly cluster: string;
   readonly uid?: string;
@@ -20,9 +20,8 @@ export type BackupCheck = {
 };
 
 /**
- * Reads a backup to its end, so that damage is found before anything changes. If `id` is undefined, takes the newest backup that is not
- * marked as damaged. Imports the user's key file (`key`) only after a successful read, because later backups may be encrypted with an
- * imported key.
+ * Reads a whole backup, so that damage is found before anything changes. Defaults to the newest backup that is not marked as damaged.
+ * Imports the user's key file only after a successful read, because future backups may be encrypted with an imported key.
  * @throws the errors of openBackup, and BackupNotFoundError
  */
 export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, request: BackupCheck): Promise<ReadBackup> {

@@ -13,12 +13,12 @@ import { sshTarget } from './ssh/ssh-target.ts';
 
 const pollMs = 1000;
 
-/** Steps of removing a Machine or a whole cluster. Each succeeds if what it removes is gone already. */
+/** Activities that remove a Machine or a whole cluster. Each succeeds if its target is already gone. */
 export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, runner, now }: Services) {
   const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeStanding> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
-    // Asks the provider whether the Machine's container or host runs only if the kubelet has stopped reporting.
+    // Only a Node whose kubelet has stopped reporting needs a check of whether its container or host still runs.
     if (node?.ready !== 'Unknown') return 'answers';
     const machine = (await provider.machines.list(task.cluster, signal)).find((found) => found.machine === name);
     return judgeNode({ node, machine: machine?.state ?? 'absent', now: now() });
@@ -79,8 +79,8 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
     },
 
     /**
-     * Marks a Node out of service after its Machine was switched off. Then waits a limited time until Kubernetes has
-     * deleted its Pods and detached its volumes; `left` names what remains.
+     * Marks the Node of a powered-off Machine as out of service. Then waits a limited time for Kubernetes to delete its Pods and detach its
+     * volumes, and returns those that remain.
      */
     async markOutOfService(task: MachineTask): Promise<{ readonly left: readonly string[] }> {
       const signal = cancellationSignal();

@@ -58,8 +58,8 @@ export function createRequestActivities(
     },
 
     /**
-     * Refuses a manifest that this installation cannot carry out, before anything changes. Replaces sealed secrets by
-     * references to the store. `host` is the provider host that the user wants.
+     * Checks that this installation can carry out a manifest, before anything changes. Moves the manifest's secrets into the store and
+     * replaces them with references. `host` is the provider host that the user asked for.
      */
     async admitCluster(request: { desired: DesiredCluster; host?: string }): Promise<Admitted> {
       const { desired } = request;

@@ -12,7 +12,7 @@ import type { Services } from './services.ts';
 import type { ClusterRecord } from './store/cluster-record.ts';
 import { ClusterDeletedError, RecordConflictError } from './store/errors.ts';
 
-/** The backup to restore from. `uid` is the cluster's UID, as the check of the backup found it. */
+/** Identifies the backup to restore from. `uid` is the cluster UID that was read from the backup when it was verified. */
 export type SeedRequest = { readonly name: string; readonly uid: string; readonly id: string };
 
 /** Restores a cluster's record and secrets from a backup if the store or the cluster's workflow lost them. */

@@ -24,8 +24,8 @@ export function createSoftwareActivities({ provider }: Services) {
       await provider.images.load({ ...machineOf(task), images }, cancellationSignal());
     },
     /**
-     * Copies the images of kube-proxy and CoreDNS to Machines that lack them, from one Machine of each version. During
-     * an upgrade Machines run add-ons of both versions, and they may have no registry to pull from.
+     * Copies the kube-proxy and CoreDNS images between Machines. During an upgrade a Machine may need the images of both Kubernetes
+     * versions, and may have no registry to pull from.
      */
     async carryAddonImages(
       request: ClusterScope & { readonly from: readonly Machine[]; readonly to: readonly Machine[] },

@@ -18,8 +18,8 @@ import { createFindings, type Findings } from './support/findings.ts';
 import type { WorkflowHistories } from './temporal/workflow-histories.ts';
 
 /**
- * Collects a cluster's support bundle, one part per call. What cannot be collected is listed in `missing` and is no
- * error. Answers are sealed to the CLI's key, because logs contain more than every user of Temporal may see.
+ * Activities that each collect one part of a support bundle, and list what they cannot collect instead of failing. Results are encrypted
+ * for the CLI, because not every Temporal user may see the logs.
  */
 export function createSupportActivities(deps: {
   readonly records: ClusterRecords;

@@ -9,9 +9,9 @@ export function createTakeOverActivities({ older }: { readonly older: OlderWorkf
     },
 
     /**
-     * Restarts the cluster's workflow from its last recorded state. First terminates its running steps; the new
-     * workflow starts them again, and they continue from what exists.
-     * @returns false if the cluster never accepted a manifest; its workflow is terminated then
+     * Restarts an older version's cluster workflow from its last recorded state. Terminates its running steps first; the new workflow
+     * resumes their work.
+     * @returns false if the cluster never accepted a manifest, in which case the workflow is only terminated
      */
     async takeOverCluster(run: OlderWorkflow): Promise<boolean> {
       const state = await older.readState(run);
@@ -24,7 +24,7 @@ export function createTakeOverActivities({ older }: { readonly older: OlderWorkf
       return true;
     },
 
-    /** Restarts a workflow from its beginning. Only for workflows that do not change a cluster themselves. */
+    /** Restarts an older version's workflow from the beginning. Only for workflows that do not change a cluster themselves. */
     async repeatWorkflow(run: OlderWorkflow): Promise<void> {
       await older.beginAnew(run);
     },

@@ -1,6 +1,6 @@
 /**
- * Waits until all promises have settled, then throws the first rejection in the order of the list. Waiting matters
- * because the caller's next step may delete what the others are still creating.
+ * Waits until all promises have settled, then throws the first rejection in list order. Failing earlier would let the caller clean up while
+ * other promises are still creating things.
  */
 export async function untilAllEnded(work: readonly Promise<unknown>[]): Promise<void> {
   const ended = await Promise.allSettled(work);

@@ -28,12 +28,12 @@ type UpgradeTask = (MachineTask & CommandTask) & {
   readonly desired: DesiredCluster;
   /** Kubernetes version to upgrade to. */
   readonly version: string;
-  /** Identifies the workflow step. The Machine runs the upgrade command once for each value. */
+  /** Identifies the workflow step, so that retries within one step do not run the upgrade command again. */
   readonly step: number;
 };
 
 const credentialHours = 0.25;
-/** Time for a Node to become Ready after its upgrade. Less than the timeout of the activity, so that the reason is reported. */
+/** Time for an upgraded Node to become Ready. Shorter than the activity's timeout, so that the user learns why the Node is not Ready. */
 const readyWithinMs = 4 * 60_000;
 const pollMs = 500;
 
@@ -87,10 +87,9 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     },
 
     /**
-     * Upgrades CoreDNS and kube-proxy and keeps users' changes of the Corefile. First deletes static Pods of removed
-     * Machines, which Kubernetes keeps for a minute: while kubeadm sees control-plane Pods of another version, it skips
-     * the add-ons. Leaves out an add-on that the cluster does not have, as Cluster API does, because kubeadm would
-     * install it next to its replacement.
+     * Upgrades CoreDNS and kube-proxy, and keeps users' changes to the Corefile. First deletes leftover static Pods of removed Machines,
+     * because kubeadm skips add-ons while it sees control-plane Pods of another version. Like Cluster API, skips an add-on that the cluster
+     * lacks, because the user may have replaced it.
      * @throws KubeadmFailedError
      */
     async upgradeAddons(task: UpgradeTask): Promise<void> {
@@ -105,8 +104,8 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     },
 
     /**
-     * Runs the preflight checks of a Machine's in-place upgrade, or the upgrade itself, with the software that stageSoftware copied there.
-     * @throws KubeadmFailedError
+     * Runs a Machine's in-place upgrade or its preflight checks. The new software must already be on the Machine. @throws
+     * KubeadmFailedError
      */
     async upgradeNode(task: UpgradeTask & { readonly part: 'node-preflight' | 'node' }): Promise<void> {
       await run(task, task.part, { node: nodeOptions(task.desired, task.machine) });

@@ -1,6 +1,6 @@
 /**
- * Calls `work` with a signal that aborts after `ms` milliseconds or when `signal` does. Clears its timer when the work
- * ends, whereas timers of `AbortSignal.timeout` would stay active for seconds after each of a watch's many requests.
+ * Calls `work` with a signal that aborts after `ms` milliseconds or when `signal` does. Unlike `AbortSignal.timeout`, clears its timer when
+ * the work ends, so that frequent requests do not pile up timers.
  */
 export async function withinTime<T>(signal: AbortSignal, ms: number, work: (limited: AbortSignal) => Promise<T>): Promise<T> {
   const limit = new AbortController();

@@ -1,14 +1,13 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
 
 /**
- * Returns the objects of Slipway's network add-on: flannel, which routes Pods between Machines over VXLAN. flannel's
- * CNI plugin is not needed, because containerd sets up the Pods' interfaces and addresses as soon as flannel has a
- * subnet lease (`pod-network` of the machine image).
+ * Returns the objects of flannel, Slipway's network add-on, which routes Pod traffic over VXLAN. They omit flannel's CNI plugin, because
+ * the machine image (`pod-network`) configures containerd's Pod networking from flannel's subnet lease.
  */
 export function flannelObjects(request: {
   readonly podCIDR: string;
   readonly image: string;
-  /** Image of kube-network-policies, which then runs beside flannel in each Pod; undefined: NetworkPolicies have no effect. */
+  /** Image of kube-network-policies, which runs as a sidecar of flannel. If undefined, NetworkPolicies have no effect. */
   readonly policiesImage?: string;
   /**
    * Address of the cluster's load balancer. With the address of the kubernetes Service, flannel would have to wait for

@@ -24,10 +24,7 @@ const alertMessage = z.object({
 
 export type SentAlert = z.output<typeof alertMessage>['alerts'][number];
 
-/**
- * A parsed message of Alertmanager. `group` identifies the group whose alerts are all in this message; undefined if
- * some may be missing.
- */
+/** A parsed Alertmanager message. `group` is the ID of its alert group, and is undefined if Alertmanager may have left out alerts. */
 export type AlertMessage = { readonly alerts: readonly SentAlert[]; readonly group?: string };
 
 /** Parses a message of Alertmanager. `wrong` explains why it is invalid. */

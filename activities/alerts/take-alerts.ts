@@ -11,13 +11,13 @@ import type { SentAlert } from './alert-message.ts';
 const longestMessage = 300;
 /** Form of a valid cluster name. An alert's label may hold any text, and the store refuses keys with other characters. */
 const clusterName = /^[a-z0-9][a-z0-9-]{0,62}$/;
-/** The worker logs an ignored alert once per alert name, and remembers at most this many names. */
+/** Maximum number of alert names that the worker remembers in order to log each ignored alert only once. */
 const mostNames = 1000;
-/** Milliseconds after which the worker reports a firing alert to the cluster's workflow again, so that the alert does not expire there. */
+/** Milliseconds after which a firing alert is sent to the cluster workflow again, because the workflow lets old alerts expire. */
 const renewMs = 30 * 60_000;
 
 /**
- * Passes alerts on to the clusters' workflows. `group` identifies their Alertmanager group if `alerts` contains all of its alerts.
+ * Forwards alerts to the cluster workflows. Callers set `group` only if `alerts` is a complete Alertmanager group.
  * @throws if a workflow could not be reached, so that Alertmanager sends the alerts again
  */
 export type AlertTaker = (alerts: readonly SentAlert[], group?: string) => Promise<void>;
@@ -104,10 +104,7 @@ export function createAlertTaker(deps: {
   };
 }
 
-/**
- * Lists the firing alerts that a cluster's workflow knows: those in the cluster's record, and newer ones that this
- * worker has reported.
- */
+/** Lists a cluster's firing alerts: those in its stored record, updated with the changes that this worker has reported since. */
 function knownAlerts({ identity, standing }: ClusterRecord, told: ReadonlyMap<string, Change>): readonly Change[] {
   const place = (alert: MachineAlert): string => keyOf(identity, alert);
   const recorded = (standing?.alerts ?? []).map((alert): Change => ({ alert, status: 'firing', key: place(alert), word: '' }));

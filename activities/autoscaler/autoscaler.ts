@@ -33,7 +33,7 @@ type Followed = {
   readonly objects: ClusterObjects;
   readonly stopped: AbortController;
   memory: AutoscalerMemory;
-  /** The cluster's state when its workflow was last queried, and the version of its record at that time. */
+  /** Cached state of the cluster workflow, with the version that the cluster's stored record had when the state was queried. */
   seen?: { readonly state: ClusterState; readonly version: number };
   /** True if the cluster has node groups and is autoscaled. False if a user has only asked what the autoscaler would do. */
   isScaled: boolean;
@@ -59,8 +59,8 @@ export type Autoscaler = {
 };
 
 /**
- * Scales the MachineDeployments of this host's clusters. Observes clusters outside of their workflows, so that an idle workflow does no
- * work. A decision to scale is stored with its input, and a workflow carries it out.
+ * Creates the autoscaler for the clusters of this provider host. It watches them outside Temporal, so that idle cluster workflows do no
+ * work. It stores each decision to scale and starts a workflow to carry it out.
  */
 export function createAutoscaler(deps: {
   readonly connect: (access: ApiAccess) => Promise<KubeConfig>;
@@ -122,7 +122,7 @@ export function createAutoscaler(deps: {
    */
   const findState = async ({ uid, name }: ClusterIdentity, own: Followed): Promise<ClusterState | undefined> => {
     const { version, deletedAt } = { version: undefined, deletedAt: undefined, ...(await deps.records.load(uid)) };
-    // The autoscaler drops a deleted cluster itself, because the periodic health check may no longer pass it that cluster's record.
+    // Stops autoscaling a deleted cluster here, because the periodic health check may never report the deletion.
     if (deletedAt !== undefined) leave(uid);
     if (own.seen !== undefined && own.seen.version === version && unfinishedOperations(own.seen.state).length === 0) return own.seen.state;
     const state = await deps.findCluster(name);

@@ -76,7 +76,7 @@ export class ClusterObjects implements ObjectsSeen {
   readonly #missing = new Set<string>();
   /** API paths of the kinds whose Kubernetes watch has failed and that have not been listed again since. */
   readonly #lost = new Set<string>();
-  /** Resolves when all watches have ended after the signal was aborted. */
+  /** Resolves once all Kubernetes watches have stopped after an abort. */
   readonly ended: Promise<unknown>;
 
   constructor({

@@ -62,8 +62,8 @@ function key(uid: string, id: string, part: 'input' | 'entry'): string {
 }
 
 /**
- * Converts an autoscaler input that an earlier release stored without `format`. That release's default limit was 320,000 cores. The field
- * now holds millicores, so the current default replaces that value.
+ * Converts an autoscaler input stored by an earlier release. Replaces the old default CPU limit of 320,000 cores with the current default,
+ * because the field now holds millicores.
  */
 function upgradeInput({ format: written, ...input }: StoredInput): AutoscalerInput {
   const { settings } = input;

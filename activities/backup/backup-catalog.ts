@@ -25,11 +25,11 @@ type Expected = { readonly name: string; readonly uid?: string; readonly id: str
 
 /** Finds backups at a destination by cluster and ID. */
 export type BackupCatalog = {
-  /** Lists backups of all clusters that ever had this name, newest first. `uid` limits the list to one of them. */
+  /** Lists the backups of all past and present clusters with this name, newest first. With `uid`, lists only that cluster's backups. */
   list(cluster: { readonly name: string; readonly uid?: string }, signal: AbortSignal): Promise<BackupList>;
   /** @throws BackupNotFoundError */
   find(cluster: string, id: string, signal: AbortSignal): Promise<{ readonly key: string; readonly backup: ListedBackup }>;
-  /** Opens the backup's object, and returns the request with which openBackup and readBackup decrypt it. @throws BackupNotFoundError */
+  /** Opens a backup file and returns its stream with everything needed to decrypt it. @throws BackupNotFoundError */
   open(expected: Expected, keys: OpenRequest['keys'], signal: AbortSignal): Promise<OpenRequest>;
   /** Returns the name of the cluster that the backup was taken of. @throws BackupNotFoundError */
   ownerOf(id: string, signal: AbortSignal): Promise<string>;
@@ -59,8 +59,8 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
     // The backup was deleted from the destination after it was listed.
     if (beginning === undefined) return undefined;
     const { header } = decodeHeader(beginning, key);
-    // The header names another backup than the file name, so a user copied or renamed the file. Listing it would let retention count and
-    // delete it as the wrong backup.
+    // If a backup's header does not match its file name, a user copied or renamed the file. It is not listed as a backup, because retention
+    // would count and delete it under the wrong ID.
     if (backupKeyOf(header.cluster, header.id) !== key) {
       const found = `backup ${header.id} of cluster ${header.cluster.name} (UID ${header.cluster.uid})`;
       throw new ForeignBackupError(key, found, 'the backup in its file name');
@@ -73,7 +73,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
     // Looks up only valid backup IDs, because the ID becomes part of an object's key.
     const objects = isBackupId(id) ? await listObjects({ name: cluster }, signal) : [];
     let problem: unknown;
-    // Tries each file with this backup ID, because readHeader rejects a copy that a user has put into another folder.
+    // Tries each file with this backup ID, because some may be copies in another cluster's folder, which are rejected.
     for (const object of objects.filter(({ key }) => key.endsWith(`/${id}${EXTENSION}`))) {
       try {
         const backup = await readHeader(object, signal);
@@ -103,7 +103,7 @@ export function createBackupCatalog(destination: BackupDestination): BackupCatal
           unreadable.push({ key: object.key, reason: error.message });
         }
       });
-      // If access was refused and no backup could be read, throws the refusal, because the credentials are wrong for the whole destination.
+      // If no backup could be read and access was denied, the credentials are wrong for the whole destination, so the listing fails.
       if (backups.length === 0 && refusal !== undefined) throw refusal;
       return {
         location: destination.location,

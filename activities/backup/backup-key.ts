@@ -43,7 +43,7 @@ export function backupKeyId(publicKey: string): string {
   return createHash('sha256').update(Buffer.from(publicKey, 'base64url')).digest('hex').slice(0, 16);
 }
 
-/** Returns the keys of an exported file that the CLI has sealed to the installation's key. @throws BackupKeyFileError */
+/** Decrypts and parses an exported backup key file that the CLI has sent. @throws BackupKeyFileError */
 export function unsealKeys(box: SecretBox, sealed: string): readonly BackupKey[] {
   return parseExportedKeys(Buffer.from(box.unseal(sealed, 'backup-key')).toString('utf8')).keys;
 }

@@ -11,7 +11,7 @@ const PREFIX_BYTES = MAGIC.length + 4;
 /** Maximum size in bytes of a backup's unencrypted beginning. Listing backups reads only this much of each. */
 export const HEADER_LIMIT_BYTES = 16 * 1024;
 
-/** Returns the unencrypted first bytes of a backup, and the associated data that binds every encrypted chunk to them. */
+/** Encodes a backup's unencrypted header. Also returns the associated data (AES-GCM) that ties each encrypted chunk to the header. */
 export function encodeHeader(header: BackupHeader): { readonly bytes: Buffer; readonly context: Buffer } {
   const json = Buffer.from(JSON.stringify(header));
   const length = Buffer.alloc(4);
@@ -24,8 +24,8 @@ export function encodeHeader(header: BackupHeader): { readonly bytes: Buffer; re
 }
 
 /**
- * Parses the header at the beginning of a backup file. The header is not encrypted, so it is only authenticated once a chunk has been
- * decrypted with the returned `context` as associated data.
+ * Parses the unencrypted header of a backup file. The header is only authenticated once a chunk has been decrypted with the returned
+ * `context` as associated data.
  * @param where names the backup in messages
  * @throws BackupTruncatedError, BackupDamagedError, BackupVersionError
  */

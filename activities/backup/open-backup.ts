@@ -19,8 +19,8 @@ export type OpenedBackup = {
   readonly header: BackupHeader;
   readonly manifest: BackupManifest;
   /**
-   * The files in the backup's archive, in the manifest's order; can be iterated once. Each file must be read to its end before the next. A
-   * file's last chunk is only yielded if length and checksum match the manifest. Iteration fails if data follows the last file.
+   * The files in the backup's archive. Iterate only once, and read each file to its end before the next. Iteration fails if a file's length
+   * or checksum differs from the backup's manifest, or if data follows the last file.
    */
   readonly parts: AsyncIterable<{ readonly part: BackupPart; readonly content: AsyncIterable<Buffer> }>;
 };
@@ -36,8 +36,7 @@ export type OpenRequest = {
 };
 
 /**
- * Opens a backup: reads the header, decrypts with the matching key and checks the manifest. The parts are then
- * streamed, each piece only after it was authenticated.
+ * Opens a backup and checks its header and manifest. Its files are then streamed, and each chunk is authenticated before it is yielded.
  * @throws BackupTruncatedError, BackupDamagedError, BackupVersionError, BackupKeyError, ForeignBackupError
  */
 export async function openBackup(request: OpenRequest): Promise<OpenedBackup> {
@@ -77,8 +76,8 @@ async function* readParts(entries: AsyncGenerator<Entry>, manifest: BackupManife
 }
 
 /**
- * Yields the content of one file in a backup, but holds the last piece back until length and checksum are checked. So a caller never has a
- * complete file that is wrong.
+ * Yields one file of a backup. Holds back the last chunk until length and checksum are verified, so that callers never receive a corrupt
+ * file in full.
  */
 async function* checked(entry: Entry, part: BackupPart, where: string): AsyncGenerator<Buffer> {
   const hash = createHash('sha256');

@@ -23,8 +23,8 @@ export type PackedBackup = {
 export const sealedKeyContext = (id: string): string => `backup/${id}`;
 
 /**
- * Packs a backup as one stream: header, then tar → zstd → encrypted chunks. Keeps only the current piece in memory.
- * Compares each part with the manifest's checksum, so a complete object always matches its manifest.
+ * Packs a backup as one stream: header, then tar → zstd → encrypted chunks. Keeps only the current chunk in memory. Fails if a file does
+ * not match its checksum in the backup's manifest.
  */
 export function packBackup(request: {
   readonly header: Omit<BackupHeader, 'recipient'>;

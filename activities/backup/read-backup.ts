@@ -20,8 +20,8 @@ export type ReadBackup = {
 };
 
 /**
- * Reads a whole backup and checks it, including etcd's own hash. Passes the snapshot to `onSnapshot`, whose caller must not use it
- * before the promise resolves.
+ * Reads and verifies a whole backup, including etcd's own hash. Streams the etcd snapshot to `onSnapshot`; that data is unverified until
+ * the promise resolves.
  */
 export async function readBackup(request: OpenRequest & { readonly onSnapshot?: (chunk: Buffer) => Promise<void> }): Promise<ReadBackup> {
   const { where } = request;

@@ -84,8 +84,7 @@ export function createS3Destination(
             orMissing(() => client.send(new HeadObjectCommand({ Bucket, Key: start + key }), { abortSignal })),
           );
           if (there !== undefined) return false;
-          // Slipway deletes the parts of a failed upload itself (clearAway). If the AWS SDK did that, an error during its clean-up would
-          // hide the upload's error.
+          // Slipway deletes the parts of a failed upload itself, because an error in the AWS SDK's clean-up would hide the upload's error.
           const upload = new Upload({
             client,
             params: { Bucket, Key: start + key, Body: body },
@@ -166,10 +165,7 @@ export function createS3Destination(
     },
   };
 
-  /**
-   * Deletes the parts of a failed upload. Ignores errors, because removeAbandoned deletes the rest after a later
-   * backup.
-   */
+  /** Deletes the parts of a failed S3 upload. Ignores errors, because leftover parts are deleted after a later backup. */
   async function clearAway(Key: string, UploadId: string | undefined): Promise<void> {
     if (UploadId === undefined) return;
     const { signal } = new AbortController();

@@ -5,10 +5,9 @@ import { withinPatience } from './within-patience.ts';
 const FIRST_REGION = 'us-east-1';
 
 /**
- * Returns a function that finds the region for signing a bucket's requests. S3 rejects requests signed for another
- * region without an explanation, but names the right region in its answers. For servers that do not, the configured
- * region is used. The AWS SDK's `followRegionRedirects` is not enough: it corrects the region only after a request has failed, and
- * a presigned URL is signed without any request.
+ * Returns a function that finds a bucket's region, which is needed to sign requests. Takes the region from S3's response, else from the
+ * configuration. The AWS SDK's `followRegionRedirects` is not enough: it only reacts to a failed request, and presigning a URL sends no
+ * request.
  */
 export function bucketRegion(request: {
   readonly bucket: string;

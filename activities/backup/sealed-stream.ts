@@ -29,8 +29,8 @@ export function createSealer(streamKey: StreamKey): Transform {
 }
 
 /**
- * Returns a stream that decrypts, and passes on each chunk only after it was authenticated. `where` names the object in
- * messages. Fails with BackupTruncatedError if the end is missing, else with BackupDamagedError.
+ * Returns a stream that decrypts a backup and emits only authenticated chunks. `where` names the backup in messages. Fails with
+ * BackupTruncatedError if the end is missing, and with BackupDamagedError for other damage.
  */
 export function createOpener(streamKey: StreamKey, where: string): Transform {
   return chunked(SEALED_BYTES, (sealed, index, isLast) => {

@@ -40,11 +40,9 @@ type RestoreRequest = {
 };
 
 /**
- * Restores a snapshot into a temporary etcd and checks that it serves the data. It only listens on sockets in `folder`,
- * which only the worker's user can access, because the snapshot contains the cluster's secrets. The etcd is always
- * stopped at the end.
- * @throws EtcdToolsMissingError, BackupDamagedError if the snapshot is damaged, RestoreNotTriedError for all other
- * problems
+ * Tests a snapshot by restoring it into a temporary etcd, which is always stopped afterwards. Because the snapshot contains secrets, that
+ * etcd listens only on Unix sockets in a private folder.
+ * @throws EtcdToolsMissingError, BackupDamagedError if the snapshot is damaged, RestoreNotTriedError for all other problems
  */
 export async function restoreThrowaway(request: RestoreRequest): Promise<RestoredSnapshot> {
   const { tools, expected, where, signal } = request;

@@ -17,7 +17,7 @@ export async function verifyBackup(
   request: OpenRequest & {
     /** Size of the backup object in bytes. */
     readonly bytes: number;
-    /** Returns the etcd programs for a Kubernetes version. Undefined skips the restore. */
+    /** Returns the paths of etcd's programs for a Kubernetes version. If this field is undefined, the backup gets no test restore. */
     readonly restore: ((kubernetesVersion: string) => EtcdTools) | undefined;
     readonly signal: AbortSignal;
     readonly onPhase: (phase: string) => void;

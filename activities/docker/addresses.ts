@@ -11,8 +11,8 @@ import { ensureClusterNetwork } from './network.ts';
 const apiServerPortClaim = 'apiServer';
 
 /**
- * Claims Docker subnets for clusters' networks, and ports on the host's 127.0.0.1 for SSH and the API server. Claims are made in the
- * store, so that two workers cannot claim the same.
+ * Reserves Docker subnets, and loopback ports for SSH and the API server. The reservations are kept in the store, so that two workers never
+ * pick the same subnet or port.
  */
 export function createDockerAddresses(deps: DockerContext): Addresses {
   const { docker, store, host, alive, limitsOf } = deps;

@@ -23,8 +23,8 @@ export type DockerContext = DockerDeps & {
 
 type AliveClusters = {
   /**
-   * Calls `make`, which creates a Docker object or claim for the cluster. If the cluster was deleted meanwhile, removes all its objects and
-   * claims, also if `make` failed, so that an activity which outlives the deletion leaves nothing behind.
+   * Calls `make` to create a Docker object or claim for a cluster. If the cluster was deleted meanwhile, removes all its objects and
+   * claims, even if `make` failed, so that a late activity leaves nothing behind.
    */
   readonly whileAlive: <T>(cluster: ClusterIdentity, make: () => Promise<T>) => Promise<T>;
   /** Removes the cluster's containers, volumes, network and claims. Returns their names. */

@@ -47,9 +47,9 @@ const capabilities = [
 export const requiredCapabilities: readonly string[] = ['CAP_SYS_ADMIN', 'CAP_NET_ADMIN'];
 
 /**
- * Returns the capabilities that a process with this bounding set can never have.
- * @param status text of a /proc/‹pid›/status
- * @param lastCapability text of /proc/sys/kernel/cap_last_cap; the kernel does not know higher numbers
+ * Returns the Linux capabilities that are missing from a process's bounding set.
+ * @param status text of /proc/‹pid›/status
+ * @param lastCapability text of /proc/sys/kernel/cap_last_cap, the highest capability number that the kernel knows
  * @returns names as Docker expects them, "CAP_SYS_RESOURCE"; undefined if the texts cannot be parsed
  */
 export function missingCapabilities(status: string, lastCapability: string): readonly string[] | undefined {

@@ -60,7 +60,7 @@ export async function claimAgain(scope: ClaimScope, { cluster, name, value }: Pa
   );
 }
 
-/** Deletes the cluster's claims for which `which` returns true. Returns their descriptions, "claim port 22000". */
+/** Releases a cluster's subnet or port claims that match the filter. Returns descriptions such as "claim port 22000". */
 export async function releaseClaims(
   scope: ClaimScope,
   clusterUid: string,

@@ -21,8 +21,8 @@ export type EngineLimits = {
 };
 
 /**
- * Returns the rights of `--privileged`, listed one by one. `Privileged: true` fails if the host lacks a single capability, and it adds all
- * devices of the host, including disks, to the Machine's /dev. The list is used on every engine, so that tests cover what users run.
+ * Returns Docker settings equivalent to `--privileged`. That flag itself fails if the host lacks a single capability, and exposes the
+ * host's disks to the Machine. Every engine gets these settings, so that tests cover what users run.
  */
 export function machineRights(limits: EngineLimits): Dockerode.HostConfig & { readonly CgroupnsMode: 'private' } {
   return {
@@ -63,8 +63,8 @@ export function buildMachineContainer(request: MachineRequest, limits: EngineLim
     HostConfig: {
       ...machineRights(limits),
       Mounts: [
-        // An anonymous volume, because overlayfs cannot be mounted on overlayfs. Its labels let Slipway delete it even
-        // if a user removed the container without it.
+        // /var is an anonymous volume, because overlayfs cannot be mounted on overlayfs. The volume has labels, so that Slipway can delete
+        // it even if a user has removed the container.
         volume('/var', labels),
         ...kernelModulesMount(limits),
         ...request.spec.extraMounts.map((mount): Dockerode.MountSettings => ({

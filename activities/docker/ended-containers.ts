@@ -3,16 +3,12 @@ import { z } from 'zod';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { label } from './labels.ts';
 
-/** The cluster of a Machine whose container has ended. */
 type EndedIn = Pick<ClusterIdentity, 'name' | 'uid'>;
 
 /** The part of an event of the Docker engine that has the container's labels. */
 const event = z.object({ Actor: z.object({ Attributes: z.record(z.string(), z.string()) }) });
 
-/**
- * Yields a cluster each time the engine reports that the container of one of its Machines has ended or was removed.
- * Ends when the engine's event stream does.
- */
+/** Watches Docker's events, and yields a Machine's cluster whenever that Machine's container exits or is removed. */
 export async function* endedContainers(docker: Dockerode, signal: AbortSignal): AsyncGenerator<EndedIn> {
   // Does not use callEngine, whose timeout would end the stream.
   const stream = await docker.getEvents({

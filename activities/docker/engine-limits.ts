@@ -15,9 +15,8 @@ const probeTimeoutMs = 60_000;
 const maxAttempts = 5;
 
 /**
- * Determines once per engine what its host allows a container: starts a container with a Machine's rights and drops
- * what the engine refuses. The worker's own /proc does not help, because the engine may run in a virtual machine or on
- * another host. Most engines accept the first attempt, which takes 0.3 s.
+ * Finds out once per Docker engine which privileges a container can get: starts a probe container and drops what the engine refuses.
+ * Reading the worker's /proc would not do, because the engine may run on another host or in a VM. A probe usually takes 0.3 s.
  */
 export function createEngineLimits(docker: Dockerode): (request: LimitsRequest) => Promise<EngineLimits> {
   const known = new Map<string, Promise<EngineLimits>>();
@@ -49,8 +48,8 @@ async function probe(docker: Dockerode, request: LimitsRequest, remapsUsers: boo
 }
 
 /**
- * After a probe container failed to start, returns the Docker host's limits, updated with the feature that the host lacks. Returns
- * undefined if the error names no missing feature.
+ * Reads from a probe container's start error which feature the Docker host lacks, and returns the updated limits. Returns undefined if the
+ * error names no missing feature.
  */
 async function learn(
   docker: Dockerode,
@@ -67,8 +66,8 @@ async function learn(
 }
 
 /**
- * Reads the bounding set of the engine's shim, which is the parent of a container's first process. Bounding sets only
- * shrink, so no container of this engine can have a capability that the shim lacks.
+ * Finds the capabilities that no container of this Docker engine can get. Reads the bounding set of the containerd shim, because a
+ * container inherits that set and cannot extend it.
  */
 async function readMissingCapabilities(docker: Dockerode, request: LimitsRequest): Promise<readonly string[]> {
   const output = await runThrowaway({

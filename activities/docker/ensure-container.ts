@@ -18,14 +18,13 @@ type WantedContainer = {
 };
 
 /**
- * Timeout for creating a container. Docker reserves the name when creation starts, but shows the container only after
- * its volume is filled. A parallel attempt has to wait that long.
+ * Timeout for creating a container. It also covers waiting for a parallel attempt, whose container has its name reserved but stays
+ * invisible until Docker has filled its volume.
  */
 const timeoutMs = 40_000;
 
 /**
- * Makes sure that the container exists and runs: creates it, finishes what a killed attempt left half-made, or starts
- * it. Changes nothing if it runs.
+ * Creates or starts a container unless it is running. Also finishes a container that an interrupted attempt left incomplete.
  * @throws OwnedByAnotherError | AllocationError | DockerRequestError
  */
 export async function ensureContainer({ docker, spec, labels, files, signal }: WantedContainer): Promise<void> {

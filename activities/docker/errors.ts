@@ -25,7 +25,7 @@ export class DockerRequestError extends Error {
   }
 }
 
-/** An object of this name belongs to another installation or cluster, or was made by hand. It was not touched. */
+/** A Docker object with the wanted name belongs to another installation or cluster, or was created by hand. It was not changed. */
 export class OwnedByAnotherError extends Error {
   override readonly name = 'OwnedByAnotherError';
 }
@@ -35,7 +35,7 @@ export class VersionNotAvailableError extends Error {
   override readonly name = 'VersionNotAvailableError';
 }
 
-/** No subnet or port is free, or another program uses the one that was claimed. */
+/** No subnet or port is free, or another program is using a subnet or port that Slipway has reserved. */
 export class AllocationError extends Error {
   override readonly name = 'AllocationError';
 }

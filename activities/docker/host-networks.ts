@@ -35,8 +35,8 @@ export async function claimSubnet(
 }
 
 /**
- * Lists IPv4 networks that a new network must not overlap: those of the engine, and all to which its host has a route,
- * such as a VPN's. The engine itself only refuses overlaps with its own.
+ * Lists the IPv4 networks that a new Docker network must not overlap: Docker's own, and all that the host has a route to, such as a VPN.
+ * Docker itself checks only its own networks.
  * @param image any image with /bin/cat, used if the engine runs on another host
  */
 export async function listNetworksInUse(request: {

@@ -17,8 +17,8 @@ import { takeOutput } from './take-output.ts';
 export const imagesCommand = ['ctr', '--namespace', 'k8s.io', 'images'] as const;
 
 /**
- * Prints the images that its arguments name as an OCI archive. It reads containerd's files, because `ctr images export`
- * asks containerd for every 32 KiB, which takes half a minute on a busy host. Blobs of other platforms are left out.
+ * Shell script that writes the given images to stdout as an OCI archive, without blobs of other platforms. It reads containerd's files
+ * directly, because `ctr images export` takes half a minute on a busy host.
  */
 const exportScript = `cd /var/lib/containerd/io.containerd.content.v1.content
 work=$(mktemp -d)
@@ -39,7 +39,7 @@ echo '{"imageLayoutVersion":"1.0.0"}' >"$work/oci-layout"
 printf '{"schemaVersion":2,"manifests":[%s]}' "$(paste -s -d , "$work/manifests")" >"$work/index.json"
 tar --create --dereference --blocking-factor=512 $(sort -u "$work/blobs") --directory="$work" oci-layout index.json`;
 
-/** A transfer of container images. `what` describes it in the error message "cannot ‹what›". */
+/** Options for an image transfer. `what` completes the error message "cannot …". */
 type Transfer = { readonly what: string; readonly signal: AbortSignal };
 
 /** Checks images of the engine, and loads container images into the containerd of each Machine. */

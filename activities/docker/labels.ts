@@ -7,8 +7,8 @@ import { OwnedByAnotherError } from './errors.ts';
 export type Labels = Readonly<Record<string, string>>;
 
 /**
- * Labels of every container, network and volume that Slipway creates. `slipway adopt` rebuilds its table of Machines
- * from them, so they contain addresses and ports as well as owners.
+ * Labels on every Docker container, network and volume that Slipway creates. They include addresses and ports, because `slipway adopt`
+ * rebuilds the list of Machines from them.
  */
 export const label = {
   installation: 'dev.slipway.installation',
@@ -73,9 +73,9 @@ export function readMachineLabels(labels: Labels): Omit<ObservedMachine, 'state'
 }
 
 /**
- * Checks by labels that an existing object belongs to this cluster, because its name alone does not prove that.
+ * Checks that an existing Docker object belongs to this cluster. Compares labels, because a matching name proves nothing.
  * @param expected labels that must exist with these values
- * @throws OwnedByAnotherError with the labels that it found
+ * @throws OwnedByAnotherError with the object's actual labels
  */
 export function assertOwned(found: { readonly what: string; readonly labels: Labels; readonly expected: Labels }): void {
   const keys = [label.installation, label.clusterUid, label.machineUid].filter((key) => found.expected[key] !== undefined);

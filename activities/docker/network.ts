@@ -68,8 +68,8 @@ async function findOwnNetwork(docker: Dockerode, scope: ClusterScope, signal: Ab
 }
 
 /**
- * Returns the MTU of the engine's default bridge. Hosts whose network requires packets below 1500 bytes have it set
- * there, so the cluster's network must use it too.
+ * Returns the MTU of Docker's default bridge. A cluster's network uses the same MTU, because the host's network may require packets below
+ * 1500 bytes.
  */
 async function readDefaultMtu(docker: Dockerode, signal: AbortSignal): Promise<string | undefined> {
   const bridge = await findInEngine("inspect Docker's default network", signal, () => docker.getNetwork('bridge').inspect());

@@ -5,9 +5,8 @@ const headerBytes = 8;
 const [output, problems, engineProblems] = [1, 2, 3] as const;
 
 /**
- * Extracts standard output from Docker's multiplexed stream; pieces of standard error go to `onProblem`. Each piece has
- * a header of 8 bytes: stream number, three zero bytes, length. Respects backpressure, while dockerode's demuxStream()
- * reads on and keeps everything in memory.
+ * Extracts stdout from Docker's multiplexed stream and passes stderr to `onProblem`. Each frame has an 8-byte header: stream number, three
+ * zero bytes, length. Unlike dockerode's demuxStream(), this respects backpressure.
  */
 export function takeOutput({ what, onProblem }: { readonly what: string; readonly onProblem: (said: Buffer) => void }): Transform {
   let header = Buffer.alloc(0);

@@ -35,7 +35,7 @@ export async function runThrowaway(run: ThrowawayRun): Promise<string> {
         // The engine's default log driver may not support reading logs.
         LogConfig: { Type: 'json-file', Config: {} },
         ...run.hostConfig,
-        // Replaces the volume that the Machine image declares, which Docker would have to fill and delete.
+        // Mounts a tmpfs on /var, because Docker would otherwise fill and delete the volume that the Machine image declares there.
         Mounts: [{ Type: 'tmpfs', Source: '', Target: '/var' }, ...(run.hostConfig.Mounts ?? [])],
       },
       ...options,

@@ -19,10 +19,7 @@ type Question = {
   readonly signal: AbortSignal;
 };
 
-/**
- * Asks the joined control-plane Machines one after the other until one answers. If one of three is down, the other two
- * still know the members.
- */
+/** Sends an etcd request through each joined control-plane Machine in turn, until one answers. */
 export async function askServing<T>(request: Question, ask: (via: SshTarget) => Promise<T>): Promise<T> {
   const { cluster, except, signal } = request;
   const serving = servingMachines(request);
@@ -40,8 +37,8 @@ export async function askServing<T>(request: Question, ask: (via: SshTarget) => 
 }
 
 /**
- * Asks the control-plane Machines about etcd, for callers with only a few seconds. If a Machine has not answered after `momentMs`, asks the
- * next one in parallel, so that a hanging Machine cannot use up all the time.
+ * Sends an etcd request through the control-plane Machines and returns the first answer. If a Machine is slow, also tries the next one in
+ * parallel, so that a hanging Machine cannot use up the caller's timeout.
  */
 export async function askFirstServing<T>(request: Question, ask: (via: SshTarget) => Promise<T>): Promise<T> {
   const answered = new AbortController();

@@ -9,9 +9,8 @@ import { parseAlarms, parseAnswering, parseLeader, parseMembers, parseVersions, 
 
 const etcdctl = `${etcdctlOfMachine} --command-timeout=5s`;
 /**
- * etcdctl with a short timeout, for commands that ask every member. `endpoint status` asks one after the other, and
- * each dead member takes the whole timeout. Callers wait five to eight seconds, and a working member answers in a tenth
- * of a second.
+ * etcdctl with a short timeout, for commands that contact every member. `endpoint status` waits the full timeout for each dead member in
+ * turn, and its callers allow only five to eight seconds. A healthy member answers in 0.1 s.
  */
 const probe = `${etcdctlOfMachine} --command-timeout=2s`;
 

@@ -35,8 +35,8 @@ export function parseMembers(json: string): readonly Omit<ListedMember, 'healthy
 }
 
 /**
- * Returns the endpoints that answer a linearizable read. If any member has an alarm, etcdctl reports all endpoints as
- * unhealthy; but it only asks for alarms after the read succeeded (ep_command.go, epHealthCommandFunc).
+ * Returns the etcd endpoints that serve a linearizable read. Includes endpoints that are unhealthy only because of an alarm, since etcdctl
+ * checks alarms only after a successful read (ep_command.go, epHealthCommandFunc).
  */
 export function parseAnswering(json: string): ReadonlySet<string> {
   if (json.trim() === '') return new Set();

@@ -16,8 +16,8 @@ export type RunningHaproxy = {
 };
 
 /**
- * Milliseconds that running requests get to finish on an API server that is removed. Longer ones, such as watches, are
- * cut off and reconnect.
+ * Milliseconds that open requests get to finish when an API server is removed from HAProxy. Longer requests, such as watches, are cut off
+ * and their clients reconnect.
  */
 const drainMs = 1_000;
 

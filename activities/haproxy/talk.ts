@@ -10,15 +10,15 @@ import { LoadBalancerError } from './errors.ts';
 
 export type HaproxyObservation = {
   readonly slots: readonly SlotState[];
-  /** API server assigned to each slot of HAProxy, according to its configuration file. */
+  /** The API server in each of HAProxy's server slots, according to its configuration file. */
   readonly assigned: SlotAssignment;
 };
 
 const separator = '----slipway----';
 
 /**
- * Shell script that prints HAProxy's configuration, sends commands to its socket and asks for the state of all slots.
- * HAProxy runs the commands of one line in order before it answers. Needs the variables of talkVariables.
+ * Shell script that prints HAProxy's configuration, then sends commands to HAProxy's socket and prints the state of its servers. HAProxy
+ * runs the commands of one line in order. The script needs the variables CONFIG, COMMANDS and SOCKET.
  */
 export const talkScript = [
   'set -eu',

@@ -22,9 +22,8 @@ export type AddedHost =
   | { readonly refused: HostRefusal };
 
 /**
- * Adds a host to the inventory, or updates it. Requires that its host key is the expected one, that the login works and
- * that the user becomes root. Other problems are stored as findings, and no Machine is created there until they are
- * solved.
+ * Adds a host to the inventory, or updates it. Requires the expected SSH host key, a working login and root access. Other problems are
+ * saved with the host, which gets no Machine until they are solved.
  */
 export async function addHost({
   inventory,

@@ -43,8 +43,8 @@ export function createHostAddresses(deps: {
         await inventory.list(),
       );
       if (without.length > 0) {
-        // Releases the hosts of all requested Machines if one Machine gets none. Otherwise two clusters could each hold half of the hosts
-        // that they need, and both would wait forever.
+        // If any requested Machine gets no host, releases the hosts of the others too. Otherwise two clusters could each hold half of the
+        // hosts that they need, and both would wait forever.
         await giveBack(
           cluster,
           [...(await listOwn(cluster))].filter(([machine]) => requests.some((request) => request.machine === machine)),

@@ -17,8 +17,8 @@ type Expectation = {
 };
 
 /**
- * Checks that the answering host is the expected one: by its pinned key, else by the key or fingerprint that the user
- * gave. Without either, the user has to accept the presented key with --trust-on-first-use.
+ * Verifies a host's SSH key against the pinned key, or else against the key or fingerprint that the user gave. If there is neither, the
+ * user must pass --trust-on-first-use.
  */
 export function checkHostKey(
   { fingerprint }: FoundHostKey,
@@ -53,8 +53,8 @@ export function checkHostKey(
 }
 
 /**
- * Returns the inventory's host that has the presented SSH key, if it has moved to a new address. Returns undefined if its old address still
- * presents that key, because the machine at the new address is then a clone.
+ * Finds a host of the inventory that has moved to a new address, by its SSH host key. Returns undefined if the old address still presents
+ * that key, because the new machine is then a clone.
  */
 export async function findMoved(entries: readonly HostEntry[], presented: FoundHostKey): Promise<Host | undefined> {
   const same = entries.find(({ host }) => host.hostKey === presented.publicLine)?.host;
@@ -62,8 +62,8 @@ export async function findMoved(entries: readonly HostEntry[], presented: FoundH
 }
 
 /**
- * Refuses a new address for a host in use that still answers at its old one, because the cluster would then connect to
- * a copy of that host.
+ * Refuses to change the address of a host in use while it still answers at the old address, because the new address must then belong to a
+ * clone.
  */
 export async function refuseCopy(
   host: Host,

@@ -12,8 +12,8 @@ import { isOff } from './power.ts';
 import type { testReachBetween } from './reach-between.ts';
 
 /**
- * Number of hosts that are checked in parallel. A host that is off takes ten seconds, and each host tests its
- * connections to all others of its batch.
+ * Number of hosts that are checked in parallel. Checking a powered-off host takes ten seconds, and each host tests its connections to all
+ * other hosts in its batch.
  */
 const sideBySide = 50;
 
@@ -56,10 +56,7 @@ export async function checkHosts(
   );
 }
 
-/**
- * True if the host is free and its power status command reports "off". That is no failure, because the host is switched on when it gets a
- * Machine.
- */
+/** True if a host is unused and powered off. This is not a failure, because Slipway powers the host on when a Machine needs it. */
 async function isResting({ host, claim }: HostEntry, { check }: HostFinding, signal: AbortSignal): Promise<boolean> {
   if (claim !== undefined || check !== 'ssh') return false;
   return isOff(host, signal).catch((error: unknown) => {

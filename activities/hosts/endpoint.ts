@@ -3,14 +3,14 @@ import type { Endpoint } from '../seams/endpoint.ts';
 import { OwnersEndpointError } from './errors.ts';
 
 /**
- * An Endpoint that does nothing. It is used if clients reach the API directly on the only control plane, or through the user's own load
- * balancer.
+ * A no-op Endpoint for clusters without a load balancer managed by Slipway: clients connect directly to the only control plane, or through
+ * the user's own load balancer.
  */
 const ownersEndpoint: Endpoint = {
   ensure: async () => undefined,
   setBackends: async () => undefined,
   listBackends: async () => {
-    // Throws instead of listing no backends, which callers would take for an empty load balancer that Slipway manages.
+    // Throws because callers would mistake an empty list for a managed load balancer that has lost its backends.
     throw new OwnersEndpointError();
   },
 };

@@ -113,7 +113,7 @@ export class PkiUnreadableError extends Error {
   }
 }
 
-/** Slipway does not manage the endpoint: it is the only control plane itself, or a load balancer of the user's. */
+/** Slipway does not manage the cluster's API endpoint, which is either the only control plane or the user's own load balancer. */
 export class OwnersEndpointError extends Error {
   override readonly name = 'OwnersEndpointError';
 
@@ -122,7 +122,7 @@ export class OwnersEndpointError extends Error {
   }
 }
 
-/** Error for an upgrade in place that would overwrite packages and settings which Slipway has not installed. */
+/** Slipway refuses an in-place upgrade that would overwrite packages and settings installed by other means. */
 export class NotInstalledBySlipwayError extends Error {
   override readonly name = 'NotInstalledBySlipwayError';
 

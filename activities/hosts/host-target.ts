@@ -3,12 +3,11 @@ import type { SshTarget } from '../seams/command-runner.ts';
 
 export type HostLogin = Pick<Host, 'name' | 'address' | 'port' | 'user' | 'hostKey'>;
 
-/** Placeholder for the cluster UID in an SSH target. It selects the host's own login key from the inventory instead of a cluster's key. */
+/** Stands in for the cluster UID in an SSH target, so that the login uses the host's key from the inventory, not a cluster's key. */
 const inventoryUid = 'hosts';
 
 /**
- * Returns the SSH target for work on the host itself, whichever Machine it carries. Its runner must use the key that
- * the user gave for this host.
+ * Returns the SSH target for a host itself, regardless of the Machine on it. The login needs the SSH key that the user gave for this host.
  */
 export function hostTarget({ name, address, port, user, hostKey }: HostLogin): SshTarget {
   return { clusterUid: inventoryUid, machine: name, machineUid: name, host: address, port, user, hostKey };

@@ -12,10 +12,7 @@ import { encodeJson, parseJson } from '../store/store-json.ts';
 import { HostInUseError, HostNotClaimedError, HostNotFoundError } from './errors.ts';
 import { createPools, type Pools } from '../provisioner/pools.ts';
 
-/**
- * Who claims a host: a cluster's Machine, or its load balancer if `machine` is undefined. Only the same claimant can
- * release the claim.
- */
+/** The user of a host: a cluster's Machine, or the cluster's load balancer if `machine` is undefined. Only it can release the host. */
 export type Claimant = { readonly cluster: ClusterIdentity; readonly machine?: string };
 
 type Located = Pick<Host, 'hostKey' | 'address' | 'port'>;
@@ -41,11 +38,11 @@ export type Inventory = {
   findMoved(hostKey: string, before: HostAndPort): Promise<HostAndPort | undefined>;
   /** Removes the host and its SSH key. @throws HostInUseError */
   remove(name: string): Promise<void>;
-  /** Deletes a host, its SSH key and its claim after `pool`'s provisioner removed the machine. Keeps a host that it did not make. */
+  /** Deletes a host, its SSH key and its claim after a provisioner removed the machine. Ignores hosts that `pool` did not create. */
   forget(name: string, pool: string): Promise<void>;
   /** Returns the text of an OpenSSH private key file. @throws HostNotFoundError */
   loadKey(name: string): Promise<string>;
-  /** Returns true if the claimant now has the host, also if it had it before. Only one of several claimants gets it. */
+  /** Claims a host. Returns true on success or if the claimant already has it. Of several concurrent claimants, only one succeeds. */
   claim(name: string, claimant: Claimant): Promise<boolean>;
   /** Records the Machine that runs on the host. @throws HostNotClaimedError */
   noteMade(name: string, claimant: Claimant, made: MadeMachine): Promise<void>;

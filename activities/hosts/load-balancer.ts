@@ -21,9 +21,7 @@ import type { HostDeps } from './inventory.ts';
 import { createRunOnHost } from './run-on-host.ts';
 import { lookAtCarrier, nodeAddress, renderHaproxyFiles, setUpCarriers, type Carrier } from './set-up-load-balancer.ts';
 
-/**
- * Timeout for reading the state of one load balancer host. Shorter than the callers' timeouts, so that a silent host does not fail them.
- */
+/** Timeout for reading the state of one load balancer host. It is short, so that one unresponsive host does not time out the caller. */
 const lookTimeoutMs = 3_000;
 const changeTimeoutMs = 10_000;
 /**
@@ -39,7 +37,7 @@ export function createHostLoadBalancer(
   const { inventory, runner } = deps;
   const run = createRunOnHost(runner);
 
-  /** Returns the load balancer hosts that the cluster still has claimed. These may be fewer than its allocation names. */
+  /** Returns the hosts that are still claimed for the cluster's load balancer. They may be fewer than were originally assigned. */
   const findOwn = async ({ cluster, allocation }: ClusterScope): Promise<readonly Host[]> => {
     const { hosts: names } = loadBalancerOf(allocation);
     const own = (await inventory.listOf(cluster)).filter(({ host, claim }) => names.includes(host.name) && claim?.machine === undefined);
@@ -95,8 +93,8 @@ export function createHostLoadBalancer(
       const { hosts: names, virtualRouterID } = loadBalancerOf(allocation);
       const hosts = await claimLoadBalancer(inventory, cluster, names);
       const { answers: carriers, silent } = await askAll(hosts, (host) => lookAtCarrier(run, host, signal));
-      // A host that does not answer fails the setup of a new load balancer. If the load balancer already has backends, the setup skips such
-      // a host.
+      // Setting up a new load balancer fails if one of its hosts does not answer. For a load balancer that already has backends, such a
+      // host is skipped.
       const isInUse = carriers.some(({ look }) => readSlots(look.config).size > 0);
       if (silent[0] !== undefined && !isInUse) throw silent[0];
       const endpoint = heldAddress(allocation);
@@ -107,8 +105,7 @@ export function createHostLoadBalancer(
       const { answers, silent } = await askAll(await findOwn(scope), (host) =>
         changeBackends(haproxyOn(host, heldAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal),
       );
-      // Succeeds if at least one load balancer host has the new backends. listBackends reports the hosts that lack them, so that they are
-      // updated later.
+      // One updated load balancer host is enough. Hosts that missed the new backends are detected and updated later.
       if (answers.length === 0) throw silent[0];
     },
     async listBackends({ cluster, allocation }, signal) {

@@ -78,8 +78,8 @@ function explainAnswer({ user }: HostLogin, { exitCode, stdout, stderr }: Comman
   if (user !== 'root' && /\bsudo: (not found|command not found)/.test(stderr)) {
     return fail('sudo', 'it has no sudo', 'Install it there (apt-get install sudo), or log in as root.');
   }
-  // Recognizes a refusal of sudo by exit status 1 and no output from the script, because sudo's messages are localized. sudo also exits
-  // with 1 if `timeout` is missing, which means that the host does not run Linux.
+  // Detects that sudo refused by exit status 1 without script output, because sudo's messages are localized. A missing `timeout` program
+  // also gives status 1, but means that the host does not run Linux.
   if (user !== 'root' && exitCode === 1 && stderr !== '' && !/^sudo: timeout: /m.test(stderr)) {
     return fail(
       'sudo',

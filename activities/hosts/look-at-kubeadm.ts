@@ -31,8 +31,8 @@ export type KubeadmLook = {
 type Looked = { readonly entry: HostEntry; readonly seen: KubeadmHost['seen'] } & Pick<ReadHost, 'caCertificate'>;
 
 /**
- * Examines a cluster that was created with kubeadm. `names` are some of its hosts; the others are found in the
- * inventory by their addresses. Changes nothing. @throws HostNotFoundError
+ * Inspects an existing kubeadm cluster without changing it. `names` needs to list only some of its hosts; the others are found in the
+ * inventory by address. @throws HostNotFoundError
  */
 export async function lookAtKubeadm(
   { inventory, runner, isServing }: KubeadmLook,

@@ -9,16 +9,15 @@ import { quarantineActor } from './quarantine.ts';
 import { answers } from './run-on-host.ts';
 
 const lookTimeoutMs = 5_000;
-/** Milliseconds after a cluster claims a host in which its problems are ignored, because it may still be being set up. */
+/** Milliseconds during which the problems of a newly claimed host are ignored, because its setup may still be running. */
 const graceMs = 10 * 60_000;
 
 /** Number of hosts that are checked in parallel. Each host that does not answer takes five seconds. */
 const sideBySide = 50;
 
 /**
- * Records outages of hosts in use: no answer over SSH, or a stopped load balancer. The cluster's health check misses these, because the
- * load balancer's other hosts still serve, and a host with a changed address still has a Ready Node. Also powers on load balancer hosts
- * that are off, unless they are cordoned or have no power commands.
+ * Records outages that the cluster health check cannot see: a host in use that does not answer over SSH, or one stopped load balancer host
+ * out of several. Also powers on load balancer hosts that are off, unless they are cordoned or have no power commands.
  */
 export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: AbortSignal, now = Date.now): Promise<void> {
   const used = (await inventory.list()).filter(
@@ -33,7 +32,7 @@ export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: A
         reason === undefined ? rest : { ...rest, outage: { at: now(), actor: quarantineActor, reason } },
       );
     }
-    // Switches on only hosts of load balancers. A Machine's host is switched on by that Machine's remediation.
+    // Powers on only load balancer hosts. Remediation takes care of hosts that run a Machine.
     if (found !== undefined && !isMachine) await switchOnAgain(host, signal);
   };
   for (let start = 0; start < used.length; start += sideBySide) await Promise.all(used.slice(start, start + sideBySide).map(look));

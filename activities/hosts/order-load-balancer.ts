@@ -12,8 +12,8 @@ import type { Inventory } from './inventory.ts';
 type Ordered = NonNullable<DesiredEndpoint['ordered']>;
 
 /**
- * Claims hosts of a provisioner's pool for the cluster's load balancer. Orders missing hosts together with those for `machines`, so that
- * the cloud creates all of them in parallel.
+ * Claims hosts from a provisioner's pool for a cluster's load balancer. Missing hosts are ordered together with the Machines' hosts, so
+ * that the cloud creates them all in parallel.
  * @throws HostsOrderedError, NotProvisionedError, NoHostError
  */
 export async function orderLoadBalancer(

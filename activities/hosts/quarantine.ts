@@ -10,7 +10,7 @@ export const quarantineActor = 'slipway';
 /** Quarantine reason of a host while `host check --clean` is cleaning it. */
 export const beingCleaned = 'it is being cleaned';
 
-/** Deletes the Node that a host registered again after its Machine was removed. */
+/** Deletes the stale Node that a host's kubelet registered again after the host's Machine was removed. */
 export type ForgetNode = (was: FormerMachine, signal: AbortSignal) => Promise<void>;
 
 /** Sets the host's quarantine, or ends it if `quarantined` is undefined. @throws HostNotFoundError */

@@ -15,9 +15,9 @@ import { SshError } from '../ssh/errors.ts';
 import { hostTarget } from './host-target.ts';
 
 /**
- * Tests whether hosts reach each other on the ports that a cluster needs. Starts temporary listeners on free hosts,
- * which end with this call, with their SSH connection or after a timeout.
- * @param hosts hosts of the inventory whose facts were just collected
+ * Tests whether hosts reach each other on the ports that a cluster needs. Starts temporary listeners on unused hosts. A listener stops when
+ * this call returns, its SSH connection closes or it times out.
+ * @param hosts hosts of the inventory that were just inspected
  */
 export async function testReachBetween(
   runner: CommandRunner,

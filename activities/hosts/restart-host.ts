@@ -20,8 +20,7 @@ type Restart = { readonly host: Host; readonly since: number; readonly signal: A
 export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: Host, signal: AbortSignal): Promise<void> {
   if (host.power === undefined || (await answers(runner, host, signal))) return;
   const deadline = now() + bootTimeoutMs;
-  // If the host has a power status command, it is switched on only while it reports "off", because some power-on commands fail when they
-  // are repeated.
+  // If the host can report its power state, sends power-on only while it is off, because some power-on commands fail when repeated.
   const tellsPower = host.power.status !== undefined;
   if (!tellsPower) await runPower(host, 'on', signal);
   do {
@@ -32,8 +31,8 @@ export async function switchOn({ runner, now }: Omit<Deps, 'inventory'>, host: H
 }
 
 /**
- * Restarts a host unless it has restarted after `since` (epoch milliseconds), and waits until it answers over SSH. With `keepsPower`, a
- * host that does not answer is not power-cycled, because it may be booting after an earlier attempt.
+ * Restarts a host and waits for SSH. Skips the restart if the host has booted after `since` (epoch milliseconds). With `keepsPower`, never
+ * power-cycles an unresponsive host, because it may still be booting.
  * @throws HostOutOfReachError, HostPowerError, HostNotBackError
  */
 export async function restartHost(deps: Deps, { host, since, signal, keepsPower }: Restart): Promise<void> {

@@ -7,8 +7,8 @@ import { HostDiskFullError } from './errors.ts';
 import { hostTarget } from './host-target.ts';
 
 /**
- * Throws if a command on a host failed. `what` describes the command as in RunOnHost. @throws CommandFailedError,
- * HostDiskFullError
+ * Throws if a command on a host failed. `what` names the command in the error message, such as "restarting".
+ * @throws CommandFailedError, HostDiskFullError
  */
 export function requireSuccess(host: Host, what: string, result: Omit<CommandResult, 'stdout'> & Partial<CommandResult>): void {
   if (result.exitCode === 0) return;
@@ -31,7 +31,7 @@ export function createRunOnHost(runner: Pick<CommandRunner, 'run'>): RunOnHost {
   };
 }
 
-/** Like createRunOnHost, for commands that read a stream. */
+/** Returns a function that streams input to a command on a host, and throws if the command fails. */
 export function createSendToHost(runner: Pick<CommandRunner, 'send'>) {
   return async (host: Host, what: string, script: string, options: Parameters<CommandRunner['send']>[2]): Promise<void> =>
     requireSuccess(host, what, await runner.send(hostTarget(host), script, options));

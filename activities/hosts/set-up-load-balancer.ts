@@ -27,9 +27,8 @@ export async function lookAtCarrier(run: RunOnHost, host: Host, signal: AbortSig
 }
 
 /**
- * Installs and starts HAProxy and keepalived on these hosts where they are missing. Existing backends are kept.
- * @throws LoadBalancerError if a host cannot have the endpoint's address or another machine uses it; no load balancer
- * was started then
+ * Installs and starts HAProxy and keepalived on the hosts that lack them. Existing backends are kept.
+ * @throws LoadBalancerError, before starting anything, if a host cannot take the virtual IP address or another machine uses it
  */
 export async function setUpCarriers(request: {
   readonly run: RunOnHost;

@@ -38,8 +38,8 @@ export type KubeadmTakeOver = HostDeps & {
 };
 
 /**
- * Stores everything that `slipway adopt cluster/NAME` needs to manage the cluster, and gives Slipway SSH access to its
- * hosts. Does not touch what runs there. Idempotent, also after an interruption.
+ * Prepares a kubeadm cluster for `slipway adopt cluster/NAME`: stores its record and secrets, and gives Slipway SSH access to its hosts.
+ * Leaves running workloads alone. Safe to retry after an interruption.
  */
 export async function takeOverKubeadm(
   deps: KubeadmTakeOver,
@@ -54,7 +54,6 @@ export async function takeOverKubeadm(
 ): Promise<void> {
   const { inventory, runner, addresses, secrets } = deps;
   const { cluster, facts, desired, owners, onProgress } = request;
-  /** The hosts by the names of their Nodes. */
   const hosts = new Map<string, Host>();
   for (const { name, seen } of facts.hosts) {
     if (!('failure' in seen) && seen.node !== undefined) hosts.set(seen.node, (await inventory.find(name)).host);
@@ -131,8 +130,8 @@ async function claimAll(inventory: Inventory, { cluster, machines, hosts }: Clai
 async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machine: Machine, host: Host): Promise<void> {
   const { name, uid, role, owner, version, failureDomain } = machine;
   await inventory.noteMade(host.name, { cluster, machine: name }, { uid, role, owner, version, ...defined({ failureDomain }) });
-  // Drops the findings that the host check reported only because the adopted cluster runs on this host. They would otherwise keep new
-  // Machines off the host even after it is cleaned.
+  // Drops host check failures that the adopted cluster itself causes. Otherwise they would keep new Machines off the host even after it is
+  // cleaned.
   await inventory.update(host.name, ({ findings, ...rest }) => ({
     ...rest,
     ...defined({ findings: findings?.filter(({ check }) => !ofItsCluster.includes(check)) }),
@@ -140,8 +139,8 @@ async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machi
 }
 
 /**
- * Returns a function that reads etcd's tools once per version and shares them among all hosts. Reading the archive
- * takes seconds, or a minute if the worker is busy, and the tools are only a tenth of it.
+ * Returns a function that extracts etcd's tools from the software archive. Caches them per version, because reading the archive takes
+ * seconds, or a minute on a busy worker.
  */
 function createToolsReader(software: HostSoftware, signal: AbortSignal): (version: string) => Promise<readonly Uint8Array[]> {
   const read = async (version: string): Promise<readonly Uint8Array[]> => {

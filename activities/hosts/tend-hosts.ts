@@ -14,9 +14,8 @@ type Deps = HostDeps & {
 };
 
 /**
- * Periodically cleans hosts that Slipway put in quarantine, and ends their quarantine. Such a host did not answer when
- * its Machine was removed, and returns with a kubelet that registers its Node again. Quarantines set by users stay.
- * Also checks the hosts in use.
+ * Periodically checks the hosts in use, and cleans and releases hosts that Slipway quarantined because they were unreachable when their
+ * Machine was removed. When such a host returns, its kubelet registers the old Node again. Quarantines set by users stay.
  */
 export async function tendHosts(deps: Deps): Promise<void> {
   const { inventory, signal, warn, everyMs = 60_000 } = deps;
@@ -33,8 +32,8 @@ export async function tendHosts(deps: Deps): Promise<void> {
 }
 
 /**
- * True if a quarantined host is waiting to be cleaned. False while a cleaning is running, because a second, parallel cleaning could wipe
- * the host after a new Machine has claimed it.
+ * True if a quarantined host needs cleaning. False while it is being cleaned, because a second run could wipe the host after a new Machine
+ * has claimed it.
  */
 function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolean {
   if (claim !== undefined || ordered !== undefined || quarantined?.actor !== quarantineActor) return false;

@@ -30,7 +30,7 @@ const restartServicesScript =
 const sizeScript = "getconf _NPROCESSORS_ONLN && awk '/^MemTotal:/ { print $2 }' /proc/meminfo";
 const apiServerCertificate = '/etc/kubernetes/pki/apiserver.crt';
 
-/** Name of the durable command, and so of its systemd unit on the Machine, for each stage of kubeadm. */
+/** Command name for each kubeadm stage. It is part of the name of the systemd unit that runs the stage on the Machine. */
 const operations: Readonly<Record<KubeadmStage, string>> = {
   init: 'kubeadm-init',
   restore: 'kubeadm-restore',
@@ -71,7 +71,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     stopApiServer: (target, signal) => runner.run(target, stopApiServerScript, { signal, timeoutMs: stopTimeoutMs }),
     stopControlPlane: (target, signal) => runner.run(target, stopControlPlaneScript, { signal, timeoutMs: stopTimeoutMs }),
     async restartServices(target, generation, signal) {
-      // Gives each requested restart its own command name, because a Machine never runs a durable command again once it has succeeded.
+      // Each requested restart gets a unique command name, because a Machine skips a command whose name has already succeeded there.
       const operation = `restart-services-${Math.floor(generation / 1000)}`;
       const command = { operation, generation, script: restartServicesScript, timeoutSeconds: restartTimeoutSeconds };
       return runner.runDurable(target, command, { signal, onOutput: () => undefined });
@@ -126,8 +126,8 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
 }
 
 /**
- * Returns the bootstrap files that still have to be written to a Machine. Leaves out the write-once files if an earlier attempt wrote the
- * same content. `written` is the hash that such an attempt left on the Machine.
+ * Returns the bootstrap files that a Machine still needs. Omits write-once files if `written`, the hash that an earlier attempt left on the
+ * Machine, shows that they are there already.
  */
 function stillToWrite(files: readonly RemoteFile[], written: string): readonly RemoteFile[] {
   const once = files.filter((file) => file.once === true);
@@ -142,7 +142,7 @@ function stillToWrite(files: readonly RemoteFile[], written: string): readonly R
     : [...files, { path: writtenFilesPath, content: note, mode: '0600' }];
 }
 
-/** True if two fencing tokens belong to the same generation of a step, whose attempts share the result of a command. */
+/** True if two fencing tokens come from the same run of a workflow step. Attempts within one run share a command's result. */
 function isSameTry(a: number, b: number): boolean {
   return Math.floor(a / 1000) === Math.floor(b / 1000);
 }

@@ -1,7 +1,6 @@
 /**
- * Prints the kubelet's last error that keeps its Node from appearing: the kubelet does not start, gets no certificate or cannot register.
- * Ignores its many other errors, which usually disappear by themselves. Also ignores errors of system:anonymous, which only result from the
- * missing certificate.
+ * Shell script that prints the kubelet's latest error about starting, getting its certificate or registering its Node. Ignores other
+ * errors, which are usually transient, and those of system:anonymous, which only follow from the missing certificate.
  */
 export const kubeletProblemScript =
   "journalctl --unit=kubelet --output=cat --no-pager --since=-30s | grep -E '^E[0-9]{4} .*\\] \"(command failed|Failed while requesting a signed certificate|Unable to register node)' | grep -v system:anonymous | tail -n 1";

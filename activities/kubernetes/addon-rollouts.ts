@@ -24,9 +24,8 @@ export async function listAddonRollouts({ core, apps }: ApiClients, signal: Abor
 }
 
 /**
- * Returns how far a DaemonSet's rollout is, counting Pods on Ready Nodes only. The DaemonSet's own status also counts
- * Nodes that do not answer, where no Pod can be replaced. A Pod is up to date if its generation label matches, as in
- * Kubernetes' DaemonSet controller (daemon/util, IsPodUpdated).
+ * Returns a DaemonSet's rollout progress on Ready Nodes only, because Pods on unreachable Nodes cannot be replaced. A Pod is up to date if
+ * its generation label matches, as in Kubernetes' DaemonSet controller (daemon/util, IsPodUpdated).
  */
 export function daemonSetRollout(
   daemonSet: V1DaemonSet,
@@ -40,8 +39,7 @@ export function daemonSetRollout(
     .filter(({ ready }) => ready === 'True')
     .map((node) => node.name);
   const withPod = new Set(pods.map(({ spec }) => spec?.nodeName));
-  // Number of Pods still to be created on Ready Nodes. Not every Node gets a Pod, so the DaemonSet's desired number
-  // limits it.
+  // Number of Pods still to be created on Ready Nodes. Capped by the DaemonSet's desired count, because it may not run on every Node.
   const toCome = Math.min(Math.max(0, desiredNumberScheduled - withPod.size), reachable.filter((node) => !withPod.has(node)).length);
   const wanted = reachable.filter((node) => withPod.has(node)).length + toCome;
   const here = pods.filter(({ spec, metadata }) => metadata?.deletionTimestamp === undefined && reachable.includes(spec?.nodeName ?? ''));

@@ -86,10 +86,7 @@ function messageOf(answer: string): string {
   return typeof status === 'object' && status !== null && 'message' in status ? String(status.message).slice(0, 300) : '';
 }
 
-/**
- * Wraps the client library's way of sending requests, which itself limits neither the length of an answer nor the time
- * without data.
- */
+/** Wraps the Kubernetes client's HTTP library to add a response size limit and an idle timeout. */
 export function boundAnswers(): HttpLibrary {
   const library = new IsomorphicFetchHttpLibrary();
   return wrapHttpLibrary({

@@ -4,10 +4,7 @@ import { AnswerTooLargeError } from './bounded-answers.ts';
 import { ApiUnreachableError, DeliveryError, ObjectsNotAcceptedError, statusOf } from './errors.ts';
 import { UnknownKindError, type ObjectApi } from './object-api.ts';
 
-/**
- * Kinds that are created first, because other objects need them. Same order as Cluster API's for a ConfigMap or Secret.
- * All other kinds keep their order.
- */
+/** Kinds that a ClusterResourceSet creates first, in Cluster API's order, because other objects depend on them. */
 const FIRST = [
   'Namespace',
   'CustomResourceDefinition',
@@ -26,10 +23,10 @@ function rank({ kind }: DeliveredObject): number {
 }
 
 /**
- * Creates missing objects; 'Reconcile' also updates existing ones. Continues after a failed object, because that may
- * depend on a later one and succeed in the next attempt.
+ * Creates the missing objects of a ClusterResourceSet; the strategy 'Reconcile' also updates existing ones. Continues after an object
+ * fails, because it may depend on a later object and succeed on a retry.
  * @throws ApiUnreachableError
- * @throws ObjectsNotAcceptedError if a later attempt can create all failed objects
+ * @throws ObjectsNotAcceptedError if a retry may create all failed objects
  * @throws DeliveryError with the names of all failed objects, but not their contents
  */
 export async function deliverObjects(request: {
@@ -58,8 +55,8 @@ export async function deliverObjects(request: {
 }
 
 /**
- * Returns the objects that were deleted or changed since they were delivered. Leaves out those that the API server would refuse
- * now, for example while their Namespace is being deleted, because Slipway could not restore them.
+ * Returns the ClusterResourceSet objects that were deleted or changed since Slipway applied them. Omits objects that cannot be restored
+ * now, for example because their Namespace is being deleted.
  */
 export async function findChanged(api: Pick<ObjectApi, 'wouldCreate'>, objects: readonly DeliveredObject[]): Promise<ChangedObject[]> {
   const changed: ChangedObject[] = [];

@@ -9,8 +9,8 @@ const pollMs = 500;
 const restartGraceSeconds = 1;
 
 /**
- * Removes a cluster's trust in its old keys after it got new ones. Deletes Pods last, because they read authorities and
- * tokens only when they start.
+ * Makes a cluster stop trusting its old keys after it got new ones. Restarts Pods last, because they read CA certificates and tokens only
+ * at startup.
  */
 export async function distrustOldKeys(clients: ApiClients, signal: AbortSignal): Promise<void> {
   const own = Buffer.from(clients.config.getCurrentCluster()?.caData ?? '', 'base64')
@@ -25,8 +25,8 @@ export async function distrustOldKeys(clients: ApiClients, signal: AbortSignal):
 type Own = { readonly own: string; readonly signal: AbortSignal };
 
 /**
- * Removes old authorities from the ConfigMap that tells extension API servers whom to trust. The API server only adds
- * its own authority to it, but recreates the ConfigMap if it is missing, so this deletes it.
+ * Removes old CAs from the ConfigMap extension-apiserver-authentication by deleting it. The API server never removes a CA from that
+ * ConfigMap, but recreates it with only the current CA.
  */
 async function dropOldAuthorities(clients: ApiClients, { own, signal }: Own): Promise<void> {
   const core = clients.core(signal);

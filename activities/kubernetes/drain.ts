@@ -8,9 +8,8 @@ import type { ApiAccess } from '../seams/workload-cluster.ts';
 import { DrainImpossibleError } from './errors.ts';
 
 /**
- * Milliseconds between two rounds of evictions, during the first 15 s of a drain and afterwards. Short at first, because most Pods end
- * within seconds and a rollout waits for the last one. Also shorter than in Cluster API (20 s) and kubectl (5 s), because a
- * PodDisruptionBudget usually allows the next eviction within a few seconds.
+ * Milliseconds between eviction rounds: short in a drain's first 15 s, when most Pods end, and longer afterwards. Both are below kubectl's
+ * 5 s and Cluster API's 20 s, because a PodDisruptionBudget usually allows the next eviction within seconds.
  */
 const roundMs = { first: 500, later: 2000 } as const;
 const firstRoundsMs = 15_000;

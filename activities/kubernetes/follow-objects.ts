@@ -6,7 +6,7 @@ import { PAGE_ITEMS } from './list-all.ts';
 import { readEvents } from './read-events.ts';
 
 const silenceMs = 90_000;
-/** Seconds after which the server ends a watch. It sends a bookmark before, from which the next watch continues. */
+/** Seconds after which the API server ends a watch. The next watch resumes from the last bookmark. */
 const watchSeconds = 300;
 /** Milliseconds to wait before listing again after a watch or request failed. */
 const pauseMs = 5_000;
@@ -32,8 +32,8 @@ export type ObjectKeeper<T> = {
 };
 
 /**
- * Lists all objects of a kind, then watches for changes until the signal aborts, and updates `keeper`. Lists again if a
- * watch cannot continue. Calls `listed` each time that `keeper` is complete.
+ * Keeps a cache of one Kubernetes kind up to date with list and watch, until the signal aborts. Lists again if a watch cannot resume. Calls
+ * `listed` after each complete list.
  */
 export async function followObjects<T>(
   connect: () => Promise<KubeConfig>,

@@ -5,8 +5,8 @@ import { inBatches } from '../until-all-ended.ts';
 const parallelDeletes = 8;
 
 /**
- * Deletes the Pods of deleted Nodes, which no kubelet can stop. Kubernetes deletes them only a minute later, and until
- * then their controllers create no replacements. Leaves Pods that have ended to Kubernetes.
+ * Deletes the unfinished Pods of deleted Nodes, so that their controllers replace them at once. Kubernetes would delete them only a minute
+ * later.
  */
 export async function removePodsOfLostNodes(request: {
   readonly maintenance: Pick<NodeMaintenance, 'listPods' | 'deletePod'>;

@@ -2,9 +2,8 @@ import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 
 /**
- * Deletes the static and DaemonSet Pods of control planes whose Node is gone, which Kubernetes would do only about a minute later. While
- * these Pods exist, kubeadm believes that their control plane does too. They can also stall a DaemonSet's rollout for up to five minutes
- * (controller_utils.go, ExpectationsTimeout).
+ * Deletes the static and DaemonSet Pods of deleted control-plane Nodes, a minute before Kubernetes would. Such Pods make kubeadm believe
+ * that the control plane still exists, and can stall a DaemonSet's rollout for five minutes (controller_utils.go, ExpectationsTimeout).
  */
 export async function removeStaticPodsOfLostNodes(request: {
   readonly workload: Pick<WorkloadCluster, 'listNodes' | 'listComponents'>;

@@ -106,8 +106,8 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
 const leaderLeases = ['kube-controller-manager', 'kube-scheduler'] as const;
 
 /**
- * Releases a leader's Lease if a process on the deleted Node holds it. Otherwise the cluster would have no controllers
- * or no scheduler for 15 s, until the Lease expires.
+ * Releases a leader-election Lease that a process on a deleted Node holds. Otherwise the cluster would have no controller manager or
+ * scheduler for 15 s, until the Lease expires.
  */
 async function releaseLease(
   { coordination, objects }: ApiClients,

@@ -6,9 +6,8 @@ import { decideNodeUpdate, type WantedNode } from '../../domain/node/node-update
 import { fieldManager } from './object-api.ts';
 
 /**
- * Applies the wanted labels, annotations, taints and extended resources to a Node. Returns false if it does not exist. Taints are one list
- * with several writers, so a concurrent change makes the API server answer 409, and the next attempt reads the list
- * again.
+ * Applies labels, annotations, taints and extended resources to a Node. Returns false if the Node does not exist. Fails with 409 if another
+ * writer changes the taints at the same time; a retry reads them again.
  */
 export async function updateNode(core: CoreV1Api, name: string, wanted: WantedNode): Promise<boolean> {
   try {

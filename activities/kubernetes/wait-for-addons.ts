@@ -4,8 +4,8 @@ import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 import { AddonsNotReadyError } from './errors.ts';
 
 /**
- * Milliseconds without progress after which the wait for the add-ons' rollout fails. It must exceed five minutes, which is how long a
- * DaemonSet's controller may wait for the Pod of a lost Node. Replacing one kube-proxy Pod takes up to 30 s.
+ * Milliseconds that an add-on rollout may make no progress. Must exceed the five minutes that the DaemonSet controller may wait for a Pod
+ * of a lost Node. Replacing one kube-proxy Pod takes up to 30 s.
  */
 const withoutProgressMs = 10 * 60_000;
 const pollMs = 1000;

@@ -16,10 +16,9 @@ const leases = 'kube-node-lease';
 const statusWithinMs = 12_000;
 
 /**
- * Waits until a restarted kubelet reports its Node as Ready. The Ready condition alone proves nothing, because it stays for about 50 s
- * after a kubelet stops. So the kubelet must renew its lease and write the Node's status after `since`. If the status still looks older, as
- * with a slow clock, it is trusted `statusWithinMs` after the renewal was seen. Ignores errors of the API server, which may run on the
- * restarted Machine.
+ * Waits until a restarted kubelet has renewed its lease and reported its Node as Ready after `since`. Ready alone proves nothing, because
+ * it lasts about 50 s after a kubelet stops. In case the Node's clock is slow, an older status is accepted a short time after the lease
+ * renewal. Ignores errors of the API server, which may run on the restarted Machine.
  */
 export async function waitForKubelet(
   clients: Clients,
@@ -41,8 +40,8 @@ export async function waitForKubelet(
 }
 
 /**
- * Checks that the kubelet has renewed its lease after `since` and that its Node is Ready; `missing` describes the unmet condition.
- * `reportedAt` is the Node's last heartbeat in epoch milliseconds, or undefined until the lease is renewed.
+ * Checks that a kubelet has renewed its lease after `since` and that its Node is Ready. Returns what is still missing and, once the lease
+ * is renewed, the Node's last heartbeat in epoch milliseconds.
  */
 async function whatIsMissing(
   { core, coordination }: Clients,

@@ -207,8 +207,8 @@ async function* watchNode(
 const secretsPerPage = 20;
 
 /**
- * Sends an empty patch for each Secret. The API server stores it again only if it was written with another key, so a retry repeats
- * no write.
+ * Re-encrypts all Secrets by sending each an empty patch. A retry is cheap, because the API server rewrites only Secrets that are still
+ * encrypted with another key.
  */
 async function rewriteSecrets(core: Pick<CoreV1Api, 'listSecretForAllNamespaces' | 'patchNamespacedSecret'>): Promise<void> {
   // Lists all names first, because the token for the next page expires after five minutes.

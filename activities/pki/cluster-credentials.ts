@@ -10,9 +10,8 @@ import { renderKubeconfig } from './kubeconfig.ts';
  */
 export type ClusterCredentials = {
   /**
-   * Creates a kubeconfig for a user: an administrator, or the given user and groups. With `ttlMs` the certificate is
-   * valid for exactly that time or refused; with `atMostMs` it ends no later than the CA. `entry` contains the names of
-   * cluster, context and user in the file.
+   * Creates a kubeconfig for an administrator, or for the given user and groups. `ttlMs` is an exact lifetime, while `atMostMs` is
+   * shortened if the CA expires earlier. `entry` names the cluster, context and user in the file.
    * @throws CertificateLifetimeError
    */
   personKubeconfig(
@@ -26,9 +25,9 @@ export type ClusterCredentials = {
     },
   ): Promise<string>;
   /**
-   * Creates a kubeconfig for Slipway itself: user kubernetes-admin in group kubeadm:cluster-admins, which `kubeadm
-   * init` (1.29 and later) binds to cluster-admin. Does not use the group system:masters, because that bypasses RBAC
-   * and cannot be revoked. kubeadm's super-admin.conf contains it and never leaves its Machine.
+   * Creates a kubeconfig for Slipway itself, as kubernetes-admin in the group kubeadm:cluster-admins, which kubeadm 1.29 and later binds to
+   * cluster-admin. Avoids system:masters, which bypasses RBAC and cannot be revoked; only kubeadm's super-admin.conf has that group, and it
+   * never leaves its Machine.
    */
   adminKubeconfig(
     uid: string,

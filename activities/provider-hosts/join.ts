@@ -16,7 +16,7 @@ export class ForeignHostError extends Error {
 const folder = 'provider-hosts/';
 const keyOf = (name: string): string => `${folder}${name}.json`;
 const recordSchema = z.object({ engine: z.string().optional() });
-/** Milliseconds for checking that all provider hosts see the same backup destination: writing a test object and getting their answers. */
+/** Timeout for the check that all provider hosts share one backup destination. */
 const probeTimeoutMs = 30_000;
 
 /** Lists the names of the provider hosts whose workers have ever started with this store. */
@@ -39,8 +39,8 @@ type Joining = {
 };
 
 /**
- * Records this worker's provider host in a shared store. Each provider host's name is bound to one Docker engine, because a worker with
- * another engine would not find that host's Machines, and would replace them.
+ * Registers this worker's provider host in the shared store, and binds its name to one Docker engine. A worker with the same name but
+ * another engine would not find the host's Machines, and would replace them.
  * @throws ForeignHostError if name and engine do not belong together, or another host uses another backup destination
  */
 export async function joinInstallation(joining: Joining): Promise<void> {
@@ -99,7 +99,7 @@ async function requireSharedBackups({ host, destination, runOn, isPolled }: Join
 
 type ProbeAnswer = { readonly isFound: boolean; readonly location: string };
 
-/** Creates the activity with which a joining provider host checks that this host sees the same backup destination. */
+/** Creates the activity that looks for a test object in the backup destination, to prove that two provider hosts share it. */
 export function createJoinActivities(destination: BackupDestination) {
   return {
     async findBackupProbe({ key }: { readonly key: string }): Promise<ProbeAnswer> {

@@ -28,7 +28,7 @@ type Name = keyof Activities;
 type Input<N extends Name> = Parameters<Activities[N]>[0];
 type Result<N extends Name> = Awaited<ReturnType<Activities[N]>>;
 
-/** Activities of the control queue that use the Docker engine or the loopback of the worker that runs them. */
+/** Activities that must run on a particular provider host, because they use its Docker engine or its loopback interface. */
 type EngineActivities = { readonly [N in Name]: (input: Input<N>) => Promise<Result<N>> };
 
 type Deps = Pick<Services, 'host' | 'records' | 'clusters' | 'catalog' | 'keys'> & {
@@ -39,8 +39,8 @@ type Deps = Pick<Services, 'host' | 'records' | 'clusters' | 'catalog' | 'keys'>
 };
 
 /**
- * Wraps the activities so that each runs on the provider host of its cluster: in this worker if it is on that host, else in a worker there
- * (ADR 29). Also chooses the provider host of a new cluster.
+ * Wraps activities so that each runs on its cluster's provider host, and forwards the call if that is not this worker's host (ADR 29). Also
+ * chooses the provider host of a new cluster.
  */
 export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivities {
   const { host: own, listHosts, records, catalog, keys } = deps;
@@ -65,7 +65,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
 
   const hasOthers = (hosts: readonly string[]): boolean => hosts.some((host) => host !== own);
 
-  /** Returns the provider hosts with the number of their Docker clusters, the one with the fewest first. */
+  /** Counts the Docker clusters of each provider host, and sorts the hosts by that count, lowest first. */
   const countHosts = async (hosts: readonly string[]) => {
     const counted = await Promise.all(hosts.map(async (name) => ({ name, clusters: await deps.countClusters(name) })));
     return counted.toSorted((a, b) => a.clusters - b.clusters);

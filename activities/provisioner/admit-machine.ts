@@ -15,8 +15,8 @@ import { scrub } from '../../domain/secrets/scrub.ts';
 export type Admission = { readonly outcome: 'added' } | { readonly outcome: 'notYet' | 'unfit'; readonly reason: string };
 
 /**
- * Tries once to add a provisioner's new machine to the inventory. First replaces the SSH host key from its user data with a second key.
- * Both keys are already in the store, so a retry continues with whichever the machine presents.
+ * Tries once to add a newly provisioned machine to the inventory. First replaces the SSH host key that came from its cloud-init user data.
+ * The store has both the old and the new key, so a retry accepts either.
  */
 export async function admitMachine(
   { inventory, now }: { readonly inventory: Inventory; readonly now: () => number },

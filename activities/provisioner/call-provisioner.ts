@@ -22,8 +22,8 @@ const answerBytes = 512 * 1024;
 const stderrLength = 16 * 1024;
 
 /**
- * Shell script that runs a provisioner, and kills its process group if descriptor 3 closes without a line, as when the worker is killed.
- * Otherwise the provisioner could still create a machine while the next worker sends the same request.
+ * Shell wrapper that kills a provisioner's process group if the worker dies, which closes file descriptor 3. Otherwise the orphaned
+ * provisioner could create a machine while the next worker repeats the request.
  */
 const guardScript = '(read -r _ <&3 || kill -9 0) </dev/null >/dev/null 2>&1 & exec "$@" 3<&-';
 
@@ -96,7 +96,7 @@ async function run({ command, args, env, timeoutMs }: Provisioner, input: string
   child.stdin.end(`${input}\n`);
   child.once('error', (error) => stop(`cannot be run: ${error.message}`));
   child.once('exit', (status, killedBy) => {
-    // After a success the guard script kills nothing, so that processes which the provisioner started, such as a VM, keep running.
+    // After a successful exit, processes that the provisioner started, such as a VM, must keep running and are not killed.
     if (status === 0) return void guard.end('\n');
     problem ??= killedBy === null ? explainStatus(status) : `was killed by ${killedBy}`;
     guard.destroy();
@@ -118,7 +118,7 @@ function explainStatus(status: number | null): string {
   return `ended with status ${status}${hint}`;
 }
 
-/** Removes the values of Secrets, also single lines of them, and private keys. Replaces control characters. */
+/** Removes secret environment values, their single lines and private keys from a provisioner's output. Replaces control characters. */
 function hideSecrets(text: string, { env }: Provisioner): string {
   const secrets = env
     .filter(({ isSecret }) => isSecret === true)

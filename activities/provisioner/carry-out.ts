@@ -28,7 +28,7 @@ export type PoolContext = {
   readonly pauseMs: number;
 };
 
-/** Runs one task of a pool, such as creating or deleting a machine. Stores a provisioner's failure as `setback`, and rethrows it. */
+/** Runs one task of a pool, such as creating or deleting a machine. If the provisioner fails, records the error and rethrows it. */
 export async function carryOut(task: PoolTask, context: PoolContext): Promise<void> {
   const { pools } = context.inventory;
   const { name } = context.pool;
@@ -60,8 +60,8 @@ export async function compareWithCloud(context: PoolContext): Promise<void> {
   const at = now();
   try {
     const { machines } = await callProvisioner(pool, { kind: 'ListRequest', ...about(context, {}) }, signal);
-    // Reads the pool's orders again, because they may have changed while the provisioner listed its machines. A machine counts as ordered
-    // if either read has its order.
+    // Reads the pool's ordered machines again, because they may have changed during the provisioner's listing. A machine that appears in
+    // either read counts as ordered.
     const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
     if (after === undefined) return;
     const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
@@ -154,7 +154,7 @@ async function admit(order: Order, context: PoolContext): Promise<void> {
 
 async function retire({ setback: _setback, ...order }: Order, { inventory, records }: PoolContext): Promise<void> {
   if (order.phase === 'ordered') return inventory.pools.removeOrder(order);
-  // Claims the host before removing it, so that a Machine cannot claim it at the same time.
+  // Claims the host for its removal, so that no Machine can claim it at the same time.
   const mayGo = (await records.isDeleted(order.cluster.uid)) || (await inventory.claim(order.id, removalOf(order.cluster)));
   if (mayGo) await inventory.pools.saveOrder({ ...order, phase: 'leaving' });
 }
@@ -166,7 +166,7 @@ async function remove(order: Order, context: PoolContext): Promise<void> {
   try {
     await callProvisioner(pool, { kind: 'DeleteRequest', ...about(context, { order }), order: order.id }, signal);
   } catch (error) {
-    // If deleting the machine fails, its order becomes 'leaving': the cluster orders another machine while Slipway retries the deletion.
+    // If the deletion fails, marks the machine as leaving, so that the cluster can order a replacement while Slipway retries.
     const before = order.phase === 'leaving' ? order.setback : undefined;
     if (error instanceof ProvisionerError) {
       await inventory.pools.saveOrder({ ...order, phase: 'leaving', setback: nextSetback(before, error.message, since, now()) });

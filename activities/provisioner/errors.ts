@@ -3,7 +3,7 @@ export class ProvisionerError extends Error {
   override readonly name = 'ProvisionerError';
 }
 
-/** Hosts for the Machines are ordered and not ready yet. The cluster workflow waits and asks again. */
+/** A provisioner is still creating hosts for the Machines. The cluster workflow waits and tries again. */
 export class HostsOrderedError extends Error {
   override readonly name = 'HostsOrderedError';
 }

@@ -7,9 +7,8 @@ const released = 'released';
 const beat = (): Uint8Array => Buffer.from(randomUUID());
 
 /**
- * Runs `work` in at most one worker of the installation at a time, under a lease. Each term of the lease is a store key that only one
- * worker can create and then keeps rewriting. A waiting worker begins the next term when the value has not changed for `leaseMs` by its own
- * clock, so clocks need not agree. The signal of `work` aborts before the lease expires. Returns when `work` has ended.
+ * Runs `work` in only one worker at a time, using a lease in the store that the holder keeps renewing. Another worker takes over after it
+ * has seen no renewal for `leaseMs`, so clocks need not agree. `work` is aborted before the lease expires. Returns when `work` has ended.
  */
 export async function lead(
   { store, signal, leaseMs }: { readonly store: Store; readonly signal: AbortSignal; readonly leaseMs: number },

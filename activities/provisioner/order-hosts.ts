@@ -9,12 +9,12 @@ import { setQuarantine } from '../hosts/quarantine.ts';
 import { HostsOrderedError, NotProvisionedError } from './errors.ts';
 
 /**
- * Resolves when the inventory has a free host for each request. Otherwise orders what is missing, and throws. Repeating the call orders
- * nothing more, because it counts the open orders.
+ * Checks that the inventory has a free host for each request. If not, orders the missing hosts from a provisioner and throws. A retry does
+ * not order them twice.
  * @throws HostsOrderedError, NotProvisionedError, NoHostError
  */
 export async function requireHosts(inventory: Inventory, cluster: ClusterIdentity, requests: readonly HostRequest[]): Promise<void> {
-  // Reads the pools' orders before the inventory, so that an ordered machine that becomes a host meanwhile is in at least one list.
+  // Reads the ordered machines before the inventory, so that a machine which becomes a host between the reads is not missed.
   const pools = await inventory.pools.list();
   const { action, order, discard, reasons } = decideSupply(cluster, requests, { pools, hosts: await inventory.list() });
   const why = reasons.join('; ');
@@ -28,8 +28,8 @@ export async function requireHosts(inventory: Inventory, cluster: ClusterIdentit
   await Promise.all(discard.map((name) => discardHost(inventory, name, 'the pool needs room for another machine')));
   for (const pool of new Set([...wanted.values()].map((found) => found.pool))) {
     const specs = order.filter((each) => each.pool === pool).map(({ spec }) => ({ spec }));
-    // Stores the orders before recording that the cluster uses the pool. In between, decidePool would otherwise see a cluster without
-    // orders, and order extra machines to reach minMachines.
+    // Saves the cluster's machine orders before marking it as a user of the pool. In the opposite order, the pool could briefly see a
+    // cluster without machines, and create extra ones to reach minMachines.
     await inventory.pools.addOrders(pool, cluster, specs);
     await inventory.pools.addUse(pool.name, cluster);
   }
@@ -42,8 +42,8 @@ export async function discardHost(inventory: Inventory, name: string, reason: st
 }
 
 /**
- * Asks a provisioner to delete a machine that it lists but that belongs to no cluster. Returns the pool's name, or undefined if no pool
- * lists such a machine.
+ * Asks a provisioner to delete an orphaned machine, which belongs to no cluster. Returns the name of the machine's pool, or undefined if
+ * there is no such orphan.
  */
 export async function removeUnknown(inventory: Inventory, id: string): Promise<string | undefined> {
   const pool = (await inventory.pools.list()).find(({ listing }) => listing?.unknown.some(({ order }) => order === id) === true);

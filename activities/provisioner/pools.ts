@@ -26,8 +26,8 @@ export type Pools = ReturnType<typeof createPools>;
 const envelope = z.object({ schemaVersion: z.literal(1), value: z.looseObject({}) });
 
 /**
- * Keeps the pools that have a provisioner in the store below `pools/NAME/`, with their ordered machines and the clusters that use them. Any
- * worker may add an Order or a PoolUse; only the worker that holds the provisioning lease changes or removes them.
+ * Stores provisioned host pools under `pools/NAME/`, with their machine orders and the clusters that use them. Any worker may add orders
+ * and clusters, but only the holder of the provisioning lease changes or removes them.
  */
 export function createPools({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
   const encode = (key: string, value: object): Uint8Array => {
@@ -56,7 +56,7 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
   const listKeys = (): Promise<readonly string[]> => store.list('pools/');
 
   return {
-    /** Lists the store keys of all pools. They change whenever a pool or an order is added. */
+    /** Lists the store keys of all host pools. The list changes whenever a pool is added or a machine is ordered. */
     listKeys,
     async list(): Promise<readonly PoolState[]> {
       const keys = await listKeys();
@@ -86,7 +86,7 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
     remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
     saveListing: (pool: string, listing: PoolListing): Promise<void> => put(`pools/${pool}/listing.json`, listing),
 
-    /** Stores orders for machines under the lowest free slot numbers. Returns false as soon as another worker has taken one of these. */
+    /** Stores machine orders under the lowest unused numbers. Returns false if another worker takes one of these numbers first. */
     async addOrders(
       { name: pool, orders }: PoolState,
       cluster: ClusterIdentity,

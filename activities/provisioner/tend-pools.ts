@@ -17,7 +17,7 @@ type Deps = Pick<PoolContext, 'inventory' | 'records' | 'signal' | 'now'> & {
 const wantedMs = 60_000;
 const listEveryMs = 5 * 60_000;
 const leaseMs = 30_000;
-/** Largest number of tasks of one pool at a time. Each may run a cloud's client, which takes about 100 MB of memory. */
+/** Maximum number of parallel provisioner tasks per pool. Each may run a cloud's CLI, which takes about 100 MB of memory. */
 const sideBySide = 10;
 
 /** Makes and removes the machines of all pools until the signal aborts. Only one worker of an installation does so at a time. */
@@ -40,8 +40,8 @@ export async function tendPools(deps: Deps): Promise<void> {
 async function keepPools(deps: Deps): Promise<void> {
   const { inventory, store, records, signal, now, log, everyMs = 1_000 } = deps;
   /**
-   * Running provisioner tasks, by pool and by what they work on. A finished task stays in the map until the next poll, because data read
-   * before it finished would start it again.
+   * Running provisioner tasks, by pool and subject. A finished task stays until the next poll, because stale data from the current poll
+   * would start it again.
    */
   const running = new Map<string, { readonly pool: string; readonly work: Promise<void> }>();
   const ended = new Set<string>();
@@ -102,8 +102,8 @@ async function keepPools(deps: Deps): Promise<void> {
 }
 
 /**
- * Returns a function that collects the input of decidePool. Timers for idle machines and for clusters' requests start no earlier than this
- * call, because clusters could not renew their requests while no worker was running.
+ * Returns a function that collects the facts for deciding which machines a pool creates or deletes. Idle and expiry timers start no earlier
+ * than this call, because clusters could not renew their requests for machines while no worker was running.
  */
 function createFactReader({ inventory, records, now }: Deps) {
   const began = now();

@@ -32,8 +32,8 @@ export interface Addresses {
   /** Claims a free subnet and a free API server port. The same cluster UID always gets the same answer. */
   allocate(request: AllocationRequest, signal: AbortSignal): Promise<ClusterAllocation>;
   /**
-   * Claims an SSH port or a host for each Machine in `names`; an existing claim is kept. `others` names all other Machines of the cluster.
-   * Releases claims for Machines in neither list: they are left over from an attempt whose result never reached the workflow.
+   * Claims an SSH port or a host for each Machine in `names`, and keeps existing claims. `others` lists the cluster's remaining Machines.
+   * Claims for Machines in neither list are left over from an interrupted attempt, and are released.
    */
   claimPlaces(request: PlacesRequest): Promise<MachinePlaces>;
   /**

@@ -2,10 +2,7 @@ import type { Readable } from 'node:stream';
 
 export type StoredObject = { readonly key: string; readonly bytes: number };
 
-/**
- * Where the CLI can fetch a stored object: a file on the worker's host, or a URL that gives anyone who has it read
- * access to this object for a limited time.
- */
+/** Where the CLI can fetch a backup: a file on the worker's host, or a presigned URL that expires. */
 export type ObjectLocation = { readonly kind: 'file'; readonly path: string } | { readonly kind: 'url'; readonly url: string };
 
 /**

@@ -18,9 +18,8 @@ export type DetectorOptions = {
 };
 
 /**
- * Runs kubeadm on Machines. Commands survive lost connections, worker restarts and retries: an attempt attaches to a
- * running command, gets the stored result of one that has ended, and fails with FencedAttemptError if a later attempt
- * has been on the Machine. `generation` grows with each attempt (see attemptGeneration).
+ * Runs kubeadm on Machines. Commands survive lost connections and worker restarts: a retry attaches to the running command or gets its
+ * stored result. `generation` is a fencing token, so an outdated attempt fails with FencedAttemptError.
  */
 export interface Bootstrapper {
   /** Writes everything that kubeadm needs on a Machine of this role, and replaces earlier bootstrap data. */
@@ -41,7 +40,7 @@ export interface Bootstrapper {
   stopApiServer(target: SshTarget, signal: AbortSignal): Promise<CommandResult>;
   /** Stops all control-plane components of the Machine, also across a reboot. Their data stays. */
   stopControlPlane(target: SshTarget, signal: AbortSignal): Promise<CommandResult>;
-  /** Restarts containerd and the kubelet, once for each generation. Running containers continue. */
+  /** Restarts containerd and the kubelet; a retry of the activity does not restart them again. Running containers continue. */
   restartServices(target: SshTarget, generation: number, signal: AbortSignal): Promise<CommandResult>;
   /**
    * Runs node-problem-detector on the Machine with these monitors, or stops it if `detector` is undefined.
@@ -63,8 +62,8 @@ export interface Bootstrapper {
   /** Returns the last warnings in the Machine's system journal, oldest first. */
   journal(target: SshTarget, signal: AbortSignal): Promise<readonly string[]>;
   /**
-   * True if this stage of kubeadm has already started on the Machine, so that `run` would only attach to it or return its result. Callers
-   * must not rewrite the stage's input files then, because kubeadm may have changed them.
+   * True if this kubeadm stage has already started on the Machine. Callers must then not rewrite the stage's input files, because kubeadm
+   * may have changed them.
    */
   hasBegun(
     target: SshTarget,
@@ -74,8 +73,8 @@ export interface Bootstrapper {
   /** Runs a stage of kubeadm and resolves with any exit code. Rejects only if kubeadm did not start or its outcome is unknown. */
   run(target: SshTarget, command: StageRequest & { readonly generation: number }, options: BootstrapOptions): Promise<CommandResult>;
   /**
-   * Runs one kubeadm command of an upgrade, with files or software that were written earlier. It runs once for each value of `step`, which
-   * identifies the workflow step.
+   * Runs one kubeadm upgrade command, whose files and software must already be on the Machine. The command runs only once per workflow step
+   * (`step`).
    */
   runUpgrade(
     target: SshTarget,

@@ -25,15 +25,15 @@ export type DurableCommand = {
   /** Name of the systemd unit on the Machine: lowercase letters, digits and dashes. All attempts use the same name. */
   readonly operation: string;
   /**
-   * Grows with each attempt (see attemptGeneration). A Machine refuses a generation below the
-   * highest it has recorded, so that an attempt that timed out cannot act any more.
+   * Fencing token that grows with each attempt. A Machine refuses a token below the highest it has seen, so that a timed-out attempt can no
+   * longer act.
    */
   readonly generation: number;
   /** POSIX shell script, run as root. Must not contain secrets; pass those with writeFiles. */
   readonly script: string;
   /**
-   * Names of the durable commands that this command undoes; a reset undoes a join, for example. Once this command starts, the Machine
-   * forgets their results, so that they can run again.
+   * Names of the commands that this command undoes, as a reset undoes a join. The Machine discards their stored results when this command
+   * starts, so that they can run again.
    */
   readonly undoes?: readonly string[];
   readonly timeoutSeconds: number;
@@ -63,9 +63,9 @@ export interface CommandRunner {
   /** Runs a command on a Machine and resolves with any exit code. Rejects only if the command's outcome is unknown. */
   run(target: SshTarget, script: string, options: RunOptions): Promise<CommandResult>;
   /**
-   * Runs a command that survives lost connections, or attaches to it if it is running. If it has already succeeded, returns the stored
-   * result. A stored failure is returned only to attempts of the same step generation (`generation` / 1000, rounded down); a later step
-   * generation runs the command again. `onOutput` receives complete lines while the command runs.
+   * Runs a command that survives lost connections. A retry attaches to the running command or returns its stored result. A failed command
+   * runs again only after its workflow step is restarted (`generation` reaches the next multiple of 1000). `onOutput` receives complete
+   * lines while the command runs.
    */
   runDurable(
     target: SshTarget,
@@ -73,8 +73,7 @@ export interface CommandRunner {
     options: { readonly signal: AbortSignal; readonly onOutput: (line: string) => void },
   ): Promise<CommandResult>;
   /**
-   * Runs a command and passes its standard output to `onChunk` piece by piece, without a size limit. Reads on only
-   * after `onChunk` has settled. Resolves as `run` does, without the output.
+   * Runs a command and streams its standard output to `onChunk`, with backpressure and without a size limit. Resolves with any exit code.
    */
   stream(
     target: SshTarget,

@@ -5,7 +5,7 @@ export type Backend = { readonly name: string; readonly address: string; readonl
 
 export type BackendState = Backend & {
   readonly state: 'up' | 'down' | 'maintenance';
-  /** Hosts of the load balancer whose HAProxy lacks this backend, although another host has it. */
+  /** Load balancer hosts whose HAProxy is missing this backend, while at least one other host has it. */
   readonly missingOn?: readonly string[];
 };
 

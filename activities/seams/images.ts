@@ -9,9 +9,8 @@ export interface Images {
   /** Loads container images from the provider's host into the Machine's container runtime, which must be running. */
   load(request: ClusterScope & MachineReference & { readonly images: readonly string[] }, signal: AbortSignal): Promise<void>;
   /**
-   * Copies container images from one Machine's container runtime to another's: those of `repositories` that the target
-   * lacks. A repository is matched by its last part, "kube-proxy". Returns the copied images' names, or an empty list
-   * if the target is not running.
+   * Copies the images of `repositories` from one Machine's container runtime to another Machine that lacks them. Repositories match by
+   * their last part, such as "kube-proxy". Returns the copied images' names; none if the target is not running.
    */
   carry(
     request: ClusterScope & { readonly from: MachineReference; readonly to: MachineReference; readonly repositories: readonly string[] },

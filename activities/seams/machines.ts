@@ -56,16 +56,16 @@ export interface Machines {
    */
   readonly stage?: Machines['install'];
   /**
-   * Restarts the machine unless it has started after `since` (epoch milliseconds). Starts it if it is stopped; does
-   * nothing if it is deleted. `keepsPower`: a host that does not answer is left to boot, and never switched off.
+   * Restarts a machine unless it has booted after `since` (epoch milliseconds). Starts a stopped machine and ignores a deleted one. With
+   * `keepsPower`, never power-cycles an unresponsive host.
    */
   restart(
     request: ClusterScope & MachineReference & { readonly since: number; readonly keepsPower?: true },
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Deletes the machine. `madeAgain`: it will be recreated under the same name, so its port and address stay reserved. `isDiscarded`: a
-   * user or a remediation chose to remove this Machine, so a host that a provisioner made for it is not reused.
+   * Deletes a machine. With `madeAgain`, its port and address stay reserved for a replacement of the same name. With `isDiscarded` (a user
+   * or a remediation chose this Machine), a host that a provisioner created for it is not reused.
    */
   delete(
     request: ClusterScope & MachineReference & { readonly madeAgain?: true; readonly isDiscarded?: true },

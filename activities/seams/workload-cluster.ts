@@ -18,16 +18,16 @@ export type ApiAccess = {
 /** What is needed to check whether a cluster's API server still answers, even if the store has no record of the cluster. */
 export type Whereabouts = {
   readonly uid: string;
-  /** Possible URLs of its API server, "https://172.30.4.2:6443". All of them are tried. */
+  /** Candidate URLs of the cluster's API server, such as "https://172.30.4.2:6443". All of them are tried. */
   readonly servers: readonly string[];
-  /** PEM certificate of the authority that signed its API servers' certificates. */
+  /** PEM certificate of the CA that signed the certificates of the cluster's API servers. */
   readonly caCertificate: string;
   readonly infrastructure: MachineInfrastructure;
 };
 
 /** Change of the API server's address and keys after a restore from another cluster's snapshot. */
 export type EndpointMove = {
-  /** URL of the other cluster's API server, "https://172.30.4.2:6443". */
+  /** URL of the backed-up cluster's API server, such as "https://172.30.4.2:6443". */
   readonly from: string;
   readonly to: string;
   /** With 'own', the restored cluster has new keys and stops trusting everything that the backed-up cluster's keys signed. */
@@ -75,9 +75,9 @@ export interface WorkloadCluster {
   /** Removes conditions of these types from the Node, also those that other programs wrote. */
   forgetConditions(access: ApiAccess, node: string, types: readonly string[], signal: AbortSignal): Promise<void>;
   /**
-   * Approves the pending requests of these Machines for a kubelet's serving certificate, as domain/node/serving-request.ts decides.
-   * @returns names of the Machines whose newest CertificateSigningRequest is signed. Kubernetes deletes a signed request after an
-   * hour, so a Machine with an older certificate is not listed.
+   * Approves the valid pending CSRs for the kubelet serving certificates of these Machines (rules: domain/node/serving-request.ts).
+   * @returns names of the Machines whose newest CSR is signed. Kubernetes deletes a signed CSR after an hour, so Machines with older
+   * certificates are missing.
    */
   approveServingRequests(access: ApiAccess, machines: readonly ServingMachine[], signal: AbortSignal): Promise<readonly string[]>;
   /** Makes the API server encrypt and store each Secret again with its current encryption key. */
@@ -93,7 +93,7 @@ export interface WorkloadCluster {
     delivery: { readonly objects: readonly DeliveredObject[]; readonly strategy: 'ApplyOnce' | 'Reconcile' },
     signal: AbortSignal,
   ): Promise<void>;
-  /** Returns those of these ClusterResourceSet objects that were deleted, or in which another writer changed a field that Slipway set. */
+  /** Returns the given ClusterResourceSet objects that have drifted: they were deleted, or a field that Slipway set was changed. */
   findChanged(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<readonly ChangedObject[]>;
   /** True if an API server of exactly this cluster answers, even if it only refuses the request. */
   isServing(where: Whereabouts, signal: AbortSignal): Promise<boolean>;

@@ -51,7 +51,6 @@ export function createSimulatorClient(deps: { readonly accessFile: string }) {
   return {
     send,
 
-    /** Sends a request to the simulator and parses its answer. */
     async call<O extends Operation, T>(
       operation: O,
       request: RequestOf<O>,
@@ -64,7 +63,7 @@ export function createSimulatorClient(deps: { readonly accessFile: string }) {
   };
 }
 
-/** Repeats a long poll until the simulator reports that it is done. Passes what it waits for to `onProgress`. */
+/** Repeats a long poll until the simulator reports success. Meanwhile passes the reason for waiting to `onProgress`. */
 export async function longPoll<Result>(
   poll: (waitMs: number) => Promise<Waited<Result>>,
   onProgress: (waitingFor: string) => void,

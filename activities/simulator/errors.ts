@@ -4,8 +4,8 @@ export class SimulatorUnreachableError extends Error {
 }
 
 /**
- * The simulator refused a request. Has the name of the error that a real component would throw, so that retries and
- * reports work the same.
+ * The simulator refused a request. The error takes the name that a real component's error would have, so that Slipway retries and reports
+ * it in the same way.
  */
 export class SimulatedRefusalError extends Error {
   override readonly name: string;

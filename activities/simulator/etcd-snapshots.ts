@@ -10,7 +10,7 @@ const digestBytes = 32;
 /** An empty tar archive, because simulated Machines have no files. */
 const noFiles = Buffer.alloc(2 * blockBytes);
 
-/** etcd version in backups of simulated clusters. It marks that no real etcd can restore them. */
+/** Placeholder for the etcd version in backups of simulated clusters, which a real etcd cannot restore. */
 export const simulatedEtcdVersion = 'simulated';
 
 /** Snapshots of the simulated etcd. They are JSON, padded and followed by a SHA-256 as etcd's own snapshots are. */

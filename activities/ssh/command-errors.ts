@@ -3,7 +3,7 @@ import { lastLines } from './last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { SshError, type RemoteOutcome } from './errors.ts';
 
-/** The script or its input arrived incomplete, so the Machine did not run it. */
+/** A script or its input was truncated on its way over SSH, so the Machine did not run the script. */
 export class SshInputIncompleteError extends SshError {
   override readonly name = 'SshInputIncompleteError';
 
@@ -24,7 +24,7 @@ export class CommandFailedError extends SshError {
   /** `what` is the name of the failed command in the error message, for example "kubeadm init". */
   constructor({ target, what, result, next }: { target: SshTarget; what: string; result: CommandResult; next: string }) {
     const output = lastLines(scrub(result.stderr), 8) || lastLines(scrub(result.stdout), 8);
-    // Lists and progress lines show only the first line of a message, so that line includes the program's last line of output.
+    // Puts the program's last output line into the error's first line, because lists and progress displays show only that line.
     const last = lastLines(output, 1).trim().replace(/[.:]$/, '');
     const more = output.includes('\n') ? ` Its last lines:\n${output}\n` : '';
     super({
@@ -39,7 +39,7 @@ export class CommandFailedError extends SshError {
 /** Files could not be written: missing permission, full disk, unknown owner, or a folder with the file's name. */
 export class WriteFilesError extends SshError {
   override readonly name = 'WriteFilesError';
-  /** The file that failed. It and all later files of the list are unchanged. */
+  /** Path of the file that could not be written. This file and all files after it in the request are unchanged. */
   readonly path: string;
 
   constructor({ target, path, written, result }: { target: SshTarget; path: string; written: number; result: CommandResult }) {
@@ -54,7 +54,7 @@ export class WriteFilesError extends SshError {
   }
 }
 
-/** A later attempt of this operation has run on the Machine, so this attempt must stop. */
+/** A newer attempt of the same command has already reached the Machine, so this outdated attempt must stop. */
 export class FencedAttemptError extends SshError {
   override readonly name = 'FencedAttemptError';
   readonly generation: number;

@@ -38,12 +38,9 @@ export type SshCommandRunnerOptions = {
 };
 
 /**
- * Runs commands on Machines as root over SSH. Each Machine has one connection, opened on demand and closed when idle,
- * with a session for each command. Throws the errors of errors.ts and command-errors.ts; an aborted signal rejects
- * immediately with its own reason.
- *
- * After an abort or timeout, the Machine stops a `run` command once its time is up. A durable command continues, and a
- * later attempt attaches to it.
+ * Runs commands on Machines as root over SSH, with one connection per Machine that opens on demand and closes when idle. An abort rejects
+ * immediately with the signal's reason, but does not stop the remote command: a plain command runs until its timeout, and a durable command
+ * continues so that a retry can attach to it. Throws the errors of errors.ts and command-errors.ts.
  */
 export function createSshCommandRunner(options: SshCommandRunnerOptions): CommandRunner {
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
@@ -66,7 +63,7 @@ export function createSshCommandRunner(options: SshCommandRunnerOptions): Comman
   /** Runs a script that streams data to or from a Machine. It has no total timeout, and only times out if no data flows. */
   const transfer = (target: SshTarget, script: string, request: Pick<Collected, 'signal' | 'stdinRest' | 'onStdout'>) =>
     pool.use(target, { signal: request.signal, timeoutMs: limits.connectTimeoutMs }, (connection) => {
-      // Passes no `input` to frameScript, so that the script reads the stream `stdinRest` directly from the SSH session's standard input.
+      // The script gets no buffered input, so that it reads the streamed data directly from the SSH session's standard input.
       const framed = frameScript({ user: target.user, script });
       return collect(connection, { target, ...framed, ...request, timeoutMs: limits.silenceMs, timeoutFrom: 'last-output' });
     });

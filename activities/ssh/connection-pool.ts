@@ -16,7 +16,6 @@ export type SshKeys = {
   readonly findMoved?: (hostKey: string, before: HostAndPort) => Promise<HostAndPort | undefined>;
 };
 
-/** The method of a pino logger that the connection pool uses. */
 export type SshLog = { readonly warn: (fields: object, message: string) => void };
 
 export type PoolLimits = ConnectionLimits & {

@@ -3,8 +3,8 @@ import { OUTPUT_LIMIT } from './output-tail.ts';
 /** A message from the script that runs a durable command on the Machine. */
 export type DurableFrame = {
   /**
-   * Type of the frame. d: the state in which the script found an earlier run of the command; o, e: bytes of standard output and standard
-   * error; h: heartbeat; r: exit status; x: refused. durable-script.ts writes them.
+   * Frame type, as written by durable-script.ts. d: state of an earlier run of the command; o: stdout; e: stderr; h: heartbeat; r: exit
+   * status; x: the Machine refused the command.
    */
   readonly type: (typeof TYPES)[number];
   readonly body: Buffer;

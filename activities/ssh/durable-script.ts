@@ -6,15 +6,12 @@ import { OUTPUT_LIMIT } from './output-tail.ts';
 /** Folder on each Machine with the state of durable commands. It survives a reboot. */
 export const OPERATIONS_DIRECTORY = '/var/lib/slipway/operations';
 
-/**
- * Allowed names of durable commands. Their length leaves room for "slipway-", the generation and ".service" in a unit name of 255
- * characters.
- */
+/** Allowed names of durable commands. The length limit keeps the systemd unit's full name within 255 characters. */
 const OPERATION = /^[a-z0-9](?:[a-z0-9-]{0,198}[a-z0-9])?$/;
 
 /**
- * Returns the shell script that runs a durable command on a Machine. It decides under a lock whether to start a systemd
- * unit, then reports its output and result as frames. DURABLE_PROGRAM has the details.
+ * Returns the shell script that runs a durable command on a Machine. The script starts the command as a systemd unit if needed, under a
+ * lock, and streams back its output and result.
  * @throws RangeError if operation, generation or timeout are invalid
  */
 export function renderDurableScript(command: DurableCommand, directory = OPERATIONS_DIRECTORY): string {

@@ -11,10 +11,7 @@ export type ExecRequest = {
   /** Command line. Must contain no secret, because the Machine's process list shows it. */
   readonly command: string;
   readonly stdin: Buffer;
-  /**
-   * Further input after `stdin`. Reads the next piece only after the Machine has accepted the previous one. Each piece
-   * restarts the 'last-output' timeout.
-   */
+  /** Input that is streamed to the command after `stdin`, with backpressure. Each chunk resets the 'last-output' timeout. */
   readonly stdinRest?: AsyncIterable<Uint8Array>;
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
@@ -113,8 +110,8 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
   };
 
   /**
-   * Streams further input to the command. If the input fails, the command only sees an end of file and may succeed with
-   * a part, so exec rejects immediately.
+   * Streams input to the remote command. If the input stream fails, rejects immediately, because the command only sees end of file and
+   * might succeed with partial data.
    */
   const send = (opened: ClientChannel, rest: AsyncIterable<Uint8Array>): void => {
     const input = async function* (): AsyncGenerator<Uint8Array> {

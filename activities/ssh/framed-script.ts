@@ -3,16 +3,15 @@ import { quote } from '../../domain/kubeadm/quote.ts';
 /** Last line of each script sent over SSH. A script without it arrived incomplete and must not run. */
 const END_MARK = '#slipway:end';
 
-/** Exit code, and beginning of standard error, when the script or its input arrived incomplete. */
+/** Exit code and stderr prefix with which a Machine reports that a script or its input was truncated. */
 export const INCOMPLETE = { exitCode: 254, prefix: 'slipway: incomplete:' } as const;
 
 /**
- * Shell program that reads a script and its input from standard input and runs the script once both are complete.
+ * Shell program that reads a script and its input from stdin, and runs the script only once both are complete. Otherwise a lost connection
+ * would look like end of file, and the script could accept half a file. The input is buffered in an unnamed file in /run, which is in
+ * memory; `head -c` reads exactly the given number of bytes from a pipe.
  *
- * It does not use `sh -c SCRIPT`, because arguments appear in the process list and are limited to 128 KiB. It does not
- * use `sh -s`, because the script could then have no input of its own. A lost connection looks like the end of the
- * input, so that a command could take half a file for a whole one. Input is therefore first written to an unnamed file
- * in /run, which systemd keeps in memory. `head -c` reads exactly that many bytes from a pipe and leaves the rest.
+ * `sh -c SCRIPT` would show the script in the process list and limit it to 128 KiB. `sh -s` would leave the script no stdin of its own.
  */
 const BOOTSTRAP = `LC_ALL=C; export LC_ALL
 incomplete() { echo "${INCOMPLETE.prefix} $1" >&2; exit ${INCOMPLETE.exitCode}; }

@@ -26,9 +26,8 @@ type RunDurableRequest = {
 };
 
 /**
- * Runs one attempt of a durable command over one connection. The command's unit on the Machine continues after an
- * aborted signal, a lost connection or a worker's death, and a later attempt attaches to it. Secrets are removed from
- * lines passed to `onOutput`, but not from the result's stdout and stderr.
+ * Starts a durable command on a Machine, or attaches to it, over one SSH connection. The command keeps running after an abort, a lost
+ * connection or a worker crash. Secrets are removed from lines passed to `onOutput`, but not from the result's stdout and stderr.
  */
 export async function runDurable(connection: SshConnection, request: RunDurableRequest): Promise<CommandResult> {
   const { target, command, signal, silenceMs } = request;

@@ -22,8 +22,8 @@ export async function createFile(write: FileWrite): Promise<boolean> {
 }
 
 /**
- * Gives a completely written file its final name. Returns false if that name exists. Uses link(2), which atomically fails then and
- * shows only complete content; with O_EXCL readers could see an incomplete file.
+ * Gives a fully written file its final name, or returns false if that name exists. Uses link(2), because with O_EXCL readers could see an
+ * incomplete file.
  */
 export async function linkNew(made: string, path: string): Promise<boolean> {
   try {

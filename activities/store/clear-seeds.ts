@@ -24,7 +24,7 @@ export async function clearAbandonedSeeds(deps: SeedDeps): Promise<void> {
   }
 }
 
-/** True if the cluster exists. Also asks for its workflow, which may have started but not recorded the cluster yet. */
+/** True if the cluster has a record or a workflow. A workflow that has just started may not have written the record yet. */
 async function isUsed({ records, clusters }: SeedDeps, { name, uid }: ClusterSeed): Promise<boolean> {
   return (await records.load(uid)) !== undefined || (await clusters.find(name))?.identity.uid === uid;
 }

@@ -31,12 +31,12 @@ const entrySchema = z.looseObject({
   phases: z.array(phaseSchema).exactOptional(),
 });
 
-/** To skip duplicates, an append searches the end of a cluster's journal: this many bytes plus twice the size of the new entries. */
+/** Bytes at the end of a cluster's journal that are searched for duplicates on append, in addition to twice the new entries' size. */
 const SEARCHED_BYTES = 32 * 1024;
 
 /**
- * Appends entries to a cluster's journal, and may be repeated safely. Skips entries that are at the journal's end already. Older entries,
- * and those that two workers append at the same time, are stored twice; readJournal drops the duplicate.
+ * Appends entries to a cluster's journal, and skips those that are already near its end. Duplicates can still occur, for example when two
+ * workers append at once; readers drop them.
  * @returns the entries that it appended
  */
 export async function appendJournal(store: Store, uid: string, entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]> {

@@ -3,8 +3,8 @@ import type { Store } from '../seams/store.ts';
 import { readDeletedAt } from './tombstones.ts';
 
 /**
- * Returns the UID of the cluster with this name: the newest reserved one, or a new one if that cluster was deleted. The
- * UID is reserved before anything else exists, so that two simultaneous `slipway apply` create one cluster.
+ * Returns the UID reserved for a cluster name, or reserves a new one if the name is unused or its cluster was deleted. Reserving the UID
+ * first makes two simultaneous `slipway apply` commands create only one cluster.
  */
 export async function reserveUid(store: Store, name: string): Promise<string> {
   for (;;) {

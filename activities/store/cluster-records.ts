@@ -17,8 +17,7 @@ import { markDeleted, readDeletedAt, tombstoneKey } from './tombstones.ts';
 
 export type ClusterRecords = {
   /**
-   * Saves a version of a record. Returns 'superseded' if the store has a later version, which then stays, and 'saved'
-   * if the same version is saved again.
+   * Saves a version of a cluster's record; safe to retry. Returns 'superseded' if the store has a later version, which then stays.
    * @throws RecordConflictError if this version exists with other content
    * @throws PlainSecretError
    */
@@ -56,7 +55,7 @@ export type ClusterRecords = {
 };
 
 const VERSION_DIGITS = 12;
-/** Key prefix of an index with one empty entry for each cluster whose record has or had alerts. */
+/** Store key prefix of the index of clusters that have or once had alerts. */
 const ALERTED = 'alerted/';
 const RECORD_KEY = /^clusters\/([a-z0-9-]+)\/records\/\d+\.json$/;
 
@@ -97,7 +96,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
 
   const list = async (): Promise<readonly ClusterRecord[]> => {
     const keys = new Set(await store.list('clusters/'));
-    // Store keys are listed in order, so the last key for each cluster, which the map keeps, is that of its newest record.
+    // The store lists keys in sorted order, so the last key of each cluster is its newest record.
     const newest = new Map([...keys].flatMap((key) => (RECORD_KEY.exec(key)?.slice(1) ?? []).map((uid) => [uid, key] as const)));
     const live = [...newest].filter(([uid]) => !keys.has(tombstoneKey(uid)));
     const records = await Promise.all(live.map(async ([uid, key]) => (known.get(uid)?.key === key ? known.get(uid)?.record : load(uid))));
@@ -135,8 +134,8 @@ export function createClusterRecords(store: Store): ClusterRecords {
       return (await Promise.all(found)).filter((record) => record !== undefined);
     },
     async findByName(name) {
-      // A cluster that is being created from a backup is listed as a pending "seed" until it claims its name. Reading seeds before names
-      // finds it in either state.
+      // A cluster that is being created from a backup is first listed as pending, and only later under its name. Reading the pending list
+      // first finds the cluster in either state.
       const seeded = (await createClusterSeeds(store).list()).filter((seed) => seed.name === name).map(({ uid }) => uid);
       const records = await Promise.all([...new Set([...seeded, ...(await listUids(store, name))])].toSorted().map(load));
       const live = records.filter((record) => record !== undefined).filter(({ deletedAt }) => deletedAt === undefined);
@@ -170,10 +169,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
   };
 }
 
-/**
- * Accepts a retry that saves the same content. Other content under the same version means that there is a second
- * writer.
- */
+/** Accepts a retry that saves the same cluster record again. Different content under the same version means that there are two writers. */
 async function assertSameContent(store: Store, key: string, bytes: Uint8Array): Promise<void> {
   const existing = await store.get(key);
   // A missing key is no conflict: a writer has saved a later version of the record meanwhile, and deleted this one.

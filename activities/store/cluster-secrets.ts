@@ -46,9 +46,9 @@ export type ClusterSecrets = {
   /** Returns the encryption keys for Kubernetes Secrets and the seed that they are derived from, for a backup. */
   listSecretsKeys(uid: string): Promise<NonNullable<BackupSecrets['secretsKeys']>>;
   /**
-   * Stores a secret text of a manifest and returns a reference "UID/fingerprint", which workflows use instead. The same text always gets
-   * the same reference, so an unchanged manifest stays unchanged. Pass 'delivered' for objects of a ClusterResourceSet, so that command
-   * output is not searched for them: they may have hundreds of KiB and never reach a Machine's commands.
+   * Stores a manifest's secret and returns a reference "UID/fingerprint" for workflows to use. The same text always gets the same
+   * reference, so an unchanged manifest stays unchanged. Pass 'delivered' for ClusterResourceSet objects to exempt them from output
+   * redaction, because they are large and never reach a Machine's commands.
    * @throws ClusterDeletedError
    */
   internSecret(uid: string, plain: string, kept?: 'delivered'): Promise<string>;
@@ -112,8 +112,8 @@ export function createClusterSecrets(dependencies: {
     ensureSshKey,
     listSecretsKeys,
     async ensureSecretsKeys(uid, number) {
-      // Derives each encryption key for Secrets from a seed that no Machine gets. A store that was restored from an older backup then
-      // derives the same keys again, so the Secrets in newer backups stay readable.
+      // Derives the encryption keys for Secrets from a seed that no Machine gets. So even a store restored from an old backup derives the
+      // same keys, and can read the Secrets in newer backups.
       const seed = await values.ensure(uid, keyOf(uid, 'secrets-keys', 'seed'), () => randomBytes(32).toString('base64'));
       const make = (): string => createHmac('sha256', Buffer.from(seed, 'base64')).update(String(number)).digest('base64');
       if (number > 0) await values.ensure(uid, keyOf(uid, 'secrets-keys', String(number)), make);

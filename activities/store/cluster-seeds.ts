@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Store } from '../seams/store.ts';
 import { encodeJson, listJson } from './store-json.ts';
 
-/** A new cluster whose secrets are being stored before it has a record. `attempt` is the workflow run that stores them. */
+/** A cluster that is being created from a backup and has no record yet. `attempt` identifies the workflow run that creates it. */
 export type ClusterSeed = z.output<typeof seedSchema>;
 export type ClusterSeeds = ReturnType<typeof createClusterSeeds>;
 

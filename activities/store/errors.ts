@@ -1,4 +1,4 @@
-/** A key is not made of slash-separated parts of [a-z0-9.-], or is a folder of other keys. Nothing was changed. */
+/** A store key is invalid: it is not a slash-separated path of [a-z0-9.-], or it names a folder of other keys. Nothing was changed. */
 export class StoreKeyError extends Error {
   override readonly name = 'StoreKeyError';
 }
@@ -8,7 +8,7 @@ export class StoreUnavailableError extends Error {
   override readonly name = 'StoreUnavailableError';
 }
 
-/** A value was written by a later Slipway version or by another program. Nothing was changed. */
+/** A value in the store is unreadable, because a newer Slipway version or another program wrote it. Nothing was changed. */
 export class StoreVersionError extends Error {
   override readonly name = 'StoreVersionError';
 }

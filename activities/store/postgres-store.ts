@@ -5,13 +5,13 @@ import { assertOneLine, assertStoreKey, assertStorePrefix } from './store-keys.t
 
 /** Connections of one worker. PostgreSQL allows 100 by default, and a Temporal server takes 30 of them. */
 const CONNECTIONS = 8;
-/** Timeout for a connection and for a statement. Shorter than that of an activity, so that its error names the store. */
+/** Timeout for connecting to PostgreSQL and for each statement. Shorter than activity timeouts, so that the error names the store. */
 const TIMEOUT_MS = 25_000;
 
 /**
- * SQL that creates the store's tables. A value is its row in slipway_values followed by its rows in slipway_lines, so an append writes only
- * its line. The collation "C" sorts keys as the file store does, and lets a prefix use the index. The lock makes workers that start at the
- * same time wait for each other, because "if not exists" alone fails then.
+ * SQL that creates the store's tables. Appended lines get their own table, so that an append does not rewrite the value. Collation "C"
+ * sorts keys as the file store does and lets prefix queries use the index. The advisory lock is needed because concurrent "create table if
+ * not exists" statements can fail.
  */
 const CREATE_TABLES = `
   select pg_advisory_xact_lock(hashtext('slipway_values'));
@@ -27,7 +27,7 @@ const GET = `
   select value, (select string_agg(line, ''::bytea order by number) from slipway_lines where key = $1) as lines
   from slipway_values where key = $1`;
 
-/** SQL query for the end of a value: reads its appended lines from the newest backwards until it has $2 bytes. */
+/** SQL query that reads the last $2 bytes of a stored value, by walking backwards through its appended lines. */
 const GET_END = `
   with recursive newest as (
     (select number, line, length(line) as bytes from slipway_lines where key = $1 order by number desc limit 1)

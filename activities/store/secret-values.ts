@@ -44,8 +44,8 @@ export function createSecretValues(store: Store, box: SecretBox) {
       if (existing !== undefined) return existing;
       await store.createIfAbsent(key, box.encrypt(await make(), key));
       try {
-        // Checks again after writing the secret that the cluster is not deleted. A deletion writes its tombstone before it lists the
-        // secrets, so a secret that is too late for that list is deleted here.
+        // Checks again after the write that the cluster is not deleted, and removes the secret if it is. A concurrent deletion of the
+        // cluster may have missed the new secret, but always writes its tombstone first.
         await assertNotDeleted(store, uid);
       } catch (error) {
         await store.delete(key);

@@ -13,8 +13,8 @@ const MARK_KEY = 'key-id.json';
 const markSchema = z.object({ keyId: z.string(), fingerprint: z.string() });
 
 /**
- * Returns the SecretBox for a store. Refuses any encryption key but the store's own, because other workers could not decrypt what this one
- * writes. The first worker records its key's ID in the store. A key is generated only if the store has no key ID and no secret.
+ * Loads the store's encryption key and returns a SecretBox. Refuses a key other than the one that the first worker registered, because
+ * other workers could not decrypt the data. Generates a key only for a store without a registered key and without secrets.
  * @throws StoreKeyFileError
  */
 export async function unlockStore(store: Store, source: KeySource): Promise<SecretBox> {
@@ -60,7 +60,7 @@ type Samples = readonly { readonly key: string; readonly value: Uint8Array }[];
 /** Number of stored secrets on which an encryption key is tried, so that one damaged secret does not make the right key look wrong. */
 const SAMPLES = 5;
 
-/** Returns a few encrypted values by the ID of their key. There are several IDs if a user lost a key and went on with a new one. */
+/** Returns sample encrypted values, grouped by key ID. A store has several key IDs if a user lost a key and continued with a new one. */
 async function sampleSecrets(store: Store): Promise<ReadonlyMap<string, Samples>> {
   const samples = new Map<string, Samples>();
   for (const key of await store.list('')) {

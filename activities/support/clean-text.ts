@@ -3,7 +3,7 @@ import { createKnownSecretFilter } from '../store/known-secrets.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { parseJson } from '../store/store-json.ts';
 
-/** Removes a cluster's secrets from texts and values that leave it. */
+/** Removes a cluster's secrets from the texts and values in a support bundle. */
 export type Cleaner = {
   readonly text: (text: string) => string;
   /**

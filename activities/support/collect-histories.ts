@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import type { WorkflowHistories } from '../temporal/workflow-histories.ts';
 import type { Findings } from './findings.ts';
 
-/** Compressed bytes of workflow histories after which one call stops collecting. The last history may exceed the limit. */
+/** Compressed bytes of workflow histories that one activity call collects for a support bundle. The last history may exceed the limit. */
 const answerBytes = 300_000;
 const maxHistoryBytes = 500_000;
 

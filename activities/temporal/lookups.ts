@@ -12,7 +12,7 @@ export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** Returns false for a workflow that has ended or that Temporal does not know. Without `runId`, asks about its latest run. */
+/** True if a workflow is running; false if it has ended or is unknown to Temporal. `runId` defaults to the latest run. */
 export async function isRunning(client: WorkflowClient, workflowId: string, runId?: string): Promise<boolean> {
   return (await ifFound(client.getHandle(workflowId, runId).describe()))?.status.name === 'RUNNING';
 }
@@ -46,8 +46,7 @@ export function createStepLookup(client: WorkflowClient) {
       const status = (await ifFound(handle.describe()))?.status.name;
       if (status === 'RUNNING') return undefined;
       const report = status === 'COMPLETED' ? await ifFound(handle.result()) : undefined;
-      // A report with another generation comes from an earlier run of the step. The requested run then never started, and counts as
-      // cancelled.
+      // If Temporal only has the result of an earlier run of this step, the requested run never started and counts as cancelled.
       return report?.generation === generation ? report : { stepId, generation, outcome: { kind: 'cancelled' }, phases: [] };
     },
   };

@@ -22,14 +22,14 @@ export type TakeOverStart = {
   readonly searchAttributes: (workflowId: string) => SearchAttributePair[];
 };
 
-/** Activity that receives the whole state of a cluster, as `[{ state, journal }]`, in every released version. */
+/** Name of the activity whose input, `[{ state, journal }]`, contains a cluster's whole state in every released Slipway version. */
 const recordingActivity = 'recordCluster';
 
 const reason = 'a newer Slipway has taken over';
 
 /**
- * Checks the fields of an older workflow's cluster state that a take-over needs. domain/recovery/upgrade-state.ts converts the rest to the
- * current form.
+ * Schema of the fields that Slipway needs to take over an older version's cluster workflow. domain/recovery/upgrade-state.ts converts the
+ * other fields to the current format.
  */
 const stateSchema = z.looseObject({
   state: z.looseObject({
@@ -101,7 +101,7 @@ export function createOlderWorkflows({ client, start }: { readonly client: Clien
       await ifFound(client.workflow.getHandle(workflowId).terminate(reason));
     },
 
-    /** Atomically replaces an older version's workflow run with a new one, which starts from `state`, or else from the old run's input. */
+    /** Atomically replaces an older version's workflow run. The new run starts from `state` if given, else from the old run's input. */
     async beginAnew(run: OlderWorkflow, state?: ClusterState): Promise<void> {
       const args = state === undefined ? [...(await readInput(run))] : [{ name: state.identity.name, state }];
       await client.workflow.start(run.type, {

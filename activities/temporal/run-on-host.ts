@@ -3,7 +3,7 @@ import { WorkflowFailedError, type Client } from '@temporalio/client';
 import { ActivityFailure, ApplicationFailure, TimeoutFailure, TimeoutType, type SearchAttributePair } from '@temporalio/common';
 import { hasPolledLately } from '../../domain/state/serving-host.ts';
 
-/** No worker of a provider host took a task. */
+/** No Temporal worker on the provider host started the activity in time. */
 export class HostAwayError extends Error {
   override readonly name = 'HostAwayError';
 

@@ -14,7 +14,7 @@ export function createWorkflowHistories(deps: {
 }) {
   const { client } = deps;
   return {
-    /** Lists the newest runs of the cluster's workflow and its steps, newest first. Leaves out requests that only read (ADR 26). */
+    /** Lists the latest runs of a cluster's workflow and its steps, newest first. Omits workflows of read-only CLI requests (ADR 26). */
     async list(cluster: string, limit: number): Promise<readonly WorkflowRun[]> {
       const id = deps.clusterWorkflowId(cluster);
       const query = `WorkflowId = '${id}' OR WorkflowId STARTS_WITH '${id}/'`;

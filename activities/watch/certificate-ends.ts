@@ -18,9 +18,8 @@ type Known = { readonly at: number; readonly of: string; readonly ends: readonly
 export type CertificateEnds = (request: Request, signal: AbortSignal) => readonly CertificateEnd[] | undefined;
 
 /**
- * Keeps the expiry times of a cluster's authorities and control-plane certificates. Reads them every six hours, and
- * whenever Machines are added, removed or upgraded. Reading runs in the background, because the caller must notice a
- * stopped Machine within one or two seconds.
+ * Caches the expiry times of a cluster's CA and control-plane certificates. Refreshes them every six hours and when Machines are added,
+ * removed or upgraded. The refresh runs in the background, so that it does not delay the health check.
  */
 export function createCertificateEnds(deps: {
   readonly secrets: Pick<ClusterSecrets, 'loadPki'>;

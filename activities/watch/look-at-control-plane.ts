@@ -39,8 +39,8 @@ export function createControlPlaneLook(deps: {
   const lookAtNodes = createNodesLook(deps);
 
   /**
-   * Asks the etcd member of every control plane. `refused` names Machines whose member runs but cannot answer, which
-   * can mean that the majority is lost.
+   * Queries the etcd member of every control-plane Machine. `refused` lists Machines whose member runs but returns an error, which can mean
+   * that quorum is lost.
    */
   const askEtcd = async (cluster: ClusterIdentity, machines: readonly Machine[], signal: AbortSignal): Promise<MembersAnswer> => {
     const limited = AbortSignal.any([signal, AbortSignal.timeout(etcdPatienceMs)]);

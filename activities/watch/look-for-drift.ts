@@ -20,8 +20,8 @@ import type { createObserver } from './observer.ts';
  */
 const endpointEveryMs = 35_000;
 /**
- * In clusters with up to this many Machines, every health check lists the Nodes. Larger clusters are listed less often, because each Node
- * adds some ten kilobytes.
+ * Largest cluster, in Machines, whose Nodes are listed at every health check. Larger clusters are listed less often, because each Node adds
+ * about 10 kB to the response.
  */
 const nodesOfEachLook = 100;
 const nodesEveryMs = 18_000;
@@ -70,9 +70,8 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 }
 
 /**
- * Returns a function that checks a cluster's load balancer, kubeadm configuration, network add-on and ClusterResourceSet objects for drift:
- * every endpointEveryMs, or at every call while something is wrong. With the safeguard kubeletServingCertificates, each check also approves
- * the kubelets' certificate requests.
+ * Returns a function that checks a cluster's load balancer, kubeadm configuration, network add-on and ClusterResourceSet objects for drift.
+ * It checks at intervals, or on every call while there is drift. It also approves kubelets' CSRs if kubeletServingCertificates is enabled.
  */
 export function createDriftLook(deps: {
   readonly provider: Pick<Provider, 'endpoint'>;

@@ -15,8 +15,8 @@ import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 /** Milliseconds between two health checks of a cluster. A change is only reported once a second check confirms it. */
 const lookEveryMs = 20_000;
 /**
- * Delays before the two extra health checks after a machine stopped. The first check may be too early, because the provider may still list
- * the machine as running, or the machine may be restarting.
+ * Delays of the two extra health checks after a machine stops. Two are needed, because at first the machine may still be listed as running,
+ * or may only be restarting.
  */
 const looksAfterMs = [300, 1_000] as const;
 /** Number of clusters that are checked in parallel. */
@@ -58,8 +58,8 @@ export function createControlPlaneWatch(deps: {
   const watched = new Map<string, Watched | undefined>();
 
   /**
-   * Returns a cluster's latest health reports, or undefined if this worker does not check it. Queries the cluster's workflow unless the
-   * cluster is healthy, because another worker may have sent the last report.
+   * Returns a cluster's latest health reports, or undefined if this worker does not monitor the cluster. For an unhealthy cluster it
+   * queries the cluster workflow, because another worker may have sent a newer report.
    */
   const meet = async ({ name, healthy }: ListedCluster): Promise<Watched | undefined> => {
     const before = watched.get(name);
@@ -75,7 +75,7 @@ export function createControlPlaneWatch(deps: {
 
   const lookAt = async (listed: ListedCluster, signal: AbortSignal): Promise<void> => {
     const { name } = listed;
-    // Time at which this health check began. With it the cluster's workflow ignores problems that an operation has solved since.
+    // Start time of the health check. The cluster workflow uses it to ignore problems that an operation has fixed since.
     const lookedAt = Date.now();
     const known = await meet(listed);
     if (known === undefined) return;
@@ -104,7 +104,7 @@ export function createControlPlaneWatch(deps: {
   return {
     async lookAt({ name, uid }, signal) {
       if (watched.has(name) && watched.get(name)?.told.uid !== uid) return;
-      // `healthy: true` lets the check reuse the cluster's cached health report instead of querying its workflow, if that report is clean.
+      // Marks the cluster as healthy, so that the check can skip querying its workflow if the cached report shows no problem.
       const listed = { name, healthy: true };
       for (const waitMs of looksAfterMs) {
         await delay(waitMs, undefined, { signal }).catch(() => undefined);
@@ -125,7 +125,7 @@ export function createControlPlaneWatch(deps: {
   };
 }
 
-/** Returns the HealthReport that the watch last sent to a cluster's workflow, rebuilt from `state.health`. */
+/** Rebuilds, from a cluster workflow's state, the last health report that the workflow received. */
 function lastReport({ identity: { uid }, health }: ClusterState): HealthReport {
   const { lost = [], quorumLost, expiring, returning, drift, nodes, unseen, common } = health ?? {};
   const unwrapped = { quorumLost: quorumLost?.message, expiring: expiring?.certificates, returning: returning?.machines };
@@ -155,7 +155,7 @@ export async function keepWatching(watch: ControlPlaneWatch, { signal, failed }:
 /** Milliseconds to wait before subscribing to a Docker engine's events again after their stream has ended or failed. */
 const listenAgainMs = 5_000;
 
-/** Checks a cluster as soon as `ends` reports that one of its machines has stopped. The periodic check finds missed events. */
+/** Checks a cluster's health as soon as one of its machines stops. If such an event is missed, the periodic check notices the stop. */
 export async function listenForEnds(
   watch: ControlPlaneWatch,
   { ends, signal, failed }: Loop & { readonly ends: MachineEnds },

@@ -8,8 +8,8 @@ type Asked = { readonly bootstrapper: Pick<Bootstrapper, 'kubeletProblem'>; read
 const everyMs = 5000;
 
 /**
- * Runs `work`, which waits for a Node, and reports the kubelet's own errors meanwhile, because they explain the delay
- * best. Errors while asking the kubelet are ignored; `work` reports a Machine that does not answer.
+ * Reports the kubelet's errors while `work` waits for a Node, because they best explain a delay. Ignores failures to read them, because
+ * `work` itself reports an unreachable Machine.
  */
 export async function whileWatchingKubelet<T>(
   request: Asked & { readonly onProblem: (problem: string) => void },

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { OpenStackSelector } from '../../api/openstack-parameters.ts';
 import type { ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
 
-/** Thrown if the cloud cannot serve a request now, for example because of a quota. Slipway gets it as a refusal, not as a failure. */
+/** The cloud cannot serve a request now, for example because of a quota. The provisioner reports this as a refusal, not a failure. */
 export class Refused extends Error {
   readonly reason: ProvisionerRefusal['reason'];
 
@@ -33,7 +33,7 @@ export type Client = {
   readonly read: <T>(schema: z.ZodType<T>, command: string, flags: Flags, ...names: readonly string[]) => Promise<T>;
 };
 
-/** Compute API of OpenStack Pike. It is the first that takes tags for a new server. */
+/** Microversion of Nova's API (OpenStack Pike): the first that accepts tags when a server is created. */
 const COMPUTE_API = '2.52';
 
 /** Returns a client that runs the `openstack` program with the environment variables `env`. */
@@ -74,7 +74,7 @@ const rows = z.array(z.object({ ID: z.string(), Name: z.string().nullable(), Sub
 
 export type ResourceKind = 'network' | 'subnet' | 'router' | 'port' | 'security group' | 'server group' | 'image';
 
-/** Kinds whose `list` command has no flag --name. */
+/** OpenStack resource kinds whose `list` command has no --name flag. */
 const LISTED_WHOLE: ReadonlySet<ResourceKind> = new Set(['security group', 'server group']);
 
 /** Returns the IDs of the resources that match a filter. */
@@ -96,7 +96,7 @@ export async function findAll(
   return found.filter((row) => (name ?? row.Name) === row.Name && (cidr ?? row.Subnet) === row.Subnet).map(({ ID }) => ID);
 }
 
-/** Returns a name or ID that the client accepts for the selected resource. @throws unless exactly one resource matches a filter */
+/** Resolves a selector to the name or ID of an OpenStack resource. @throws if a filter does not match exactly one resource */
 export async function select(client: Client, kind: ResourceKind, selector: OpenStackSelector, flags: Flags = {}): Promise<string> {
   if (typeof selector === 'string') return selector;
   const [id, ...others] = await findAll(client, kind, selector, flags);

@@ -8,8 +8,8 @@ type PrepareRequest = Extract<ProvisionerRequest, { kind: 'PrepareRequest' }>;
 type CleanUpRequest = Extract<ProvisionerRequest, { kind: 'CleanUpRequest' }>;
 
 /**
- * Schema of the OpenStack resources that a cluster's machines share; `prepare` returns them for `create`. The maps hold IDs by machine
- * role, and the security group "all" is for every machine.
+ * Schema of the OpenStack resources that all machines of a cluster share. The maps hold IDs by machine role; the security group "all"
+ * applies to every machine.
  */
 export const sharedSchema = z.object({
   network: z.string(),

@@ -36,8 +36,8 @@ export async function findFloatingIPs(client: Client, { description }: Owner): P
 }
 
 /**
- * Returns the floating IP of a port. Allocates one if the port has none.
- * @param wanted.address the floating IP to use: one that the OpenStack project owns, or may allocate by its address
+ * Returns the floating IP of a Neutron port, and allocates one if the port has none.
+ * @param wanted.address a specific floating IP, which the OpenStack project must own or be allowed to allocate
  */
 export async function ensureFloatingIP(
   client: Client,
