@@ -12,7 +12,7 @@ const [controlPlane = ''] = state.machines.filter(({ role }) => role === 'contro
 
 const fail = async () => Promise.reject(new Error('a load balancer was asked that does not exist'));
 
-/** Observes a cluster on SSH hosts that has no load balancer of Slipway. */
+/** Observes a cluster on SSH hosts whose load balancer Slipway does not manage. */
 async function observe(apiServer: { readonly healthy: boolean }): Promise<ClusterObservation> {
   const activities = createObserveActivities({
     provider: {

@@ -31,7 +31,7 @@ const step = (id: string, more: Partial<Step>): Step => ({
   ...more,
 });
 
-test('taking a cluster over from an older release first ends its running step workflows, because the cluster would wait for them', async () => {
+test('taking over a cluster from an older Slipway release first terminates its running step workflows, so that it does not wait for them', async () => {
   const created = newCluster({ placement: { installation: 'store', uid: 'uid', host: 'local' }, desired: sampleDesired(), now: 0 });
   const steps = [
     step('cluster/demo/machine/a/join', {}),
@@ -43,7 +43,7 @@ test('taking a cluster over from an older release first ends its running step wo
   expect(calls).toEqual(['end cluster/demo/machine/a/join', 'begin cluster/demo at version 1']);
 });
 
-test('a take-over from an older release terminates the workflow of a cluster that has never accepted a command', async () => {
+test('taking over from an older Slipway release terminates a cluster workflow that has never accepted a command', async () => {
   const { calls, activities } = record(undefined);
   expect(await activities.takeOverCluster(run)).toBe(false);
   expect(calls).toEqual(['end cluster/demo']);

@@ -9,7 +9,7 @@ type Look = { readonly leaseAt: number; readonly statusAt: number; readonly read
 
 afterEach(() => void vi.useRealTimers());
 
-/** Returns how often waitForKubelet polled. Each poll, a second after the previous one, sees the next of `looks`; the last repeats. */
+/** Returns how often waitForKubelet polled. Each poll sees the next of the given kubelet states, and the last state repeats. */
 async function countLooks(...looks: readonly Look[]): Promise<number> {
   vi.useFakeTimers({ toFake: ['Date'], now: since + second });
   let count = 0;

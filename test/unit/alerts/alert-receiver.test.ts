@@ -131,7 +131,7 @@ describe('webhook messages from Alertmanager', () => {
     expect(told).toMatchObject([['demo', { firing: [{ machine: 'w-2' }], resolved: [{ machine: 'w-1' }] }]]);
   });
 
-  test("a message with only another cluster's alerts resolves the first cluster's alerts, without listing all clusters", async () => {
+  test("a cluster's alerts are resolved when their alert group's next message lists only another cluster's alerts", async () => {
     const before = await listen();
     await before.post(message(of('demo'), of('No/Name'), { labels: { alertname: 'Watchdog' } }));
     const after = await listen({ alerts: before.told[0]?.[1].firing ?? [] });

@@ -46,7 +46,7 @@ describe('BackupSchedule', () => {
     ['0 2 1 * mon', 7.5 * day + 2 * hour, 7 * day],
     ['0 0 29 2 *', (2921 * 13 * day) / 12, 2921 * day],
   ])(
-    'the default maxAge and catchupWindow follow from the longest gap between two backups of the schedule %j',
+    'the defaults of maxAge and catchupWindow depend on the longest gap in the backup schedule %j',
     ([cron, maxAgeMs, catchupWindowMs]) => {
       expect(scheduleOf({ schedule: cron })).toMatchObject({ cron, maxAgeMs, catchupWindowMs });
     },

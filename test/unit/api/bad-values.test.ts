@@ -4,9 +4,7 @@ import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { edit, FULL, FULL_V1BETA2 } from './support/edit-manifest.ts';
 import { problemsIn } from './support/parse-good.ts';
 
-/**
- * Invalid edits of the full sample manifest, by topic. `find` occurs once in it, and "«" in `replace` marks where the problem is expected.
- */
+/** Manifest mistakes by topic. Each replaces the text `find` in the sample manifest; "«" marks where the error must be reported. */
 type Mistakes = Readonly<Record<string, readonly (readonly [title: string, find: string, replace: string])[]>>;
 
 const IN_V1BETA1: Mistakes = {

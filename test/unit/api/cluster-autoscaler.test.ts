@@ -11,7 +11,6 @@ import { setSpec, writeManifest } from './support/small-manifest.ts';
 const autoscaler = (spec: object): string => writeManifest(setSpec('ClusterAutoscaler', spec));
 const { times, shares, counts, switches } = AUTOSCALER_SETTINGS;
 
-/** All settings of the autoscaler, each with its default value. */
 const usual = {
   ...Object.fromEntries(Object.entries(times).map(([name, [value]]) => [name, value])),
   ...Object.fromEntries(Object.entries({ ...shares, ...counts }).map(([name, [value]]) => [name, Number(value)])),

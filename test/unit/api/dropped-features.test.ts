@@ -36,7 +36,7 @@ describe('features that a Kubernetes version has removed', () => {
     ],
     ['clusterConfiguration.etcd', { local: { imageTag: '3.5.35-0' } }, 'v1.35.12', 'v1.36.8', 'Kubernetes v1.36 dropped etcd 3.5'],
   ])(
-    'a removed feature in the field %s is accepted before the version that removed it, and refused afterwards',
+    'a feature in the field %s is accepted only for Kubernetes versions that have not removed it yet',
     ([path, value, last, first, message]) => {
       expect(messagesFor(last, path, value)).toEqual([]);
       expect(messagesFor(first, path, value)).toEqual([message]);

@@ -34,6 +34,6 @@ test.each([
     writeManifest(domains({ 'not a label': {} })),
     /failureDomains.*is not a valid label value/,
   ],
-])('refuses %s', (_what, text, expected) => {
+])('a manifest is refused if it has %s', (_what, text, expected) => {
   expect(problemsOf(text)).toEqual([expect.stringMatching(expected)]);
 });

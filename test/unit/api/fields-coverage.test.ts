@@ -5,8 +5,8 @@ import { z } from 'zod';
 import { SCHEMAS } from '../../../api/schema/manifests.ts';
 
 /**
- * Kinds whose v1beta1 fields must all have a test. fields-in-all-versions.test.ts covers v1beta2. The Dev kinds are left out, because they
- * have the same fields as the Docker kinds.
+ * Manifest kinds in which every v1beta1 field needs a test. DevCluster and DevMachineTemplate are left out, because their fields are those
+ * of the Docker kinds.
  */
 const KINDS = [
   'Cluster',
@@ -20,10 +20,10 @@ const KINDS = [
   'MachineHealthCheck',
 ] as const;
 
-/** Fields that every manifest has. */
+/** Fields that every object of a manifest has. */
 const EVERYWHERE = new Set(['apiVersion', 'kind', 'metadata.name', 'metadata.namespace']);
 
-/** Returns every path that a value sets, such as "spec.files[].path". */
+/** Returns the paths of all fields that are set in a manifest object, such as "spec.files[].path". */
 const listPaths = (value: unknown, path: string): readonly string[] => {
   if (Array.isArray(value)) return value.flatMap((item) => listPaths(item, `${path}[]`));
   return isMap(value) ? Object.entries(value).flatMap(([key, inner]) => listPaths(inner, `${path}.${key}`)) : [path];
@@ -61,7 +61,7 @@ describe('test/fixtures/manifest-fields.yaml has every field of the schemas', ()
     const missing = listSchemaFields(SCHEMAS[kind].v1beta1).filter(
       (field) =>
         !EVERYWHERE.has(field) &&
-        // secret-sources.test.ts and bad-values.test.ts test these fields.
+        // Secret references and kubeadm patches need no example, because secret-sources.test.ts and bad-values.test.ts test them.
         !/\.(contentFrom|passwdFrom)\.secret\.|initConfiguration\.patches/.test(field) &&
         !references.some((reference) => isBelow(field, reference)) &&
         !tried.some((path) => path === field || isBelow(path, field)),

@@ -16,7 +16,7 @@ const FORMS: Readonly<Record<string, (document: Fields) => Fields>> = {
   'v1beta1 with Dev kinds': asDevKind,
 };
 
-/** Pairs each example field with one manifest form (API version and kinds), round-robin. The full test run uses every form. */
+/** To save time, `npm test` tries each example field in only one variant of the manifest (API version and kinds); the full run in all. */
 const fieldsIn = (word: Parameters<typeof listFields>[0]) =>
   Object.entries(FORMS).flatMap(([form, convert], turn, forms) =>
     listFields(word)
@@ -28,23 +28,23 @@ const fieldsIn = (word: Parameters<typeof listFields>[0]) =>
 const adviceIn = (documents: readonly Fields[]): readonly string[] => {
   const result = parseFields(documents);
   const found = result.ok ? result.warnings : result.problems;
-  // Messages name the kind as the manifest has it, so Dev kinds are renamed to Docker kinds for the comparison.
+  // Warnings and errors name the object's kind, so "DevCluster" must become "DockerCluster" before they can be compared.
   return found.map(({ reason, message, expected }) => `${reason}: ${message}; ${expected}`.replaceAll('Dev', 'Docker')).toSorted();
 };
 
-/** Returns the cluster or "refused". Fields that are valid alone may be refused together; all API versions must agree on that. */
+/** Parses a manifest into a cluster, or returns "refused", because fields that are valid alone may be invalid together. */
 const clusterIn = (documents: readonly Fields[]) => {
   const result = parseFields(documents);
   return result.ok ? result.cluster : 'refused';
 };
 
 describe('a manifest field has the same effect in v1beta2 and in a Dev kind as in v1beta1', () => {
-  test.for(fieldsIn('honoured'))('a supported field has the same effect as in v1beta1 in %s', ([, field, convert]) => {
+  test.for(fieldsIn('honoured'))('a supported manifest field has the same effect in every API version (%s)', ([, field, convert]) => {
     const documents = makeManifest(field);
     expect(parseGoodFields(documents.map(convert))).toEqual(parseGoodFields(documents));
   });
 
-  test.for(fieldsIn('agrees'))('a field that allows only one value behaves as in v1beta1 in %s', ([, field, convert]) => {
+  test.for(fieldsIn('agrees'))('a field with one allowed value refuses others in every API version (%s)', ([, field, convert]) => {
     expect(parseGoodFields(makeManifest(field).map(convert))).toEqual({ cluster: bareCluster(field.kind), warnings: [] });
     const spoilt = parseFields(makeManifest({ ...field, value: field.outcome }).map(convert));
     const problems = spoilt.ok ? [] : spoilt.problems;
@@ -53,7 +53,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
   });
 
   test.for([...fieldsIn('warned'), ...fieldsIn('refused')])(
-    'a field causes the same warning or error as in v1beta1 in %s',
+    'a manifest field causes the same warning or error in every API version (%s)',
     ([, field, convert]) => {
       const documents = makeManifest(field);
       const advice = adviceIn(documents);
@@ -64,7 +64,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
 
   test('any combination of supported fields has the same effect in v1beta2 and in Dev kinds as in v1beta1', () => {
     const fields = listFields('honoured').filter(isEverywhere);
-    // A cluster has either Docker or SSH machines, so their fields are not combined.
+    // One manifest cannot mix Docker and SSH kinds, so each random choice of fields leaves one of the two out.
     const anyFields = ['Docker', 'SSH'].map((other) =>
       subarray(
         fields.filter(({ kind }) => !kind.startsWith(other)),
@@ -86,7 +86,7 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
   });
 });
 
-/** Sets a field in the document of its kind, and returns the problems of that document alone. */
+/** Sets a field on one object of a manifest, and returns the errors from validating only that object. */
 const problemsWith = (documents: readonly Fields[], setting: Setting) =>
   problemsIn(parseFields(documents.filter(({ kind }) => kind === setting.kind).map((document) => withSettings(document, setting))));
 

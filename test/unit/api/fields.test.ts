@@ -17,7 +17,7 @@ const problemsOf = (documents: readonly Fields[]) => problemsIn(parseFields(docu
 const titled = (fields: readonly FieldExample[]) =>
   fields.map((field) => [`${field.kind} ${formatPath(field.path)}: ${JSON.stringify(field.value)}`, field] as const);
 
-/** False if an example field is inside a list or an extraArgs map, where null does not mean "unset". */
+/** True if null means "unset" for a manifest field. That is not so inside a list or an extraArgs map. */
 const isField = ({ path }: FieldExample): boolean => !path.includes(0) && !path.some((part) => String(part).endsWith('Args'));
 const isForbidden = (field: FieldExample): boolean => problemsOf(makeManifest(field)).every(({ reason }) => reason === 'Forbidden');
 
@@ -28,7 +28,7 @@ describe('fields of a manifest', () => {
     expect(cluster).not.toEqual(bareCluster(field.kind));
   });
 
-  test.for(titled(listFields('agrees')))('a manifest field is accepted only with the value that Slipway uses anyway: %s', ([, field]) => {
+  test.for(titled(listFields('agrees')))('the manifest field %s may only be set to the value that Slipway always uses', ([, field]) => {
     expect(parseGoodFields(makeManifest(field))).toEqual({ cluster: bareCluster(field.kind), warnings: [] });
     const problems = problemsOf(makeManifest({ ...field, value: field.outcome }));
     expect(problems.map(({ path }) => path)).toEqual([expect.stringContaining(formatPath(field.path))]);
@@ -52,15 +52,14 @@ describe('fields of a manifest', () => {
   describe('unsupported fields are accepted if their values are empty', () => {
     const refused = listFields('refused').filter((field) => isField(field) && isForbidden(field));
 
-    test('the list of unsupported fields that these tests use has no field nested in another', () => {
+    test('no unsupported manifest field in the test data is nested inside another one', () => {
       const places = refused.map(({ kind, path }) => `${kind} ${formatPath(path)}`);
       expect(places.filter((place) => places.some((other) => place.startsWith(`${other}.`)))).toEqual([]);
     });
 
-    // Sets all unsupported fields in one manifest; a failure names the faulty one. Docker and SSH kinds cannot be mixed, so each is tried
-    // alone.
+    // One manifest sets all unsupported fields at once. It cannot mix Docker and SSH kinds, so each case leaves one of the two out.
     test.for(['Docker', 'SSH'].flatMap((other) => [null, '', 0, false, [], {}].map((value) => [value, other] as const)))(
-      'the empty value %j is accepted in all unsupported fields of a manifest without %s kinds',
+      'unsupported manifest fields are accepted if set to the empty value %j (all kinds except the %s ones)',
       ([value, other]) => {
         const fields = refused.filter(({ kind }) => !kind.startsWith(other));
         const kinds = [...new Set(fields.map(({ kind }) => kind))].map(bare);
@@ -90,7 +89,7 @@ describe('kinds and references', () => {
   });
 });
 
-/** Removes `replicasLeftOut`, the flag that makes an apply keep the current replicas if the manifest omits them. */
+/** Returns the cluster without its `replicasLeftOut` flags, which only record that the manifest omitted `replicas`. */
 const withoutMarks = (cluster: DesiredCluster): unknown =>
   JSON.parse(JSON.stringify(cluster, (key, value: unknown) => (key === 'replicasLeftOut' ? undefined : value)));
 
@@ -124,7 +123,7 @@ describe('secret fields, and changes of fields', () => {
     ([kind, path, value, field, effect]) => {
       const cluster = clusterOf(set(kind, path, value));
       expect(compareDesired(bareCluster(kind), cluster)[0]).toMatchObject({ field, effect });
-      // Earlier releases recorded fields changed by a command under their v1beta1 names, so the stored name must stay the v1beta1 one.
+      // Slipway must keep storing a changed field under its v1beta1 name, because the state of earlier releases uses that name.
       expect(storedName(field)).toMatch(new RegExp(`^${kind}[/(].*\\.${path}\\b`));
     },
   );
@@ -147,7 +146,7 @@ test.for<readonly [kind: string, field: string, value: unknown]>([
   ['MachineDeployment', 'spec.strategy', { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }],
   ['MachineDeployment', 'spec.progressDeadlineSeconds', 600],
   ['MachineDeployment', 'spec.minReadySeconds', 0],
-])('%s %s with an empty or default value causes no warning and does not change the cluster', ([kind, field, value]) => {
+])('in a %s, setting %s to an empty or default value changes nothing and causes no warning', ([kind, field, value]) => {
   expect(parseGoodFields(makeManifest(set(kind, field, value)))).toEqual({ cluster: bareCluster(kind), warnings: [] });
 });
 

@@ -55,7 +55,7 @@ describe('the JSON schema accepts valid manifests', () => {
   test.for(fields.map((field) => [`${field.kind} ${field.path.join('.')}: ${JSON.stringify(field.value)}`, field] as const))(
     'the JSON schema accepts the field %s',
     ([, field]) => {
-      // fields.test.ts and fields-in-all-versions.test.ts show that these manifests are valid.
+      // The JSON schema must accept every example field, because other tests show that Slipway itself accepts them.
       const documents = makeManifest(field);
       expect(findWrong([...documents, ...(isEverywhere(field) ? documents.map(asNewest) : [])])).toEqual([]);
     },

@@ -7,7 +7,7 @@ const anyNetwork = tuple(integer({ min: 0, max: 2 ** 32 - 1 }), integer({ min: 0
   prefix,
 }));
 
-/** Returns the prefix bits as text. Two networks overlap if one text begins with the other. */
+/** Returns a network's prefix as a string of bits. Two networks overlap if one's string begins with the other's. */
 const leadingBits = ({ address, prefix }: Network): string => address.toString(2).padStart(32, '0').slice(0, prefix);
 
 describe('IPv4 networks', () => {

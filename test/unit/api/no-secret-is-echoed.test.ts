@@ -35,7 +35,7 @@ const isSecretLine = (line: string): boolean => /canary/i.test(line);
 const textOf = (problems: readonly ManifestProblem[]): string =>
   problems.map((problem) => `${describeProblem(problem)}\n${JSON.stringify(problem)}`).join('\n');
 
-/** Returns the lines of all messages about a manifest that show any part of a secret. */
+/** Parses a manifest, and returns each line of its errors or warnings that shows part of a secret. */
 const findEchoes = (text: string): readonly string[] => {
   const result = parseManifest(text);
   const shown = textOf(result.ok ? result.warnings : result.problems);
@@ -61,7 +61,7 @@ const anyMutation = oneof(
   aboutLines((lines, index) => void (lines[index] = (lines[index] ?? '').replace(/(\w)(\w)/, '$2$1'))),
   aboutLines((lines, index) => void (lines[index] = `${lines[index]}: {`)),
   aboutLines((lines, index) => void (lines[index] = (lines[index] ?? '').replace(/: .*(?<!canary.*)$/i, ': [1, *x]'))),
-  // Swaps two lines unless one has a secret, because a secret moved to another field is an ordinary value that messages may show.
+  // Swaps two manifest lines, but never one with a secret: in another field the secret would be an ordinary value that errors may show.
   aboutLines((lines, index, more) => {
     const [one = '', other = ''] = [lines[index], lines[more]];
     if (!isSecretLine(one) && !isSecretLine(other)) [lines[index], lines[more]] = [other, one];

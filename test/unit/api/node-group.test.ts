@@ -22,7 +22,7 @@ describe('whether a MachineDeployment is a node group of the autoscaler', () => 
     ['with equal minimum and maximum sizes it is a node group', sizes('2', '2'), { minSize: 2, maxSize: 2 }],
     ['with a maximum size of 0 it is no node group', sizes('0', '0'), undefined],
     ['with a minimum above the maximum it is no node group', sizes('4', '3'), undefined],
-  ])('whether the autoscaler scales a MachineDeployment: %s', (_what, annotations, group) => {
+  ])("a MachineDeployment's annotations decide whether it is autoscaled: %s", (_what, annotations, group) => {
     const { group: found } = readNodeGroup(annotations);
     expect(found && { minSize: found.minSize, maxSize: found.maxSize }).toEqual(group);
   });

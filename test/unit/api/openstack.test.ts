@@ -131,7 +131,7 @@ test('OpenStack manifests in v1beta1 and v1beta2 give the same provisioner param
   });
 });
 
-test("an SSHHostPool named like an OpenStack cluster's pool sets its limits, and flavor and image where the machine template has none", () => {
+test("an SSHHostPool can set the limits of an OpenStack cluster's pool, and a default flavor and image for its Machines", () => {
   const provisioner = {
     command: 'slipway-openstack',
     maxMachines: 9,

@@ -6,7 +6,7 @@ import { readSigningKey } from '../../../api/read/openpgp-key.ts';
 import { parseHostPools } from '../../../api/read/parse-host-pools.ts';
 import { problemsOf } from './support/parse-good.ts';
 
-/** A signing key as gpg exports it. */
+/** A package repository's signing key, as gpg exports it. */
 const KEY = readFileSync(new URL('../../fixtures/packages-key.asc', import.meta.url), 'utf8');
 const uri = 'http://mirror.lab.example/debian';
 

@@ -5,7 +5,7 @@ import { setSpec, writeManifest } from './support/small-manifest.ts';
 
 const policy = (nodeProblemDetector: unknown): string => writeManifest(setSpec('RemediationPolicy', { nodeProblemDetector }));
 
-/** A monitor as in node-problem-detector's own configuration files. */
+/** A log monitor in the format of node-problem-detector's configuration files. */
 const log = {
   plugin: 'filelog',
   pluginConfig: { timestamp: '^.{15}', message: '(?i)disk: (.*)', timestampFormat: 'Jan _2 15:04:05' },

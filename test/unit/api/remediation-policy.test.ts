@@ -58,7 +58,7 @@ describe('RemediationPolicy', () => {
     [true, false],
     [null, false],
     [undefined, false],
-  ])('spec.remediation set to %j turns remediation off: %s', ([remediation, isOff]) => {
+  ])('a RemediationPolicy can turn remediation off (spec.remediation: %j, off: %s)', ([remediation, isOff]) => {
     expect(withPolicy({ remediation }).remediation).toEqual(isOff ? { off: true } : undefined);
   });
 

@@ -90,7 +90,7 @@ describe('whether Slipway installs its own network add-on beside a ClusterResour
     ['it does if no object of the set is a network add-on', `${NAMESPACE}---\n${multus}`, undefined, false],
     ["it does if the Cluster's annotation asks for Slipway's add-on", NETWORK, 'slipway', false],
     ["it does not if the Cluster's annotation says that an add-on is provided", NAMESPACE, 'provided', true],
-  ])('whether Slipway installs its network add-on beside a ClusterResourceSet: %s', ([, delivered, annotation, isProvided]) => {
+  ])('Slipway installs its network add-on unless a ClusterResourceSet brings one: %s', ([, delivered, annotation, isProvided]) => {
     const documents = [resourceSet('net', [named('ConfigMap', 'net')]), configMap('net', { a: delivered })];
     const { cluster } = parseGood(writeWith(documents, ...(annotation === undefined ? [] : [annotated(annotation)])));
     expect(cluster.networkAddon).toBe(isProvided ? 'provided' : undefined);

@@ -101,7 +101,7 @@ describe('rollout settings of workers', () => {
     [0, 1, true],
     ['0%', '1%', true],
     ['1%', 0, true],
-  ])('workers with maxSurge %j and maxUnavailable %j are valid: %s', ([maxSurge, maxUnavailable, isGood]) => {
+  ])("a pool's maxSurge and maxUnavailable must not both be 0 (%j and %j, valid: %s)", ([maxSurge, maxUnavailable, isGood]) => {
     const text = writeManifest(ofWorkers(STRATEGY, { maxSurge, maxUnavailable }));
     const wrong =
       'no machine could be replaced: maxUnavailable is 0 as well, which is its default; use 1 for maxSurge or for maxUnavailable';

@@ -6,7 +6,7 @@ import { readValues } from './support/to-v1beta2.ts';
 
 const objects = readValues(FULL);
 
-/** Adds the fields that an API server adds to an object. */
+/** Returns a manifest object with the fields that a Kubernetes API server adds when it stores the object. */
 const save = (object: unknown): unknown => {
   if (!isMap(object) || !isMap(object['metadata'])) return object;
   const { annotations, ...metadata } = object['metadata'];
@@ -70,7 +70,7 @@ test.each([
 test.each([
   ['a Machine that a user wrote', 'cluster.x-k8s.io/v1beta1', 'Machine', undefined],
   ['a kind that users write, even if it has an owner', 'cluster.x-k8s.io/v1beta1', 'MachinePool', 'Cluster'],
-])('a manifest is refused as having an unsupported kind if it contains %s', (_what, apiVersion, kind, owner) => {
+])('a manifest is refused with an "unsupported kind" error if it contains %s', (_what, apiVersion, kind, owner) => {
   expect(problemsIn(listWith(made(apiVersion, kind, owner)))).toMatchObject([
     { path: 'kind', value: `"${kind}"`, reason: 'Unsupported value' },
   ]);

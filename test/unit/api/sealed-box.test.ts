@@ -33,7 +33,7 @@ test('text in a sealed box is encoded as UTF-8', () => {
   expect(Buffer.from(unseal(keys.privateKey, sealed, 'greeting')).toString('utf8')).toBe('grüße 🔑');
 });
 
-test('an encrypted (sealed) box shows neither its content nor its context, and sealing twice gives different boxes', () => {
+test('a sealed box reveals neither its plaintext nor its context string, and encrypting the same text twice gives different boxes', () => {
   const [one, other] = [seal(keys.publicKey, CANARY, 'place'), seal(keys.publicKey, CANARY, 'place')];
   expect(one).not.toBe(other);
   expect(one).toMatch(/^[A-Za-z0-9+/]+=*$/);

@@ -62,7 +62,7 @@ describe('SSHCluster', () => {
     ['192.0.2.10', undefined, 10],
     ['192.0.2.0', undefined, 255],
     ['192.0.2.10', 51, 51],
-  ] as const)('a load balancer at %s with virtualRouterID %s is VRRP router %i', ([host, virtualRouterID, expected]) => {
+  ] as const)('a load balancer at %s with virtualRouterID %s uses the VRRP router ID %i', ([host, virtualRouterID, expected]) => {
     const { endpoint } = read(
       cluster({ controlPlaneEndpoint: { host }, loadBalancer: { hosts: ['b', 'a'], virtualRouterID } }),
       replicas(3),
@@ -164,7 +164,7 @@ describe('the effect of a change to a cluster of SSH hosts', () => {
         ['SSHMachineTemplate(MachineDeployment/demo-md).spec.template.spec.hostSelector', 'rollout'],
       ],
     ],
-  ])('when a cluster of SSH hosts is changed, %s', ([, before, after, expected]) => {
+  ])('in an existing cluster on SSH hosts, %s', ([, before, after, expected]) => {
     expect(effects(before, after)).toEqual(expected);
   });
 

@@ -134,7 +134,7 @@ describe('DevCluster and DevMachineTemplate', () => {
     },
   );
 
-  test('DevCluster and DevMachineTemplate may be used beside Docker kinds with the same names', () => {
+  test('a manifest may have a DevMachineTemplate and a DockerMachineTemplate with the same name', () => {
     const machine = set('DockerMachineTemplate', 'spec.template.spec.customImage', 'example.com/node:1');
     const dev = DEV.split('---\n').find((document) => document.includes('\nkind: DevMachineTemplate\n')) ?? '';
     const text = `${writeManifest(machine).replace('kind: DockerMachineTemplate\n      name', 'kind: DevMachineTemplate\n      name')}---\n${dev}`;

@@ -86,7 +86,7 @@ describe("limits of a manifest's size", () => {
   });
 });
 
-/** Returns the MachineDeployment of a manifest that has an unquoted 1_0 at `path`. */
+/** Parses a manifest whose MachineDeployment has the unquoted YAML value 1_0 in the given field, and returns that MachineDeployment. */
 const pool = (path: string) => parseGood(writeManifest(set('MachineDeployment', path, '1_0'))).cluster.machineDeployments[0];
 
 describe('YAML as kubectl reads it', () => {

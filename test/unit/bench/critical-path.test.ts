@@ -3,7 +3,7 @@ import { criticalPath, summarizePath, type Span } from '../../../bench/critical-
 
 type Given = Pick<Span, 'step' | 'phase'> & Partial<Span>;
 
-/** Returns the time span of an activity that is scheduled and starts at `from`, and ends at `to`. `given` overrides these times. */
+/** Returns the time span of a sample activity. By default the activity starts as soon as it is scheduled. */
 function span(given: Given, from: number, to: number): Span {
   return { scheduledAt: from, startedAt: from, endedAt: to, ...given };
 }
@@ -32,7 +32,7 @@ const create = [
 ] as const;
 
 describe("the benchmark's critical path of a cluster creation", () => {
-  test("the benchmark's critical path leads from the last activity back through those that each one waited for", () => {
+  test('the benchmark finds the critical path by following dependencies backwards from the last activity', () => {
     expect(names(create)).toEqual([
       'allocateCluster',
       'network',
@@ -46,7 +46,7 @@ describe("the benchmark's critical path of a cluster creation", () => {
     ]);
   });
 
-  test("the benchmark's critical path gives the time between activities and before the first one", () => {
+  test("the benchmark's critical path includes the waiting time before each activity", () => {
     const late = span({ step: 'InstallAddons', phase: 'network add-on', startedAt: 330 }, 320, 400);
     const path = criticalPath([...create.slice(0, 10), late], { startedAt: 0 });
     expect(path.map(({ waitedMs }) => waitedMs)).toEqual([5, 2, 2, 10, 5, 0, 25]);

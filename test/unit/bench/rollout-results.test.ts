@@ -26,7 +26,7 @@ test('the benchmark counts only workflow timers that have fired', () => {
 
 const replaced = (outsideMs: number): Replaced => ({ machines: 2, ms: 60_000, outsideMs, heldMs: 10_000 });
 
-test('a rollout benchmark counts as overhead the time outside of activities, without waits that the rollout settings require', () => {
+test("the rollout benchmark's overhead is the time spent outside activities, minus waits that the rollout settings require", () => {
   const results: RolloutResults = {
     date: '2026-11-21T12:00:00.000Z',
     machine: { cores: 2, memoryGiB: 24, kernel: '6.18', docker: '28.0.0' },

@@ -22,6 +22,6 @@ test('the scale benchmark compares each median with its own target', () => {
   ]);
 });
 
-test('the scale benchmark meets its target if the time with many clusters is within a tenth of the time with one', () => {
+test('the scale benchmark meets its target if the times with one cluster and with many clusters differ by at most 10 %', () => {
   expect([1.79, 1.81, 2.19, 2.21].map((many) => compareWithAims(results([round], [many])).at(-1)?.met)).toEqual([false, true, true, false]);
 });

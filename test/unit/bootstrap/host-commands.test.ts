@@ -6,7 +6,7 @@ import { fakeRunner } from '../../integration/ssh/fake-runner.ts';
 const target = { clusterUid: 'uid', machine: 'w-1', machineUid: 'uid-w-1', host: '192.0.2.1', port: 22, user: 'root' };
 const options = { signal: new AbortController().signal, onOutput: () => undefined };
 
-/** Returns a bootstrapper whose commands all end with this result, and the names of its durable commands. */
+/** Returns a kubeadm bootstrapper whose SSH commands all return `result`, and a list that records the names of its durable commands. */
 function answering(result: Partial<CommandResult>) {
   const operations: string[] = [];
   const run = async (): Promise<CommandResult> => ({ exitCode: 0, stdout: '', stderr: '', ...result });

@@ -6,7 +6,7 @@ import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { mapSecrets } from '../../../api/secrets/map-secrets.ts';
 import { machine } from '../domain/support/clusters.ts';
 
-/** A manifest after admission: secrets are replaced with references, which `resolve` looks up. */
+/** Returns a sample cluster whose secrets are replaced with references, and a function that resolves those references. */
 function admitted(): { readonly desired: DesiredCluster; readonly resolve: (ref: string) => Promise<string> } {
   const parsed = parseManifest(readFileSync(new URL('../../../examples/every-option.yaml', import.meta.url), 'utf8'));
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
@@ -33,7 +33,7 @@ test("a worker Machine gets the manifest's boot commands with their systemd unit
   const [boot, , setUp, packed] = files.map(({ content }) => String(content));
   expect(boot).toBe('mkdir -p /run/every-option\n');
   expect(packed).toBe('packed\n');
-  // Boot commands run first, as in cloud-init. Users come last, because their homes may be on a mount.
+  // Boot commands run first, as in cloud-init. User accounts are created last, because their home folders may be on a mount.
   const order = ['slipway-boot-commands.service', 'mount ', 'useradd'].map((word) => setUp?.indexOf(word) ?? -1);
   expect(order).toEqual(order.toSorted((a, b) => a - b));
   expect(order.every((place) => place >= 0)).toBe(true);

@@ -39,7 +39,7 @@ const right = [
   'workflows/cluster/cluster.ts',
   'cli/main.ts',
 ];
-/** Sample files of two folders that import each other without a cycle between files. */
+/** Sample source files in which two folders import from each other, although no files form an import cycle. */
 const rooms = {
   'domain/low/a.ts': '../high/b.ts',
   'domain/high/c.ts': '../low/d.ts',

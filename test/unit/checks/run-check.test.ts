@@ -34,12 +34,12 @@ describe('a check that the test runner starts', () => {
     });
   });
 
-  test("a test runner's check whose program does not exist fails with the program's name", async () => {
+  test("if a check's program does not exist, the test runner fails the check and names the program", async () => {
     const result = await runCheck({ name: 'it', command: ['no-such-program'] }, limits());
     expect(result).toMatchObject({ failed: 1, note: expect.stringContaining('no-such-program') });
   });
 
-  test("a test runner's check that prints nothing for too long is stopped with all its processes", async () => {
+  test('the test runner kills a check and all its processes if it prints nothing for too long', async () => {
     // The named pipe ends only when every process that holds it open has exited, which shows that child processes were stopped too.
     const pipe = join(root, 'pipe');
     execFileSync('mkfifo', [pipe]);
@@ -50,7 +50,7 @@ describe('a check that the test runner starts', () => {
     await released;
   });
 
-  test("a test runner's check fails without running if no time is left", async () => {
+  test('the test runner fails a check without starting it if the time limit is used up', async () => {
     const result = await runCheck(shell(`touch ${join(root, 'ran')}`), limits({ deadline: Date.now() - 1 }));
     expect(result).toMatchObject({ passed: 0, failed: 1, note: 'not run: the time for all checks was used up' });
     expect(existsSync(join(root, 'ran'))).toBe(false);
@@ -59,7 +59,7 @@ describe('a check that the test runner starts', () => {
 
 const count = (statuses: readonly string[], wanted: string) => statuses.filter((status) => status === wanted).length;
 
-/** Simulates a test run with these outcomes by file, and a second run of the failed files with the outcomes in `second`. */
+/** Simulates a Vitest run and its retry of failed files. Both arguments give the test results of each file. */
 function testRun(first: Readonly<Record<string, readonly string[]>>, second: Readonly<Record<string, readonly string[]>> = {}) {
   const folder = mkdtempSync(join(root, 'run-'));
   const report = join(folder, 'report.json');

@@ -24,7 +24,7 @@ describe('slipway backup schedule', () => {
     ['--resume resumes the schedule', { resume: true }, { kind: 'pause', paused: false }],
     ['--trigger requests a backup now', { trigger: true }, { kind: 'trigger' }],
     ['--remove removes the schedule', { remove: true }, { kind: 'remove' }],
-  ])('"slipway backup schedule": %s', ([, flags, change]) => {
+  ])('the CLI reads the flags of "slipway backup schedule": %s', ([, flags, change]) => {
     expect(readChange({ ...flags, output: 'table' })).toEqual(change);
   });
 

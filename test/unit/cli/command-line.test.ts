@@ -13,7 +13,7 @@ const home = join(scratch, 'home');
 const slipway = slipwayIn(home);
 const nobody = { env: { TEMPORAL_ADDRESS: '127.0.0.1:1' } };
 
-test('each command name known from other tools leads to a suggestion of an existing Slipway command', () => {
+test('for each command name known from other tools, the CLI suggests a Slipway command that exists', () => {
   const known = verbs.map(({ verb }) => verb);
   expect([...otherNames.values()].filter((command) => !known.includes(command.split(' ')[1] ?? ''))).toEqual([]);
   expect([...otherNames.keys()].filter((name) => known.includes(name))).toEqual([]);

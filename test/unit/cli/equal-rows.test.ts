@@ -25,14 +25,14 @@ const stepsIn = (text: string): readonly string[] =>
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '));
 
 describe('equal steps of several Machines in a printed plan', () => {
-  test('a printed plan collapses equal steps of more than ten Machines into one line with their count', () => {
+  test('a printed plan shows one line with a count if more than ten Machines have the same step', () => {
     expect(stepsIn(renderPlan(planOf(400), plain))).toEqual([
       '+ 400 Machines of demo-md-0 | provision | replicas',
       '+ 400 Machines of demo-md-0 | join | replicas',
     ]);
   });
 
-  test('a printed plan has a line for each equal step of ten Machines, or of more with -o wide', () => {
+  test("a printed plan lists each Machine's steps separately for up to ten Machines, and always with -o wide", () => {
     expect(stepsIn(renderPlan(planOf(10), plain))).toHaveLength(20);
     expect(stepsIn(renderPlan(planOf(400), plain, { wide: true }))).toHaveLength(800);
   });

@@ -14,8 +14,8 @@ import { sampleMachine } from './support/sample-cluster.ts';
 const terminate = vi.fn<() => Promise<void>>(async () => undefined);
 
 /**
- * A Temporal session with a worker that gives these answers. Clusters in `resting` are at rest, so Temporal's list has
- * their summary. `attempts` is the number of failed attempts of a workflow's task.
+ * Returns a fake Temporal session whose cluster workflows answer queries with the given states or errors. `attempts` counts the failed
+ * attempts of a workflow task; `resting` has the summaries that Temporal's workflow list shows for idle clusters.
  */
 function sessionWith(
   answers: Readonly<Record<string, ClusterState | Error>>,
@@ -69,7 +69,7 @@ describe('a cluster whose workflow does not answer', () => {
     expect(told.mock.calls.join('')).toContain('the workflow of cluster "two" cannot be read: [TMPRL1100]');
   });
 
-  test('a cluster whose workflow does not answer fails a search that finds nothing else, because it may be the one meant', async () => {
+  test("a cluster search without a match fails if some cluster's workflow did not answer, because that cluster might match", async () => {
     await expect(findClusters(sessionWith({ one: named('one'), two: broken }), () => false)).rejects.toMatchObject({
       facts: { where: 'workflow cluster/two' },
     });
@@ -107,7 +107,7 @@ describe('idle clusters', () => {
     );
   });
 
-  test('idle clusters are queried only if they have the Machine that is searched for', async () => {
+  test("a search for a Machine queries an idle cluster's workflow only if that cluster has the Machine", async () => {
     const session = sessionWith({ team: resting, other: broken }, 1, {
       team: summarizeCluster(resting),
       other: summarizeCluster(withMachine('other', 'pool-7')),
@@ -129,7 +129,7 @@ describe('a search for several names', () => {
     expect(missing.map(({ message }) => message)).toEqual(['there is no cluster "nope"']);
   });
 
-  test('a search for several clusters fails with --watch if any of them is missing', async () => {
+  test('with --watch, getting several clusters fails if any of them does not exist', async () => {
     await expect(findViews(session, question)).rejects.toThrow('there is no cluster "nope"');
   });
 });

@@ -111,7 +111,7 @@ describe("the CLI's result after following an operation", () => {
     ['Failed', OperationFailedError],
     ['Cancelled', OperationCancelledError],
     ['Undone', OperationFailedError],
-  ] as const)('the CLI ends with a specific error after following an operation that is %s', (phase, errorClass) => {
+  ] as const)('the CLI fails with a distinct error if the operation that it follows becomes %s', (phase, errorClass) => {
     expect(rested({ phase, evidence, endedAt: at(9) })).toThrow(errorClass);
   });
 
@@ -120,7 +120,7 @@ describe("the CLI's result after following an operation", () => {
     expect(closed('deleted', progressOf({ verb: 'delete' }))).not.toThrow();
   });
 
-  it('the CLI does not promise that existing Machines stay while a delete removes them', () => {
+  it('if a delete supersedes a create, the CLI says that the cluster is being deleted, not that its Machines stay', () => {
     const cancelled = sampleOperation({ phase: 'Superseded', endedAt: at(9), evidence });
     const removal = sampleOperation({ id: 'demo-delete-2', verb: 'delete' });
     const progress: Progress = { at: at(60), steps: {}, state: sampleState({ operations: [cancelled, removal] }) };

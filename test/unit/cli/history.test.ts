@@ -10,7 +10,7 @@ import { sampleHistory } from './support/sample-history.ts';
 const colors = pc.createColors(false);
 
 describe('the table of slipway history', () => {
-  it.each([false, true])('the history table matches its golden file, with -o wide: %s', async (wide) => {
+  it.each([false, true])('the history table matches its golden file (-o wide: %s)', async (wide) => {
     await expect(renderHistory(sampleHistory(), { wide, colors })).toMatchFileSnapshot(
       `../../golden/cli/history${wide ? '-wide' : ''}.txt`,
     );
@@ -122,7 +122,7 @@ describe("assembling a cluster's history from its journal", () => {
     expect(items.map(({ subject, action }) => `${subject} ${action}`)).toEqual(['cluster/demo delete', 'cluster/demo DeleteCluster']);
   });
 
-  /** Returns a journal entry that the user bob adds later to the sample create operation. */
+  /** Returns a journal entry for something that a second user, bob, does to the sample create operation. */
   const byBob = (id: string, facts: Partial<JournalEntry>): JournalEntry => ({
     ...accepted,
     id: `demo-create-1/${id}`,

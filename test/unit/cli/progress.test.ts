@@ -109,20 +109,20 @@ describe("the CLI's progress for a Machine removal that an earlier operation has
     },
   };
 
-  it("the progress of a newer operation shows what an earlier operation's Machine removal waits for", () => {
+  it("an operation's progress also shows why a Machine removal that an earlier operation began is still waiting", () => {
     const wait = 'starting · waits for Pod web-1: PodDisruptionBudget web';
     expect(paintLines(renderOperationTree(later), plain)).toContain(`Deleting: ${wait}`);
     expect(describeChanges(undefined, later)).toEqual([`demo-md-0-bbbbb remove: ${wait}`, 'demo-scale-2: Running']);
   });
 
-  it("the progress of a newer operation omits an earlier operation's Machine removal that has ended", () => {
+  it("an operation's progress omits a finished Machine removal of an earlier operation", () => {
     const steps = later.state.steps.map((step) => ({ ...step, state: 'Done' as const, endedAt: at(6) }));
     expect(describeChanges(undefined, { ...later, state: { ...later.state, steps } })).toEqual(['demo-scale-2: Running']);
   });
 });
 
 describe('describing the work on one Machine', () => {
-  it('the progress of one Machine says what its removal waits for, and ignores other Machines', () => {
+  it('the progress shown for one Machine says why its removal is waiting, and leaves out other Machines', () => {
     const progress = draining(5, 'Pod web-1: PodDisruptionBudget web');
     expect(describeMachineWork('demo-md-0-bbbbb', progress)).toEqual(['remove: starting · waits for Pod web-1: PodDisruptionBudget web']);
     expect(describeMachineWork('demo-md-0-ccccc', progress)).toEqual([]);

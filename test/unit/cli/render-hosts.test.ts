@@ -49,7 +49,7 @@ const entries: readonly HostEntry[] = [
   { host: unseen },
 ];
 
-test.each([false, true])('the CLI lists hosts with the cluster that uses them, with -o wide: %s', async (wide) => {
+test.each([false, true])('the CLI lists each host with the cluster that uses it (-o wide: %s)', async (wide) => {
   await expect(renderHosts(entries, { wide, now })).toMatchFileSnapshot(golden(`hosts${wide ? '-wide' : ''}.txt`));
 });
 

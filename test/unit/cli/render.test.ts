@@ -36,16 +36,16 @@ describe('tables of slipway get', () => {
   const state = runningState();
   const views = [viewCluster(state), { ...viewCluster(creatingState()), name: 'a-cluster-with-a-long-name' }];
 
-  it.each([false, true])('the table of clusters matches its golden file, with -o wide: %s', async (wide) => {
+  it.each([false, true])('the table of clusters matches its golden file (-o wide: %s)', async (wide) => {
     await expect(renderClusters(views, { wide, now: at(3600) })).toMatchFileSnapshot(golden(`clusters${wide ? '-wide' : ''}`));
   });
 
-  it.each([false, true])('the table of machines matches its golden file, with -o wide: %s', async (wide) => {
+  it.each([false, true])('the table of machines matches its golden file (-o wide: %s)', async (wide) => {
     const machines = state.machines.map((machine) => viewMachine(state, machine));
     await expect(renderMachines(machines, { wide, now: at(3600) })).toMatchFileSnapshot(golden(`machines${wide ? '-wide' : ''}`));
   });
 
-  it.each([false, true])('the table of operations matches its golden file, with -o wide: %s', async (wide) => {
+  it.each([false, true])('the table of operations matches its golden file (-o wide: %s)', async (wide) => {
     const evidence = {
       at: 'cluster/demo/infrastructure: network',
       error: 'AddressPoolError',
@@ -76,7 +76,7 @@ describe('describing a Machine in the CLI', () => {
 });
 
 describe("the CLI's table of step timings", () => {
-  it('the timing table lists steps and phases by the time of their beginning, without those of other operations', async () => {
+  it("an operation's timing table lists only its own steps and phases, ordered by start time", async () => {
     const { steps } = creatingState();
     const other = sampleStep({ id: 'cluster/demo/addons', kind: 'InstallAddons', operation: 'demo-create-0' });
     const text = renderTimings({ operation: sampleOperation(), steps: [...steps.toReversed(), other], now: at(12) });

@@ -47,7 +47,7 @@ describe('rollout status', () => {
     );
   });
 
-  it('the rollout of one control plane or MachineDeployment is complete even if the rest of the cluster is not', () => {
+  it('the rollout status of one MachineDeployment can be complete while that of the whole cluster is not', () => {
     const state = { ...whole, published: { config: 'before', addons: 'before', nodes: 'before' } };
     expect(selectShown(state, nodesOf(state), undefined).complete).toBe(false);
     expect(selectShown(state, nodesOf(state), poolOwner)).toMatchObject({ complete: true, waitsFor: [], owners: [{ name: 'demo-md-0' }] });
@@ -100,7 +100,7 @@ describe('following a rollout', () => {
 });
 
 describe('a rollout in describe and get', () => {
-  it('describe shows the rollout below its owner without a flag', async () => {
+  it('slipway describe shows a running rollout under its control plane or MachineDeployment by default', async () => {
     const state = rolling();
     const conditions = clusterConditions(state, { ...unknownObservation('not asked', now), nodes: nodesOf(state) });
     const lines = renderDescription({ name: 'demo', conditions, show: 'none', grouping: true, now: now + 120_000 });
@@ -135,7 +135,7 @@ describe('rollout history', () => {
   });
 });
 
-test('--to-revision 0 stays a number, so that an undo can take it as the previous revision', async () => {
+test('"rollout undo" accepts --to-revision 0, which means the previous revision', async () => {
   const rollout = (await buildProgram(['rollout'])).commands.find((command) => command.name() === 'rollout');
   const undo = rollout?.commands.find((command) => command.name() === 'undo');
   undo?.parseOptions(['--to-revision', '0']);

@@ -6,7 +6,7 @@ import { buildProgram } from '../../../cli/program.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
-/** Returns the `slipway …` commands that messages in the sources suggest, each up to the end of its string, sentence or explanation. */
+/** Returns every `slipway …` command that a message in the source code suggests to the user. */
 function suggestions(): readonly string[] {
   const files = globSync('{activities,api,cli,domain,workers,workflows}/**/*.ts', { cwd: root });
   const lines = files
@@ -15,7 +15,7 @@ function suggestions(): readonly string[] {
   const found = lines.flatMap((line) => [
     ...line.replaceAll(/\$\{[^}]*\}/g, 'X').matchAll(/(?<=[`'"]|[:;,|] )slipway ([a-z][^`'",;:()|\\]*)/g),
   ]);
-  // Skips `slipway setup`, whose flags a script parses, and key derivation labels, which also begin with "slipway" but end with " 1".
+  // Ignores `slipway setup`, whose flags a separate script parses, and cryptographic labels of the form "slipway … 1".
   return [...new Set(found.map(([, words = '']) => words.trim()))].filter((words) => !/^(setup |[a-z ]+ 1$)/.test(words));
 }
 

@@ -66,12 +66,12 @@ describe('the Temporal server that commands use', () => {
     expect(resolveTarget(env())).toMatchObject({ address: '127.0.0.1:7300', origin: 'local' });
   });
 
-  test('commands use the Temporal server for which the worker was started', () => {
+  test('CLI commands connect to the same Temporal server as the locally started worker', () => {
     writeRecord(home, record({ name: 'worker', address: 'temporal.example:7233', namespace: 'clusters' }));
     expect(resolveTarget(env())).toMatchObject({ address: 'temporal.example:7233', namespace: 'clusters', origin: 'worker' });
   });
 
-  test('commands use no Temporal server while the installation is down, because another installation may use its port', () => {
+  test('CLI commands refuse to connect while the local Slipway installation is down, because another one may be using its Temporal port', () => {
     const down = expect.objectContaining({ kind: 'temporalUnreachable', message: expect.stringContaining('this installation is down') });
     expect(() => resolveTarget(env())).toThrow(down);
     writeRecord(home, record(gone));

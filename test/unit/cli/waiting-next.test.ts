@@ -54,7 +54,7 @@ describe('suggested commands for a removal that waits', () => {
     expect(await tryCommand(progress.state, command, progress.at, progress.steps)).toMatch(/^(resumed|changed) resume$/);
   });
 
-  it('Slipway says until when a removal waits, or that it needs a person, and its notification names a working command', async () => {
+  it('a waiting Machine removal shows its deadline or, if it has none, sends a notification with a command that works', async () => {
     expect(allWaits(waiting(900_000))).toMatchObject([{ kind: 'Draining', until: at(900) }]);
     expect(currentNotices(waiting(900_000).state, at(600))).toEqual([]);
     const { state, steps } = waiting(0);
@@ -98,7 +98,7 @@ describe('suggested commands when control-plane Machines are down', () => {
   const replace = 'slipway delete machine demo-control-plane-a   (it does not run; a new Machine replaces it)';
   const recover = 'slipway recover cluster/demo   (restores the newest backup; use it if the machines cannot be started again)';
 
-  it('Slipway suggests replacing a control plane that is down if it holds up an operation or no operation is running', () => {
+  it('Slipway suggests replacing a failed control plane if an operation is waiting for it, or if the cluster is idle', () => {
     expect(commands(without(['demo-control-plane-a'], held))).toEqual([replace]);
     expect(commands(without(['demo-control-plane-a']))).toEqual([]);
     expect(commands(without(['demo-control-plane-a'], { operations: [sampleOperation({ phase: 'Succeeded', endedAt: at(40) })] }))).toEqual(
@@ -122,7 +122,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     ).toEqual([]);
   });
 
-  it("Slipway suggests no recovery without a backup, and names the backups' encryption key if this installation lacks it", () => {
+  it("Slipway suggests a recovery only if a backup exists, and adds --key if it lacks the backup's encryption key", () => {
     const lost = without(['demo-control-plane-a', 'demo-control-plane-b']);
     const backups = (reason: string): Progress => ({ ...lost, backups: condition('BackupsHealthy', 'False', { reason, message: '' }) });
     expect(commands(backups('NoBackup'))).toEqual([

@@ -9,7 +9,7 @@ import { allocatorSettings } from '../../../cli/local/worker.ts';
 
 const text = readFileSync(new URL('../../../docker-compose.yml', import.meta.url), 'utf8');
 
-/** The part of Compose's specification that the file uses. It is strict, so that a misspelt key is an error. */
+/** Schema of a service in Slipway's Docker Compose file. It is strict, so that a misspelt key is an error. */
 const service = z.strictObject({
   image: z.string().default(''),
   build: z.strictObject({ context: z.literal('.'), dockerfile_inline: z.string() }).optional(),

@@ -33,7 +33,7 @@ const rank = (state: ClusterState, name: string): number =>
 const generation = (state: ClusterState, id: string): number => state.steps.find((step) => step.id === id)?.generation ?? 0;
 const controlPlaneMachines = (state: ClusterState) => state.machines.filter(({ role }) => role === 'control-plane');
 
-/** Rules checked after each pass of the workflow's loop. `before` is the state from which the pass planned. */
+/** Invariants checked after each reconciliation of the cluster. `before` is the cluster's state before that reconciliation. */
 const ofEachPass: Readonly<Record<string, (passed: Passed, before: ClusterState) => boolean>> = {
   'at most one control-plane Machine is being bootstrapped': ({ state }) =>
     controlPlaneMachines(state).filter(({ phase }) => phase === 'Bootstrapping').length <= 1,
@@ -70,7 +70,7 @@ const ofEachPass: Readonly<Record<string, (passed: Passed, before: ClusterState)
   },
 };
 
-/** Rules checked after each change of the state, by a message or by the loop. */
+/** Invariants checked after every change of the cluster's state. */
 const ofEachChange: Readonly<Record<string, (after: ClusterState, before: ClusterState) => boolean>> = {
   'phases of Machines never move back': (after, before) => before.machines.every(({ name }) => rank(after, name) >= rank(before, name)),
   "the version of the cluster's state grows with each change": (after, before) =>

@@ -4,7 +4,7 @@ import type { StepOutcome } from '../../../domain/state/step.ts';
 import { acceptedCluster, now } from './support/clusters.ts';
 import { happen, running, settle, type Happening, type Passed } from './support/lifecycle.ts';
 
-/** These tests log whole operations, with what each step's report caused and why, and compare the logs with golden files. */
+/** These tests simulate whole operations, log each step and its reason, and compare the logs with golden files. */
 
 type Event =
   | { readonly step: RegExp; readonly outcome: Exclude<StepOutcome['kind'], 'provisioning' | 'provisioned' | 'waiting'> }

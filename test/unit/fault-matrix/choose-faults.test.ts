@@ -3,7 +3,7 @@ import { chooseFaults, livesOfAll, type OperationRuns } from '../../workflow/fau
 import { faultKinds } from '../../workflow/fault-matrix/faults.ts';
 import { scenarioNames, subjectsOf } from '../../workflow/fault-matrix/rows.ts';
 
-/** Fake measurements for the fault matrix: for each scenario, two operations in which every activity has run. */
+/** Fake activity timings from which the fault-injection tests choose their faults: two recorded operations for each scenario. */
 const operations = new Map(
   scenarioNames.map((scenario) => {
     const runs: OperationRuns = new Map(subjectsOf(scenario).map((subject) => [subject, [4, 8, 12]]));
@@ -16,7 +16,7 @@ const choose = (seed: string, life: number) =>
 
 const all = [...new Set(scenarioNames.flatMap(subjectsOf))].toSorted();
 
-test('each run of the fault matrix injects one fault into every activity, in one of the scenarios', () => {
+test('one fault-injection run gives every activity exactly one fault', () => {
   for (const life of [0, 1, 4]) {
     expect(
       choose('7', life)
@@ -26,7 +26,7 @@ test('each run of the fault matrix injects one fault into every activity, in one
   }
 });
 
-test('with one run for each kind of fault, the fault matrix covers every activity with every fault', () => {
+test('a full series of fault-injection runs tries every kind of fault on every activity', () => {
   const lives = Array.from({ length: livesOfAll }, (_, life) => choose('7', life)).flat();
   const cells = lives.map(({ subject, kind }) => `${subject} ${kind}`).toSorted();
   expect(cells).toEqual(all.flatMap((subject) => faultKinds.map((kind) => `${subject} ${kind}`)).toSorted());

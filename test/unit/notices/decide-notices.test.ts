@@ -23,7 +23,7 @@ describe('which notifications are sent to the webhook', () => {
       [{ ...blocked, subject: 'demo-scale-3' }],
     ],
     ['one for another kind of problem', [told], [blocked, lost], [lost]],
-  ])('notifications sent to the webhook: %s', (_name, previous, current, expected) => {
+  ])('the webhook is notified once for each problem: %s', (_name, previous, current, expected) => {
     expect(decideNotices(previous, current).tell).toEqual(expected);
   });
 
@@ -84,7 +84,7 @@ describe('delivery of notices', () => {
     expect(describeNotices([{ ...blocked, delivery }], now)).toEqual(['', `Blocked for 0s: ${text}`]);
   });
 
-  test('a cluster ignores a delivery result for a notice that has ended, or that has another start time', () => {
+  test('a webhook delivery result is ignored if its notice has ended or belongs to another occurrence of the problem', () => {
     const report = { ...about, since: now + 1, delivery: 'delivered' } as const;
     expect(recordDelivery(state, report)).toBe(state);
     expect(recordDelivery(acceptedCluster(), { ...report, since: now })).toEqual(acceptedCluster());

@@ -47,7 +47,7 @@ test('a client certificate is accepted only by a server that trusts its certific
   expect((await callTlsServer(call)).refusal).not.toBeNull();
   const stranger = await makeClient();
   const refused = await callTlsServer({ ...call, client: stranger.identity });
-  // The stranger's certificate authority has the same name as the trusted one but another key, so the signature check fails.
+  // The untrusted certificate authority has the trusted one's name but another key, so the signature check fails.
   expect(refused.refusal).toMatch(/^(?:CERT_SIGNATURE_FAILURE|UNABLE_TO_.*)$/);
 });
 

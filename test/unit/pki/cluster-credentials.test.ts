@@ -57,7 +57,7 @@ test("an administrator is in kubeadm's group cluster-admins, and never in system
   expect(named.tlsServerName).toBe('kubernetes');
 });
 
-test("a kubeconfig's default lifetime is cut at the certificate authority's expiry, and a requested one beyond it is refused", async () => {
+test('a kubeconfig never outlives its certificate authority: the default lifetime is shortened, and a longer request is refused', async () => {
   const { credentials, pki } = await openCredentials();
   const access = {
     server: 'https://127.0.0.1:36001',

@@ -38,7 +38,7 @@ beforeEach(async () => {
 });
 
 type World = {
-  /** Text that the fakes put into every source of the support bundle: output of commands, tables, histories and answers. */
+  /** Text that every fake data source of the support bundle returns, such as command output and workflow histories. */
   readonly says?: string;
   readonly run?: () => Promise<CommandResult>;
   readonly history?: unknown;
@@ -86,7 +86,7 @@ describe('secrets never reach a support bundle', () => {
       `marker-4711 sha256:${'ab'.repeat(32)}`,
       manifests,
       canaries.privateKey('a private key'),
-      // A line from the middle of a key, which only the filter for known secrets can recognize.
+      // Without its BEGIN and END lines, a piece of a private key can only be recognized by comparing it with the known secrets.
       pemLines(ca.privateKeyPem)[1] ?? '',
       `kubeadm join --token ${token}`,
       `password: ${canaries.word('a password')}`,

@@ -19,7 +19,7 @@ test.each([
   ],
   ['only a cluster gets only the cluster field', { cluster: 'demo' }, { cluster: 'demo' }],
   ['no context gets no extra fields', {}, {}],
-])('a log line with %s, and its message has no secret', (_what, meta, fields) => {
+])('secrets are removed from a log line, and a line with %s', (_what, meta, fields) => {
   const lines: string[] = [];
   createLogger({ write: (line) => lines.push(line) }).warn('password: hunter2', meta);
   const line = { level: 40, time: expect.any(String), ...fields, meta, msg: 'password: [removed: credential]' };

@@ -20,7 +20,7 @@ test('a health check reads the expiry dates of certificates in the background, a
 
   expect(ends({ cluster, machines }, signal)).toBeUndefined();
   await expect.poll(() => certificatesExpireAt.mock.calls.length).toBe(joinedControlPlanes(machines).length);
-  // While the worker reads a certificate's expiry date, it starts no second read of it.
+  // A second health check does not read the certificates again while the first read is still running.
   expect(ends({ cluster, machines }, signal)).toBeUndefined();
   answer.resolve(42);
   await expect.poll(() => ends({ cluster, machines }, signal)).toContainEqual({ kind: 'machine', name: expect.any(String), endsAt: 42 });

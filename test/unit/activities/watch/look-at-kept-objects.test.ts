@@ -15,7 +15,7 @@ const texts: Readonly<Record<string, object>> = {
   ApplyOnce: [quota('once')],
 };
 
-test("a ClusterResourceSet's drift check goes in batches, repeats a batch with drift, and skips objects it cannot restore", async () => {
+test('the drift check of a ClusterResourceSet reads objects in batches, rereads a batch that has drifted, and skips objects it cannot restore', async () => {
   const { identity: cluster, desired } = acceptedCluster();
   const resourceSets = (['ApplyOnce', 'Reconcile'] as const).map((strategy) => ({
     name: strategy,

@@ -5,7 +5,7 @@ import type { HealthReport } from '../../../../domain/state/control-plane-health
 import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { runningState } from '../../cli/support/sample-cluster.ts';
 
-/** A fake cluster whose machines can be switched off. Each health watch that a test starts on it stands for one worker process. */
+/** A fake cluster whose machines can be switched off. A test starts one health watch on it for each Temporal worker that it simulates. */
 function createWatchedCluster({ answerMs = 0 } = {}) {
   let state: ClusterState = runningState();
   let running = true;
@@ -53,7 +53,7 @@ const lookTwice = async (...watches: readonly ControlPlaneWatch[]): Promise<void
   for (const watch of [...watches, ...watches]) await watch.look(AbortSignal.timeout(180_000));
 };
 
-test("a cluster fault that one Temporal worker's health watch has reported can be withdrawn by another worker", async () => {
+test("one Temporal worker can clear a cluster's fault that another worker's health check has reported", async () => {
   const cluster = createWatchedCluster();
   const [first, second] = [cluster.startWatch(), cluster.startWatch()];
   await lookTwice(first, second);
@@ -75,7 +75,7 @@ test("the health watch queries a healthy cluster's workflow once and sends it no
   expect(cluster.counts()).toEqual({ tellings: 0, asked: 1 });
 });
 
-test('a health report has the time at which its observation began', async () => {
+test("a health report's timestamp is the start of the health check, not its end", async () => {
   vi.useFakeTimers({ toFake: ['Date'], now: 10_000 });
   onTestFinished(() => void vi.useRealTimers());
   const cluster = createWatchedCluster({ answerMs: 700 });

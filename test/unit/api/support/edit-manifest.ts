@@ -25,7 +25,7 @@ export const replaceOnce = (text: string, find: string, replace: string): string
   return parts.join(replace);
 };
 
-/** Replaces the only occurrence of `find`. Returns the text and the position of "«" in `replace`, which marks the expected error. */
+/** Makes a mistake in a manifest by replacing `find`. Returns the new text and the position, marked "«", where the error is expected. */
 export const edit = (text: string, find: string, replace: string): Edited => {
   const marked = replaceOnce(text, find, replace);
   const offset = marked.indexOf('«');

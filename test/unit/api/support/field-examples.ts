@@ -5,7 +5,7 @@ import { formatPath } from '../../../../api/validation/hidden.ts';
 import { REMOVED_FIELDS } from '../../../../api/validation/renamed-fields.ts';
 import { readPath } from './small-manifest.ts';
 
-/** Schema of example manifest fields, grouped by kind and parent path, such as "KubeadmControlPlane spec, MachineDeployment spec". */
+/** Schema of a section of manifest-fields.yaml: lists of example fields, under keys such as "KubeadmControlPlane spec". */
 const rows = z.record(z.string(), z.array(z.tuple([z.string(), z.unknown(), z.unknown().optional()])));
 const texts = z.array(z.tuple([z.string(), z.string()]));
 
@@ -30,11 +30,11 @@ export type FieldExample = {
   readonly kind: string;
   readonly path: readonly (string | number)[];
   readonly value: unknown;
-  /** Expected outcome of the example, from manifest-fields.yaml. For a field that allows only one value, it is a value to be refused. */
+  /** The example field's expected effect or message. If the field allows only one value, this is another value, which must be refused. */
   readonly outcome: unknown;
 };
 
-/** Returns the example fields of one section of manifest-fields.yaml, once for each kind and path at which they may stand. */
+/** Returns the example fields in a section of manifest-fields.yaml. A field that several kinds have is returned once for each kind. */
 export const listFields = (word: 'honoured' | 'agrees' | 'warned' | 'refused'): readonly FieldExample[] =>
   Object.entries(EXAMPLES[word]).flatMap(([places, examples]) =>
     places.split(', ').flatMap((place) => {

@@ -32,12 +32,12 @@ export const parseFields = (documents: readonly Fields[]): ManifestResult => {
 
 export const parseGoodFields = (documents: readonly Fields[]): Good => takeGood(parseFields(documents));
 
-/** Returns the cluster of the smallest valid manifest with these fields set. */
+/** Sets the given fields in a minimal manifest, and returns the parsed cluster. */
 export const clusterOf = (...settings: readonly Setting[]): DesiredCluster => parseGoodFields(makeManifest(...settings)).cluster;
 
 const bareClusters = new Map<string, DesiredCluster>();
 
-/** Returns the cluster parsed from the smallest manifest that contains this kind. It is cached, because many tests compare with it. */
+/** Returns the cluster parsed from a minimal manifest that has an object of the given kind. The result is cached for speed. */
 export const bareCluster = (kind: string): DesiredCluster => {
   const cluster = bareClusters.get(kind) ?? clusterOf(bare(kind));
   bareClusters.set(kind, cluster);

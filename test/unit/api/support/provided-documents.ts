@@ -13,7 +13,7 @@ export const configMap = (name: string, data: Readonly<Record<string, string>>, 
 
 export const secret = (name: string, rest: Fields): Fields => ({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, ...rest });
 
-/** A ClusterResourceSet that selects Clusters with the label `addons: all`, unless `rest` overrides this. */
+/** Returns a ClusterResourceSet that by default selects Clusters with the label `addons: all`. */
 export const resourceSet = (name: string, resources: readonly Fields[], rest: Fields = {}): Fields => ({
   apiVersion: 'addons.cluster.x-k8s.io/v1beta1',
   kind: 'ClusterResourceSet',

@@ -63,7 +63,7 @@ const makeSpecs = ([cluster, machine]: typeof DOCKER | typeof SSH): Readonly<Rec
 /** Optional kinds of objects. The test manifest has one only if a test sets one of its fields. */
 const OPTIONAL: ReadonlySet<string> = new Set(['MachineHealthCheck', 'RemediationPolicy', 'BackupSchedule', 'ClusterAutoscaler']);
 
-/** Returns a setting that adds an object of this optional kind to the test manifest, and changes none of its fields. */
+/** Returns an edit that adds an object of an optional kind, such as MachineHealthCheck, to the test manifest. */
 export const bare = (kind: string): Setting => ({ kind, path: ['kind'], value: kind });
 
 export type Setting = {
@@ -79,12 +79,12 @@ export const readPath = (text: string): Setting['path'] =>
 
 export const set = (kind: string, field: string, value: unknown): Setting => ({ kind, path: readPath(field), value });
 
-/** Returns a setting for the whole spec of one of Slipway's own kinds, with the `clusterName` that all of them need. */
+/** Returns an edit of the test manifest that sets an object's whole spec, and adds the required `clusterName`. */
 export const setSpec = (kind: string, spec: object): Setting => set(kind, 'spec', { clusterName: NAMES.Cluster, ...spec });
 
 /**
- * Returns the documents of the smallest valid manifest with these fields set. It uses SSH kinds if a setting names
- * one, and creates missing parent objects.
+ * Returns the documents of a minimal manifest with the given fields set. It describes SSH hosts if one of the fields belongs to an SSH
+ * kind, else Docker containers.
  */
 export const makeManifest = (...settings: readonly Setting[]): readonly Fields[] => {
   const isOfHosts = settings.some(({ kind }) => kind.startsWith('SSH'));
@@ -101,7 +101,7 @@ export const makeManifest = (...settings: readonly Setting[]): readonly Fields[]
   });
 };
 
-/** Returns a copy of a manifest document with those field settings applied that name its kind. */
+/** Returns a copy of a manifest document with the given fields set. Fields of other kinds are ignored. */
 export const withSettings = (document: Fields, ...settings: readonly Setting[]): Fields =>
   settings.reduce((changed, { kind, path, value }) => (kind === document['kind'] ? setAt(changed, path, value) : changed), document);
 

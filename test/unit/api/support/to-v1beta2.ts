@@ -15,7 +15,7 @@ export const readValues = (text: string): readonly Fields[] =>
     .map((document) => mapOf(document.toJS()))
     .filter((document) => Object.keys(document).length > 0);
 
-/** Returns the smallest valid manifest in v1beta2, with these fields of v1beta2 set. */
+/** Returns the YAML text of a minimal v1beta2 manifest with the given fields set. */
 export const writeV1Beta2 = (...settings: readonly Setting[]): string =>
   writeDocuments(makeManifest().map((document) => withSettings(asV1Beta2(document), ...settings)));
 
@@ -173,7 +173,7 @@ export const asDevKind = (document: Fields): Fields => {
   };
 };
 
-/** Moves all fields except `outside` to `backend.docker`, where the Dev kinds have them. */
+/** Moves a Docker kind's fields to `backend.docker`, where DevCluster and DevMachineTemplate have them. The field `outside` stays. */
 const moveBackend = (fields: Fields, outside: string): Fields => {
   const { [outside]: kept, ...docker } = fields;
   return defined({ [outside]: kept, backend: { docker } });

@@ -62,7 +62,7 @@ describe("the kubeconfig file that gets a cluster's entries", () => {
     expect(existsSync(first)).toBe(false);
   });
 
-  it('merging a kubeconfig changes an entry in the file that has it, and current-context in the first file', async () => {
+  it('with several kubeconfig files, a merge updates an entry in the file that contains it, and sets current-context in the first file', async () => {
     const [first, second] = [scratch.write('first', grownKubeconfig), scratch.write('second', issuedKubeconfig())];
     await merge([first, second], { issued: issuedKubeconfig('second') });
     expect(read(first)).toBe(grownKubeconfig.replace('current-context: work', 'current-context: slipway-demo'));

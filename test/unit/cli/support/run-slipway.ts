@@ -8,9 +8,8 @@ export type Ended = { readonly code: number; readonly stdout: string; readonly s
 export type RunFacts = { readonly stdin?: string; readonly env?: Readonly<Record<string, string>> };
 
 /**
- * Runs the command line with this SLIPWAY_HOME in the test's own process. Only one command can run at a time, because
- * output, environment and exit code belong to the process. Without `env`, no Temporal server is configured.
- * own-process.test.ts tests what needs a separate process.
+ * Returns a function that runs the slipway CLI inside the test process, with `home` as SLIPWAY_HOME and by default no Temporal server. Run
+ * one command at a time, because they share the process's output, environment and exit code.
  */
 export function slipwayIn(home: string): (args: readonly string[], facts?: RunFacts) => Promise<Ended> {
   return async (args, { stdin = '', env = {} } = {}) => {

@@ -3,7 +3,7 @@ import { at } from './sample-cluster.ts';
 
 type Phase = readonly [name: string, from: number, to: number | undefined, failed?: true];
 
-/** A step that starts with its first phase. Times are in seconds since the start of the sample operation. */
+/** Returns a sample step for a cluster's history. Times are in seconds since the start of the sample operation. */
 function step(facts: {
   readonly operation?: string;
   readonly subject: string;
@@ -60,7 +60,7 @@ const evidence = `kubeadm join on Machine demo-md-0-x2f9k exited with 1. Its las
 error execution phase preflight: couldn't validate the identity of the API Server: Get "https://172.30.4.2:6443/api/v1/namespaces/kube-public/configmaps/cluster-info": context deadline exceeded
 To see the stack trace of this error execute with --v=5 or higher`;
 
-/** Returns a sample history: a create with a retry and a Blocked phase that a person resolved, then a delete that is still running. */
+/** Returns a sample cluster history: a create that was Blocked and then resumed by a user, and a delete that is still running. */
 export function sampleHistory(): ClusterHistory {
   const [cp, worker, other] = ['demo-control-plane-7qd4z', 'demo-md-0-x2f9k', 'demo-md-0-b8w2m'];
   const second = 'demo-create-2';

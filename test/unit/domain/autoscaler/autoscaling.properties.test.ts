@@ -70,7 +70,7 @@ const cluster = fc
     });
   });
 
-/** Schedules the waiting Pods on existing Nodes, and returns the autoscaler's input with these Pods running there. */
+/** Schedules pending Pods on the existing Nodes, and returns the autoscaler's input for the resulting cluster. */
 function settle(facts: AutoscalerInput): { readonly snapshot: Snapshot; readonly facts: AutoscalerInput } {
   const snapshot = new Snapshot(facts, placedPods(facts));
   for (const [index] of facts.classes.entries()) {
@@ -100,7 +100,7 @@ test('Pods that the autoscaler places never request more than their Node has', (
   );
 });
 
-/** Creates Nodes for the Pods of one class, placing `atOnce` Pods at a time. Returns the Nodes and how many Pods they hold. */
+/** Simulates a scale-up for identical Pods, placed in batches of `atOnce`. Returns the numbers of new Nodes and of placed Pods. */
 function makeNodes(facts: AutoscalerInput, index: number, atOnce: number): { readonly placed: number; readonly nodes: number } {
   const { snapshot } = settle({ ...facts, pods: [] });
   const pools: Pool[] = [];
@@ -175,7 +175,7 @@ test('a scale-up respects group sizes and maxNodesTotal, and the same stored inp
       expect(added === 0 || facts.nodes.length + added <= maxNodesTotal).toBe(true);
       expect(groups.every(({ to }) => to <= 9)).toBe(true);
       expect(grown(structuredClone(limited))).toEqual(groups);
-      // If the autoscaler says that a Pod waits for another node group, that group must be growing.
+      // Every node group that the autoscaler reports as chosen for a pending Pod must really grow.
       const awaited = decideAutoscaling(limited).waiting.flatMap(({ groups: reasons }) =>
         Object.values(reasons).flatMap((reason) => (reason.code === 'NotChosen' ? [reason.chosen] : [])),
       );

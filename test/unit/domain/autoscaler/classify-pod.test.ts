@@ -86,7 +86,7 @@ describe('requests of a Pod', () => {
 });
 
 describe("the autoscaler's classes of equivalent Pods", () => {
-  test("preferences, images and projected volumes do not change the autoscaler's class of a Pod", () => {
+  test('the autoscaler treats Pods as identical if they differ only in soft scheduling rules or projected volumes', () => {
     const plain = classifyPod(kubernetesPod());
     const spec = {
       affinity: { podAntiAffinity: {} },

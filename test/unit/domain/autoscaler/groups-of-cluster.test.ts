@@ -85,7 +85,7 @@ describe("the autoscaler's node groups of a cluster", () => {
       },
       { cpu: 200, memory: 2 ** 30 + 200 * 2 ** 20 },
     ],
-  ])("the autoscaler subtracts from a Node's room what a kubelet with the extra arguments %j reserves", (kubeletExtraArgs, reserved) => {
+  ])("the autoscaler subtracts what the kubelet arguments %j reserve from a Node's capacity", (kubeletExtraArgs, reserved) => {
     const nodeRegistration = { kubeletExtraArgs, ignorePreflightErrors: [] };
     expect(groupOf(cluster({ nodeRegistration }))?.reserved).toEqual(reserved);
   });

@@ -83,7 +83,7 @@ test.each([
     'is being deleted',
     { metadata: { name: 'data', namespace: 'default', deletionTimestamp: '2026-12-20T10:00:00Z' }, spec: { volumeName: 'pv' } },
   ],
-])('a volume claim that %s is of no use to a new Pod', (_what, fields) => {
+])('the autoscaler treats a volume claim that %s as unbound', (_what, fields) => {
   const classes = [{ metadata: { name: 'late' }, volumeBindingMode: 'WaitForFirstConsumer' }];
   expect(readClaims([{ ...claim('data', {}), ...fields }], [{ metadata: { name: 'pv' } }], classes)).toEqual({
     'default/data': { state: 'Unbound' },
@@ -153,7 +153,7 @@ test.each([
   [{ kind: 'Deployment' }, undefined],
   [{ kind: 'CronJob' }, undefined],
   [{}, undefined],
-])("for the Helm chart object %j, the autoscaler's reason to skip it is %j", (object, reason) => {
+])('the autoscaler skips Helm chart objects that need no Node (%j, reason: %j)', (object, reason) => {
   expect(whyNoPods(object)).toBe(reason);
 });
 

@@ -35,6 +35,6 @@ test.each([
     decision({ staying: ['a', 'b'].map((node) => ({ node, reason: { code: 'NoPlace', pod: 'default/web' } })) }),
     [growing],
   ],
-])('the autoscaler checks two Nodes again before it requests their removal: %s', (_what, now, confirmed) => {
+])('the autoscaler rechecks two unneeded Nodes just before removing them: %s', (_what, now, confirmed) => {
   expect(confirmChanges([leaving, growing], now)).toEqual(confirmed);
 });

@@ -6,7 +6,7 @@ import { app, GiB, group, input, minute, node, now, orphan, pods, size, unreadyN
 
 type Facts = Parameters<typeof input>[0];
 
-/** Two Nodes with one Pod each, unneeded for long enough to be removed. */
+/** Autoscaler input with two Nodes that run one Pod each, and have been unneeded for long enough to be removed. */
 const idle: Facts = {
   nodeGroups: [group('md', { target: 2 })],
   nodes: [node('n-1'), node('n-2')],
@@ -90,7 +90,7 @@ describe('the autoscaler keeps a Node', () => {
   });
 });
 
-test("a Blocked removal delays the autoscaler's scale-downs for three minutes, also if it is resumed meanwhile", () => {
+test("after a Node's removal was Blocked, the autoscaler delays scale-downs for three minutes, even if the removal is resumed", () => {
   const failure = { at: now - minute, message: 'the drain failed', machine: 'n-3' };
   const nodes = [node('n-1'), node('n-2'), node('n-3', { group: 'other', deleting: true })];
   const blocked = { nodes, nodeGroups: [group('md', { target: 2 }), group('other', { failure })] };
@@ -98,7 +98,7 @@ test("a Blocked removal delays the autoscaler's scale-downs for three minutes, a
   expect([reasonOf(blocked), reasonOf({ memory: decide(blocked).memory })]).toEqual([delay, delay]);
 });
 
-test('the autoscaler repeats its reason for keeping a Node with the time of that check, until it checks the Node again', () => {
+test('between two checks of a Node, the autoscaler reports its last reason for keeping the Node and when it checked', () => {
   const facts: Facts = { nodes: [node('n-1'), node('n-2', { cordoned: true })] };
   const first = decide(facts);
   expect(first.staying[0]).toEqual({ node: 'n-1', reason: { code: 'NoPlace', pod: 'default/pod-0-0-0' } });
@@ -171,7 +171,7 @@ describe('whether a Pod keeps the autoscaler from removing its Node', () => {
       { budgets: ['web', 'all'].map((name) => ({ ...budget, name, disruptionsAllowed: 5 })) },
       'SeveralBudgets',
     ],
-  ])("whether a Pod prevents its Node's removal: %s", (_what, fields, { age = old, ...facts }, code) => {
+  ])('some Pods keep the autoscaler from removing their Node: %s', (_what, fields, { age = old, ...facts }, code) => {
     const nodes = [node('n-1'), { ...node('n-2'), group: 'others' }];
     const reason = reasonOf({ nodes, classes: [{ ...app('web'), ...fields }], pods: pods(0, 0, 1, age), ...facts });
     expect(reason?.code === 'Pod' ? reason.rule.code : reason?.code).toBe(code);

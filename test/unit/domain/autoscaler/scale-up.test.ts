@@ -91,7 +91,7 @@ describe('how many Nodes the autoscaler adds', () => {
     ['none yet for Pods that were just created', { pods: pods(0, -1, 4, { createdAt: now - 1000 }) }, {}],
     ["a Pod's annotation can delay its scale-up", { pods: pods(0, -1, 4), classes: [app('web', { scaleUpDelay: 61 * minute })] }, {}],
     ['maxNodesPerScaleup 0 means no limit', { pods: pods(0, -1, 40), settings: { maxNodesPerScaleup: 0 } }, { md: 10 }],
-  ])('the number of Nodes that the autoscaler adds: %s', (_what, facts, nodes) => {
+  ])('the autoscaler adds only as many Nodes as pending Pods need: %s', (_what, facts, nodes) => {
     expect(grown(facts)).toEqual(nodes);
   });
 
@@ -103,7 +103,7 @@ describe('how many Nodes the autoscaler adds', () => {
     [{ maxNodesTotal: '4' }, 4],
     [{ maxNodesPerScaleup: '5' }, 5],
     [{ maxNodesPerScaleup: '0', maxNodesTotal: '0' }, 10],
-  ])("the autoscaler's limits %j allow this many new Nodes of 4 cores and 16 GiB: %i", (fields, nodes) => {
+  ])('with the limits %j, the autoscaler adds at most %i Nodes of 4 cores and 16 GiB', (fields, nodes) => {
     const read = readAutoscalerFields(fields);
     const settings = 'autoscaler' in read ? read.autoscaler : {};
     expect(grown({ pods: pods(0, -1, 400), settings })).toEqual({ md: nodes });
@@ -129,7 +129,7 @@ describe('how many Nodes the autoscaler adds', () => {
       classes: [app('web', { requests: { cpu: 100, memory: 6 * GiB }, spread: overZones })],
       nodes: ['a', 'a', 'b', 'c'].map((zone, index) => nodeIn(zone, `n-${index}`)),
       nodeGroups: [zoned('a', { target: 2 }), zoned('b', { target: 1 }), zoned('c', { target: 1 })],
-      // Two Pods fit on a Node. The spread constraint keeps the ninth Pod out of zone a, although that zone has room.
+      // Each Node holds two Pods. Zone a has room for the ninth Pod, but the topology spread constraint forbids it.
       pods: pods(0, -1, 9),
       settings: { maxNodesTotal: 5 },
     });
@@ -151,7 +151,7 @@ describe('how many Nodes the autoscaler adds', () => {
   test.each([
     [1, 2],
     [2, 1],
-  ])('existing and upcoming Nodes count towards a minDomains of 3: a node group of %i grows by %i', (target, more) => {
+  ])('the autoscaler counts existing and starting Nodes towards minDomains 3: a group of %i grows by %i', (target, more) => {
     const spread = [{ topologyKey: 'kubernetes.io/hostname', labels: { matchLabels: { app: 'web' } }, maxSkew: 1, minDomains: 3 }];
     const nodeGroups = [group('md', { target, unregistered: target === 1 ? [] : [{ machine: 'm-2', since: now }] })];
     const facts = { classes: [app('web', { spread })], nodes: [node('n-1')], nodeGroups, pods: [...pods(0, 0, 1), ...pods(0, -1, 11)] };
@@ -220,7 +220,7 @@ describe('which node group the autoscaler grows', () => {
     expect(groups.map((each) => grown({ ...facts, nodeGroups: [each] }))).toEqual([{ large: 1 }, {}]);
   });
 
-  test("if a provisioner refuses one of three machines, the node group's target size drops only by that one", () => {
+  test("if a provisioner delivers only two of three machines, the autoscaler lowers the node group's target size to two", () => {
     const short = group('small', { target: 3, failure: { at: now - minute, message: 'quota exceeded', undelivered: 1 } });
     const memory = { requests: { small: { at: now - minute } } };
     const { giveUp } = decide({ ...facts, memory, nodeGroups: [short] });
@@ -251,19 +251,19 @@ describe('Nodes whose device plugin has not started yet', () => {
       nodeGroups: [group('md', { target: 1 + others.length, capacity: withGpu })],
     });
 
-  test('Nodes whose device plugin has not started count as upcoming: the autoscaler adds no other Node, and removes none', () => {
+  test('the autoscaler waits for new Nodes whose device plugin has not started, and neither adds nor removes Nodes meanwhile', () => {
     const decision = decideAutoscaling(facts(10 * minute));
     expect(decision.scaleUp).toBeUndefined();
     expect(decision.waiting).toMatchObject([{ reason: { code: 'FitsUpcoming' } }]);
     expect(decision.staying).toMatchObject([{ reason: { code: 'NotStarted' } }]);
   });
 
-  test('a Node without its devices counts as upcoming even if only the other Nodes of its group show that it should have them', () => {
+  test("the autoscaler waits for a new Node's GPU to appear if other Nodes of its group have one", () => {
     const known = facts(minute, [node('n-0', { allocatable: withGpu, capacity: withGpu })]);
     expect(grown({ ...known, pods: [...known.pods, ...pods(0, 1, 1)], nodeGroups: [group('md', { target: 2 })] })).toEqual({});
   });
 
-  test('after the startup time, Nodes without their devices no longer count as upcoming, and device Pods do not grow their group', () => {
+  test("if a new Node's GPU has not appeared within the startup time, the autoscaler stops adding Nodes to that group for GPU Pods", () => {
     const decision = decideAutoscaling(facts(16 * minute));
     expect(decision.scaleUp).toBeUndefined();
     expect(decision.waiting).toMatchObject([{ groups: { md: { code: 'Insufficient', resource: gpu, free: 0 } } }]);
@@ -272,7 +272,7 @@ describe('Nodes whose device plugin has not started yet', () => {
     expect(grown(later)).toEqual({ md: 1 });
   });
 
-  test('Nodes whose device plugin has not started do not keep their group from growing if its other Nodes have their devices', () => {
+  test("a node group still grows for GPU Pods if one Node's GPU never appears but its other Nodes have GPUs", () => {
     const busy = node('n-0', { allocatable: withGpu, capacity: withGpu, createdAt: now - 60 * minute });
     const { nodes, pods: waiting, ...rest } = facts(16 * minute, [busy]);
     expect(grown({ ...rest, nodes, pods: [...waiting, ...pods(0, 1, 1)] })).toEqual({ md: 1 });
@@ -287,7 +287,7 @@ describe('Pods with a spread constraint over zones', () => {
     expect(grown({ classes, pods: pods(0, -1, 24), nodeGroups })).toEqual({ 'md-a': 2, 'md-b': 2, 'md-c': 2 });
   });
 
-  test("for Pods spread over zones, a zone that cannot grow limits the others, and the autoscaler's reason gives the numbers", () => {
+  test('if Pods are spread over zones and one zone cannot grow, the autoscaler limits the other zones and reports the skew', () => {
     const nodes = ['a', 'b'].map((zone) => nodeIn(zone, `n-${zone}`, { allocatable: { ...size, cpu: 1000 } }));
     const nodeGroups = [zoned('a', { target: 1, maxSize: 1 }), zoned('b', { target: 1 })];
     const decision = decide({ classes, pods: [...pods(0, 0, 1), ...pods(0, 1, 1), ...pods(0, -1, 5)], nodes, nodeGroups });

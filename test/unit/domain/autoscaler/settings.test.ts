@@ -21,7 +21,7 @@ test.each([
   expect(Object.entries(DEFAULT_SETTINGS)).toContainEqual([name, parseDuration(duration)]);
 });
 
-test("the autoscaler's thresholds and counts have fixed defaults, and only scale-down and three skip-nodes rules are on", () => {
+test("the autoscaler's thresholds, limits and switches have the expected defaults", () => {
   expect(DEFAULT_SETTINGS).toMatchObject({
     scaleDownUtilizationThreshold: 0.5,
     scaleDownGpuUtilizationThreshold: 0.5,

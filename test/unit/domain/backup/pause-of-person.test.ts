@@ -9,6 +9,6 @@ test.for([
   ["without a user's pause, the manifest decides", running, running, false, false],
   ['a manifest that newly pauses the schedule takes effect', running, paused, false, false],
   ['a manifest that no longer pauses the schedule resumes it', paused, running, true, false],
-] as const)('pausing a backup schedule by command or by manifest: %s', ([, last, wanted, pausedNow, expected]) => {
+] as const)('a user\'s pause of backups lasts until the manifest changes "paused": %s', ([, last, wanted, pausedNow, expected]) => {
   expect(isPauseOfPerson(last, wanted, pausedNow)).toBe(expected);
 });

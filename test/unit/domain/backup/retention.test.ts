@@ -14,7 +14,7 @@ const backup = (createdAt: number, origin: KeptBackup['origin'] = 'scheduled'): 
   createdAt,
   origin,
 });
-/** `count` backups with this period in milliseconds between them, the newest at noon. */
+/** Returns `count` backups taken `period` milliseconds apart, the newest at noon. */
 const every = (period: number, count: number): readonly KeptBackup[] =>
   Array.from({ length: count }, (_, index) => backup(noon - index * period));
 function keep(all: readonly KeptBackup[], rule: BackupRetention): readonly KeptBackup[] {
@@ -27,7 +27,7 @@ describe('retention of backups', () => {
 
   test('of two weeks with a backup every ten minutes, default retention keeps the newest 4, 24 hourly and 7 daily ones', () => {
     const kept = keep(every(10 * MINUTE, 14 * 144), rule).map(({ createdAt }) => (noon - createdAt) / MINUTE);
-    // Only 22 hourly and 5 daily backups are extra: the newest four include two hourly ones, and the hourly ones two daily ones.
+    // The retention rules overlap: 2 of the 24 hourly backups are among the newest four, and 2 of the 7 daily ones among the hourly ones.
     const hourly = Array.from({ length: 22 }, (_, hour) => 70 + hour * 60);
     const daily = Array.from({ length: 5 }, (_, day) => 730 + (day + 1) * 24 * 60);
     expect(kept).toEqual([0, 10, 20, 30, ...hourly, ...daily]);
@@ -62,7 +62,7 @@ const backups = fc.uniqueArray(
 );
 const rules = fc.record({ last: fc.integer({ min: 1, max: 10 }), hourly: fc.nat(30), daily: fc.nat(10) });
 
-test('any retention rule removes only older scheduled backups, keeps no more than its counts allow, and removes nothing when applied again', () => {
+test('backup retention removes only scheduled backups, never the newest one, respects its limits and is idempotent', () => {
   fc.assert(
     fc.property(backups, rules, (all, rule) => {
       const [removed, kept] = [backupsToRemove(all, rule), keep(all, rule)];

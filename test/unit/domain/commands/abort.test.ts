@@ -45,13 +45,13 @@ describe('abort of a cancelled operation', () => {
 describe('aborting an operation', () => {
   const shrunk = inPhase(scaleTo(atRest, 1), 'Succeeded');
 
-  test('an abort restores the record of an earlier scale command, which a later apply needs to report a conflict', () => {
+  test('after an abort, Slipway still knows that an earlier scale command set the replicas, so a later apply can report the conflict', () => {
     expect(shrunk.overrides).toMatchObject([{ at: now + 10 }]);
     const back = abort(inPhase(scaleTo(shrunk, 5, now + 50), 'Blocked'));
     expect(back.overrides).toEqual(shrunk.overrides);
   });
 
-  test('an abort restores the backup schedule that the manifest had replaced, but keeps a newer one', () => {
+  test('an abort restores the backup schedule from before the operation, unless a newer one was set meanwhile', () => {
     const kept = { ...atRest, backupSchedule: schedule('0 3 * * *') };
     const { backupSchedule: _taken, ...blocked } = inPhase(scaleTo(kept, 5), 'Blocked');
     expect(abort(blocked).backupSchedule).toEqual(kept.backupSchedule);
@@ -74,7 +74,7 @@ test('if an abort keeps a Machine, an earlier request to skip its drain is forgo
   expect(abort(blocked).skipped).toBeUndefined();
 });
 
-test('after a scale succeeds during a paused rollout, the specification that an abort of the rollout would restore has the new replicas', () => {
+test('a scale that succeeds during a paused rollout is kept if that rollout is aborted later', () => {
   const deployment = firstPool(desired());
   const wanted = {
     ...desired(3, 4),

@@ -105,7 +105,7 @@ describe('fields that a command has changed since the last apply', () => {
     });
   });
 
-  test('after an apply of the same value that a scale command has set, the field belongs to the manifest again', () => {
+  test("applying a manifest with the same replicas that a scale command has set clears the command's override", () => {
     const same = applying(scaled, desired(1, 5));
     expect(resultOf(same)).toBe('unchanged');
     expect(accepted(same)).not.toHaveProperty('overrides');

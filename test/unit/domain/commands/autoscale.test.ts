@@ -17,7 +17,7 @@ const asked = (state: ClusterState, ...changes: readonly GroupChange[]): Cluster
   autoscale(state, { uid: state.identity.uid, changes }, now);
 const replicasOf = ({ machineDeployments }: DesiredCluster): number | undefined => machineDeployments[0]?.replicas;
 
-/** The cluster while a user's scale of the autoscaled MachineDeployment is running. */
+/** Cluster state while a user is manually scaling an autoscaled MachineDeployment. */
 const scaledByPerson = scaled(atRest, poolOwner, 3);
 
 /** Returns the cluster's state while a user's operation with this verb and scope is running. */
@@ -64,10 +64,10 @@ describe('scaling by the autoscaler', () => {
   });
 
   describe("autoscaling during a user's operation on the whole cluster", () => {
-    /** State during an apply that changes two pools: the autoscaled one is done, and the other still drains a Machine. */
+    /** Cluster state during an apply that has finished changing the autoscaled MachineDeployment, but not yet a second one. */
     const both = during('apply', poolOwner, { role: 'worker', name: 'demo-md-1' });
 
-    test('the autoscaler can grow a MachineDeployment whose part of an apply is done', () => {
+    test('the autoscaler can grow a MachineDeployment during an apply once that apply has finished changing it', () => {
       expect(replicasOf(asked(both, more).desired)).toBe(4);
       expect(replicasOf(asked(asked(both, more), { ...more, from: 4, to: 5 }).desired)).toBe(5);
     });
@@ -104,7 +104,7 @@ describe('an apply whose manifest omits the replicas of an autoscaled MachineDep
     expect(replicasOf(mergeApply({ current: atRest.desired, overrides: [], manifest }).desired)).toBe(replicas);
   });
 
-  test("an apply keeps replicas that a person set outside the autoscaler's sizes, and reports a conflict if these sizes change", () => {
+  test("an apply keeps manually set replicas outside the autoscaler's minimum and maximum, but reports a conflict if it changes those limits", () => {
     const current = withPools({ replicas: 7 })(withSizes('0', '5'));
     const overrides = [{ field: 'MachineDeployment/demo-md-0.spec.replicas', actor: 'ada@laptop', operation: 'demo-scale-2', at: now }];
     const apply = (max: string) => mergeApply({ current, overrides, manifest: leftOut(withSizes('0', max)) });

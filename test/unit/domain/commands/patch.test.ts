@@ -168,7 +168,7 @@ describe('other operations during an OS patch', () => {
     expect(resultOf(applying(state, state.desired))).toBe('unchanged');
   });
 
-  test('a Machine is not remediated during its OS patch, nor afterwards for symptoms that date from the patch', () => {
+  test('a Machine is not remediated during its OS patch, nor immediately after the patch has failed', () => {
     const health = { lost: [], nodes: [{ machine: 'w-1', signal: 'Ready=Unknown', message: 'silent', since: now - 10 * minute }] };
     const rebooting = { ...pass(patching()), health };
     expect(beginRemediations(rebooting, now).remediations).toBeUndefined();
@@ -198,7 +198,7 @@ describe('a host that does not come back during an OS patch', () => {
     expect(starts(after(blockedAt(phase), 'resume', { actor, how }))).toEqual(expected);
   });
 
-  test('an aborted OS patch leaves no wait behind, and a new patch does not inherit the skipped drain of a cancelled one', () => {
+  test('an aborted OS patch is no longer shown as waiting, and a drain skipped in a cancelled patch is not skipped in the next one', () => {
     const skipped = after(blockedAt('drain'), 'resume', { actor, how: 'skip' });
     const cancelled = pass(after(skipped, 'cancel', { actor, operationId: id }));
     expect(cancelled.skipped).toHaveLength(1);

@@ -65,7 +65,7 @@ test('a paused cluster can be recovered, and the answer says how to resume it af
 describe('a repeated recovery', () => {
   const underWay = recovering(running(3, 0));
 
-  test.each([undefined, own.id])('a recovery with a key and the backup ID %s follows the one that is running', (backupId) => {
+  test.each([undefined, own.id])('repeating "recover" with a key and the backup ID %s attaches to the running recovery', (backupId) => {
     expect(attachToRecovery(underWay, { backupId, hasKey: true })).toMatchObject({
       result: 'attached',
       operationId: 'demo-recover-3',
@@ -78,7 +78,7 @@ describe('a repeated recovery', () => {
     ['it names another backup', underWay, 'other', true],
     ['the earlier one was cancelled', inPhase(underWay, 'Cancelled'), undefined, true],
     ['another kind of operation is running', inPhase(running(3, 0), 'Running'), undefined, true],
-  ])('a recovery follows no earlier one if %s', (_when, state, backupId, hasKey) => {
+  ])('a recovery request does not attach to an earlier recovery if %s', (_when, state, backupId, hasKey) => {
     expect(attachToRecovery(state, { backupId, hasKey })).toBeUndefined();
   });
 });

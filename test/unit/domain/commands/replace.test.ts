@@ -7,7 +7,7 @@ import { inPhase } from '../support/newest-operation.ts';
 
 const atRest = wholeCluster(1, 1);
 
-test('if a Machine is replaced while a scale is Blocked, the specification kept for an abort is still the one from before the scale', () => {
+test('replacing a Machine while a scale is Blocked does not change the specification that an abort would restore', () => {
   const changed = inPhase(scaled(atRest, poolOwner, 3), 'Blocked');
   expect(accepted(replacing(changed, 'w-1')).previous).toEqual(atRest.desired);
   expect(accepted(replacing(inPhase(changed, 'Succeeded'), 'w-1')).previous).toEqual(changed.desired);

@@ -54,7 +54,7 @@ describe('a rollout restart', () => {
     expect(decision.reasons.join('\n')).toContain(reason);
   });
 
-  test('a rollout restart is not interrupted by an apply of a manifest that does not mention it', () => {
+  test('applying a manifest without rolloutAfter does not cancel a rollout restart', () => {
     const after = { ...restarting, operations: state.operations };
     expect(resultOf(applying(after, state.desired))).toBe('unchanged');
     const applied = accepted(applying(after, withPools({ replicas: 4 })(state.desired)));

@@ -63,7 +63,7 @@ describe('choosing the revision that an undo restores', () => {
     ['for a control plane, skips revisions that changed only its replicas', { owner: controlPlaneOwner }, 2],
     ['for a pool, takes the revision before its template changed', { owner: poolOwner }, 2],
     ['takes the revision that the user names', { toRevision: 1 }, 1],
-  ])("choosing an undo's target: %s", (_what, wanted, expected) => {
+  ])('a rollout undo chooses the revision to restore: %s', (_what, wanted, expected) => {
     expect(chooseUndoTarget(revisions, { current, ...wanted })).toMatchObject({ action: 'found', target: { revision: expected } });
   });
 

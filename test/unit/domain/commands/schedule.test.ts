@@ -66,7 +66,7 @@ describe('a backup schedule that is set by a CLI command, not by the manifest', 
     expect(accepted(decide(paused, pause(false))).backupSchedule).toEqual(kept);
   });
 
-  test('a backup schedule set by a command applies while the manifest has none', () => {
+  test('a backup schedule set by a CLI command is used as long as the manifest defines none', () => {
     expect(wantedSchedule(plain)).toBeUndefined();
     expect(wantedSchedule(commanded)).toEqual({ schedule: kept.schedule, source: 'command', actor: 'ada@laptop' });
     expect(wantedSchedule(inManifest(commanded, '7 * * * *'))).toMatchObject({ source: 'manifest', schedule: { cron: '7 * * * *' } });
@@ -103,7 +103,7 @@ describe('a command that gives only some settings of a backup schedule', () => {
     ['keeps a maxAge that the user has set', { ...usual, maxAgeMs: 7_200_000 }, { cron: '0 * * * *' }, { ...hourly, maxAgeMs: 7_200_000 }],
     ['keeps the time zone if none is given', inBerlin, { keep: usual.keep }, inBerlin],
     ['replaces the time zone if one is given', inBerlin, { timeZone: 'UTC' }, usual],
-  ])('a partial backup schedule %s', (_what, before, given, expected) => {
+  ])('setting only some fields of a backup schedule %s', (_what, before, given, expected) => {
     const state = before === undefined ? plain : { ...plain, backupSchedule: { ...kept, schedule: before } };
     expect(accepted(decide(state, { kind: 'set', schedule: given })).backupSchedule?.schedule).toEqual(expected);
   });
@@ -131,7 +131,7 @@ describe('a manifest with a backup schedule', () => {
     expect(resultOf(apply(plain, '7 * * * *'))).toBe('started');
   });
 
-  test('a manifest with the same backup schedule replaces the one that a command has set', () => {
+  test('if a manifest defines the same backup schedule as an earlier CLI command, the schedule then belongs to the manifest', () => {
     const state = accepted(apply(commanded, '5 * * * *'));
     expect(state).not.toHaveProperty('backupSchedule');
     expect(wantedSchedule(state)).toMatchObject({ source: 'manifest', schedule: { name: 'often' } });

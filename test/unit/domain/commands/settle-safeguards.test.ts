@@ -100,7 +100,7 @@ describe('the encryption of Secrets', () => {
     expect(applying(atRest(replacing.desired), choosing({ secretsKey: 1 })).action).toBe('accept');
   });
 
-  test('the encryption key for Secrets is rotated in one step without replacing a Machine, and back if that is reverted half-way', () => {
+  test('rotating the encryption key for Secrets replaces no Machine, and can be reverted halfway', () => {
     const rotating = accepted(applying(newer, choosing({ secretsKey: 2 })));
     expect(running(settle(rotating, now))).toMatchObject([{ kind: 'RotateSecretsKey', brings: '2' }]);
     expect(finish(rotating).machines).toEqual(newer.machines);

@@ -17,7 +17,7 @@ const whole = wholeCluster(3, 2, older);
 const before: UndoTarget = { revision: 1, desired: whole.desired };
 const upgrading = rollTo(whole, withVersion(whole.desired, newer));
 
-/** Returns the cluster during an upgrade: `count` control planes are replaced, and `leaving` more old ones are being removed. */
+/** Returns a cluster in mid-upgrade: `count` control planes have the new version, and `leaving` old ones are being removed. */
 function replaced(count: number, leaving = 0): ClusterState {
   const machines = upgrading.machines.map((machine, index) => {
     if (machine.role !== 'control-plane') return machine;

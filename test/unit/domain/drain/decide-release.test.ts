@@ -55,7 +55,7 @@ describe('the wait for Pods and volumes of a Node that is out of service', () =>
       },
     ],
   ];
-  test.each(rows)('the wait for Pods and volumes of an out-of-service Node: %s', (_name, facts, decision) => {
+  test.each(rows)("the wait for an out-of-service Node's Pods and volumes %s", (_name, facts, decision) => {
     expect(decideRelease({ pods: [], attached: [], elapsedMs: 0, ...facts })).toEqual(decision);
   });
 });

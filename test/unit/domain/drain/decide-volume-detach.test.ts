@@ -34,7 +34,7 @@ describe('before a Machine is removed, the wait for its volumes to detach', () =
     ['continues after a day if no timeout is set', { attached: [data], elapsedMs: 86_400_000 }, { action: 'wait' }],
     ['has no limit if the timeout is 0', { attached: [data], timeoutMs: 0, elapsedMs: 86_400_000 }, { action: 'wait' }],
   ];
-  test.each(rows)("the wait for volumes to detach before a Machine's removal: %s", (_name, facts, decision) => {
+  test.each(rows)("before a Machine's removal, the wait for its volumes to detach %s", (_name, facts, decision) => {
     expect(decideVolumeDetach({ attached: [], claimsOfLeftPods: [], reachable: true, elapsedMs: 0, ...facts })).toMatchObject(decision);
   });
 });

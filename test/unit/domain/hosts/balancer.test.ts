@@ -32,7 +32,7 @@ describe('configuration files of a load balancer host', () => {
     await expect(renderKeepalivedConfig({ ...request, own: { address: '10.0.0.11', interface: 'eth0' } })).toMatchFileSnapshot(
       `${golden}/keepalived-first.conf`,
     );
-    // The host has two networks: other hosts reach it in one, and the virtual IP address is in the other.
+    // This load balancer host has two networks: one for reaching the other hosts, and one for the virtual IP address.
     await expect(renderKeepalivedConfig({ ...request, own: { address: '10.0.0.12', interface: 'eth1' } })).toMatchFileSnapshot(
       `${golden}/keepalived-second.conf`,
     );
@@ -139,7 +139,7 @@ describe('whether a load balancer on SSH hosts works', () => {
       [standing('lb-1', 'running'), standing('lb-2', ...all)],
       'lb-1 cannot connect to 10.0.0.100:443. Open TCP port 443 there',
     ],
-  ])('whether a load balancer on SSH hosts works: %s', (_, standings, expected) => {
+  ])('Slipway checks that a load balancer on SSH hosts works: %s', (_, standings, expected) => {
     expect(explainStandings(standings, { address: '10.0.0.100', port: 443 })).toBe(expected);
   });
 });
@@ -154,7 +154,7 @@ describe('merging the backends of several load balancer hosts', () => {
     ).toEqual([backend(1)]);
   });
 
-  test('API servers are marked if they are missing on a load balancer host that was unreachable during a change', () => {
+  test("a load balancer's status names each API server that is missing on some of its hosts", () => {
     const hosts = [
       { host: 'lb-1', holds: true, backends: [backend(1), backend(3)] },
       { host: 'lb-2', holds: false, backends: [backend(1), backend(2)] },

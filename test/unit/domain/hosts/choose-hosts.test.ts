@@ -21,7 +21,7 @@ describe('choosing SSH hosts for Machines', () => {
     expect(without).toEqual([]);
   });
 
-  test('a host is left to the Machine for which it is the only suitable one', () => {
+  test('a host is kept for a Machine that can run nowhere else, and a less demanding Machine gets another host', () => {
     const gpu = { requirements: { hostSelector: { matchLabels: { gpu: 'yes' } } } };
     const { chosen, without } = chooseHosts([request('any'), request('gpu', gpu)], [host('h1', { labels: { gpu: 'yes' } }), host('h2')]);
     expect([Object.fromEntries(chosen), without]).toEqual([{ any: 'h2', gpu: 'h1' }, []]);

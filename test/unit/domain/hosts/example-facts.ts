@@ -1,7 +1,7 @@
 import type { HostFacts } from '../../../../domain/hosts/host-facts.ts';
 import type { Host } from '../../../../domain/hosts/host.ts';
 
-/** Returns what a host check reads from a host that just meets Slipway's minimum requirements. */
+/** Returns the inspection result of a host that just meets Slipway's minimum requirements. */
 export function createFacts(change: Partial<HostFacts> = {}): HostFacts {
   return {
     system: { id: 'debian', version: '13', name: 'Debian GNU/Linux 13 (trixie)' },

@@ -93,7 +93,7 @@ describe('parsing the facts of a host', () => {
     expect(parseHostFacts(controlPlane, address)?.nodeAddress).toBe(nodeAddress);
   });
 
-  test('a host without a default route has the address from the inventory, or none if that is a name', () => {
+  test('a host without a default route uses its inventory address as Node address, but only if that is an IP address', () => {
     const isolated = controlPlane.replace(/^default-route=.*\n/m, '');
     expect(parseHostFacts(isolated, '10.0.0.5')?.nodeAddress).toBe('10.0.0.5');
     expect(parseHostFacts(isolated, 'rack-1')).not.toHaveProperty('nodeAddress');

@@ -177,7 +177,7 @@ describe('the preflight check of a host that already belongs to a cluster', () =
     ]);
   });
 
-  test('the host check reports neither files nor ports of a cluster on a host that Slipway has claimed for it', () => {
+  test("the host check accepts Kubernetes' files and ports on a host that already belongs to a Slipway cluster", () => {
     expect(judge({ cluster, ports }, { claim })).toEqual([
       'failure network: it forwards no packets (net.ipv4.ip_forward is 0): its Pods reach no other host',
     ]);
@@ -189,7 +189,7 @@ describe('the preflight check of a host that already belongs to a cluster', () =
   });
 });
 
-/** Returns another host of the inventory. If `facts` is given, the host has just been checked with that result. */
+/** Returns a second host for the inventory, with a fresh inspection result if `facts` is given. */
 function other(name: string, change: Partial<Host> = {}, facts?: Partial<HostFacts>): SeenHost {
   const entry = { host: { ...host, name, hostKey: `ssh-ed25519 KEY-${name}`, ...change } };
   return facts === undefined

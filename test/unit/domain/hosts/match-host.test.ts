@@ -25,7 +25,7 @@ describe('the package repository of a host', () => {
   });
 });
 
-test("omitting a host's failure domain and power commands removes them in a host manifest, but keeps them in a host list", () => {
+test("a host's failure domain and power commands are removed if a manifest omits them, but kept if an imported host list does", () => {
   const before = entry('a', { failureDomain: 'rack-1', power: { on: ['switch', 'a'] } });
   const found = (described: Partial<DescribedHost>) => matchHost({ address: 'a', user: 'root', ...described }, [before]);
   expect(found({})).toMatchObject({ host: { failureDomain: 'rack-1', power: { on: ['switch', 'a'] } } });

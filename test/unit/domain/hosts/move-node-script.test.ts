@@ -8,7 +8,7 @@ import { scratchOfTest } from '../../../scratch.ts';
 
 const withAddress = (address: string): string => `KUBELET_KUBEADM_ARGS="--node-ip=${address} --node-labels=a=b"\n`;
 
-test("the script for a host with a new address changes the kubelet's node address and restarts it once, unless the kubelet has none", () => {
+test("after a host's address has changed, the kubelet's node address is updated if one is set, and the kubelet restarts once", () => {
   const folder = scratchOfTest();
   const [flags, log] = [join(folder, 'flags.env'), join(folder, 'log')];
   const env = fakePrograms({ systemctl: `echo "$@" >>${log}` });

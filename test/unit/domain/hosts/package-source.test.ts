@@ -6,7 +6,7 @@ import type { PackageRepository } from '../../../../api/host-pool.ts';
 import { packageSourcePath, renderPackageSource } from '../../../../domain/hosts/package-source.ts';
 import { scratchOfTest } from '../../../scratch.ts';
 
-/** Runs the script that sets up a host's package repository, with `system` as /etc/os-release. Returns the apt source that it writes. */
+/** Runs the package repository script with `system` as the content of /etc/os-release, and returns the apt source file that it writes. */
 function writeSource(repository: PackageRepository, system: string): string {
   const folder = scratchOfTest();
   const [source, release] = [join(folder, 'packages.sources'), join(folder, 'os-release')];

@@ -13,7 +13,7 @@ function see(name: string, facts: Partial<HostFacts> = {}, more: Partial<Host> =
   return { host: createHost(name, more), facts: createFacts({ nodeAddress: `10.0.0.${name.charCodeAt(0)}`, ...facts }) };
 }
 
-test('the connectivity check opens no test ports on a host in use, and tries the ports that it already serves', () => {
+test('on a host that is in use, the connectivity check opens no test ports and probes the existing ones instead', () => {
   const used = { ...see('b', { ports: [{ port: 10250, process: 'kubelet' }] }), claim };
   const sites = planReach([see('a', { ports: [{ port: 6443, process: 'nginx' }] }), used], clusterPorts);
   expect(sites.map(({ opened, used: served }) => ({ opened, served }))).toEqual([
@@ -28,7 +28,7 @@ test('the connectivity check leaves out hosts that were not inspected and hosts 
   expect(planReach([see('a'), unseen, ...twins], clusterPorts).map(({ host }) => host.name)).toEqual(['a']);
 });
 
-/** Returns the findings of the connectivity check between hosts if only the `closed` connections fail, such as "a b UDP 8472". */
+/** Simulates the connectivity check between hosts, and returns its findings. `closed` lists blocked connections, like "a b UDP 8472". */
 function judge(hosts: readonly SeenHost[], closed: readonly string[], change: Partial<ReachTrial> = {}): readonly string[] {
   const sites = planReach(hosts, clusterPorts);
   const open = sites

@@ -89,7 +89,7 @@ describe('the journal of a cluster', () => {
     ['cluster/demo/machine/cp-1/init', 'exited with 3'],
     ['cluster/demo/machine/cp-1/init: kubeadm init (attempt 3 of 3)', 'exited with 3'],
     ['cluster/demo/machine/w-1/provision', undefined],
-  ])("an operation's error at %j appears only in that step's journal entry, and only if the step is Blocked", (at, expected) => {
+  ])("an operation's error at %j is recorded only in the journal entry of the Blocked step that caused it", (at, expected) => {
     const machines = [machine('cp-1', 'Bootstrapping'), machine('cp-12', 'Bootstrapping'), machine('w-1', 'Provisioned')];
     const steps = [
       ...['cp-1', 'cp-12'].map((name) => step('InitControlPlane', { machine: name, state: 'Blocked', endedAt: now })),

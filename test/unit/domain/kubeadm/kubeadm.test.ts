@@ -125,7 +125,7 @@ describe('kubeadm configuration', () => {
     [['addon/coredns'], { dns: { disabled: true } }],
     [['addon/kube-proxy'], { proxy: { disabled: true } }],
   ])(
-    'with the skipPhases %j for kubeadm init, the ClusterConfiguration disables the skipped add-ons for upgrades too: %j',
+    'add-ons that kubeadm init skips (skipPhases: %j) stay disabled in later upgrades (ClusterConfiguration: %j)',
     (skipPhases, disabled) => {
       const init = skipPhases === undefined ? {} : { skipPhases };
       const without = { ...plain.desired, controlPlane: { ...plain.desired.controlPlane, init } };
@@ -289,7 +289,7 @@ describe('the join of a control plane, in stages', () => {
     expect(at('etcd-join')).toBeLessThan(at('control-plane-prepare/control-plane'));
     expect(at('control-plane-join/etcd')).toBe(at('etcd-join'));
     expect(at('kubelet-start')).toBeLessThan(at('etcd-join'));
-    // kubelet-wait-bootstrap must come after the static Pod manifests, or kubeadm would wait for the API server before Slipway checks it.
+    // kubeadm must write the static Pod manifests before its phase kubelet-wait-bootstrap, which waits for the API server.
     expect(at('kubelet-wait-bootstrap')).toBeGreaterThan(at('control-plane-prepare/control-plane'));
   });
 

@@ -32,7 +32,7 @@ describe('mounts and boot commands of a Machine', () => {
     [['tmpfs', '/a', 'tmpfs', 'defaults'], 32],
     [['tmpfs', '/a'], 0],
     [['tmpfs', '/a', 'tmpfs', 'ro,nofail'], 0],
-  ])('a failed mount ends the bootstrap only if it has options without nofail: the fstab entry %j gives exit code %i', (fields, status) => {
+  ])('a failed mount stops the bootstrap unless it has no options or nofail (fstab entry %j, exit code %i)', (fields, status) => {
     const commands = 'mkdir() { :; }; mountpoint() { return 1; }; grep() { return 0; }; mount() { return 32; }';
     expect(spawnSync('sh', ['-eu'], { input: `${commands}\n${renderMounts([fields])}` }).status).toBe(status);
   });

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { stopControlPlaneScript } from '../../../../domain/kubeadm/stop-control-plane.ts';
 
 /**
- * Runs the script that stops a control plane, against simulated processes that end on the signal `endsAt`. The shell's clock advances by
- * one second at each check, so the test does not wait. Process names are cut to 15 characters, as in the kernel.
+ * Runs the script that stops a control plane, with a fake clock and fake processes that exit on the signal `endsAt`. Process names are cut
+ * to 15 characters, as in the kernel.
  */
 function run(
   endsAt: 'TERM' | 'KILL' | 'never',

@@ -13,7 +13,7 @@ test.each([
   expect(sshReach({ ...machine })).toEqual(machine);
 });
 
-test("a cluster's API address is on the provider host's loopback interface unless its allocation names another host", () => {
+test("a cluster's API server is reached at 127.0.0.1 unless another address is recorded for it", () => {
   expect(describeAddress(apiAddress({ apiServerHostPort: 22_000 }))).toBe('127.0.0.1:22000');
   expect(describeAddress(apiAddress({ apiServerHost: '192.0.2.2', apiServerHostPort: 6443 }))).toBe('192.0.2.2:6443');
 });

@@ -18,7 +18,7 @@ test.for(['fpga=2', 'kubernetes.io/fpga=2', 'example.com/fpga=0.5', 'example.com
   },
 );
 
-test("updating a Node's extended resources sets changed amounts, removes those that the manifest dropped, and leaves a device plugin's resource", () => {
+test("updating a Node's extended resources follows the manifest, and does not touch resources of device plugins", () => {
   const capacity = { 'example.com/a': 0, 'example.com/b': 2, 'example.com/c': 3, 'example.com/gpu': 1 };
   const node = { ...having('example.com/a=1,example.com/b=2,example.com/c=3'), capacity };
   expect(decideCapacity(node, having('example.com/a=1,example.com/b=2'))).toEqual({ 'example.com/a': 1, 'example.com/c': null });

@@ -47,7 +47,7 @@ test.each([
     wanted: [own, { key: 'a', effect: 'NoSchedule' }],
     taints: [notReady, own, { key: 'a', effect: 'NoSchedule' }],
   },
-] as const)("updating a Node's taints: $name", ({ wanted, taints }) => {
+] as const)("Slipway updates a Node's taints by key and effect: $name", ({ wanted, taints }) => {
   expect(decideNodeUpdate(node, { ...same, taints: wanted })?.taints).toEqual(taints);
 });
 
@@ -56,7 +56,7 @@ test('a wanted taint that the Node already has needs no update', () => {
   expect(decideNodeUpdate(untracked, { labels: {}, annotations: {}, taints: [own] })).toBeUndefined();
 });
 
-test("a Node update that specifies no taints leaves the existing taints and Slipway's record of them", () => {
+test("a Node update that specifies no taints leaves the Node's taints unchanged", () => {
   const annotations = brought('node.cluster.x-k8s.io/old,node.cluster.x-k8s.io/pool', 'example.com/own:NoExecute');
   expect(decideNodeUpdate(node, { labels: same.labels, annotations })).toBeUndefined();
 });

@@ -66,7 +66,7 @@ test('a node-problem-detector monitor whose program is missing on a Machine is l
   expect(renderProblemDetector({ monitors: [] }, node).findMissing).toBe('');
 });
 
-test('each configuration of node-problem-detector has its own fingerprint, which the last file written contains', () => {
+test("node-problem-detector's fingerprint changes with its configuration, and is written after all other files", () => {
   const [one, other] = [renderProblemDetector({ monitors: [] }, node), renderProblemDetector({ monitors: [disk] }, node)];
   expect(one.mark).not.toBe(other.mark);
   expect(one.files.at(-1)?.content).toBe(one.mark);

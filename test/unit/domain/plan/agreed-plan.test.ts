@@ -169,7 +169,7 @@ describe('a plan of steps', () => {
     });
   });
 
-  test('a new plan is compared with the confirmed plan, and the first step that differs is named', () => {
+  test("if an upgrade's plan has changed since the user confirmed it, Slipway names the first step that differs", () => {
     const join = { kind: 'JoinWorker', change: 'none → b' } as const;
     const removal = { kind: 'RemoveMachine', change: 'a → none' } as const;
     const other = { kind: 'RemoveMachine', change: 'c → none' } as const;
@@ -182,7 +182,7 @@ describe('a plan of steps', () => {
     ]);
   });
 
-  test('a confirmed plan allows its next step and the removal of a Machine that a user deletes, and stops other steps', () => {
+  test('a confirmed upgrade plan allows only its own next step and the removal of a Machine that a user has deleted', () => {
     const agreed = agreedTo();
     expect(followNewest(agreed, uploading).action).toBe('follow');
     expect(followNewest(agreed, removalOf('cp-1')).action).toBe('stop');
@@ -190,7 +190,7 @@ describe('a plan of steps', () => {
   });
 
   describe('that the user has confirmed for an upgrade', () => {
-    test('a confirmed plan still applies after a user has a Machine replaced: the upgrade stops if its next step differs', () => {
+    test("an upgrade must still follow its confirmed plan after a user has requested a Machine's replacement", () => {
       const begun = followed(agreedTo(), uploading);
       const replacing = replaced(begun, 'w-1');
       expect(currentOperation(replacing)?.verb).toBe('replace');
@@ -201,10 +201,10 @@ describe('a plan of steps', () => {
       });
     });
 
-    test("a confirmed plan counts a user's Machine replacement as one of its removals, unless the new Machine will be outdated too", () => {
+    test('a Machine that a user replaces during an upgrade counts towards the confirmed plan only if its replacement gets the new version', () => {
       const lane = 'machinedeployment/demo-md-0';
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
-      // A worker replaced before the control plane is upgraded gets the old version again, so the plan still has to replace both workers.
+      // A worker Machine replaced before the control plane's upgrade gets the old version, so both worker Machines still need upgrading.
       expect(left(followed(replacing, removalOf('w-1')), lane)).toBe(2);
       const behind = {
         ...replacing,
@@ -245,12 +245,12 @@ describe('a plan of steps', () => {
       });
     });
 
-    test("a confirmed plan lets a step that has begun run again after a Machine's replacement was requested", () => {
+    test("a started step of a confirmed upgrade plan may be retried even after a user has requested a Machine's replacement", () => {
       const replacing = replaced(followed(agreedTo(), uploading), 'w-1');
       expect(followNewest(replacing, uploading).action).toBe('follow');
     });
 
-    test('a confirmed plan does not bind operations after its success, but binds an apply that resumes its Blocked upgrade', () => {
+    test('a confirmed upgrade plan still applies when the Blocked upgrade is resumed, but not after the upgrade has succeeded', () => {
       const state = agreedTo();
       const done = withOperations(state, { phase: 'Succeeded' });
       expect(currentOperation(replaced(done, 'w-1'))?.plan).toBeUndefined();

@@ -12,7 +12,7 @@ const pool = Array.from({ length: 60 }, (_, index) => machine(`w-${index + 1}`, 
 const of = (kind: PlannedStep['kind'], name: string): PlannedStep => ({ kind, machine: name, reasons: [] });
 
 describe('limiting how many steps begin at once', () => {
-  test('the cluster workflow begins at most `workersAtOnce` steps on workers at the same time', () => {
+  test('the cluster workflow limits how many steps run on worker Machines at the same time', () => {
     const state = clusterWith([machine('cp-1', 'Running'), ...pool]);
     const planned = planSteps(state).start.filter(({ machine: name }) => name?.startsWith('w-'));
     const begun = beginAtOnce(state, planned);
@@ -52,7 +52,7 @@ test('a small pool begins all planned steps at once', () => {
 describe("after a step on a worker Machine has ended, the cluster's workflow", () => {
   const hundred = Array.from({ length: 100 }, (_, index) => machine(`w-${index + 1}`, 'Pending'));
 
-  test("the cluster workflow postpones reconciling only if no other worker's step could begin, and all 100 workers still join", () => {
+  test('while 100 worker Machines join, the cluster workflow skips a reconciliation only if it would start no step', () => {
     let state = clusterWith([machine('cp-1', 'Running'), ...hundred]);
     const turns = { made: 0, spared: 0 };
     for (let isTurn = true; ;) {
@@ -79,7 +79,7 @@ describe("after a step on a worker Machine has ended, the cluster's workflow", (
     expect(
       isForLater(begun, { ...report, outcome: { kind: 'blocked', evidence: { at: 'w-1', error: 'Error', message: 'no', attempts: 1 } } }),
     ).toBe(false);
-    // Once no worker Machine waits for its step to begin, the workflow handles a step's success at once instead of deferring it.
+    // If no worker Machine is waiting for a step, the cluster workflow plans again as soon as a step succeeds.
     const few = { ...begun, machines: begun.machines.slice(0, 1 + workersAtOnce) };
     const done = { ...report, outcome: { kind: 'done' } } as const;
     expect(isForLater(applyReport(few, done, now), done)).toBe(false);

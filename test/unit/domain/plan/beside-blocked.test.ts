@@ -30,7 +30,7 @@ function twoPools(): ClusterState {
   return { ...whole, desired, machines: madeFrom(desired, [...whole.machines, ...workers]) };
 }
 
-/** Returns a cluster with a Blocked operation on the whole cluster, which by default changes the template of pool "a". */
+/** Returns a cluster with a Blocked cluster-wide operation. By default that operation changes the template of worker pool "a". */
 function blocked(
   of: {
     readonly rolls?: readonly string[];

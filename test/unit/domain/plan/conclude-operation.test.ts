@@ -79,7 +79,7 @@ describe('an operation keeps its phase', () => {
   });
 });
 
-test('an operation whose plan is finished does not succeed in a reconciliation that still adds surge Machines', () => {
+test('an operation does not succeed while surge Machines still have to be created, even if it has no steps left', () => {
   const scaled = clusterWith([machine('w-1', 'Running'), machine('w-2', 'Pending')]);
   const id = currentOperation(scaled)?.id ?? '';
   const operations = new Map([[id, finished]]);

@@ -48,7 +48,7 @@ test('the cluster records since when its next step has been held up, and forgets
   expect(free.version).toBe(other.version + 1);
 });
 
-test('a waiting cluster is polled every 500 ms for 15 s after its reason for waiting changes, and every 5 s later or while steps run', () => {
+test('a waiting cluster is rechecked every 500 ms for the first 15 s of a wait, and every 5 s after that or while steps run', () => {
   const starting = recordHoldUps(acceptedCluster(), plan('EtcdPodHealthy: it starts'), now);
   const after = (seconds: number, state = starting) => recheckAfterMs(state, { recheckMs: 5000 }, now + seconds * 1000);
   expect([after(0), after(14), after(15), after(3600)]).toEqual([500, 500, 5000, 5000]);
@@ -56,7 +56,7 @@ test('a waiting cluster is polled every 500 ms for 15 s after its reason for wai
   expect(recheckAfterMs(starting, {}, now)).toBeUndefined();
 });
 
-test("while two repairs wait for etcd's majority, the wait is recorded once, and the next reconciliation changes nothing", () => {
+test("two remediations that wait for etcd's quorum are recorded as one wait, which later reconciliations do not rewrite", () => {
   const atRest = wholeCluster(1, 3);
   const health = {
     lost: ['w-1', 'w-2'].map((name) => ({ name, state: 'stopped' as const, since: now })),
@@ -70,7 +70,7 @@ test("while two repairs wait for etcd's majority, the wait is recorded once, and
   expect(turn(once)).toBe(once);
 });
 
-test("a control plane's stale reason for waiting is cleared even if no operation is running, unless it waits for a user's action", () => {
+test("an idle cluster forgets why its control plane was waiting, unless the wait needs a user's action", () => {
   const wait = { subject: 'demo-control-plane', role: 'control-plane', reasons: ['why'] } as const;
   const left = (how: { readonly recheck?: true; readonly person?: true }) =>
     recordHoldUps(recordHoldUps(wholeCluster(3, 1), { ...plan(), waiting: [{ ...wait, ...how }] }, now), plan(), now + 1).holdUps;

@@ -17,7 +17,7 @@ const made = (state: ClusterState, facts?: PlanFacts) =>
   createMachines(state, newestOperation(state), facts).flatMap(({ start }) => start.map(({ machine: name }) => name));
 
 describe('new Machines for a growing control plane', () => {
-  test("new control-plane Machines are all created at once after etcd's health check, for which workers do not wait", () => {
+  test("a scale-up creates control-plane Machines only after checking etcd's health, but creates worker Machines at once", () => {
     expect(createMachines(growing('scale'), newestOperation(growing('scale')), undefined)).toMatchObject([
       { start: [{ machine: 'w-1' }], needsFacts: true },
     ]);

@@ -90,7 +90,7 @@ describe('naming new Machines', () => {
       expect(domainsOf(5)).toEqual(['a', 'b', 'a', 'b', 'a']);
     });
 
-    test('a new control plane goes to the failure domain with the fewest staying Machines, on a tie with the fewest in total', () => {
+    test('a new control plane goes to the failure domain with the fewest Machines; those being removed count only to break a tie', () => {
       const present = [machine('cp-1', 'Running', { failureDomain: 'a' }), machine('cp-2', 'Running', { failureDomain: 'b' })];
       expect(domainsOf(3, present)).toEqual(['a']);
       const leaving = machine('cp-1', 'Running', { failureDomain: 'a', deletion: { actor: 'ada', at: 1 } });

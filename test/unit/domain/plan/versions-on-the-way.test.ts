@@ -12,7 +12,7 @@ const made = (role: 'control-plane' | 'worker', to: string): ProjectedStep => ({
   round: 1,
 });
 
-test("the intermediate Kubernetes versions of an upgrade plan are those of its control planes, each once, without the target or the workers' versions", () => {
+test("an upgrade's plan lists each Kubernetes version that the control plane passes through before the target version", () => {
   const steps = [
     made('control-plane', 'v1.33.13/0f3a52c1d7'),
     made('control-plane', 'v1.34.4/a'),

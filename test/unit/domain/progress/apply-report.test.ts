@@ -120,7 +120,7 @@ describe('a step that fails and is not retried', () => {
   test.each([
     ['ProvisionMachine', 'create', 'Running', 'Blocked'],
     ['ProvisionMachine', 'adopt', 'Running', 'Blocked'],
-    // A failed Machine does not block a delete.
+    // A delete keeps running even if the provisioning of a Machine fails.
     ['ProvisionMachine', 'delete', 'Running', 'Running'],
     ['DeleteCluster', 'delete', 'Running', 'Blocked'],
     ['DeleteCluster', 'create', 'Undoing', 'Blocked'],

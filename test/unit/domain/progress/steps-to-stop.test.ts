@@ -7,7 +7,7 @@ import { withOperations, clusterWith, machine, now, step } from '../support/clus
 
 const join = step('JoinWorker', { machine: 'w-1' });
 const stop = step('StopControlPlane', { startedAt: now + 2 });
-/** A recovery from a backup, accepted after the sample JoinWorker step began and before the sample StopControlPlane step. */
+/** A sample recovery from a backup, which begins while a worker Machine is joining. */
 const recovery = { backup: { id: 'b-1', createdAt: now, kubernetesVersion: 'v1.34.4' }, acceptedAt: now + 1, lost: ['cp-1'] };
 const steps = [join, stop, step('JoinWorker', { machine: 'w-2', state: 'Done' })];
 
@@ -33,7 +33,7 @@ describe('which running steps are stopped', () => {
     expect(stepsToStop(during(operation))).toEqual(expected);
   });
 
-  test('a step of a recovery from a backup is never stopped, whichever operation continues the recovery', () => {
+  test('the steps of a recovery from a backup keep running even if a newer operation takes the recovery over', () => {
     const again = step('RestoreControlPlane', { machine: 'cp-2', operation: 'demo-recover-1', startedAt: now + 3 });
     expect(stepsToStop(during({ verb: 'recover', phase: 'Running' }, { steps: [join, again] }))).toEqual([join]);
   });

@@ -28,7 +28,7 @@ const evidence = {
 };
 const blocked: StepOutcome = { kind: 'blocked', evidence };
 
-/** Returns a cluster whose scale-down has begun to remove the named Machine. The operation's scope is the whole cluster. */
+/** Returns a cluster in which a scale-down, recorded as a cluster-wide operation, has begun to remove the named Machine. */
 function removing(name = 'w-1'): ClusterState {
   const shrinking = scaled(wholeCluster(3, 2), poolOwner, 1);
   const operations = shrinking.operations.map(({ scope: _scope, ...operation }) => operation);

@@ -16,7 +16,7 @@ const remediate: PreflightRequest = { kind: 'remediate', machine: cp2 };
 /** Returns three control planes. The etcd members of the named Machines do not answer. */
 const withDead = (...names: readonly string[]) =>
   view(running(3), { members: running(3).map(({ name }) => (names.includes(name) ? dead(name) : member(name))) });
-/** Returns a single control plane with this etcd version, just before a Machine with Kubernetes v1.34.4 joins it. */
+/** Returns a one-member control plane with the given etcd version, which a Machine with Kubernetes v1.34.4 is about to join. */
 const upgrading = (version?: string, imageTag?: string) =>
   view([cp1], { members: [member('cp-1', defined({ version }))], joining: { version: 'v1.34.4', ...defined({ imageTag }) } });
 const unknown = { known: false, reason: 'etcdctl: context deadline exceeded', at: now } as const;
@@ -59,7 +59,7 @@ describe('preflight checks of the control plane', () => {
     ]);
   });
 
-  test('preflight checks are fewer, in a fixed order, before a broken control plane is removed', () => {
+  test('a shorter list of preflight checks runs, in a fixed order, before a broken control plane is removed', () => {
     expect(preflight(view(running(3)), remediate).checks.map(({ type }) => type)).toEqual([
       'NoChangeInFlight',
       'MoreThanOneReplica',
@@ -197,7 +197,7 @@ describe('the preflight checks for adding or removing a control-plane Machine', 
       [],
     ],
   ];
-  test.each(rows)('the preflight checks of a control-plane change: %s', (_name, request, observed, waitsFor) => {
+  test.each(rows)('the preflight checks of a control-plane change %s', (_name, request, observed, waitsFor) => {
     const result = preflight(observed, request);
     expect(result.checks.filter(({ status }) => status !== 'True').map(({ type }) => type)).toEqual(waitsFor);
     expect(result.action).toBe(waitsFor.length === 0 ? 'go' : 'wait');

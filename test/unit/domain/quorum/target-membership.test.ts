@@ -5,7 +5,7 @@ import { countMembership, describeMembership, hasLostQuorum, quorumOf } from '..
 import { targetMembershipSafe } from '../../../../domain/quorum/target-membership.ts';
 import { dead, learner, member, unstarted } from './support/control-plane.ts';
 
-/** Returns `count` voting etcd members, of which the last `failing` do not answer. Tests remove the first one. */
+/** Returns `count` voting etcd members, of which the last `failing` do not answer. */
 function voters(count: number, failing: number): readonly EtcdMember[] {
   return Array.from({ length: count }, (_, index) => (index >= count - failing ? dead(`cp-${index + 1}`) : member(`cp-${index + 1}`)));
 }
@@ -37,7 +37,7 @@ describe("the safety of etcd membership changes agrees with Cluster API's table 
     ['add', 7, 3, false],
   ];
   test.each(rows)(
-    'to %s a member of an etcd with %i voters, while %i of the other members are down, is safe: %s',
+    "a membership change must keep etcd's quorum (%s a member, %i voters, %i others down, safe: %s)",
     (kind, count, failing, safe) => {
       const members = voters(count, failing);
       const change = kind === 'add' ? ({ kind } as const) : ({ kind, memberId: 'id-cp-1' } as const);
@@ -145,7 +145,7 @@ describe('for any combination of etcd members', () => {
     expect(fc.check(check, runs)).toMatchObject({ failed: false });
   });
 
-  test("the failure tolerance reported for an etcd member's removal is exactly how many more may fail without losing the majority", () => {
+  test('the failure tolerance reported for removing an etcd member is the number of further members that can fail without losing quorum', () => {
     const check = fc.property(lists, fc.nat(), (members, pick) => {
       const { safe, after } = targetMembershipSafe(members, { kind: 'remove', memberId: members[pick % members.length]?.id ?? '' });
       if (!safe) return true;

@@ -29,7 +29,7 @@ const whole = ['cp-1', 'cp-2', 'cp-3', 'w-1'].map((name) => machine(name, 'Runni
 
 type Sight = readonly ['Node and machine' | 'machine alone' | 'nothing', MachinePhase, MachinePhase];
 
-/** Each row has what an adoption finds of a Machine, the phase in its stored record, and the expected phase afterwards. */
+/** Adoption test cases: what still exists of a Machine, the Machine's stored phase, and its expected phase after the adoption. */
 const sights: readonly Sight[] = [
   ...(['Provisioning', 'Provisioned', 'Bootstrapping', 'Joined', 'Running'] as const).map((phase): Sight => [
     'Node and machine',
@@ -102,7 +102,7 @@ describe('adopting a cluster again after its workflow was lost', () => {
     const generations = lives.map(({ steps }) => steps[0]?.generation ?? 0);
     expect(generations).toEqual(generations.toSorted((a, b) => a - b));
     expect(new Set(generations).size).toBe(3);
-    // New steps need a generation (fencing token) above the stored state's version, which no step of the lost workflow can have exceeded.
+    // After an adoption, each step's fencing token must exceed the stored state's version (57), and so every token of the lost workflow.
     expect(generations[0]).toBeGreaterThan(57);
   });
 });

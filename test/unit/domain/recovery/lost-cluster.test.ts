@@ -39,7 +39,7 @@ describe('the state of a lost cluster, rebuilt from its backup', () => {
     expect(stateOfLostCluster(lost(), who).paused).toBeUndefined();
   });
 
-  test('the recovery of a lost cluster removes Machines that the backup does not know or that were not finished', () => {
+  test('recovering a lost cluster removes Machines that are not in the backup, or were still being created when it was taken', () => {
     const half = lost().machines.map((one) => (one.name === 'w-2' ? { ...one, phase: 'Bootstrapping' as const } : one));
     const state = stateOfLostCluster(lost({ machines: half, found: [...lost().found, found('w-9'), found('cp-9')] }), who);
     const left = state.machines
@@ -75,7 +75,7 @@ describe('template hashes of restored Machines', () => {
     { before: withFile('uid/2'), now: withFile('uid/b') },
   ];
 
-  test.each(['cp-1', 'w-1'] as const)('the restored Machine %s still matches its template after secret references have changed', (name) => {
+  test.each(['cp-1', 'w-1'] as const)('the restored Machine %s is not outdated just because secret references have changed', (name) => {
     const made = (of: DesiredCluster) => machine(name, 'Running', { template: hashes(of)[name], createdAt: now });
     expect(hashes(older.before)[name]).not.toBe(hashes(older.now)[name]);
     expect(keepTemplates([made(older.before), made(newer.before)], [newer, older])).toEqual([made(older.now), made(newer.now)]);

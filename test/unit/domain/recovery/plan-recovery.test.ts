@@ -34,7 +34,7 @@ test('the first control plane is restored during a recovery, and initialized oth
 });
 
 describe('during a recovery, until the restored API server answers', () => {
-  /** Two workers are missing, one is being removed and one waits for its Node; all of them must wait for the recovery. */
+  /** A cluster with work pending on its worker Machines (creation, removal, join), all of which must wait for the recovery. */
   const before = running(3, 3);
   const changes: Readonly<Record<string, Partial<Machine>>> = {
     'w-1': { deletion: { actor: 'ada@laptop', at: 0 } },

@@ -5,7 +5,7 @@ import { acceptedCluster, desired, now } from '../support/clusters.ts';
 import { finish } from '../support/lifecycle.ts';
 
 export const hour = 3_600_000;
-/** Time of the recovery in these tests, later than the creation of all Machines of a finished cluster. */
+/** Time at which the sample recovery begins, after all Machines of the sample cluster were created. */
 export const recoveredAt = now + 5 * hour;
 
 export function running(controlPlanes: number, workers: number): ClusterState {

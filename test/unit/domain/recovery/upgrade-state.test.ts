@@ -22,7 +22,7 @@ test.each([
   ['Waiting', '{ "tried": [{ "rung": "restart", "at": 1, "endedAt": 2 }] }'],
   ['Replacing', '{ "tried": [{ "rung": "restart", "at": 1, "endedAt": 2 }, { "rung": "breakfix", "at": 2 }] }'],
   ['Replaced', '{ "tried": [{ "rung": "reprovision", "at": 1, "endedAt": 2 }], "endedAt": 2, "outcome": "Replaced" }'],
-])('loading a state of an earlier release derives the phase %s for a remediation from the repairs that it has tried', (phase, stored) => {
+])('a remediation stored by an earlier release gets the phase %s from the actions that it has tried', (phase, stored) => {
   const upgraded = upgradeState({ ...wholeCluster(1, 1), remediations: [JSON.parse(stored)] });
   expect(upgraded.remediations).toEqual([{ ...JSON.parse(stored), outcome: undefined, phase }]);
   expect(upgradeState(upgraded)).toBe(upgraded);

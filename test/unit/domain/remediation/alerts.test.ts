@@ -13,7 +13,7 @@ import { decide, minute, restarted, second, tells, withCheck } from './support/u
 
 const atRest = wholeCluster(3, 5);
 
-/** Health of a cluster in which the worker's own checks confirm that w-1 is not Ready. */
+/** A health report in which Slipway's own check finds the Node of Machine w-1 not Ready. */
 const health = tells('Ready=False', 'w-1');
 
 const alert = (signal: string, of: string, since = now, id = '1'): MachineAlert => ({
@@ -131,7 +131,7 @@ describe('finding the Machine that an alert belongs to', () => {
     ['none if several Machines match', { instance: `${machine('w-1').address}:9100` }, undefined],
     ['none if the label node names an unknown Node, whatever other labels say', { node: 'theirs', instance: 'w-1' }, undefined],
     ['none without a matching label', { job: 'kubelet' }, undefined],
-  ])('matching an alert to a Machine: %s', (_how, labels, name) => {
+  ])('an alert is matched to a Machine %s', (_how, labels, name) => {
     expect(find(labels)?.machine.name).toBe(name);
   });
 });

@@ -82,7 +82,7 @@ describe('deciding on the remediation of a Machine', () => {
     expect(decide({ ...state, remediations: [helped] }, 'w-1', now + 12 * minute)).toMatchObject({ action: 'restart' });
   });
 
-  test('a Node that becomes unreachable again within an hour of a restart gets one more minute before its Machine is replaced', () => {
+  test('if a Node becomes unreachable again within an hour of a restart, remediation waits one minute and then replaces its Machine', () => {
     const state = { ...atRest, health: tells('Ready=Unknown', 'w-1'), remediations: [helped] };
     expect(decide(state, 'w-1')).toMatchObject({ action: 'wait', until: now + minute });
     expect(decide(state, 'w-1', now + minute)).toMatchObject({ action: 'reprovision' });
@@ -356,7 +356,7 @@ describe('a repair that replaces a Machine', () => {
   });
 });
 
-test('after many Machines of a pool were unhealthy, each remaining one first gets time to recover', () => {
+test('when a mass failure in a pool is over, a Machine that is still unhealthy gets five more minutes before it is restarted', () => {
   const stormy = reportSilent(atRest, now, 'w-1', 'w-2', 'w-3');
   expect(decide(stormy, 'w-1', now + minute)).toMatchObject({ action: 'wait', reasons: [expect.stringContaining('3 of 5')] });
   const calmer = reportSilent(stormy, now + minute, 'w-1');
@@ -398,7 +398,7 @@ describe('a new Machine whose Node has not registered', () => {
     expect(goneAfter(state, ms)).toEqual(gone);
   });
 
-  test("a Node's startup timeout stops while the join switches its host on and installs software, and begins again after that", () => {
+  test("a Node's startup timeout is suspended while Slipway powers its host on and installs software, and restarts afterwards", () => {
     const report = { stepId: step('JoinWorker', { machine: 'w-1' }).id, generation: 1, phases: [] };
     const installing = applyReport(checked(), { ...report, outcome: { kind: 'provisioning' } }, now);
     expect(goneAfter(installing, 20 * minute)).toEqual([]);

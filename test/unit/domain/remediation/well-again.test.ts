@@ -71,7 +71,7 @@ test.each<readonly [string, ClusterState, Partial<WatchedFacts>]>([
   expect(afterLook(state, facts).remediations?.[0]?.phase).toBe('Replacing');
 });
 
-test('after an unhealthy Machine recovers, its unneeded replacement is removed even if another repair in the pool ends at that moment', () => {
+test('if an unhealthy Machine recovers, its unneeded replacement is removed even if another remediation ends at the same time', () => {
   const recovered = afterLook(withNew('w-4', replacing()));
   const operations = recovered.operations.flatMap((operation) =>
     operation.phase === 'Running' ? [{ ...operation, id: 'older', scope: [{ ...poolOwner, machine: 'w-0' }] }, operation] : operation,

@@ -27,7 +27,7 @@ import { howMany, isFull } from '../../../how-many.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;
-/** For each remediation limit, `npm run test:full` simulates 20 clusters with 200 failures each, and `npm test` 2 clusters with 30. */
+/** Size of the simulation: 20 clusters with 200 failures each in `npm run test:full`, and 2 clusters with 30 each in `npm test`. */
 const clusters = howMany(2, 20);
 const failures = howMany(30, 200);
 /** Random seed: fixed in normal runs, new in full runs. SLIPWAY_TEST_SEED repeats a run. */
@@ -56,7 +56,7 @@ const checked = (maxUnhealthy: Amount, ...owners: readonly Owner[]): DesiredReme
   healthChecks: [{ name: 'check', owners, nodeConditions, maxUnhealthy }],
 });
 
-/** Remediation limits to test, each with how many of the five workers must be healthy when remediation removes another one. */
+/** Limits on unhealthy Machines to test. The last column is how many of five worker Machines must be healthy to allow a removal. */
 const settings = [
   ['the built-in limit', {}, 3],
   ['maxUnhealthy: 1', checked(1, poolOwner), 4],
@@ -90,7 +90,7 @@ test.each(settings)(
   1_200_000,
 );
 
-/** Checks only etcd's quorum, the one rule that must also hold while a person's commands run beside automatic remediation. */
+/** Checks only that etcd keeps its quorum, because a user's commands may break the other rules of automatic remediation. */
 const beside: Check = { started: keepQuorum, looked: () => undefined };
 
 const whileAlone = (least: number): Check => ({
@@ -107,7 +107,7 @@ const whileAlone = (least: number): Check => ({
   },
 });
 
-/** Fails if Slipway removes a healthy worker, or a faulty one that may recover while fewer than `least` of its pool are healthy. */
+/** Fails if Slipway removes a healthy worker Machine, or one that may still recover while fewer than `least` in its pool are healthy. */
 function keepServing({ state, faults }: FailingWorld, machine: Machine, least: number): void {
   const staying = state.machines.filter((each) => each.owner === machine.owner && isStaying(each));
   // Removing a surplus worker is allowed: it was made as a replacement for a Machine that has recovered since.
@@ -118,14 +118,14 @@ function keepServing({ state, faults }: FailingWorld, machine: Machine, least: n
   expect(staying.filter(isWell).length).toBeGreaterThanOrEqual(least);
 }
 
-/** Fails if Slipway removes a voting member before its replacement votes. */
+/** Fails if Slipway removes a working etcd voter before its replacement has become a voter. */
 function keepVoter(world: FailingWorld, machine: Machine): void {
   if (machine.role === 'worker' || !hasJoined(machine) || !isEtcdUp(world, machine.name)) return;
   const voters = world.state.machines.filter((each) => each.role === 'control-plane' && hasJoined(each));
   expect(voters.length).toBeGreaterThan(world.state.desired.controlPlane.replicas);
 }
 
-/** Fails if a step takes away a control plane that etcd's majority needs at that moment. */
+/** Fails if Slipway removes or restarts a control plane without which etcd would lose its quorum. */
 function keepQuorum(world: FailingWorld, { kind }: PlannedStep, machine: Machine): void {
   if (machine.role === 'worker' || (kind !== 'RemoveMachine' && kind !== 'RestartMachine')) return;
   const { state, faults } = world;
@@ -136,7 +136,7 @@ function keepQuorum(world: FailingWorld, { kind }: PlannedStep, machine: Machine
   expect(faults.has(machine.name) || !hasJoined(machine) || left >= needed).toBe(true);
 }
 
-/** Fails if Slipway sends no notice about a lasting fault: within 15 minutes if no remediation is running for it, else within an hour. */
+/** Fails if a Machine stays broken for 15 minutes without a notification, or for an hour if a remediation is running. */
 function callInTime({ state, faults, now, calls }: FailingWorld): void {
   const concerns = ({ kind, subject }: Notice, machine: Machine): boolean => {
     if (kind === 'Blocked') return state.operations.some(({ id, scope }) => id === subject && touchesOwner(scope, ownerOf(machine)));

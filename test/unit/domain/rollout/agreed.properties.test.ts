@@ -16,7 +16,7 @@ import { accepted } from '../support/clusters.ts';
 import { howMany } from '../../../how-many.ts';
 import { newestOperation, followNewest, projectNewest } from '../support/newest-operation.ts';
 
-/** Events during an upgrade whose plan a person has agreed to: commands, failures and the end of steps. */
+/** Events that can interrupt a simulated upgrade after the user has confirmed its plan: commands, failures and steps that end. */
 
 type Event =
   | Happening
@@ -62,7 +62,7 @@ function settle(world: World): World {
   return after.state.version === world.state.version ? after : settle(next);
 }
 
-/** Returns `state` with each operation's user-approved plan taken from the same operation in the second argument. */
+/** Copies each operation's user-confirmed upgrade plan from the second cluster state into the first. */
 function keepAgreed(state: ClusterState, { operations }: ClusterState): ClusterState {
   return {
     ...state,
@@ -81,7 +81,7 @@ function upgrading(etcd: string | undefined): World {
 }
 
 const steps = (count: number): readonly Event[] => Array.from({ length: count }, () => ({ kind: 'step', pick: 0 }));
-/** Events that replace the workers twice: once for a rollout restart during an upgrade, and once for the upgrade itself. */
+/** A scenario in which worker Machines are replaced twice, because a user runs `rollout restart` during an upgrade. */
 const restartedOnTheWay: readonly Event[] = [
   ...steps(5),
   { kind: 'restart', owner: pool },

@@ -72,7 +72,7 @@ describe('whether and why a Machine is outdated', () => {
       [],
     ],
   ];
-  test.each(rows)('whether and why a Machine is outdated: %s', (_why, facts, changeRequest, reasons) => {
+  test.each(rows)('a Machine is outdated if it differs from the specification: %s', (_why, facts, changeRequest, reasons) => {
     expect(outdatedReasons(machine('w-1', 'Running', facts), by(changeRequest))).toEqual(reasons);
   });
 });

@@ -17,10 +17,7 @@ import { applying } from '../support/commands.ts';
 
 type Change = { readonly before: DesiredCluster; readonly after: DesiredCluster };
 
-/**
- * Returns a cluster's specification before and after a manifest field is set to its example value. The cluster has three control planes and
- * two pools of two workers.
- */
+/** Returns a sample cluster's specification before and after one manifest field is changed. */
 function changeOf(field: FieldExample): Change {
   const sizes = [
     { kind: 'KubeadmControlPlane', path: ['spec', 'replicas'], value: 3 },
@@ -42,7 +39,7 @@ const others: Readonly<Record<string, Happening>> = {
   'a pool is scaled': want('one more', withPools({ replicas: 3 }, 'demo-other')),
 };
 
-/** Returns which parts of the specification Machines, Nodes and the cluster's ConfigMaps do not have yet. */
+/** Returns the parts of the specification that have not been applied to the cluster yet, such as "addons". */
 function whatIsMissing(state: ClusterState): readonly string[] {
   const wanted = wantedPublished(state.desired, state.desired.controlPlane);
   const held = publishedBefore(state);
@@ -54,8 +51,8 @@ function whatIsMissing(state: ClusterState): readonly string[] {
 }
 
 /**
- * Applies the change after `stepsBefore` steps of the other operation.
- * @returns the parts of the specification that the cluster still lacked when the apply had succeeded
+ * Applies a changed manifest while another operation is running and has finished `stepsBefore` steps.
+ * @returns the parts of the specification that were still not applied when the apply reported success
  */
 function applyMeanwhile({ before, after }: Change, other: Happening, stepsBefore: number): readonly string[] | undefined {
   let world: World = settle(happen(worldOf(before), other));
@@ -63,7 +60,7 @@ function applyMeanwhile({ before, after }: Change, other: Happening, stepsBefore
   if (runningSteps(world).length === 0) return undefined;
   const { replicas = 0 } = findDesired(world.state.desired, { role: 'worker', name: 'demo-other' }) ?? {};
   const decision = applying(world.state, withPools({ replicas }, 'demo-other')(after), {}, world.now);
-  // Skips a change for which the apply starts no operation, such as one of an immutable field.
+  // Ignores a manifest change that starts no operation, for example because the field is immutable.
   if (decision.action === 'refuse' || decision.answer.result !== 'started') return undefined;
   world = { ...world, state: decision.state };
   const operation = decision.answer.operationId;
@@ -75,7 +72,7 @@ function applyMeanwhile({ before, after }: Change, other: Happening, stepsBefore
   throw new Error(`it never ends: ${JSON.stringify(unfinishedOperations(world.state))}`);
 }
 
-/** Numbers of steps that the running operation completes before the test applies its changed manifest. */
+/** How many steps an earlier operation has finished when the test applies a changed manifest. Each number is tried. */
 const stepsBefore = isFull ? [0, 1, 2, 3, 4, 5, 6] : [2];
 const plain = listFields('honoured').slice(0, 1).map(changeOf);
 const detector = plain.map(({ before }) => ({ before, after: { ...before, remediation: { problemDetector: { monitors: [] } } } }));

@@ -237,7 +237,7 @@ describe('before a control plane with a newer etcd joins', () => {
     });
   });
 
-  test('the rollout stops if a Machine that was created to bring a newer etcd 3.5 patch still runs one that is too old', () => {
+  test('an upgrade stops if a control plane that was replaced to update etcd still has an etcd version that is too old', () => {
     const world = unseen({}, upgraded, '3.5.21');
     const state = recordEtcdVersions(world.state, factsOf(world).etcd);
     expect(wantedTemplates(state).controlPlane).toMatchObject({ version: older, olderEtcd: true });
@@ -253,7 +253,7 @@ describe('before a control plane with a newer etcd joins', () => {
     expect(controlPlaneRollout(failed).outdated.size).toBe(0);
   });
 
-  test('an upgrade is refused at once if its custom image leaves no way to update a too old etcd first', () => {
+  test("an upgrade is refused at once if etcd must be updated first but the control plane's custom image prevents that", () => {
     const own = unseen({}, (before) => withControlPlane(image('mine'))(upgraded(before)), '3.5.21');
     expect(refusedReasons(own.state, factsOf(own))).toEqual([expect.stringContaining('customImage mine is an image of a later version')]);
     expect(planSteps(recordEtcdVersions(own.state, factsOf(own).etcd), factsOf(own))).toMatchObject({ action: 'stuck', start: [] });
@@ -294,7 +294,7 @@ describe('configuration stored in the cluster', () => {
     expect(planUpgradeAddons(recordPublished(done, planned ?? { kind: 'UpgradeAddons' }))).toBeUndefined();
   });
 
-  test('a new Machine gets the images of the old add-ons from other control planes until the add-ons are upgraded', () => {
+  test('until the add-ons are upgraded, a new Machine copies their old images from the existing control planes', () => {
     const joining = joined(uploaded(replaced(up)), 'cp-7', 'Pending');
     expect(planUpgradeAddons(joining)).toBeUndefined();
     expect(addonImageSources(joining, 'cp-7').toSorted()).toEqual(['cp-4', 'cp-5', 'cp-6']);
@@ -331,7 +331,7 @@ describe('configuration stored in the cluster', () => {
     expect(planInPlace({ ...done, desired }, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector', brings: 'none' }]);
   });
 
-  test("the record of kubeadm's uploaded configuration is not changed by an empty upload or by a Machine's removal", () => {
+  test("Slipway's record of the uploaded kubeadm configuration changes only when a step really uploads one", () => {
     expect(recordPublished(up, { kind: 'UploadConfig' })).toBe(up);
     expect(recordPublished(up, { kind: 'RemoveMachine', brings: 'x' })).toBe(up);
     expect(publishedBefore(worldOf(wanted(1, [])).state)).toEqual(wantedPublished(wanted(1, []), wanted(1, []).controlPlane));
@@ -407,7 +407,7 @@ describe('joins of workers during a rollout or scale-down', () => {
   const rolled = upgrading({}, withPools(image('b')));
   const withCanary = (phase: Machine['phase']): ClusterState => withMachine(rolled, 'w-2', { phase });
 
-  test('the join of an outdated worker is not repeated, and one that has not joined yet waits until the Nodes were observed', () => {
+  test("an outdated worker Machine's join is not retried, and does not begin before Slipway has read the cluster's Nodes", () => {
     expect(withheld(withCanary('Joined'), false)).toEqual(['w-2']);
     expect(withheld(withCanary('Provisioned'), false)).toEqual([]);
     expect(withheld(withCanary('Provisioned'), true)).toEqual(['w-2']);
@@ -428,7 +428,7 @@ describe('joins of workers during a rollout or scale-down', () => {
 test('a rollout chooses the failure domain of a new control plane as if the outdated ones were already gone', () => {
   const failureDomains = ['a', 'b', 'c'].map((name) => ({ name, controlPlane: true }));
   const start = happen(worldOf({ ...wanted(3, []), failureDomains }), want('', withControlPlane(image('b')))).state;
-  // Each failure domain has one control plane, but only that in "a" is up to date, so the next new one goes to "b".
+  // The new control plane goes to failure domain "b", because "a" already has an up-to-date one and outdated ones do not count.
   const state = withMachine(joined(without(start, 'cp-1'), 'cp-4'), 'cp-4', { failureDomain: 'a' });
   const surge = [{ owner: controlPlane, role: 'control-plane' as const, count: 1 }];
   const request = { desired: state.desired, existing: state.machines, surge, newUid: countingUids() };

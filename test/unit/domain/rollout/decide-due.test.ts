@@ -8,7 +8,7 @@ import { withPools, withControlPlane } from './support/desired-changes.ts';
 
 const day = 24 * 60 * 60 * 1000;
 
-/** A cluster at rest with these rollout settings of its control plane. */
+/** Returns an idle cluster whose control plane has the given rollout settings. */
 function resting(rollout: NonNullable<ClusterState['desired']['controlPlane']['rollout']>): ClusterState {
   const state = clusterWith([machine('cp-1', 'Running'), machine('w-1', 'Running')], { phase: 'Provisioned' });
   return { ...withOperations(state, { phase: 'Succeeded' }), desired: withControlPlane({ rollout })(state.desired) };
@@ -42,7 +42,7 @@ describe('rollouts that begin at a set time', () => {
     const paused = { ...state, paused: { actor: 'ada', at: now } };
     for (const held of [open, paused]) {
       expect(beginDue(held, now + day)).toBe(held);
-      // nextDue returns no time in the past, because that would fire the workflow's timer again and again.
+      // An overdue rollout must not set a timer, because a timer in the past would wake the cluster workflow again and again.
       expect([nextDue(held, now + day - 1)?.at, nextDue(held, now + day)]).toEqual([now + day, undefined]);
     }
   });

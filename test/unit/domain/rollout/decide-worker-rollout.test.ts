@@ -3,8 +3,8 @@ import { decideWorkerRollout, type PoolMachine, type PoolGoal } from '../../../.
 import { now } from '../support/clusters.ts';
 
 /**
- * Makes a pool from letters, the oldest Machine first: "o" has the old template, "n" the new one. Both are available
- * unless a sign follows: "-" not available, "!" its Node is not Ready, "*" marked for removal.
+ * Builds a worker pool from one letter for each Machine, oldest first: "o" has the old template, "n" the new one. A suffix marks a Machine
+ * as unavailable ("-"), not Ready ("!") or to be removed ("*").
  */
 function pool(text: string): readonly PoolMachine[] {
   return [...text.matchAll(/([on])([-!*]?)/g)].map(([, letter, mark], index): PoolMachine => {
@@ -101,7 +101,7 @@ const together: readonly Row[] = [
 const tables: Readonly<Record<string, readonly Row[]>> = { canary, rolling, order, together };
 
 describe.each(Object.entries(tables))('the rollout of a MachineDeployment', (_name, rows) => {
-  test.each(rows)("a MachineDeployment's rollout: %s", (_moment, machines, wanted, create, remove) => {
+  test.each(rows)("a MachineDeployment's rollout replaces Machines gradually: %s", (_moment, machines, wanted, create, remove) => {
     const decision = decideWorkerRollout(pool(machines), wanted);
     expect({ create: decision.create, remove: decision.remove.map(({ machine }) => machine) }).toEqual({ create, remove });
     expect(decision.action).toBe(create > 0 || remove.length > 0 ? 'proceed' : 'wait');

@@ -58,7 +58,7 @@ describe('the status of a rollout', () => {
     expect(owners[0]).toMatchObject({ complete: false, waitsFor: ['could not check which Nodes are Ready: no answer'] });
   });
 
-  test("a pool's rollout status names the control plane that it waits for, and its first new Machine until that is available", () => {
+  test("a pool's rollout status says what it waits for: first the control plane, then its own first new Machine", () => {
     const rolling = rollTo(older, newer);
     expect(ownerOf(rolling, 'demo-md-0')).toMatchObject({
       updated: 0,

@@ -23,7 +23,7 @@ import { factsOf, isAvailable, worldOf, type World } from './support/world.ts';
 import { howMany, isFull } from '../../../how-many.ts';
 import { findCounterexample, testRules } from '../support/properties.ts';
 
-/** Properties of rollouts that hold for any order of events, failures and changed specifications, and that every rollout ends. */
+/** Property tests of rollouts: for any sequence of failures and manifest changes, the invariants hold and the rollout ends. */
 
 /** Seed of the random event sequences: fixed in normal runs, new in full runs. SLIPWAY_TEST_SEED repeats a run. */
 const seed = Number(process.env['SLIPWAY_TEST_SEED'] ?? (isFull ? Date.now() % 2 ** 31 : 20_261_121));
@@ -73,7 +73,7 @@ describe('in random rollouts, after each reconciliation', () => {
   );
 });
 
-/** False for events that set a custom image for the control plane: its etcd version is unknown, so the cluster refuses it. */
+/** Filters out events that give the control plane a custom image, which Slipway would refuse because its etcd version is unknown. */
 const isPlain = (event: Happening): boolean =>
   event.kind !== 'want' || !event.what.startsWith('image') || !event.what.endsWith(controlPlane);
 
@@ -88,7 +88,7 @@ describe('regressions that random rollouts have found', () => {
   const empty = { replicas: 0, maxSurge: 0, maxUnavailable: 0, minReadySeconds: 0 };
   const newImage = want('image a of the control plane', withControlPlane(image('a')));
 
-  test('a rollout finishes if a worker whose join failed becomes outdated while the others are within minReadySeconds (seed 777000777)', () => {
+  test("a rollout finishes even if the template changes after a worker Machine's join has failed (seed 777000777)", () => {
     const cluster = { controlPlanes: 1, pools: [{ ...empty, minReadySeconds: 30 }, empty], surge: 0 } as const;
     const untilFailure = [scaleTo(3), ...ends(0, 0, 4), imageA('demo-md-0'), { kind: 'blocked', pick: 10 }] as const;
     expect(endsWhole(cluster, ...untilFailure, ...ends(0, 0), imageA('demo-md-1'), { kind: 'retry' }, ...ends(0))).toBe(true);
@@ -99,7 +99,7 @@ describe('regressions that random rollouts have found', () => {
     expect(endsWhole(cluster, { kind: 'replace', pick: 0 }, ...ends(0, 0, 0), { kind: 'blocked', pick: 0 }, newImage)).toBe(true);
   });
 
-  test('a cancelled upgrade finishes after a worker is replaced, and the control plane is paused and gets a new image (seed 534454540)', () => {
+  test('a cancelled upgrade can still finish after a Machine replacement, a pause and an image change (seed 534454540)', () => {
     const cluster = { controlPlanes: 1, pools: [{ ...empty, replicas: 1 }], surge: 0 } as const;
     const resumed = [upgrade, { kind: 'cancel', pick: 0 }, { kind: 'replace', pick: 1 }] as const;
     expect(endsWhole(cluster, ...resumed, { kind: 'pause', owner: controlPlane }, newImage, ...ends(0, 0, 0, 0, 0))).toBe(true);
@@ -107,7 +107,7 @@ describe('regressions that random rollouts have found', () => {
 });
 
 describe('a control plane whose etcd is too old for the next version', () => {
-  test('a control plane with too old an etcd first gets a newer etcd 3.5 and then the wanted version, whatever else happens', () => {
+  test('if etcd is too old for an upgrade, the control plane always gets a newer etcd 3.5 before the new Kubernetes version', () => {
     const check = fc.property(
       clusters,
       happenings,

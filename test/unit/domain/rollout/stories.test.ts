@@ -19,9 +19,7 @@ import { withVersion } from './support/rolling.ts';
 
 /** Writes whole rollouts as readable logs, and compares them with golden files. The seed decides the order in which steps end. */
 
-/**
- * `oldest` is four minor versions below the newest Kubernetes release, one more than a kubelet may lag; `later` is the release after it.
- */
+/** Kubernetes releases four and three minor versions below the newest. A kubelet may lag by at most three. */
 const [oldest = '', later = ''] = knownReleases.slice(-5);
 const upgrade = want(`version ${newer}`, upgraded);
 const newImage = want('image b of the pool', withPools(image('b'), pool));

@@ -174,7 +174,7 @@ describe('whether a Machine on an SSH host is replaced or upgraded in place', ()
     expect(planOf(upgraded({ ...state, machines })).map(({ kind }) => kind)).not.toContain('UpgradeMachine');
   });
 
-  test('an upgrade on hosts starts only after the free hosts are counted, and a host freed later does not change its method', () => {
+  test('an upgrade on SSH hosts counts the free hosts before it starts, and stays in place even if a host becomes free later', () => {
     const state = upgraded(onHosts({ controlPlanes: 3 }));
     expect(planSteps(state)).toMatchObject({ action: 'observe' });
     expect(pass(state, { ...factsOf(state), freeHosts: { known: false, reason: 'no store', at: later } }).steps).toEqual([]);
@@ -207,7 +207,7 @@ describe('the order of an upgrade in place', () => {
     expect(versionsOnTheWay(state.desired, steps)).toEqual([from]);
   });
 
-  test('an in-place upgrade takes control planes one at a time, and marks the last one as the point of no return', () => {
+  test('an in-place upgrade handles one control plane at a time, and its plan marks the last one as the point of no return', () => {
     const steps = planOf(upgraded(onHosts({ controlPlanes: 3, workers: 0 }))).filter(({ kind }) => kind === 'UpgradeMachine');
     expect(new Set(steps.map(({ round }) => round)).size).toBe(3);
     expect(steps.map(({ reasons }) => reasons.join().includes('point of no return'))).toEqual([false, false, true]);

@@ -6,7 +6,7 @@ import { hasMajority, isUp, votersOf, type World } from './support/world.ts';
 import { howMany } from '../../../how-many.ts';
 import { findCounterexample, testRules } from '../support/properties.ts';
 
-/** Property tests of scaling a control plane. They must hold after each action, whatever fails and however often the replicas change. */
+/** Property tests of control-plane scaling: the invariants must hold at all times, despite failures and changes of the replicas. */
 
 const runs = { numRuns: howMany(100) };
 

@@ -92,7 +92,7 @@ describe('a broken control plane that is to be replaced and is still an etcd vot
 describe('the removal of a control plane that stopped half-way (CAPI#4365)', () => {
   const machines = [cp1, cp2, controlPlane('cp-3', 'Deleting')];
 
-  test('an interrupted control-plane removal continues by removing the etcd member if it still exists, else the Machine', () => {
+  test('an interrupted control-plane removal resumes with the etcd member if that still exists, and otherwise with the Machine', () => {
     expect(next(led(machines, member('cp-3')), 1)).toMatchObject(removes('cp-3', 'removeMember'));
     expect(next(led(machines), 1)).toMatchObject(removes('cp-3', 'deleteMachine'));
   });

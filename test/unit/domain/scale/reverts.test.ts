@@ -3,7 +3,7 @@ import { isFull } from '../../../how-many.ts';
 import { isDone, ticks, untilDone, worldOf } from './support/happenings.ts';
 import { hasMajority, votersOf, type World } from './support/world.ts';
 
-/** Interrupts the scaling of a control plane with a second scale, at every possible moment. The running step continues or is given up. */
+/** Scales a control plane, and requests another size at every possible moment before the first scale has finished. */
 describe.each([
   [1, 3, 1],
   [3, 1, 3],

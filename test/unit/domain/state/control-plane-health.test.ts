@@ -126,7 +126,7 @@ describe('health reports stored by a cluster', () => {
 
 const ready = (status: 'True' | 'Unknown') => [{ type: 'Ready', status, reason: '', message: '' }];
 
-test('after an outage of the API server, every health report names a Machine whose kubelet is silent, until its Node is Ready', () => {
+test('after an API server outage, a Machine whose kubelet is silent stays in every health report until its Node is Ready', () => {
   const state = sampleState({ machines });
   const { uid: of } = state.identity;
   const nodes = (conditions: ReturnType<typeof ready>) =>

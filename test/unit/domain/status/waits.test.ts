@@ -61,8 +61,8 @@ const blockedRepair = (state: ClusterState) =>
   blockNewest(startOperation(state, { ...who, verb: 'repair', scope: [{ ...poolOwner, machine: 'w-1' }] }), evidence);
 
 /**
- * Test cases for each way in which a cluster can wait: title, cluster state, expected subject and reason, and the result of the first
- * suggested command.
+ * One test case for each reason why a cluster can wait. The last three columns are what must be reported as waiting, why, and the result of
+ * running the first suggested command.
  */
 const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp, why: RegExp, first: string])[] = [
   ['a paused cluster', { ...whole, paused: { ...paused, reason: 'move' } }, /all new steps/, /ada@laptop: move/, 'resumed pause'],
@@ -168,7 +168,7 @@ const cases: readonly (readonly [name: string, state: ClusterState, what: RegExp
 ];
 
 describe('the explanation of what a cluster waits for', () => {
-  test.each(cases)('for %s, the status says what waits and why, with commands that work', async (_name, state, what, why, first) => {
+  test.each(cases)('for %s, the status explains the wait and suggests commands that work', async (_name, state, what, why, first) => {
     const waits = findWaits({ state }, later);
     const wait = waits.find((each) => what.test(each.what));
     expect(wait?.why.join('\n')).toMatch(why);

@@ -18,7 +18,7 @@ const small = parseManifest(
   generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 }),
 );
 
-/** Returns a cluster's specification with these numbers of Machines. Even control-plane counts are allowed: they occur during a create. */
+/** Returns a cluster specification with the given Machine counts. It allows an even number of control planes, as during a create. */
 export function desired(controlPlanes = 1, workers = 1): DesiredCluster {
   if (!small.ok) throw new Error(JSON.stringify(small.problems));
   const { controlPlane, machineDeployments, ...rest } = small.cluster;

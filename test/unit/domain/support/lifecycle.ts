@@ -13,7 +13,7 @@ import type { Step, StepOutcome } from '../../../../domain/state/step.ts';
 import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { placement } from './clusters.ts';
 
-/** One event in a cluster's workflow. `pick` chooses among the running steps, modulo their number. */
+/** An event in a simulated cluster workflow. `pick` is the index of the affected running step, and wraps around. */
 export type Happening =
   | { readonly kind: 'joined' | 'done' | 'blocked' | 'cancelled' | 'late'; readonly pick: number }
   | { readonly kind: 'apply'; readonly onFailure: OnFailure }
@@ -121,7 +121,6 @@ function report(
   if (step === undefined) return state;
   const about = { stepId: step.id, phases: [] };
   if (kind === 'late') return applyReport(state, { ...about, generation: step.generation - 1, outcome: { kind: 'done' } }, now);
-  // Only steps that join a Machine report "joined".
   if (kind === 'joined' && !/Join|Init/.test(step.kind)) return state;
   const outcome: StepOutcome = kind === 'blocked' ? { kind, evidence } : { kind };
   return applyReport(state, { ...about, generation: step.generation, outcome }, now);

@@ -7,8 +7,7 @@ export function findCounterexample<T>(check: fc.IProperty<T>, parameters: fc.Par
 }
 
 /**
- * Defines one test for each rule. All rules are checked on the same random scenarios (`stories`). If a rule is broken, fast-check searches
- * again for a short counterexample.
+ * Defines one property test for each rule, all on the same random scenarios. For a broken rule, fast-check finds a short counterexample.
  * @param findBroken returns the rules that a scenario breaks
  */
 export function testRules<Story>(

@@ -19,7 +19,7 @@ export function startStep(state: ClusterState, kind: StepKind, machine: string, 
   return recordStarted(state, { kind, machine, reasons: [] }, at);
 }
 
-/** Ends all running steps with this outcome. `passed` lists the phases that they ran; a name alone means that the phase succeeded. */
+/** Ends all running steps with the given outcome. `passed` lists the phases that each step ran; a plain name is a successful phase. */
 export function endSteps(
   state: ClusterState,
   outcome: StepOutcome,

@@ -16,11 +16,9 @@ type Parsed = { readonly words: string; readonly args: readonly string[]; readon
 const parsedBefore = new Map<string, Parsed>();
 
 /**
- * Runs a command as it is printed after "Next:", explanation included: parses its command line, and calls the function
- * that decides on it in the cluster's workflow.
+ * Simulates running a command that Slipway has suggested to the user, to test that the suggestion works.
  * @param steps progress of the running steps, which `--skip` needs
- * @returns the result and the command's name, such as "started replace"; "refused: …" or "unchanged: …" if the command
- * does not help
+ * @returns the result and the command's name, such as "started replace"; "refused: …" or "unchanged: …" if the command does not help
  */
 export async function tryCommand(state: ClusterState, line: string, now: number, steps: Progress['steps'] = {}): Promise<string> {
   const [command = ''] = line.split('   (');

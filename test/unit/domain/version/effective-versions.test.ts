@@ -286,10 +286,7 @@ describe('the Kubernetes version of new Machines', () => {
   });
 });
 
-/**
- * Models any rollout: Machines are replaced in any order with the versions that wantedTemplates gives, until none is
- * outdated.
- */
+/** Kubernetes versions of all Machines in a simulated upgrade, which replaces outdated Machines in any order. */
 type World = { readonly controlPlanes: readonly string[]; readonly workers: readonly (readonly string[])[] };
 
 const machinesOf = ({ controlPlanes, workers }: World): VersionFacts['machines'] => [

@@ -7,10 +7,7 @@ import { inPhase } from '../../domain/support/newest-operation.ts';
 
 const deleting = startOperation(acceptedCluster(), { verb: 'delete', actor: 'ada@laptop', onFailure: 'block', now });
 
-/**
- * The workflow closes shortly after a delete has ended. A delete requested then must not wait for an operation that
- * never starts.
- */
+/** A cluster's workflow closes soon after the cluster is deleted. A second delete request must not wait for a new operation then. */
 test.each([
   { what: 'a delete that runs', state: deleting, result: 'attached', outcome: 'attaches to that operation' },
   {
@@ -44,7 +41,7 @@ test.each([
   expect(currentOperation(inbox.current())?.phase).toBe(phase);
 });
 
-/** The default --on-failure of a later apply must not delete a cluster that is in use and only lacks a worker. */
+/** Resuming a create must not switch it to the default --on-failure=undo, which could delete a cluster that is already in use. */
 test.each([
   { said: 'nothing', command: { onFailure: 'undo', onFailureByDefault: true }, kept: 'block' },
   { said: 'undo', command: { onFailure: 'undo' }, kept: 'undo' },

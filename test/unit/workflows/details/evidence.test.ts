@@ -17,7 +17,7 @@ test.each([
   { details: { phase: 'kubeadm init' }, message: 'still waiting for: kubeadm init' },
   { details: undefined, message: 'activity StartToClose timeout' },
 ])(
-  "an activity's timeout is reported with what the activity waited for, else with Temporal's message: $message",
+  "an activity's timeout error says what the activity was waiting for, or else repeats Temporal's message: $message",
   ({ details, message }) => {
     expect(toEvidence(timedOut(details), 'cluster/demo')).toMatchObject({
       error: 'TimeoutFailure',

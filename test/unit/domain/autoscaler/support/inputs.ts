@@ -7,7 +7,7 @@ export const now = Date.UTC(2026, 11, 20, 12);
 export const minute = 60_000;
 export const GiB = 2 ** 30;
 
-/** A Node size: 4 cores and 16 GiB, all of it available to Pods. */
+/** Default capacity of a test Node: 4 cores and 16 GiB, all of it available to Pods. */
 export const size = { cpu: 4000, memory: 16 * GiB, pods: 110 };
 
 export function group(name: string, fields: Partial<NodeGroup> = {}): NodeGroup {
@@ -47,7 +47,7 @@ export function unreadyNode(name: string, fields: Partial<NodeFacts> = {}): Node
   return without(node(name, fields), 'readySince');
 }
 
-/** Returns the PodClass (shared description of equal Pods) of Pods without an owner, which no controller would create again. */
+/** Describes Pods without an owner, which no controller would recreate after an eviction. */
 export function orphan(fields: Partial<PodClass> = {}): PodClass {
   return without(app('web', fields), 'owner');
 }
@@ -57,7 +57,7 @@ function without<Fields extends object, Key extends keyof Fields>(fields: Fields
   return others;
 }
 
-/** Returns the PodClass (shared description of equal Pods) of the ReplicaSet `name`, whose Pods request 1 core and 1 GiB. */
+/** Describes the Pods of the ReplicaSet `name`. Each requests 1 core and 1 GiB. */
 export function app(name: string, fields: Partial<PodClass> = {}): PodClass {
   return {
     namespace: 'default',
@@ -68,7 +68,7 @@ export function app(name: string, fields: Partial<PodClass> = {}): PodClass {
   };
 }
 
-/** Returns `count` equal Pods, created an hour ago, on the Node with index `on`. They are pending if `on` is -1. */
+/** Returns `count` identical Pods, created an hour ago. `on` is the index of their Node, or -1 for pending Pods. */
 export function pods(
   podClass: number,
   on: number,

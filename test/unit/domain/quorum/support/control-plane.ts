@@ -41,7 +41,7 @@ export function dead(name: string): EtcdMember {
   return member(name, { healthy: false });
 }
 
-/** Returns a view of a control plane in which each joined Machine has a healthy etcd voter, unless `members` lists others. */
+/** Returns an observed control plane. By default, each joined Machine has a healthy, voting etcd member. */
 export function view(
   machines: readonly ControlPlaneMachine[],
   facts: Partial<ControlPlaneView> & { readonly members?: readonly EtcdMember[] } = {},

@@ -60,7 +60,7 @@ export type FailingWorld = {
   readonly fates: readonly Fate[];
   /** Time in epoch milliseconds until which the API server does not answer. */
   readonly blindUntil?: number;
-  /** Notices that Slipway has sent to a person. `endedAt` is the time since which a notice no longer applies. */
+  /** Notifications that Slipway has sent. `endedAt` is the time at which the reported problem ended. */
   readonly calls: readonly (Notice & { readonly calledAt: number; readonly endedAt?: number })[];
 };
 
@@ -88,7 +88,7 @@ export function failingWorld(
   return { state: { ...whole, desired: { ...whole.desired, remediation } }, now, made, faults: new Map(), fates: fatesOfNew, calls: [] };
 }
 
-/** Gives a healthy Machine a fault. Control planes are candidates only while at least three are healthy, so that etcd keeps its quorum. */
+/** Breaks a healthy Machine. Spares the control planes if fewer than three are healthy, so that etcd keeps its quorum. */
 export function breakFor(world: FailingWorld, { fault, pick }: { readonly fault: Fault; readonly pick: number }): FailingWorld {
   const well = world.state.machines.filter((machine) => machine.phase === 'Running' && !world.faults.has(machine.name));
   const controlPlanes = well.filter(({ role }) => role === 'control-plane');
@@ -123,7 +123,7 @@ export function passTime(world: FailingWorld, ms: number, check: Check): Failing
   while (current.now < end) {
     const { version } = current.state;
     current = look({ ...current, now: Math.min(end, nextEvent(current), current.now + lookMs) }, check);
-    // If the cluster is unchanged, the simulated clock jumps to the next end of a fault, a step or a timer.
+    // If the cluster's state has not changed, the simulated clock skips ahead until a fault or step ends or a timer fires.
     if (current.state.version === version) {
       const { state: settled, now: at } = current;
       const times = [nextEvent(current), nextRemediation(settled, at) ?? end, nextNotice(settled, at) ?? end, at + 6 * 60 * minute];
@@ -192,7 +192,7 @@ function endFaults(world: FailingWorld): FailingWorld {
   return faults.size === world.faults.size ? world : { ...world, faults };
 }
 
-/** Records which notifications to a person the cluster's workflow would send now, and which earlier ones no longer apply. */
+/** Records the notifications that the cluster workflow would send now, and marks earlier ones as ended if their problem is gone. */
 function tell(world: FailingWorld): FailingWorld {
   const { state, now: at } = world;
   const { tell: news, notices } = decideNotices(state.notices ?? [], currentNotices(state, at));

@@ -22,19 +22,19 @@ export function tells(signal: string, ...names: readonly string[]): Required<Pic
   return { lost: [], nodes: names.map((machine) => ({ machine, signal, message: `${machine}: ${signal}`, since: now })) };
 }
 
-/** Returns the state after a report that the kubelets of these Machines, and of no others, are silent. */
+/** Returns the cluster's state after a health report in which exactly the named Machines have the Node condition Ready=Unknown. */
 export function reportSilent(state: ClusterState, at: number, ...names: readonly string[]): ClusterState {
   const nodes = names.map((machine) => ({ machine, signal: 'Ready=Unknown', message: `Node ${machine} is silent` }));
   return recordHealth(state, { uid: state.identity.uid, lost: [], nodes }, at);
 }
 
-/** Returns the cluster with one MachineHealthCheck. It selects the pool and names no Node conditions, unless `check` says otherwise. */
+/** Adds a MachineHealthCheck to a cluster. By default it selects the worker pool and lists no Node conditions. */
 export function withCheck(state: ClusterState, check: Partial<MachineHealthCheck>): ClusterState {
   const healthChecks = [{ name: 'check', owners: [poolOwner], nodeConditions: [], ...check }];
   return { ...state, desired: { ...state.desired, remediation: { healthChecks } } };
 }
 
-/** Returns the record of a worker's remediation that has tried these actions. It is still running unless the last argument ends it. */
+/** Returns the record of a worker Machine's remediation that has tried the given actions and, by default, is still running. */
 export function remediation(machine: string, tried: Remediation['tried'], facts: Partial<Remediation> = {}): Remediation {
   const phase = tried.at(-1)?.endedAt === undefined ? phaseDuring(lastAction({ tried })) : 'Waiting';
   return {
@@ -56,7 +56,7 @@ export function restarted(machine: string, at: number, endedAt: number): Remedia
   return remediation(machine, [{ rung: 'restart', at, endedAt }], { endedAt, phase: 'Recovered' });
 }
 
-/** Returns the cluster after remediation has replaced a Machine `attempt` times in a row, and the last replacement, w-1, is gone too. */
+/** Returns a cluster in which remediation has replaced a Machine `attempt` times in a row, and the newest replacement is gone too. */
 export function afterReplacements(state: ClusterState, attempt: number): ClusterState {
   const tried = [{ rung: 'reprovision', at: now - 10 * minute, endedAt: now - 9 * minute }] as const;
   return {

@@ -71,7 +71,7 @@ const changeRequests: fc.Arbitrary<Happening> = fc.oneof(
     ),
 );
 
-/** Sets the number of control planes to the nearest one that a manifest may have: odd, and at least three with maxSurge 0. */
+/** Scales the control plane to 1, 3 or 5 Machines, chosen by `count`, but to at least 3 if maxSurge is 0. */
 function scaled(before: DesiredCluster, count: number): DesiredCluster {
   const least = before.controlPlane.rollout?.maxSurge === 0 ? 3 : 1;
   return withControlPlane({ replicas: Math.max(least, [1, 3, 5][count % 3] ?? 3) })(before);

@@ -24,7 +24,7 @@ import { applying, replaced, actor } from '../../support/commands.ts';
 import type { Owner } from '../../../../../domain/state/owner.ts';
 import { withRolloutPause } from '../../../../../domain/commands/pause-rollout.ts';
 
-/** An event between two passes of the cluster's workflow. `pick` chooses a Machine, step or operation, modulo their number. */
+/** An event in a simulated rollout. `pick` is the index of the affected Machine, step or operation, and wraps around. */
 export type Happening =
   | { readonly kind: 'step'; readonly pick: number }
   | { readonly kind: 'blocked'; readonly pick: number }
@@ -124,7 +124,7 @@ export function happen(world: World, happening: Happening): World {
   }
 }
 
-/** False for events that the cluster would refuse, such as going back to a version that no control plane runs any more. */
+/** False for a simulated command that Slipway would refuse, such as an undo to a version that no control plane runs any more. */
 export function mayHappen({ state }: World, { kind }: Happening): boolean {
   const { previous, desired } = state;
   if (kind === 'replace') return state.phase === 'Provisioned' && blocked(state).length === 0;
@@ -135,7 +135,7 @@ export function mayHappen({ state }: World, { kind }: Happening): boolean {
   );
 }
 
-/** Ends all pauses and lets each step succeed, in an order that `luck` chooses. Throws an error if the rollout never ends. */
+/** Resumes paused rollouts and lets all steps succeed, in an order seeded by `luck`. Throws an error if the rollout never ends. */
 export function finish(world: World, luck: number, onLook: (done: Look) => void = () => undefined): World {
   const going = goOn({ ...world.state, rollouts: {} }, { ...who, now: world.now });
   const isCancelled = unfinishedOperations(going).some(({ phase }) => phase === 'Cancelled');
@@ -181,7 +181,7 @@ function want(world: World, desired: DesiredCluster): World {
   return { ...world, state: changeDesired(world.state, { verb: 'apply', desired }, { ...who, now: world.now }) };
 }
 
-/** Ends a step. A join ends in two parts: first its member votes or its Node appears, then that Node is Ready. */
+/** Ends a simulated step. A join takes two calls: the first adds the etcd voter or the Node, the second makes the Node Ready. */
 function endStep(world: World, { kind, pick }: { readonly kind: 'step' | 'blocked'; readonly pick: number }): World {
   const steps = runningSteps(world);
   const step = steps[pick % Math.max(1, steps.length)];
@@ -205,7 +205,7 @@ function endStep(world: World, { kind, pick }: { readonly kind: 'step' | 'blocke
   return { ...world, state, nodes };
 }
 
-/** Returns the running workers whose Node's readiness an event can switch to `ready`. */
+/** Returns the running worker Machines whose Node's readiness differs from `ready`. */
 function turnable({ state, nodes }: World, ready: boolean): readonly Machine[] {
   return state.machines.filter(({ name, role, phase }) => role === 'worker' && phase === 'Running' && nodes[name]?.ready !== ready);
 }

@@ -29,10 +29,7 @@ const isOlder = (version: string, other: string): boolean => {
 
 const minorOf = (version: string): number => parseVersion(version)?.minor ?? 0;
 
-/**
- * Returns the Machines whose membership is changing. A Machine whose join never began is no member, so its removal
- * does not count.
- */
+/** Returns the control-plane Machines that are joining or leaving etcd. Removing a Machine that never began to join does not count. */
 function changing(world: World): readonly string[] {
   const { steps } = world.state;
   const isTouched = ({ name }: Machine): boolean =>

@@ -14,7 +14,7 @@ export type Story = {
   readonly cluster: DesiredCluster;
   /** The command that begins the rollout. */
   readonly first: Happening;
-  /** Events to inject into the rollout when a line of the log matches `at`, each once and in this order. */
+  /** Events to inject into the simulated rollout, in order. Each happens once, when a log line matches its pattern `at`. */
   readonly later?: readonly { readonly at: RegExp; readonly happens: Happening }[];
   /** Random seed that decides in which order steps end, and how long they take. */
   readonly seed: number;
@@ -25,7 +25,7 @@ export type Story = {
 
 const longest = 400;
 
-/** What the rollout's log has last reported about waits, counts and Machines, so that it prints only changes. */
+/** The values last written to a simulated rollout's log, kept so that only changes are logged. */
 type Said = { waits: string; counts: string; machines: ReadonlySet<string> };
 
 export function tell({ cluster, first, later = [], seed, badImages = [], etcd }: Story): string {

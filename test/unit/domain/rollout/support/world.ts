@@ -25,7 +25,7 @@ export type World = {
   readonly now: number;
   /** Number of Machines ever created with each name prefix, for names like "cp-4" and "w-6". */
   readonly made: Readonly<Record<string, number>>;
-  /** Nodes by name of their Machine. A Machine without an entry has no Node. */
+  /** Simulated Nodes by Machine name. A Machine without an entry has no Node. */
   readonly nodes: Readonly<Record<string, { readonly ready: boolean; readonly since: number }>>;
   /** Images that yield Nodes which never become Ready. */
   readonly badImages: readonly string[];
@@ -36,8 +36,8 @@ export type World = {
 const hour = 3_600_000;
 
 /**
- * A cluster at rest, with all Machines made from the current templates. Machines with lower numbers are older.
- * @param etcd version of every control plane; undefined: the one of its Kubernetes version
+ * Returns an idle simulated cluster whose Machines are all up to date. Machines with lower numbers are older.
+ * @param etcd etcd version of all control planes; by default the one that their Kubernetes version ships
  */
 export function worldOf(desired: DesiredCluster, etcd?: string): World {
   const created = startOperation(newCluster({ placement, desired, now }), { verb: 'create', actor: 'ada@laptop', onFailure: 'block', now });
@@ -86,7 +86,7 @@ export function nameMachines(world: World, surge: readonly PlannedSurge[] = []):
   return named.length === 0 ? world : { ...world, made, state: addMachines(state, named) };
 }
 
-/** Returns the name prefix of an owner's Machines: "cp" for the control plane, then "w", "x", "y" for the MachineDeployments. */
+/** Returns the prefix of simulated Machine names: "cp" for the control plane, and "w", "x", "y" or "z" for a MachineDeployment. */
 export function letterOf({ controlPlane, machineDeployments }: DesiredCluster, owner: string): string {
   if (owner === controlPlane.name) return 'cp';
   const index = machineDeployments.findIndex(({ name }) => name === owner);

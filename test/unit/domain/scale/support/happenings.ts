@@ -4,14 +4,14 @@ import { now } from '../../support/clusters.ts';
 import { tick, type Tick } from './run-world.ts';
 import { elect, emptyWorld, hasMajority, isUp, observe, votersOf, changeRequestOf, type World } from './world.ts';
 
-/** A fault or a person's action between two ticks of the simulation. `pick` chooses a Machine, modulo their number. */
+/** A fault or user action in the control-plane simulation. `pick` is the index of the affected Machine, and wraps around. */
 export type Happening =
   | { readonly kind: 'ticks'; readonly count: number; readonly luck: number }
   | { readonly kind: 'kill' | 'wake' | 'vanish' | 'delete'; readonly pick: number }
   | { readonly kind: 'lead'; readonly pick: number }
   /** A person removes a Machine and its record by hand; its etcd member stays behind. */
   | { readonly kind: 'forget'; readonly pick: number }
-  /** The running step stops where it is, because its worker was killed or the step was given up. */
+  /** The running step stops halfway, because its Temporal worker was killed or the step was abandoned. */
   | { readonly kind: 'crash' }
   | { readonly kind: 'blind' }
   | { readonly kind: 'change request'; readonly replicas: number };

@@ -83,7 +83,7 @@ function begin(world: World, next: QuorumStep): World {
   }
 }
 
-/** Removes an etcd member without a Machine. Like the real activity, it checks again first, and may refuse. */
+/** Removes an etcd member that has no Machine, unless the safety check that the real activity also runs refuses it. */
 function removeLone(world: World, memberId: string): World {
   const { etcd, machines } = observe(world);
   const expected = world.members.map(({ id }) => id);
@@ -122,7 +122,7 @@ function advance(world: World, { step, luck }: { readonly step: RunningStep; rea
   }
 }
 
-/** Continues the removal of a control-plane Machine. It checks the quorum before each action; if that fails, the step is planned again. */
+/** Continues the removal of a control-plane Machine, or abandons the step if its next action would endanger etcd's quorum. */
 function removeOn(world: World, { machine, luck }: { readonly machine: WorldMachine; readonly luck: number }): World {
   const seen = observe(world);
   const subject = seen.machines.find(({ name }) => name === machine.name);

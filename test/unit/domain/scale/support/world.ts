@@ -6,8 +6,8 @@ import type { ControlPlaneGoal } from '../../../../../domain/scale/control-plane
 import { now } from '../../support/clusters.ts';
 
 /**
- * Simulates a small etcd with its Machines: one learner, promotion, elections and majorities, without time or network.
- * It has none of etcd's strict checks of removals, so only the planner protects the quorum.
+ * A simulated etcd cluster with its Machines, including learners, elections and quorum. Unlike real etcd, it allows unsafe member removals,
+ * so that tests show whether Slipway's planner protects the quorum by itself.
  */
 export type World = {
   readonly machines: readonly WorldMachine[];
@@ -22,7 +22,7 @@ export type World = {
   readonly made: number;
   /** If true, Slipway's next observation of the simulated etcd gets no answer. */
   readonly blind: boolean;
-  /** If true, a member lists the others even without a majority, as serializable reads do. */
+  /** If true, the simulated etcd answers member list requests even without a quorum, as with serializable reads. */
   readonly listsAlone: boolean;
 };
 
@@ -81,7 +81,7 @@ export function elect(world: World, luck: number): World {
   return { ...world, leader: candidates[luck % candidates.length]?.id };
 }
 
-/** Returns what Slipway can observe: the true state, or no answer from etcd. */
+/** Returns the simulated control plane as Slipway would observe it, without etcd's data if etcd does not answer. */
 export function observe(world: World): ControlPlaneView {
   const isSeen = !world.blind && (world.listsAlone || hasMajority(world));
   const { step } = world;
