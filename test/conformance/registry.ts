@@ -55,7 +55,7 @@ async function pushStandIns(suite: string, registry: string): Promise<void> {
   for (const [, path = '', stage = ''] of images.matchAll(/^[^/\s]+\/((?:\S+\/)?([^/\s]+):\S+)$/gm)) {
     if (!dockerfile.includes(` AS ${stage}\n`)) continue;
     const [kept, pushed] = [`slipway/conformance:${stage}`, `${registry}/${path}`];
-    // The label gives two tags of one Dockerfile stage different digests, as the suite's tests of image updates expect.
+    // The label gives each image its own digest even if two share a build stage. The conformance tests of image updates need that.
     const names = [`--tag=${kept}`, `--tag=${pushed}`, `--label=stands-for=${path}`];
     await docker(['build', '--network=none', `--build-arg=DEBIAN=${debian}`, `--target=${stage}`, ...names, suite], { log });
     await docker(['push', pushed], { log });

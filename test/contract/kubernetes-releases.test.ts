@@ -71,7 +71,7 @@ describe.each(releases)('Kubernetes %s', (release) => {
     expect(listed.filter((phase) => !isShown(phase))).toEqual(dropped);
   });
 
-  test('kubeadm accepts the golden configurations and refuses a misspelt one, so its validation can catch mistakes', () => {
+  test('kubeadm accepts the configurations that Slipway generates, and refuses one with a misspelt field', () => {
     const misspelt = configurationFor(release, 'init-plain.yaml').replace('podSubnet:', 'podSubnets:');
     const [refusal, ...answers] = validate(release, [misspelt, ...configurations.map((name) => configurationFor(release, name))]);
     expect(refusal).toMatch(/^exit [1-9]/m);
@@ -86,7 +86,7 @@ describe.each(releases)('Kubernetes %s', (release) => {
 describe.each(releases.slice(1).map((release, index) => [releases[index] ?? '', release] as const))(
   'from Kubernetes %s to %s',
   (before, release) => {
-    test.each(['kubelet'])('a new minor version of %s has dropped exactly the flags that Slipway lists as dropped', (program) => {
+    test.each(['kubelet'])('Slipway lists exactly the flags that %s has dropped since the previous minor version', (program) => {
       const after = new Set(flagsOf(release, program));
       const dropped = kubernetesMinors[release.replace(/\.\d+$/, '')]?.dropped.flags?.[program] ?? [];
       expect(flagsOf(before, program).filter((flag) => !after.has(flag))).toEqual(dropped);

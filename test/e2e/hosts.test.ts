@@ -17,8 +17,8 @@ afterAll(() => lent.remove());
 const hostList = z.object({ items: z.array(z.object({ name: z.string(), state: z.string(), machine: z.string().nullable() })) });
 
 /**
- * Clusters to create one after the other on the same hosts. Only `npm run test:full` creates the second, which doubles the test's time. The
- * delete of the first already checks the hosts for leftovers.
+ * Clusters to create one after the other on the same SSH hosts. Only `npm run test:full` creates the second cluster, because that doubles
+ * the test's time.
  */
 const clusters = [['first', 1], ...(isFull ? [['next', 0] as const] : [])] as const;
 
@@ -53,7 +53,7 @@ test('SSH hosts become a cluster, and are free again after it is deleted', async
     );
     expect(nodes.every(isReady)).toBe(true);
     expect((await states()).filter((state) => state === 'in use')).toHaveLength(1 + workers);
-    // CoreDNS reaches the API by its Service, which packet filter rules of an earlier cluster would prevent.
+    // CoreDNS reaches the API server through its Service, so it fails if an earlier cluster has left packet filter rules on the host.
     await untilTrue(
       'CoreDNS to serve',
       async () =>

@@ -115,7 +115,7 @@ test('apply adds workers and scale removes them, and apply overrides the replica
   expect(await machines()).toEqual(shrunk);
 });
 
-test('a failed operation is Blocked until resume continues it, and a cancelled one leaves the existing Machines', async () => {
+test('a failed operation stays Blocked until it is resumed, and cancelling an operation keeps the Machines that it has created', async () => {
   const installation = installed();
   await disturbJoins({ kind: 'fail', message: 'the licence server said no' });
   const blocked = await installation.run(['scale', workers, '--replicas', '2', '--yes']);

@@ -110,7 +110,7 @@ test('three control planes and a worker Node are created although the Temporal w
   await untilTrue('three API servers behind HAProxy', async () => (await countServersUp(cluster)) === 3);
 });
 
-test('every option of the manifest takes effect on the machines that it is for', async () => {
+test('every option in the manifest takes effect on the machines to which it applies', async () => {
   const { machines, kubectl } = created();
   const [first = '', second = '', third = '', worker = ''] = machines.map(({ name }) => name);
   const controlPlane = [first, second, third];

@@ -55,7 +55,6 @@ test('the installed package can start a worker with its bundled workflows, and t
   const product = join(options.command, '../../lib/node_modules/slipway/dist');
   expect(await programOf('worker')).toBe(join(product, 'workers', 'main.js'));
   expect(await programOf('simulator')).toBe(join(product, 'simulator', 'main.js'));
-  // `slipway up` succeeds only after a workflow has answered, so the package's workflow bundle works.
   expect((await slipway(['status'])).code).toBe(0);
   expect(await slipway(['describe', 'cluster', 'nobody'])).toMatchObject({ code: 11 });
   expect((await slipway(['down'])).code).toBe(0);

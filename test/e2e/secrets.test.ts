@@ -211,7 +211,7 @@ async function refuseManifests(canaries: Canaries, cluster: string): Promise<voi
   expect((await installation.run(['apply', '--yes', '-f', broken])).code).toBe(10);
 }
 
-/** Runs a command that prints all its secrets and fails, so that its last lines reach an error, a log and a history. */
+/** Runs a preKubeadmCommand that prints secrets and fails, so that its output reaches errors, logs and workflow histories. */
 async function failWithSecrets(canaries: Canaries, cluster: string): Promise<void> {
   const installation = installed();
   const failing = {

@@ -8,8 +8,8 @@ import { unpackReleasedHome } from './harness/released-home.ts';
 
 const shared = ['blocked', 'halfway', 'held', 'rested'];
 /**
- * For each release's saved installation: its commit, its clusters, the backup schedule of cluster "rested", and the number of
- * Machines that cluster "blocked" had before its Blocked scale.
+ * Saved installations of earlier Slipway releases. Columns: commit, cluster names, backup schedule of the cluster "rested", and number of
+ * Machines in the cluster "blocked" before its scale became Blocked.
  */
 const releases = [
   ['8bf4e5a', shared, '*/30 * * * *', 8],
@@ -27,9 +27,8 @@ afterEach(async ({ task }) => {
 }, 120_000);
 
 /**
- * Opens an installation that a released version has created, and checks that everything in it continues after `slipway up` of
- * this version. A new release needs a row in `releases`, an archive of its SLIPWAY_HOME after `slipway down`, and a test for each
- * new kind of cluster.
+ * Checks that the clusters of an earlier Slipway release keep working after `slipway up` of this version. To cover a new release, add a row
+ * to `releases`, an archive of its SLIPWAY_HOME after `slipway down`, and a test for each new kind of cluster.
  */
 describe.each(releases)('upgrading Slipway over an installation of release %s', (release, clusters, schedule, machinesBeforeBlocked) => {
   let told = '';
@@ -45,7 +44,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
     await installation.remove();
   }, 180_000);
 
-  test('`slipway up` alone takes over the clusters of the older release, and prints their names', () => {
+  test('after an upgrade of Slipway, `slipway up` takes over the existing clusters and prints their names', () => {
     const names = clusters
       .map((name) => `cluster ${name}`)
       .toSorted()
@@ -92,7 +91,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
   });
 
   test.each(clusters.filter((name) => name === 'mended'))(
-    'after an upgrade of Slipway, a restarted Machine and one set aside for manual repair are still listed, and the latter can be retired',
+    'after an upgrade of Slipway, earlier remediations are still listed, and a Machine set aside by a breakfix can be retired',
     async () => {
       expect(await succeed('get', 'breakfix')).toMatch(/mended-\S+ .*KernelDeadlock/);
       expect(await succeed('get', 'remediations')).toContain('mended-');
@@ -109,7 +108,7 @@ describe.each(releases)('upgrading Slipway over an installation of release %s', 
   test.each([
     ['version', { version: '0.0.1' }, 'it replaces a worker of version 0.0.1'],
     ['workflow generation, as after a git pull', { generation: 5 }, 'it replaces a worker that ran older code'],
-  ])('`slipway up` replaces a Temporal worker of another %s, and changes nothing else', async (_what, other, message) => {
+  ])('`slipway up` replaces a running Temporal worker that has a different %s', async (_what, other, message) => {
     const path = join(installation.home.run, 'worker.json');
     const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
     writeFileSync(path, JSON.stringify({ ...Object(record), ...other }));

@@ -26,12 +26,12 @@ function created() {
   return made;
 }
 
-/** Returns the highest generation (fencing number) with which kubeadm init was requested on the Machine, which refuses lower ones. */
+/** Returns the highest fencing token that the Machine has seen for kubeadm init. The Machine refuses attempts with a lower token. */
 async function latestGeneration(machine: string): Promise<number> {
   return Number(await readInside(machine, 'cat /var/lib/slipway/operations/kubeadm-init/generation'));
 }
 
-test("clusters keep running without Temporal's database, their names stay reserved, and the error suggests adopt", async () => {
+test("if Temporal's database is lost, clusters keep running, their names stay reserved, and the CLI suggests slipway adopt", async () => {
   const installation = installed();
   [cluster, halfMade.cluster] = [installation.clusterName('adp'), installation.clusterName('half')];
   manifest = await writeManifest(installation, { cluster });
@@ -45,7 +45,7 @@ test("clusters keep running without Temporal's database, their names stay reserv
     return machine !== undefined && (await listKubeadmRuns(machine))[0]?.verdict === 'running' ? machine : undefined;
   });
   const firstGeneration = await latestGeneration(halfMade.machine);
-  // Killing the worker forces a retry, so that the Machine has seen a higher generation than a new workflow starts with.
+  // Kills the Temporal worker to force a retry, which raises the Machine's fencing token above the first token of a new workflow.
   await killProcess(requireProcess(installation.home, 'worker'));
   await installation.up();
   await untilTrue('the next attempt to attach', async () => (await latestGeneration(halfMade.machine)) > firstGeneration);
@@ -95,7 +95,7 @@ test('an adopted cluster has the same description and Machines as before, and CL
   expect([more.code, more.stdout]).toEqual([1, expect.stringContaining('replicas')]);
   for (const { name } of machines) expect(await installation.succeed(['ssh', name, '--', 'hostname'])).toBe(`${name}\n`);
   expect((await getCluster(installation, cluster)).uid).toBe(uid);
-  // The test's snapshot of the Machines differs after `slipway ssh`, which proves that such snapshots detect logins.
+  // The Machines' fingerprints must differ after `slipway ssh`, which proves that comparing them detects SSH logins.
   const { sound, before } = created();
   expect((await takeFingerprint(cluster, machines, sound.kubectl)).machines).not.toEqual(before.machines);
 });

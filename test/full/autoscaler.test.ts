@@ -25,8 +25,8 @@ const sizes = (min: number, max: number) => ({
 const capacity = { 'capacity.cluster-autoscaler.kubernetes.io/cpu': '2', 'capacity.cluster-autoscaler.kubernetes.io/memory': '8Gi' };
 
 /**
- * Writes a manifest with three node groups: `usual` has a Machine, `rare` has none, and `broken` is preferred by the autoscaler, but its
- * image is deleted before it is used.
+ * Writes a manifest with three node groups: `usual` has one Machine, `rare` has none, and `broken` cannot create Machines because the test
+ * deletes its image. The autoscaler prefers `broken`.
  */
 async function writeGroups(installation: Installation, cluster: string, brokenImage: string): Promise<string> {
   const file = await writeManifest(installation, {

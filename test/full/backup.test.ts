@@ -65,7 +65,7 @@ test('a backup of a real cluster is taken, listed and verified, and a separate e
   expect(await installation.succeed(['backup', 'describe', cluster, newest])).toContain('Sealed to:');
 });
 
-test('the backup key is exported to a file that only its owner can read, and opens the backups', async () => {
+test('the backup key is exported to a file that only its owner can read, and that file decrypts the backups', async () => {
   const installation = installed();
   const exported = await installation.run(['backup', 'key', 'export', '-f', keyFile()]);
   expect([exported.code, exported.stderr]).toEqual([0, expect.stringContaining('mode 0600')]);
@@ -117,7 +117,7 @@ test('a backup that is corrupted, incomplete or of another cluster is refused wi
   await installation.succeed(['backup', 'verify', cluster, newest]);
 });
 
-test('a backup during which the Temporal worker was killed is never listed, and the next backup succeeds', async () => {
+test('if the Temporal worker is killed during a backup, that backup is never listed and the next one succeeds', async () => {
   const installation = installed();
   const before = (await list()).items.map(({ id }) => id);
   const location = (await list()).location;

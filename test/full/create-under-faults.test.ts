@@ -28,7 +28,7 @@ function created(): SoundCluster {
   return sound;
 }
 
-test('a create completes although the Temporal server and worker are killed and SSH connections drop or hang', async () => {
+test('a cluster is created even if the Temporal server and worker are killed and SSH connections drop or hang', async () => {
   const installation = installed();
   cluster = installation.clusterName('c11');
   await makeForeignObjects(await installation.storeId(), cluster);

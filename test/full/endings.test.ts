@@ -126,7 +126,7 @@ test('with --on-failure retain, a failed create is Failed, and its resources sta
   await expectNothingLeft(cluster, uid);
 });
 
-test("a delete succeeds at every moment of a create, and the cluster's name is free at once", async () => {
+test('a cluster can be deleted at any moment of its creation, and its name is free again at once', async () => {
   const installation = installed();
   const cluster = installation.clusterName('del');
   const manifest = await writeGated(cluster);
@@ -154,7 +154,7 @@ test("a delete succeeds at every moment of a create, and the cluster's name is f
   expect(uids.size).toBe(2);
 });
 
-test('cancelling a create stops its steps but lets kubeadm run on, and another apply continues from there', async () => {
+test('cancelling a create stops its steps but not a running kubeadm, and another apply continues the create', async () => {
   const installation = installed();
   const cluster = installation.clusterName('cnc');
   const manifest = await writeGated(cluster, gateCommands.waits);

@@ -69,8 +69,8 @@ test('a Temporal worker that resumes its work after the cluster was deleted crea
   const { outcome } = await until('the activity to end in the late worker', () => late.announcements.find(isEnd));
   note(`the late worker's provisionMachine ended: ${outcome}`);
   expect(outcome).toContain('has been deleted');
-  // Docker's events show the cluster's removal, which proves that they would also show an object that the resumed worker created
-  // afterwards.
+  // First checks that Docker's events show the cluster's removal. That proves that an empty list of later events really means that nothing
+  // was created.
   expect(await readEngineEvents({ since: deletedFrom, until: since, cluster })).toContain(`container destroy ${machines[0]?.name}`);
   expect(await readEngineEvents({ since, until: await engineTime(), cluster })).toEqual([]);
   expect(await store.list('')).toEqual(before);
@@ -78,7 +78,7 @@ test('a Temporal worker that resumes its work after the cluster was deleted crea
   await expectGone(installation, cluster);
 });
 
-/** Polls `list` until its result stops changing, because the worker may still be writing a delete to the store. Returns the last result. */
+/** Polls the store's keys until they stop changing, because the Temporal worker may still be recording a delete. Returns the keys. */
 async function untilAtRest(list: () => Promise<readonly string[]>): Promise<readonly string[]> {
   let before = await list();
   return until(

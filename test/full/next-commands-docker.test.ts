@@ -99,7 +99,7 @@ test('the commands that the CLI suggests work after a create, and after control 
   await installation.succeed([...remove.split(' '), '--yes']);
 });
 
-test('on a host without Temporal, kubectl and images, the set-up command that the errors suggest provides each of them', async () => {
+test('if Temporal, kubectl or machine images are missing, the set-up command that the error suggests installs them', async () => {
   const installation = await createInstallation('next-setup');
   const { root } = installation.home;
   const env = { SLIPWAY_CACHE: join(root, 'cache'), DOCKER_HOST: `unix://${root}/docker.sock` };
@@ -115,7 +115,7 @@ test('on a host without Temporal, kubectl and images, the set-up command that th
     await installation.remove();
   });
   await until('the second engine', () => shell('docker info', env));
-  // Reuses set-up's other cached builds and the base image, because building them takes minutes.
+  // Copies the base image and most builds from the real cache, because building them again would take minutes.
   await mkdir(env.SLIPWAY_CACHE);
   const parts = (await readdir(cacheDir())).filter((name) =>
     /^(containerd|coredns|etcd|flannel|kubernetes|node-problem-detector|pause|probe)$/.test(name),

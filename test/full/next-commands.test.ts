@@ -76,7 +76,7 @@ test.each([
   expect(await follow(line)).not.toEqual([]);
 });
 
-test('for a shell on a simulated Machine, which has none, the CLI suggests a command that describes the Machine', async () => {
+test('slipway ssh to a simulated Machine fails, and suggests slipway describe machine instead', async () => {
   const [machine] = await getMachines(installed(), 'in-memory');
   expect(await follow(`ssh ${machine?.name}`)).toEqual([`describe machine ${machine?.name}`]);
 });
@@ -99,7 +99,7 @@ test('the commands that the CLI suggests after a cancelled scale succeed', async
 test.each([
   ['its --timeout', '--timeout 1s'],
   ['Ctrl-C', ''],
-])('a command that stops following its operation after %s suggests how to watch and how to cancel it', async (_how, flag) => {
+])('a CLI command that stops waiting for its operation because of %s suggests how to watch or cancel the operation', async (_how, flag) => {
   const cli = installed().start(wordsOf(`scale ${pool} --replicas 1 --yes ${flag}`));
   await untilDraining();
   if (flag === '') cli.kill('SIGINT');
@@ -221,7 +221,7 @@ test('if a port is in use, Slipway starts with the other port that the error sug
   expect(await follow('up')).toEqual([expect.stringMatching(/^up --port \d+$/)]);
 });
 
-test('a delete without a terminal to confirm on suggests a command that does delete the cluster', async () => {
+test('slipway delete without a terminal for the confirmation fails, and suggests a command that deletes the cluster', async () => {
   const [command = ''] = await suggestedBy('delete cluster in-memory');
   await succeed(command);
   expect(await succeed('get machines -o name')).toBe('');

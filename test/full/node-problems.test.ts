@@ -20,7 +20,7 @@ const gpuMonitor = {
 const seldom = { everyMs: 3_000 };
 const taint = { key: 'example.com/gpu-lost', effect: 'NoSchedule' };
 
-test("node-problem-detector's condition taints a Node, and a Machine with a read-only file system is set aside for manual repair", async () => {
+test('a condition from node-problem-detector taints a Node, and a Machine with a read-only file system is set aside by a breakfix remediation', async () => {
   const installation = installed();
   const cluster = installation.clusterName('problems');
   const manifest = await writeManifest(installation, { cluster, controlPlanes: 1, workers: 2 });

@@ -79,8 +79,7 @@ test('after two of three control planes are lost for good, the cluster is recove
   const { requests, failed, longestGapMs } = await client.stop();
   note(`the Service meanwhile: ${failed.length} of ${requests} requests failed, longest gap ${Math.round(longestGapMs)} ms`);
   await expectRecovered(lost, stayed);
-  // A watch that begins at an etcd revision newer than the backup is told to list again, instead of waiting for revisions that now have
-  // other content.
+  // A watch from a resourceVersion newer than the backup must get "410 Gone", so that the client lists again instead of missing changes.
   await expect(
     kubectl('get', '--raw', `/api/v1/namespaces/default/configmaps?watch=1&timeoutSeconds=5&resourceVersion=${seen}`),
   ).resolves.toMatch(/"code":410|too old resource version/);
@@ -132,7 +131,7 @@ test('a recovery completes although the Temporal worker is killed between and du
   );
   expect(reached).toHaveLength(kills.length);
   expect(nodes).toHaveLength(6);
-  // Only the two workers that are in the backup stay. The third was added after the backup, so the recovery does not keep it.
+  // The recovery keeps the two worker Machines that the backup knows, but not the third one, which was added later.
   const stayed = (await workers()).filter((name) => before.includes(name));
   expect(stayed).toHaveLength(2);
   await expectRecovered(lost, stayed);

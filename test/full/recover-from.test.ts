@@ -127,7 +127,7 @@ async function expectMade(cluster: string): Promise<{ readonly of: Kubectl; read
   return { of, ca };
 }
 
-test("while a cluster still answers, its backup can be restored only as a clone, and clone and original refuse each other's credentials", async () => {
+test("the backup of a cluster that is still running can be restored only as a clone, and the two clusters refuse each other's credentials", async () => {
   const installation = installed();
   old = installation.clusterName('old');
   await installation.succeed(['apply', '-f', await writeManifest(installation, { cluster: old }), '--yes']);
@@ -200,7 +200,7 @@ const moments: readonly Omit<Interruption, 'signal' | 'afterMs'>[] = [
 ];
 const kills = moments.map((moment, index): Interruption => ({ ...moment, signal: 'SIGKILL', afterMs: 20 + ((seed >> index) % 1500) }));
 
-test('a new cluster from a backup replaces the lost one with the same data and certificate authority, although Temporal workers are killed meanwhile', async () => {
+test('a lost cluster is restored as a new cluster with the same data and certificate authority, even if Temporal workers are killed meanwhile', async () => {
   const installation = installed();
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it)`);
   const lost = await namesOf(old);

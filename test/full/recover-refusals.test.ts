@@ -84,14 +84,14 @@ test('a recovery refuses a backup that cannot be restored, and leaves the cluste
   for (const id of [foreign, '20991231-235959-zzzzzz']) await rm(join(folder, `${id}${ending}`));
   await expectRefused('one that is not there', /20260101-000000-aaaaaa/, ['--backup', '20260101-000000-aaaaaa'], 11);
 
-  // No installation has this backup key. recover-from-nothing.test.ts uses a real key of another installation.
+  // Tries a backup whose header names an encryption key that does not exist.
   await writeFile(own, sealedToAnother(whole));
   await expectRefused('sealed to another key', /encrypted with backup key/, ['--backup', good]);
   await writeFile(own, whole);
   expect((await readdir(folder)).filter((name) => name.endsWith(ending))).toEqual([`${good}${ending}`]);
 });
 
-/** Replaces the key ID in the backup's header with another one of the same length, so that the rest keeps its position. */
+/** Returns a copy of a backup whose header names another encryption key. The new key ID has the same length, so no offset changes. */
 function sealedToAnother(object: Buffer): Buffer {
   const [, keyId = ''] = /"keyId":"([^"]+)"/.exec(object.subarray(0, 16 * 1024).toString('latin1')) ?? [];
   expect(keyId).not.toBe('');

@@ -30,7 +30,7 @@ const tell = (what: string, { since, endedAt, tried }: Remediation): void =>
     `${what}: ${tried.map(({ rung }) => rung).join(', ')} in ${((Date.parse(endedAt ?? '') - Date.parse(since)) / 1000).toFixed(1)} s after it was noticed`,
   );
 
-test('in a cluster of 3 control planes and 2 workers, each failed machine is repaired by the least expensive remediation', async () => {
+test('in a cluster of 3 control planes and 2 workers, each failed machine gets the mildest remediation that helps', async () => {
   const installation = installed();
   const cluster = installation.clusterName('repair');
   await installation.succeed(['apply', '-f', await writeManifest(installation, { cluster, controlPlanes: 3, workers: 2 }), '--yes']);
@@ -79,7 +79,7 @@ test('in a cluster of 3 control planes and 2 workers, each failed machine is rep
   expect(led).toMatchObject({ signal: 'Ready=Unknown', phase: 'Recovered', tried: [{ rung: 'restart' }] });
   tell("the kubelet of etcd's leader was stopped", led);
 
-  // While the API endpoint is down no Node can report its status, so Slipway must not take the Nodes for broken.
+  // While the API endpoint is down no Node can report its status, so Slipway must not treat the Nodes as unhealthy.
   const before = (await remediations()).length;
   await docker.getContainer(`${cluster}-lb`).pause();
   await delay(cutMs);

@@ -10,7 +10,7 @@ import { writeManifest, type ManifestRequest } from '../e2e/harness/manifest.ts'
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
 
-// The tests follow one cluster, in order. With all safeguards off, the cluster is like one from a Slipway release without safeguards.
+// These tests run in order on one cluster. It starts with all security safeguards off, like a cluster of an older Slipway release.
 const installed = useInstallation('safeguards-later');
 const cluster = 'later';
 const limited = { KubeadmConfigTemplate: { 'template.spec.kubeletConfiguration': { podPidsLimit: 1024 } } };
@@ -30,7 +30,7 @@ async function manifest(request: Omit<ManifestRequest, 'cluster'>, safeguards?: 
   return file;
 }
 
-test('a cluster created without security safeguards, such as Secret encryption, gets none and keeps its Machines when a manifest that omits them adds a worker', async () => {
+test('adding a worker to a cluster created without security safeguards, such as Secret encryption, neither turns them on nor replaces Machines', async () => {
   await apply(await manifest({ workers: 0 }, all(false)));
   const before = await names();
   await apply(await manifest({ workers: 1 }));
@@ -59,7 +59,7 @@ test('a manifest that turns on all security safeguards of an existing cluster re
   expect(await kubectl('get', 'daemonsets', '--all-namespaces', '-o', 'jsonpath={..image}')).toContain('kube-network-policies');
 });
 
-test('three API servers begin to encrypt Secrets, and each reads what the others write meanwhile', async () => {
+test('while Secret encryption is turned on for three API servers, each can still read the Secrets that the others write', async () => {
   await apply(await manifest({ controlPlanes: 3, spec: limited }));
   const before = await names();
   const ended = new AbortController();

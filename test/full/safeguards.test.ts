@@ -28,7 +28,7 @@ let [cluster, manifest, controlPlane, shared, pool] = ['', '', '', '', ''];
 let admin: Kubectl;
 
 /**
- * Builds kube-bench for Machines, unless it is in set-up's cache. It uses Kubernetes' versions of libraries, which are compiled already.
+ * Builds kube-bench unless it is cached. Uses the same library versions as Kubernetes, because those are already compiled.
  * @returns the folder with the program `kube-bench` and its benchmarks in `cfg/`
  */
 async function buildKubeBench(): Promise<string> {
@@ -153,7 +153,7 @@ describe('a new cluster', () => {
     expect(await create(admin, pod('kube-system', 'on-host', onHost))).toContain('created');
   });
 
-  test("a new cluster fails only kube-bench's checks that docs/security.md explains", async () => {
+  test('a new cluster passes all kube-bench checks except those that docs/security.md explains', async () => {
     const folder = await buildKubeBench();
     const check = z.object({ test_number: z.string(), status: z.string() });
     const report = z.object({ Controls: z.array(z.object({ tests: z.array(z.object({ results: z.array(check) })) })) });
@@ -237,7 +237,7 @@ describe('Nodes', () => {
     expect(await capacities()).toEqual({ [pool]: '2' });
   });
 
-  test('Nodes are added by the autoscaler for Pods that ask for an extended resource, and no more than these Pods need', async () => {
+  test('the autoscaler adds only as many Nodes as the Pods that request an extended resource need', async () => {
     const asking = (amount: number) => ({ container: { resources: { limits: { [licence]: amount } } } });
     for (const [name, amount] of Object.entries({ greedy: 3, one: 1, other: 1 })) await create(admin, pod('default', name, asking(amount)));
     const nodes = [
@@ -308,7 +308,7 @@ describe('two tenants that are added to the running cluster', () => {
     ).rejects.toThrow(/externalIPs/);
   });
 
-  test('tenants cannot take more than their quota, or a priority that evicts others', async () => {
+  test('tenants can neither exceed their quota nor use a system priority class', async () => {
     expect(await blue('-n', 'blue', 'get', 'pod', 'web', '-o', 'jsonpath={.spec.containers[0].resources.limits.memory}')).toBe('512Mi');
     await expect(create(blue, pod('blue', 'big', { container: { resources: { limits: { cpu: 1 } } } }))).rejects.toThrow(/exceeded quota/);
     await expect(create(blue, pod('blue', 'first', { spec: { priorityClassName: 'system-node-critical' } }))).rejects.toThrow(
@@ -335,7 +335,7 @@ describe('two tenants that are added to the running cluster', () => {
     expect(await create(admin, open)).toContain('created');
   });
 
-  test('tenants have their NetworkPolicy and ResourceQuota restored after an administrator has deleted or changed them with kubectl', async () => {
+  test("Slipway restores a tenant's NetworkPolicy and ResourceQuota after an administrator has deleted or changed them with kubectl", async () => {
     const pods = () => admin('-n', 'blue', 'get', 'resourcequota', 'tenant', '-o', 'jsonpath={.spec.hard.pods}');
     const before = await pods();
     await admin('-n', 'red', 'delete', 'networkpolicy', 'tenant');

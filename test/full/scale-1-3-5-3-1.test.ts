@@ -45,10 +45,7 @@ const removalPhases: readonly Phase[] = [
   'deleteNode',
 ].map((type) => ({ type, inWorkflow: '/remove' }));
 
-/**
- * Returns a kill of the worker for each activity. The kills come before, during and after their activity in rotation. `turn` shifts the
- * rotation.
- */
+/** Plans one kill of the Temporal worker for each activity, alternately before, during and after it. `turn` selects which comes first. */
 function killsOf(phases: readonly Phase[], turn: number): readonly Interruption[] {
   return phases.map((phase, index) => {
     const place = places[(index + turn + seed) % places.length] ?? 'during';
@@ -58,7 +55,7 @@ function killsOf(phases: readonly Phase[], turn: number): readonly Interruption[
   });
 }
 
-test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write despite killed Temporal workers, removed etcd leaders and a lost Machine', async () => {
+test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write, even if Temporal workers are killed, etcd leaders removed and a Machine lost', async () => {
   const installation = installed();
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it)`);
   const cluster = installation.clusterName('full');
@@ -69,7 +66,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write despit
   const writer = writeSequence(join(installation.home.root, `${cluster}.kubeconfig`));
   onTestFinished(() => writer.abort());
 
-  // Scales with --detach and polls, because a waiting `slipway scale` would report missing workers while the test keeps killing them.
+  // Scales with --detach and polls, because a waiting `slipway scale` would complain while the test keeps killing the Temporal worker.
   const scaleTo = async (replicas: number): Promise<void> => {
     await installation.succeed(['scale', owner, '--replicas', String(replicas), '--yes', '--detach']);
     const isDone = async (): Promise<boolean> =>
@@ -107,7 +104,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write despit
     const [via = ''] = before.filter((name) => !victims.includes(name));
     const reached = await leadVictims(victims, via, () => killing(removalPhases, replicas, () => scaleTo(replicas)));
     expect(await controlPlane()).toEqual(before.filter((name) => !victims.includes(name)));
-    // If a worker was killed after it had moved etcd's leadership, the retry finds nothing to move, so the history shows no move.
+    // Skips Machines whose Temporal worker was killed while it moved etcd's leadership, because the history may then show no move.
     const silent = reached.filter(({ type, place }) => type === 'moveEtcdLeader' && place !== 'before').map(({ workflowId }) => workflowId);
     const telling = victims.filter((name) => !silent.some((workflowId) => workflowId.endsWith(`/${name}/remove`)));
     expect(await movedFrom(telling)).toEqual(telling);

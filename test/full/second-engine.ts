@@ -41,7 +41,7 @@ export async function startSecondEngine(wanted: {
     createServer((near) => void pipeline(near, connect(port, '127.0.0.1'), near).catch(() => undefined)).listen(join(folder, String(port))),
   );
   await writeFile(join(folder, 'daemon.json'), JSON.stringify({ 'data-root': join(folder, 'data'), hosts: [`unix://${socketPath}`] }));
-  // An empty /run hides the first engine and its containerd. All processes of the engine end with `unshare`.
+  // Mounts an empty /run to hide the host's Docker engine and containerd. Killing `unshare` ends all processes of the second engine.
   const script = `mount -t tmpfs tmpfs /run; hostname second; ip link set lo up
     node=$1 relay=$2 dockerd=$3 folder=$4; shift 4
     "$node" --eval "$relay" "$folder" "$@" &

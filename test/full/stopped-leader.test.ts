@@ -23,7 +23,7 @@ test('the API answers while the machine of the etcd leader is stopped, and the m
   const probe = probeApi(kubectl);
   await until('the first answer', () => probe.answers() > 0 || undefined);
 
-  // The cluster is paused, because otherwise Slipway would repair the machine before the test can check anything.
+  // Pauses the cluster, because otherwise Slipway would restart the stopped machine before the test can check anything.
   await installation.succeed(['pause', `cluster/${cluster}`, '--reason', 'the machine of the etcd leader is to be off']);
   note(`stopping ${leader}, which leads etcd`);
   await docker.getContainer(leader).stop({ t: 20 });

@@ -70,14 +70,14 @@ async function countContainers(cluster: string): Promise<readonly number[]> {
   return lists.map(({ length }) => length);
 }
 
-test('a second provider host (a computer with its own Docker engine and Temporal worker) joins with one command, but not under a name in use or with another backup destination', async () => {
+test('a second provider host (a computer with its own Docker engine and Temporal worker) can join only with an unused name and the same backup destination', async () => {
   expect(await onB('up', { SLIPWAY_HOST: 'a' })).toEqual(saying(22, /provider host a has the Docker engine .* is second\//));
   expect(await onB('up', { SLIPWAY_BACKUPS: '' })).toEqual(saying(22, /provider host a keeps backups in .*shared, and does not see/));
   expect(await onB('up')).toEqual(saying(0, 'provider host b, one of a, b'));
   expect(await onA('status')).toEqual(saying(0, /host\/a +yes[^]*host\/b +yes/));
 });
 
-test("two provider hosts can each see and change the other's clusters, and only the clusters of an offline host wait", async () => {
+test("two provider hosts (computers that run Slipway's worker) can manage each other's clusters, and if one is offline only its own clusters wait", async () => {
   const [one, two, copy] = [first.clusterName('one'), first.clusterName('two'), first.clusterName('copy')];
   const alone = '--worker-machine-count 0';
   expect(await onA(`create cluster ${one} ${alone} --host c`)).toEqual(saying(12, 'there is no provider host c, only a, b'));
@@ -107,7 +107,7 @@ test("two provider hosts can each see and change the other's clusters, and only 
   expect(await onA(`describe cluster ${two}`)).toEqual(saying(0, 'provider host b is away'));
   expect(await onA(`scale md/${two}-md-0 --replicas 2`)).toEqual(saying(21, 'provider host b is away'));
   expect(await onA('status')).toEqual(saying(1, /host\/b +no +1 Docker cluster; away/));
-  // Host b is offline, so host a verifies the backup that host b has written, with the key from the shared store.
+  // Host "a" can verify a backup taken by host "b" even while "b" is offline, because the backup key is in their shared store.
   expect(await onA(`backup verify cluster/${two}`)).toEqual(succeeds);
   await expect.poll(watching.story).toContain('waits: provider host b is away');
 
@@ -124,7 +124,7 @@ test("two provider hosts can each see and change the other's clusters, and only 
   ]);
 });
 
-test('another provider host continues a cluster of SSH hosts when the provider host that admitted it is offline', async () => {
+test('if the Temporal worker that began creating a cluster on SSH hosts is offline, a worker on another computer finishes the create', async () => {
   const lent = await startTestHosts({ count: 1, label: 'engines' });
   onTestFinished(lent.remove);
   const [cluster, keyFile, file] = [first.clusterName('ssh'), join(first.home.root, 'owner-key'), join(first.home.root, 'file')];
@@ -136,7 +136,7 @@ test('another provider host continues a cluster of SSH hosts when the provider h
   expect(await onA(`apply -f ${file} --yes --detach`)).toEqual(succeeds);
   await killProcess(requireProcess(first.home, 'worker'));
 
-  // Restarts host b's worker outside of its own network namespace, because the SSH host is reachable only from the first host's network.
+  // Starts the Temporal worker of host "b" in the test's own network namespace, because only there can it reach the SSH host.
   expect(await onB('up', {}, [])).toEqual(succeeds);
   expect(await onA(`watch cluster ${cluster}`)).toEqual(succeeds);
   expect((await getNodes(await kubectlFor(first, cluster))).map(isReady)).toEqual([true]);

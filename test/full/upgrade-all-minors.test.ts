@@ -58,7 +58,7 @@ function readLogs(kubectl: Kubectl): { readonly stop: () => Promise<ReadonlyMap<
   };
 }
 
-test(`a cluster of ${from} is upgraded to ${newestRelease} by one apply, and a backup taken on the way becomes a cluster`, async () => {
+test(`a single apply upgrades a cluster from ${from} to ${newestRelease}, and a backup taken during the upgrade can be restored as a new cluster`, async () => {
   const installation = installed();
   const cluster = installation.clusterName('minors');
   const size = { cluster, controlPlanes: 1, workers: 2 };

@@ -111,8 +111,8 @@ const rules = fc.tuple(
 );
 
 /**
- * Generates the placement rules of a Pod. It rarely combines them all, because almost no Node would fit then. `ports`
- * belong to a container.
+ * Generates a random subset of scheduling rules for a Pod, because almost no Node would satisfy all rules at once. The caller must put
+ * `ports` into a container.
  */
 export function anyPlacement(count: {
   readonly minLength: number;

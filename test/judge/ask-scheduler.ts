@@ -12,8 +12,8 @@ import type { SchedulerAnswer } from './compare.ts';
 import type { Question } from './questions.ts';
 
 /**
- * Asks the real Kubernetes scheduler. Its program is built first, from the module with which set-up builds Kubernetes,
- * so that little is left to compile after set-up.
+ * Asks the real Kubernetes scheduler on which Nodes each Pod fits. Builds the scheduler first, from the same Go module as set-up's
+ * Kubernetes, so that most packages are already compiled.
  */
 export async function askScheduler(questions: readonly Question[]): Promise<readonly SchedulerAnswer[]> {
   const work = await mkdtemp(join(tmpdir(), 'slipway-scheduler-'));

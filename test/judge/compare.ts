@@ -27,7 +27,7 @@ export function findDifferences(question: Question, theirs: SchedulerAnswer): re
     const refusal = refusals.get(node);
     if (refusal === undefined) return refusing.length === 0 ? [] : [`${node}: refused by ${refusing.join(', ')}, not by us`];
     if (refusing.length === 0) return [`${node}: refused by us alone, ${JSON.stringify(refusal)}`];
-    // If no Node can satisfy a volume claim, the scheduler refuses all Nodes for that reason alone.
+    // Accepts any refusal by a volume plugin, because the scheduler reports no other reason if no Node can satisfy a volume claim.
     const agrees = refusing.some((plugin) => plugin.startsWith('Volume') || plugins[refusal.code].includes(plugin));
     return agrees ? [] : [`${node}: refused by ${refusing.join(', ')}, by us for ${JSON.stringify(refusal)}`];
   });

@@ -23,14 +23,14 @@ export type Question = {
   }[];
 };
 
-/** Returns a generator that yields a value of `arbitrary` once in `times` cases, and {} otherwise. */
+/** Returns a generator that yields a value of `arbitrary` with probability 1/`times`, and otherwise an empty object. */
 function sometimes<T extends object>(times: number, arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> {
   return fc.oneof({ weight: times - 1, arbitrary: fc.constant({}) }, { weight: 1, arbitrary });
 }
 
 const seldom = <T extends object>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> => sometimes(4, arbitrary);
 
-/** Returns a generator that yields the value in three of four cases, and {} otherwise. */
+/** Returns a generator that yields a value of `arbitrary` with probability 3/4, and otherwise an empty object. */
 function often<T extends object>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<Partial<T>> {
   return fc.oneof({ weight: 1, arbitrary: fc.constant({}) }, { weight: 3, arbitrary });
 }
@@ -119,7 +119,7 @@ export const anyQuestion: fc.Arbitrary<Question> = fc
   })
   .map(({ pod, nodes, running, kinds, madeByHand }) => {
     const own = kinds.map((kind): Mount => ({ namespace: pod.metadata.namespace, pod: 'asked', kind }));
-    // Generates volumes for the running Pods only if the Pod to schedule has volumes, because otherwise they cannot affect it.
+    // Running Pods get volumes only if the Pod being scheduled has some, because otherwise their volumes cannot affect the result.
     const others = running.map(({ pod: other, kind }, index): readonly Mount[] =>
       kind === null || kinds.length === 0 ? [] : [{ namespace: other.metadata.namespace, pod: `p-${index}`, kind }],
     );
@@ -142,7 +142,7 @@ export const anyQuestion: fc.Arbitrary<Question> = fc
         },
       })),
       pods: running.map(({ pod: other, on, isLeaving, kind }, index) => ({
-        // The scheduler counts the volume of a Pod that is being deleted as used, while the autoscaler expects it to be free.
+        // Known difference: for the scheduler a terminating Pod still holds its ReadWriteOncePod volume, for the autoscaler it does not.
         metadata: {
           ...other.metadata,
           name: `p-${index}`,

@@ -5,13 +5,13 @@ import type { SchedulerAnswer } from './compare.ts';
 import { anyQuestion } from './questions.ts';
 import { writeAnswers } from './recorded.ts';
 
-/** Number of test cases to record for each scheduler plugin, among those in which only that plugin refuses a Node. */
+/** For each scheduler plugin, the number of test cases to record in which that plugin alone rejects a Node. */
 const ofEachPlugin = 50;
 const kept = new Map<string, number>();
 
 /**
- * True for an answer in which a single plugin refuses a Node, because only such a refusal shows whether the autoscaler
- * has the same rule.
+ * True if a test case is worth recording: a single scheduler plugin rejects a Node, and that plugin needs more cases. Only such a case
+ * shows whether the autoscaler implements the plugin's rule.
  */
 function isClose(answer: SchedulerAnswer): boolean {
   const alone = new Set(Object.values(answer).flatMap((plugins) => (plugins.length === 1 ? plugins : [])));

@@ -11,10 +11,10 @@ const repaired =
   ({ remediations = [] }: ClusterState) =>
     remediations.filter(({ endedAt }) => endedAt !== undefined).length === count;
 
-test("a confirmed alert restarts its Machine, and the repair continues when Slipway's own cordon resolves the alert", async () => {
+test("a confirmed alert restarts its Machine, and the remediation continues even if Slipway's own cordon resolves the alert", async () => {
   const name = 'sim-alerts';
   await using world = await startSimulation(50);
-  // Remediation rules that ignore the worker's own health checks, so that only alerts begin repairs. The checks still confirm the alerts.
+  // These rules ignore Slipway's own health checks, so that only alerts start remediations. The checks still confirm each alert.
   const rules = ['MachineStopped', 'Ready=Unknown', 'Ready=False'].map((signal): RemediationRule => ({
     signal,
     rung: 'ignore',

@@ -12,7 +12,7 @@ import { useClusters } from './use-clusters.ts';
 import { growing, waitingPods } from './waiting-pods.ts';
 
 const { env, startSimulation, until, untilEnded } = useClusters();
-test('a decision of the autoscaler becomes an operation of its own, and the same decision again changes nothing', async () => {
+test('an autoscaler decision starts its own operation, and repeating the decision changes nothing', async () => {
   const name = 'sim-autoscaler';
   await using world = await startSimulation(50);
   const state = await world.create(growing(simulatedDesired(name, 1, 1)));

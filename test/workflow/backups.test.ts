@@ -53,7 +53,7 @@ async function causeOf(failing: Promise<unknown>): Promise<string> {
   return cause instanceof Error ? `${'type' in cause ? String(cause.type) : cause.name}: ${cause.message}` : 'it did not fail';
 }
 
-test('a backup is taken, listed, verified and reported as healthy, and only its own key opens it', async () => {
+test('a backup can be taken, listed and verified, is reported as healthy, and can be decrypted only with its own key', async () => {
   await using world = await startSimulation();
   const { identity, machines } = await world.create(simulatedDesired('kept', 1, 0));
   expect(await health('kept', identity.uid)).toBe('False/NoBackup');
@@ -210,7 +210,7 @@ test("manual changes to the backup schedule in Temporal stay when the cluster's 
   await applyDesired(env(), desired, { continueAsNewEveryPass: true });
   await untilEnded('anew');
   expect(await change('anew', { kind: 'pause', paused: true })).toMatchObject({ pausedNow: true });
-  // Forces several new runs of the cluster's workflow, so that the start-up of at least one has certainly finished.
+  // Makes the cluster's workflow continue as new several times, so that at least one new run has certainly finished starting up.
   const runs = new Set<string>();
   let paused = false;
   await expect

@@ -58,7 +58,7 @@ test('while a rollout is Blocked at its first new Machine, lost Machines of othe
   expect(namesOf(state, 'other').toSorted()).toEqual(namesOf(repaired, 'other').toSorted());
 });
 
-test('a lost control plane is replaced although a join has stopped and left its learner, and then the join continues', async () => {
+test('a lost control plane is replaced even if a Blocked join has left an etcd learner, and the Blocked scale-up then completes', async () => {
   const name = 'sim-learner';
   await using world = await startSimulation(50);
   const created = await world.create(simulatedDesired(name, 3, 0));
@@ -74,7 +74,7 @@ test('a lost control plane is replaced although a join has stopped and left its 
   if (lost === undefined) throw new Error('a cluster has Machines');
   await world.call('deleteMachine', { cluster: uid, machine: lost.name, uid: lost.uid });
   await send(name, 'replace', { machine: lost.name, reason: 'it is gone' });
-  // The replace is now the newest operation on the Blocked MachineDeployment, so it also finishes that MachineDeployment's rollout.
+  // The replace is now the newest operation on the control plane, so it also finishes the control plane's Blocked scale-up.
   const state = await untilEnded(name);
   expect(operationOf(state)).toMatchObject({ verb: 'replace', phase: 'Succeeded' });
   expect(state.machines).toHaveLength(5);

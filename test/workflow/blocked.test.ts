@@ -209,7 +209,7 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     expect(operationOf(await untilEnded(name))).toMatchObject({ verb: 'restart', phase: 'Succeeded' });
   });
 
-  test('a rollout waits for the host that a running removal frees, instead of removing another Machine first', async () => {
+  test('if no host is free, a rollout waits for the host of the Machine being removed, instead of removing another Machine', async () => {
     const name = 'one-spare';
     await using world = await startWithCluster(name, 3, 0, { world: createFakeWorld({ control: { findBackupSource } }) });
     const { revision, machines } = world.created;
@@ -238,7 +238,7 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
 
   test('the error for an activity whose Temporal worker stopped answering names the activity and its timeout', async () => {
     await using world = await startWorld();
-    // Only the activity's last attempt stops heartbeating, because each silent attempt costs the test a whole heartbeat timeout.
+    // Only the last attempt hangs without heartbeats. The others fail at once, because each hang costs the test a heartbeat timeout.
     world.failing.set('waitForApiServer', ({ attempt }) => (attempt < 4 ? new Error('connection refused') : undefined));
     world.silent.add('waitForApiServer');
     await apply(desiredCluster('silent', 1, 0));

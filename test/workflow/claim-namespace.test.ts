@@ -51,7 +51,7 @@ test('only Temporal workers with the same host name and store can serve a Tempor
   await claim({ host: 'local' });
 });
 
-test("after a Temporal worker has used a copy of Slipway's store, workers with the original or an older copy are refused", async () => {
+test("once a Temporal worker has used a copy of Slipway's store, workers that use the original or an older copy are refused", async () => {
   const { claim } = await newNamespace();
   await claim({ host: 'local' });
   await claim({ host: 'local', copiedAt: 2_000 });
@@ -75,7 +75,7 @@ test('a Temporal worker is refused if it lacks the newest payload encryption key
   await expect(claim({ host: 'local', keys: [one] })).rejects.toThrow(PayloadKeyError);
 });
 
-test('a Temporal namespace without a recorded host belongs to the host that has clusters in it', async () => {
+test('a Temporal namespace that has no recorded host accepts only workers of the host that runs its clusters', async () => {
   const { claim } = await newNamespace();
   await expect(claim({ host: 'other', clusterHosts: ['local'] })).rejects.toThrow(/belong to provider host local, .* SLIPWAY_HOST=local\./);
   await claim({ host: 'local', clusterHosts: ['local'] });

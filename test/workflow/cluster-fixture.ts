@@ -43,8 +43,8 @@ export function workerOptions(env: TestWorkflowEnvironment): Omit<WorkerOptions,
     connection: env.nativeConnection,
     namespace: env.client.options.namespace,
     shutdownGraceTime: '1 second',
-    // Runs workflows in the test's own thread. Another thread takes longer to start than most tests last, and its
-    // tasks time out after five seconds.
+    // Debug mode runs workflows in the test's own thread. A separate thread takes longer to start than most tests last, and its tasks time
+    // out after five seconds.
     debugMode: true,
     // A fixed build ID, because each worker would otherwise hash the whole bundle.
     buildId: 'test',
@@ -124,7 +124,7 @@ export async function untilState(
   for (;;) {
     await first?.();
     const askedAt = Date.now();
-    // Reads the state from the workflow's memory first, because queries are slow. Once that state satisfies `done`, a query confirms it.
+    // Peeks at the workflow's state in memory first, because Temporal queries are slow. A query only confirms the awaited state.
     const peeked = peekState(name);
     const state = peeked === undefined || done(peeked) ? await clusterHandle(env, name).query(clusterQuery).catch(ignoreLate) : peeked;
     if (state !== undefined && state !== peeked && done(state)) return state;

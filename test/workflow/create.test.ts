@@ -8,7 +8,7 @@ const { startWorld, apply, create, until, untilEnded } = useClusters();
 describe.each(everyPassToo)('creating a cluster (continue-as-new after every reconciliation: %s)', (continueAsNewEveryPass) => {
   const suffix = continueAsNewEveryPass ? '-can' : '';
 
-  test('three control planes join one after the other, and workers join beside them', async () => {
+  test('three control planes join one after the other, while worker Machines join in parallel', async () => {
     await using world = await startWorld();
     const name = `ha${suffix}`;
     const accepted = await apply(desiredCluster(name, 3, 2), { continueAsNewEveryPass });
@@ -29,7 +29,7 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
     expect(members.filter((index) => index < (turns[1] ?? 0))).toHaveLength(1);
   });
 
-  test('the store has a record before anything is created, and one entry for each command and step', async () => {
+  test('a cluster is recorded in the store before anything is created, and its journal gets an entry for each command and step', async () => {
     await using world = await startWorld();
     const name = `recorded${suffix}`;
     await create(desiredCluster(name, 1, 1), { continueAsNewEveryPass });
@@ -43,7 +43,7 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
     expect(world.recorded.state?.phase).toBe('Provisioned');
   });
 
-  test("a slow API server does not delay the next control plane's etcd member", async () => {
+  test('a control plane whose API server starts slowly does not delay the next control plane from joining etcd', async () => {
     await using world = await startWorld();
     const name = `slow${suffix}`;
     world.hanging.add('runKubeadm serve');
@@ -73,7 +73,7 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
         'serve',
       ],
     },
-    // The Machine's etcd member already votes and stays, so only this stage is repeated and the next Machine may join.
+    // If the stage "serve" fails, the Machine's etcd member already votes and is kept, so Slipway repeats only that stage.
     { stage: 'serve', repaired: ['serve', 'serve'] },
     // The failed join may have left a Ready Node, which must be deleted because kubeadm refuses to join under its name.
     { stage: 'join', repaired: ['join', 'resetMachine', 'deleteNode', 'writeBootstrapData', 'join'] },
@@ -92,12 +92,12 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
     },
   );
 
-  test('a control plane whose API server did not start is completed in place and keeps its etcd member', async () => {
+  test("if a joining control plane's API server fails to start, the retry keeps the Machine and its etcd member", async () => {
     await using world = await startWorld();
     const name = `member${suffix}`;
     world.failing.set('runKubeadm', (call) => (call.stage === 'serve' ? kubeadmFailure() : undefined));
     await apply(desiredCluster(name, 3, 0), { continueAsNewEveryPass });
-    // Waits until no step runs: two control planes join in parallel, and if the second failed later it would block the resumed operation.
+    // Waits until both control-plane joins have failed, because a late failure of the second would block the resumed operation again.
     const blocked = await until(name, (state) => isBlocked(state) && state.steps.every((step) => step.state !== 'Running'));
     expect(operationOf(blocked).evidence?.at).toContain('/join: kubeadm join: API server (attempt 3 of 3)');
     world.failing.clear();
@@ -122,7 +122,7 @@ describe.each(everyPassToo)('creating a cluster (continue-as-new after every rec
   });
 });
 
-test('all of 60 workers join although only some begin at a time, and the store records each of them', async () => {
+test("a cluster with 60 worker Machines is created completely, and the journal records each worker's join", async () => {
   await using world = await startWorld();
   const state = await create(desiredCluster('many', 1, 60));
   expect(state.machines.filter(({ phase }) => phase === 'Running')).toHaveLength(61);

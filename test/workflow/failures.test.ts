@@ -52,7 +52,7 @@ test("a cluster's workflow that cannot look up the outcome of its steps retries 
   world.hanging.add('runKubeadm init');
   await apply(desiredCluster('forgetful', 1, 1), { continueAsNewEveryPass: true });
   await until('forgetful', ({ steps }) => steps.some(({ kind, state }) => kind === 'InitControlPlane' && state === 'Running'));
-  // Pausing the cluster makes its workflow continue as new, so the next run must look up a step that it has not started itself.
+  // Pausing makes the cluster's workflow continue as new, so its new run must look up the step that the previous run started.
   await pause('forgetful', true);
   const failing = await until('forgetful', hasFailures);
   expect(failing.failures).toMatchObject([{ chore: 'find steps' }]);

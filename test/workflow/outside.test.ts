@@ -9,7 +9,7 @@ import { useClusters } from './use-clusters.ts';
 
 const { env, startWorld, startWithCluster, apply, send, until, untilEnded, handleOf } = useClusters();
 
-test('a step terminated in the Web UI blocks its operation, but not a later delete', async () => {
+test("terminating a step's workflow in Temporal's Web UI blocks its operation, and the cluster can still be deleted", async () => {
   await using world = await startWorld();
   world.hanging.add('runKubeadm init');
   await apply(desiredCluster('cut', 1, 0));

@@ -10,7 +10,7 @@ const { startSimulation, send, until, untilEnded } = useClusters();
 const patchSteps = ({ steps }: ClusterState) => steps.filter(({ kind }) => kind === 'PatchMachine');
 const phasesOf = (step: Step | undefined) => step?.phases.map(({ name }) => name).join(', ');
 
-test('an OS patch updates one host at a time, stops at a failed reboot, and leaves only Nodes cordoned that a user had cordoned', async () => {
+test('an OS patch updates one host at a time, stops at a failed reboot, and uncordons all Nodes except those that a user had cordoned', async () => {
   await using world = await startSimulation();
   const name = 'sim-patch';
   const { uid, first, second, cordoned, updates } = await createTwoWorkers(world, name, 3);

@@ -37,7 +37,7 @@ async function wasAskedToTell(stepId: string): Promise<boolean> {
 }
 
 describe("a step whose result never reached the cluster's workflow", () => {
-  test('a step whose result was lost does not run again if it has succeeded', async () => {
+  test('a restarted cluster workflow does not repeat a step that has succeeded in the meantime', async () => {
     await using world = await startWorld();
     const { state, stepId } = await loseEntityDuring(world, 'deaf', 'waitForApiServer');
     world.hanging.clear();
@@ -49,7 +49,7 @@ describe("a step whose result never reached the cluster's workflow", () => {
     expect(countCalls(world, 'waitForApiServer')).toBe(1);
   });
 
-  test('a Blocked step whose result was lost is found with its error report', async () => {
+  test("a restarted cluster workflow finds a step that has failed in the meantime, and blocks the operation with that step's error", async () => {
     await using world = await startWorld();
     world.failing.set('waitForNode', kubeadmFailure);
     const { state, stepId } = await loseEntityDuring(world, 'sad', 'waitForApiServer');
@@ -60,7 +60,7 @@ describe("a step whose result never reached the cluster's workflow", () => {
     expect(operationOf(blocked).evidence?.at).toBe(`${stepId}: Node ready`);
   });
 
-  test('a step whose result was lost counts as cancelled if it was terminated, and runs again', async () => {
+  test('a restarted cluster workflow repeats a step that was terminated in the meantime', async () => {
     await using world = await startWorld();
     const { state, stepId } = await loseEntityDuring(world, 'again', 'waitForApiServer');
     await env().client.workflow.getHandle(stepId).terminate('gone too');
@@ -71,7 +71,7 @@ describe("a step whose result never reached the cluster's workflow", () => {
     expect(ended.steps.find(({ kind }) => kind === 'InitControlPlane')?.generation).toBe(2);
   });
 
-  test("a step whose result was lost runs again if it was an activity of the cluster's workflow, because such an activity ends with the lost workflow", async () => {
+  test('a restarted cluster workflow repeats a step that was running as an activity of the terminated workflow', async () => {
     await using world = await startWorld();
     const { state } = await loseEntityDuring(world, 'alone', 'ensureNetwork');
     world.hanging.clear();
@@ -81,7 +81,7 @@ describe("a step whose result never reached the cluster's workflow", () => {
     expect(ended.steps.find(({ kind }) => kind === 'EnsureInfrastructure')).toMatchObject({ generation: 2, runsIn: 'cluster' });
   });
 
-  test('a step whose result was lost is asked for its result if it is still running', async () => {
+  test('a restarted cluster workflow waits for a step that is still running, instead of repeating it', async () => {
     await using world = await startWorld();
     const { state, stepId } = await loseEntityDuring(world, 'slow', 'waitForApiServer');
     await startAgain('slow', state);

@@ -46,7 +46,7 @@ test('a failed Machine is restarted, and replaced by the same operation if that 
   await world.lookUntil(name, ({ health }) => health === undefined);
 });
 
-test('a Machine that recovers is kept, whether its removal step or the health watch notices that first', async () => {
+test('an unhealthy Machine that recovers before its removal is kept, whether the removal step or the periodic health check notices first', async () => {
   const name = 'sim-back';
   await using world = await startSimulation(50);
   const created = await world.create({
@@ -89,7 +89,7 @@ test('a cluster recovers after all its machines were switched off at the same ti
   expect(new Set(story(back).map(String))).toEqual(new Set(['MachineStopped,restart,Recovered']));
 });
 
-test('a Machine can be set aside for manual repair, and returns to service on command', async () => {
+test('a breakfix remediation sets a Machine aside for examination, and a command returns it to service', async () => {
   const name = 'sim-set-aside';
   await using world = await startSimulation(50);
   const created = await world.create(atOnce(simulatedDesired(name, 1, 2)));
@@ -145,7 +145,7 @@ test('a Machine can be set aside for manual repair, and returns to service on co
   expect((await world.read(cluster)).nodes.map((node) => node.name)).not.toContain(other);
 });
 
-test("a repair restores the network add-on and kubeadm's configuration, and a Node's condition taints the Node as long as it lasts", async () => {
+test('Slipway restores a deleted network add-on and kubeadm configuration, and taints a Node for as long as a configured condition lasts', async () => {
   const name = 'sim-tainted';
   await using world = await startSimulation(50);
   const taint = { key: 'example.com/hot', effect: 'NoSchedule' } as const;
@@ -177,7 +177,7 @@ test("a repair restores the network add-on and kubeadm's configuration, and a No
   expect(await taints()).toEqual([]);
 });
 
-test('a join that exceeds nodeStartupTimeout is stopped, and another worker or control plane replaces its Machine', async () => {
+test('a worker or control-plane Machine whose join exceeds nodeStartupTimeout is replaced', async () => {
   await using world = await startSimulation(50);
   const giveUp = async (role: MachineRole, replicas: number): Promise<void> => {
     const name = `sim-late-${role}`;
@@ -195,7 +195,7 @@ test('a join that exceeds nodeStartupTimeout is stopped, and another worker or c
     expect(late.remediations?.[0]).toMatchObject({ signal: 'NodeStartupTimeout', tried: [{ rung: 'reprovision' }] });
     await world.heal(cluster);
     const settled = await until(name, (state) => operationEnded(state) && ended(state));
-    // The number of remediations may vary: the second new control plane began later, and may join in time after the fault has ended.
+    // The number of remediations varies, because the second new control plane starts later and may still join before its timeout.
     expect(story(settled)).toEqual(story(settled).map(() => ['NodeStartupTimeout', 'reprovision', 'Replaced']));
     expect(namesOf(settled, role)).toHaveLength(replicas);
     expect(namesOf(settled, role)).toContain(first);

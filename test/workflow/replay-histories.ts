@@ -21,8 +21,8 @@ export async function fetchHistories(
 const knownPaths = new Set<string>();
 
 /**
- * True if a history is worth replaying: this process has not yet seen the same sequence of events and activities. Most joins and removals
- * repeat an earlier one. Always true for a cluster's workflow, whose decisions also depend on its state.
+ * True if a workflow history is worth replaying, because this process has not yet seen the same sequence of events. Always true for a
+ * cluster's own workflow, whose decisions also depend on its state.
  */
 export function isNewPath({ history }: Recorded): boolean {
   const path = (history.events ?? []).map(

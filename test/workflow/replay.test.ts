@@ -9,7 +9,7 @@ const { env, create, handleOf } = useClusters();
 
 const replayed = (text: string): Promise<readonly string[]> => replay([{ workflowId: 'cluster/ordered', history: JSON.parse(text) }]);
 
-test('a history with activities in another order fails to replay, so the check after each test file finds such faults', async () => {
+test("replaying a workflow history with altered activities fails, which proves that the tests' replay check detects nondeterminism", async () => {
   const history = await withWorkers(env(), createFakeWorld(), async () => {
     await create(desiredCluster('ordered', 1, 0));
     return historyToJSON(await handleOf('ordered').fetchHistory());

@@ -27,7 +27,7 @@ type Request = {
   readonly type: WorkflowType;
   readonly input: object;
   readonly answer: object;
-  /** Name of the activity that a request's workflow calls, if it differs from the workflow's name, and the expected number of calls. */
+  /** Activity that the request's workflow must call (by default the one with the workflow's name), and the expected number of calls. */
   readonly activity?: string;
   readonly calls?: number;
 };
@@ -102,7 +102,7 @@ test("Temporal's default workflow list shows CLI requests that change something,
 });
 
 test('if Temporal refuses the TemporalNamespaceDivision attribute, a read-only request is still answered, and is listed', async () => {
-  // Provokes Temporal's refusal with the name of a search attribute that this Temporal server does not know.
+  // Renames the search attribute to one that the Temporal server does not know, so that the server refuses it.
   const { key } = requestsDivision;
   requestsDivision.key = { ...key, name: 'RefusedDivision' };
   onTestFinished(() => void (requestsDivision.key = key));

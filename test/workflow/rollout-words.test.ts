@@ -27,7 +27,7 @@ function asking(desired: DesiredCluster, gates: string): DesiredCluster {
   };
 }
 
-test('a pool is restarted, paused and resumed, and the journal records each command', async () => {
+test("a MachineDeployment's rollout can be restarted, paused and resumed, and the journal records each command", async () => {
   const name = 'sim-words';
   await using world = await startSimulation();
   const before = await world.create(simulatedDesired(name, 1, 2));
@@ -68,7 +68,7 @@ test('a pool is restarted, paused and resumed, and the journal records each comm
   });
 });
 
-test('during a paused rollout, a Machine is replaced and a pool is scaled, and the rollout continues when it is resumed', async () => {
+test('Machines can be replaced and pools scaled while a rollout is paused, and the rollout continues when it is resumed', async () => {
   const name = 'sim-paused';
   await using world = await startSimulation();
   const first = simulatedDesired(name, 1, 2);
@@ -99,7 +99,7 @@ test('during a paused rollout, a Machine is replaced and a pool is scaled, and t
   expect(workersOf(after).filter((worker) => workersOf(before).includes(worker))).toEqual([]);
 });
 
-test('a rollout waits at its approval gate, and can be undone there', async () => {
+test('a rollout waits at its approval gate, and can be undone while it waits', async () => {
   const name = 'sim-gate';
   await using world = await startSimulation();
   const first = asking(simulatedDesired(name, 1, 2), 'after-canary');
@@ -139,7 +139,7 @@ test('a rollout waits at its approval gate, and can be undone there', async () =
     before.machines.filter(({ role }) => role === 'worker').map(({ template }) => template),
   );
   expect((await send(name, 'undo', { ...changeRequest })).result).toBe('unchanged');
-  // Applying the manifest with the undone change is refused, so that it cannot bring the change back unnoticed.
+  // Applying the old manifest again is refused, because it would silently bring back the change that was rolled back.
   await expect(world.apply(withChangedPools(first))).rejects.toMatchObject(refusedAs('Conflict', '--force overrides that'));
   expect((await ask('readRevisions', { name })).revisions.at(-1)).toMatchObject({ revision: 3, actor, reason: 'it was worse' });
   expect((await journal(name)).filter(({ action }) => action === 'approve after-canary')).toHaveLength(2);

@@ -4,7 +4,7 @@ import { Worker, type WorkerOptions } from '@temporalio/worker';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 
-/** Only this test file uses internals of Temporal's worker. It does so to save CPU time, and no test result depends on them. */
+/** This is the only test helper that uses internals of Temporal's SDK. They only save CPU time; no test result depends on them. */
 
 type Workflow = {
   /** Called when the worker evicts the workflow from its cache. */
@@ -17,8 +17,8 @@ type Sandbox = { readonly createWorkflow: (options: { readonly info: { readonly 
 const workflows = new Map<string, Workflow>();
 
 /**
- * Returns a cluster's state from the memory of its workflow, without the 20 ms of CPU time that a query costs. Temporal
- * may not have recorded this state yet. Undefined: the workflow does not run in this process, or has no state.
+ * Reads a cluster's state directly from its workflow's memory, which saves the 20 ms of CPU time that a query costs. Temporal may not have
+ * persisted that state yet. Undefined if this process does not run the workflow, or it has no state.
  */
 export function peekState(cluster: string): ClusterState | undefined {
   const query = workflows.get(clusterWorkflowId(cluster))?.activator.queryHandlers.get(clusterQuery.name);
@@ -33,7 +33,7 @@ export function peekState(cluster: string): ClusterState | undefined {
 export function economizeSandbox(): void {
   // Disables promise hooks, as workers/no-call-stacks.mjs does in the threads of a real worker.
   Object.assign(v8.promiseHooks, { createHook: () => () => undefined });
-  // Garbage collection otherwise takes a tenth of the time, and discards compiled code that the next test needs again.
+  // By default V8's garbage collection takes a tenth of the tests' time, and discards compiled code that the next test needs.
   v8.setFlagsFromString('--heap-growing-percent=150');
   v8.setFlagsFromString('--no-flush-bytecode');
   runWithoutTimer();
@@ -41,8 +41,8 @@ export function economizeSandbox(): void {
 }
 
 /**
- * Runs workflow code without a timeout. In debug mode the timeout is 49 days, but each call starts a thread for it,
- * which takes half a millisecond several times per task.
+ * Removes the timeout with which Temporal's SDK runs workflow code. Node starts a thread for each call that has a timeout, which costs half
+ * a millisecond several times per workflow task.
  */
 function runWithoutTimer(): void {
   // The unbound method is safe, because the wrapper below calls it with its vm.Script as `this`.
@@ -54,8 +54,8 @@ function runWithoutTimer(): void {
 }
 
 /**
- * Gives all workers and replays one bundle and one sandbox. Each would otherwise read the bundle, load its modules and
- * have V8 optimize them again. The modules keep no state (test/unit/workflows/module-state.test.ts).
+ * Makes all Temporal workers and replays share one workflow bundle and one sandbox, so that the code is loaded and optimized only once.
+ * This is safe because workflow modules keep no state (test/unit/workflows/module-state.test.ts).
  */
 function shareSandbox(): void {
   const readBundle = workerInternal<object>('getOrCreateBundle');

@@ -70,7 +70,7 @@ describe.each(everyPassToo)('scaling (continue-as-new after every reconciliation
   });
 });
 
-test('a scale is refused if it is not allowed, names an unknown control plane or pool, or is based on another revision', async () => {
+test('a scale is refused if the replica count is invalid, the control plane or pool is unknown, or the cluster has changed meanwhile', async () => {
   const name = 'refused';
   await using world = await startWithCluster(name, 1, 1);
   const { revision } = world.created;
@@ -186,7 +186,7 @@ describe("while a change of etcd's members would be unsafe", () => {
     expect(held.holdUps).toMatchObject([{ reasons: expect.arrayContaining([expect.stringContaining('APIServerPodHealthy')]) }]);
     const putOff = held.steps.find(({ kind }) => kind === 'RemoveMachine');
     expect(putOff).toMatchObject({ state: 'Cancelled', evidence: expect.stringContaining('postponed: ') });
-    // The Machine whose removal was postponed may be the only working control plane, so it stays in service meanwhile.
+    // A control plane whose removal was postponed stays in service, because it may be the only one that still works.
     expect(held.machines.find((machine) => machine.name === putOff?.machine)?.phase).toBe('Running');
     await expect
       .poll(() => world.calls.some(({ activity, machine }) => activity === 'uncordonNode' && machine === putOff?.machine))
@@ -214,7 +214,7 @@ describe("while a change of etcd's members would be unsafe", () => {
     const held = await until(name, ({ holdUps = [] }) => holdUps.length > 0);
     expect(held.holdUps).toMatchObject([{ reasons: [expect.stringContaining('etcd has lost its majority')] }]);
     expect(countCalls(world, 'removeEtcdMember')).toBe(0);
-    // No notice is sent, because the planner's single observation may be wrong. Only the periodic health checks send notices.
+    // The scale-down sends no notice about the lost quorum, because a single observation may be wrong. Periodic health checks do that.
     expect(held.notices).toBeUndefined();
     delete world.facts;
     expect(namesOf(await until(name, isAtRest('scale')), 'control-plane')).toHaveLength(1);
@@ -279,7 +279,7 @@ test('a stuck drain causes a notification, and ends by --skip or by a drain time
   expect([namesOf(ended, 'worker').length, ended.notices, world.told.length]).toEqual([1, undefined, 2]);
 });
 
-test('the drain of a repair can be skipped while another operation stays Blocked', async () => {
+test('the drain of a Machine that is being replaced can be skipped while another operation stays Blocked', async () => {
   const name = 'impatient-repair';
   await using world = await startWithCluster(name, 1, 3);
   world.failing.set('drainNode', impossible);
@@ -320,7 +320,7 @@ test('a wait for a Node that never becomes Ready can be skipped', async () => {
 });
 
 describe('a removal that is Blocked', () => {
-  test.each(['retry', 'skip', 'abort'] as const)("a Machine's Blocked removal is unblocked by resume --%s", async (how) => {
+  test.each(['retry', 'skip', 'abort'] as const)("slipway resume --%s unblocks a Machine's removal after a failed drain", async (how) => {
     const name = `stuck-${how}`;
     await using world = await startWithCluster(name, 1, 2);
     world.failing.set('drainNode', impossible);
@@ -340,7 +340,7 @@ describe('a removal that is Blocked', () => {
     expect(decided).toMatchObject([{ how, actor: 'tester', reason: 'looked at it' }]);
   });
 
-  test("a Machine's Blocked removal is completed despite an abort if deleting the machine has begun, and a new Machine replaces the removed one", async () => {
+  test('aborting a scale-down cannot save a Machine whose deletion has begun, so a new Machine replaces it', async () => {
     const name = 'too-far';
     await using world = await startWithCluster(name, 1, 2);
     world.failing.set('deleteMachine', () => ApplicationFailure.nonRetryable('the engine refuses'));
@@ -356,7 +356,7 @@ describe('a removal that is Blocked', () => {
     expect(countCalls(world, 'uncordonNode')).toBe(0);
   });
 
-  test("a Machine's Blocked removal is cancelled by an abort if the control plane still has its load balancer backend", async () => {
+  test('aborting a scale-down that is Blocked in the drain returns the control-plane Machine to service with its etcd member', async () => {
     const name = 'cp-back';
     await using world = await startWithCluster(name, 3, 0);
     const before = world.created;

@@ -8,7 +8,7 @@ import { useClusters } from './use-clusters.ts';
 const { startSimulation, send, until, untilEnded } = useClusters();
 const standing = ({ operations }: ClusterState) => operations.map(({ verb, phase }) => `${verb} ${phase}`);
 
-test('a Blocked operation does not prevent the scale of another pool, and each decision applies to the operation that it names', async () => {
+test('a Blocked operation does not prevent scaling another pool, and slipway resume affects only the operation that it names', async () => {
   const name = 'sim-beside';
   await using world = await startSimulation(50);
   const { identity } = await world.create(twoPools(name));
@@ -89,7 +89,7 @@ test('load balancer backends, Nodes and their labels are restored after changes 
   await world.call('updateNode', { cluster, node: worker, labels: { [label]: 'mine' }, annotations: {} });
   await world.call('deleteNode', { cluster, node: deleted });
   await world.call('setBackends', { cluster, backends: [] });
-  // Slipway can observe Nodes only through the load balancer, so it repairs them only after it has restored the load balancer's backends.
+  // Slipway reaches the API server only through the load balancer, so it must restore the backends before it can restore the Nodes.
   const repaired = await world.lookUntil(
     name,
     ({ operations }) => operations.length >= 4 && operations.every(({ endedAt }) => endedAt !== undefined),

@@ -72,8 +72,8 @@ const simulatedCluster = z.looseObject({
 });
 
 /**
- * Starts a simulator, a store and the real activities. With `beside`, it reuses that fixture's simulator and backups, and only the store is
- * new.
+ * Starts a simulator, a store and the real activities. If `beside` names an existing fixture, the new one shares its simulator and backups,
+ * and has only its own store.
  */
 export async function createSimulatedWorld(
   env: TestWorkflowEnvironment,
@@ -110,8 +110,8 @@ export async function createSimulatedWorld(
       untilState(env, name, done, async () => {
         const startedAt = Date.now();
         await activities.watch.look(AbortSignal.timeout(60_000));
-        // The delay lets the simulator finish an election between two checks, which would otherwise look like a failure. It is longer
-        // on a busy machine, where checks take CPU time from the workflow under test.
+        // Pauses between health checks, so that an etcd election is not mistaken for a lasting failure. The pause is longer on a busy
+        // machine, where the checks take CPU time from the workflow under test.
         await delay(Math.min(200 + 4 * (Date.now() - startedAt), 1500));
       }),
     takeAlerts: activities.takeAlerts,

@@ -39,7 +39,7 @@ test('a create without a network add-on waits and says why, and continues when t
   expect(operationOf(await untilEnded('sim-bare'))).toMatchObject({ phase: 'Succeeded' });
 });
 
-test("a learner that never catches up blocks the create with kubeadm's error, and the first member still works", async () => {
+test("an etcd learner that never catches up blocks the create with kubeadm's error, and the first etcd member still works", async () => {
   await using world = await startSimulation(1000);
   await world.apply(simulatedDesired('sim-slow', 3, 0));
   // The cluster is paused, so that no Machine joins before the fault is injected.
@@ -74,7 +74,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no acknowledged
   const { etcd } = await world.read(uid);
   expect(acknowledged.filter((key) => etcd.values[key] !== key)).toEqual([]);
   expect(acknowledged.length).toBeGreaterThan(20);
-  // The test writes every 20 ms while simulated time runs twenty times as fast, so elections and backend changes refuse some writes.
+  // Some writes are refused during etcd elections and load balancer changes, because the test writes every 20 ms.
   expect(refused / acknowledged.length).toBeLessThan(0.5);
 });
 

@@ -28,7 +28,7 @@ export function useTemporal({ isShared = false }: { readonly isShared?: boolean 
       plugins: [patience],
     });
   });
-  // A cluster's workflow stays open after its create, and the worker of the next test would continue it.
+  // Terminates all workflows after each test, because otherwise the next test's Temporal worker would continue them.
   if (!isShared) afterEach(() => terminateAll(env));
   afterAll(async () => {
     if (env === undefined) return;

@@ -16,7 +16,7 @@ test('an upgrade of three control planes and two workers follows exactly the pla
   const writing = startWriting(world.client, uid);
   const plan = await planOf(env(), ofVersion(before, 'v1.34.4'));
   expect(plan).toMatchObject({ action: 'change', waiting: [] });
-  // Holds the upgrade of the add-ons until the first new worker is made, so that this worker always starts with the old kube-proxy.
+  // Delays the add-ons' upgrade until the first new worker Machine exists, so that this Machine always starts with the old kube-proxy.
   await world.hang(uid, 'listAddonRollouts');
   const { operationId } = await applyAgreed(env(), ofVersion(before, 'v1.34.4'), plan);
   const isWorkerMade = (step: Step): boolean =>

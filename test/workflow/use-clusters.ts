@@ -17,7 +17,7 @@ import { createFakeWorld, type FakeWorld } from './fake-activities.ts';
 import { createSimulatedWorld } from './simulated-world.ts';
 import { useTemporal } from './temporal.ts';
 
-/** States after a create as JSON, by the cluster's size. Tests share them, because a create costs more than most tests. */
+/** Cached JSON states of newly created clusters, by cluster size. Tests share them, because a create takes longer than most tests. */
 const createdStates = new Map<string, string>();
 const placeholder = 'name-of-the-cluster';
 
@@ -70,8 +70,8 @@ export function useClusters(options: Parameters<typeof useTemporal>[0] = {}) {
     /** Starts workers with fake activities, for `await using`. */
     startWorld,
     /**
-     * Like `startWorld`, with a cluster that exists already; `created` is its state. Its workflow starts as after a continue-as-new, so the
-     * fake activities have recorded no calls from the create.
+     * Starts Temporal workers with fake activities, and a cluster that already exists in the state `created`. The cluster's workflow starts
+     * from that state, so no activity calls of its create are recorded.
      */
     startWithCluster,
     /** Starts a simulator and workers with the product's own activities, for `await using`. */

@@ -10,8 +10,8 @@ export function growing(desired: DesiredCluster): DesiredCluster {
 }
 
 /**
- * Returns what a scheduler would report, because a simulated cluster has none: one Pod on each full Node, and
- * `waiting` Pods without a Node.
+ * Returns fake Nodes and Pods for the autoscaler, because the simulator has no scheduler: one Pod that fills each worker Node, and
+ * `waiting` unschedulable Pods.
  */
 export function waitingPods(workers: readonly string[], waiting: number): ObjectsSeen {
   const room = { cpu: 2000, memory: 2 ** 33, pods: 110 };

@@ -7,7 +7,7 @@ const { startSimulation, send, until, handleOf } = useClusters();
 const name = 'watched';
 const kinds = (state: ClusterState) => (state.notices ?? []).map(({ kind, subject }) => `${kind} ${subject}`);
 
-test('the health watch finds a lost Machine and a lost quorum in an idle cluster, and reports them once', async () => {
+test('periodic health checks find a lost Machine and a lost etcd quorum in an idle cluster, and report each once', async () => {
   await using world = await startSimulation(50);
   // Automatic remediation is off, so that the faults last until they are reported.
   const { identity, machines } = await world.create({ ...simulatedDesired(name, 3, 0), remediation: { off: true } });

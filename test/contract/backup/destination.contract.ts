@@ -41,7 +41,7 @@ export function describeDestination(create: () => Promise<BackupDestination>): v
     expect(progress.at(-1)).toBe(bytes);
   });
 
-  test('a backup destination lists objects by cluster and sorted by key, and deleting one twice is harmless', async () => {
+  test("a backup destination lists a cluster's objects sorted by key, and deleting an object twice is harmless", async () => {
     const destination = await create();
     for (const key of ['order/b/2', 'order/a/1', 'order-of-others/a/1', 'order/a/3']) {
       await destination.put(key, Readable.from(pieces(randomBytes(10))), quiet);

@@ -34,7 +34,7 @@ export async function startMotoServer(): Promise<MotoServer> {
     await delay(100);
   }
   const ask = async (service: string, path: string, init: RequestInit): Promise<string> => {
-    // This Authorization header only tells moto which AWS service is meant. Signatures are checked after resetAuth.
+    // moto reads only the AWS service's name from this Authorization header, because it checks no signatures before resetAuth.
     const authorization = `AWS4-HMAC-SHA256 Credential=setup/20260101/us-east-1/${service}/aws4_request, SignedHeaders=host, Signature=none`;
     const answer = await fetch(`${endpoint}${path}`, { ...init, headers: { authorization } });
     const text = await answer.text();

@@ -34,7 +34,7 @@ export function describeAddresses(create: () => Promise<ContractWorld>): void {
       expect(await addresses.claimPlaces({ cluster, names: ['a', 'b', 'd'] })).toEqual({ ...places, d });
     });
 
-    test("a provider's claims of addresses can be restored from the cluster's record, and a conflicting claim is refused", async () => {
+    test("a provider can reserve a cluster's recorded addresses and ports again, and refuses a port that is already reserved", async () => {
       const { addresses, cluster, scope, allocation, signal } = world;
       const places = await addresses.claimPlaces({ cluster, names: ['a', 'b'] });
       for (let time = 0; time < 2; time += 1) await addresses.restoreClaims({ ...scope, places }, signal);

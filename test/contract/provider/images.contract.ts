@@ -5,8 +5,8 @@ import type { ContractWorld } from '../seams/world.ts';
 const reference = ({ name, uid }: Machine) => ({ machine: name, machineUid: uid });
 
 /**
- * Contract tests for how every provider copies container images to Machines. `image` exists on the provider's host. `carried` lists the
- * images expected to be copied to a Machine that lacks it: none for simulated Machines.
+ * Contract tests for how every provider copies container images to Machines. `image` must exist on the provider's host. `carried` is the
+ * expected list of copied images, which is empty for simulated Machines.
  */
 export function describeImages(
   create: () => Promise<ContractWorld>,
@@ -22,7 +22,7 @@ export function describeImages(
       await expect(world.images.check({ version, infrastructure })).resolves.toBeUndefined();
     });
 
-    test("an image of the provider's host is loaded into one Machine, and copied once to another", async () => {
+    test('a provider loads a container image into a Machine, and copies it from there to another Machine only once', async () => {
       const { images, scope, signal } = world;
       const [a, b] = [await world.name('a', 'worker'), await world.name('b', 'worker')];
       await Promise.all([a, b].map((machine) => world.provision(machine)));

@@ -28,7 +28,7 @@ const budget = (name: string, limits: object): DeliveredObject => ({
   metadata: { name, namespace: 'default' },
   spec: { selector: { matchLabels: { app: 'web' } }, ...limits },
 });
-/** Annotations with which Cluster API's tools know which labels and taints came from the Machine. */
+/** Returns Cluster API's Node annotations that list the labels and taints which the Node got from its Machine. */
 const brought = (label: string, taints: string) => ({
   'cluster.x-k8s.io/labels-from-machine': label,
   'cluster.x-k8s.io/taints-from-machine': taints,
@@ -106,7 +106,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect((await world.run(first, 'init', 11_002)).exitCode).toBe(failed.exitCode);
     });
 
-    test('kubeadm init succeeds after a reset and with bootstrap data; a later attempt returns the same result, and a delayed earlier attempt is refused', async () => {
+    test('kubeadm init succeeds once the Machine is reset and has bootstrap data; a retry returns the same result, and a stale attempt is refused', async () => {
       for (let time = 0; time < 2; time += 1) expect(await reset(first, 10)).toMatchObject({ exitCode: 0 });
       await world.writeBootstrapData(first, 'init');
       expect(await world.run(first, 'init', 12_001)).toMatchObject({ exitCode: 0 });
@@ -150,7 +150,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await world.workload.listNodes(world.access, world.signal)).toHaveLength(1);
     });
 
-    test("updating a Node applies its Machine's labels and other metadata, removes what Slipway set earlier, and keeps what other clients have set", async () => {
+    test("updating a Node sets its Machine's labels, annotations and taints, removes Slipway's outdated ones, and keeps those of other clients", async () => {
       const { workload, access, signal } = world;
       const taint = { key: 'example.com/own', value: 'yes', effect: 'PreferNoSchedule' } as const;
       const wanted = {
@@ -336,7 +336,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       expect(await podsOf('web')).toHaveLength(2);
     });
 
-    test('a Pod can be deleted in spite of its PodDisruptionBudgets, and is created again only where a Node accepts it', async () => {
+    test('a Pod can be deleted even if a PodDisruptionBudget protects it, and is not recreated on a cordoned Node', async () => {
       expect(await world.maintenance.cordon(world.access, worker.name, world.signal)).toBe(true);
       for (const pod of [...(await podsOf('web')), ...(await podsOf('free'))]) {
         await world.maintenance.deletePod(world.access, pod, 0, world.signal);
@@ -344,7 +344,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
       await expect.poll(async () => [...(await podsOf('web')), ...(await podsOf('free'))].length).toBe(0);
     });
 
-    test('a cordoned Node keeps its DaemonSet Pods, and a control plane its mirror Pods', async () => {
+    test("listing a Node's Pods identifies DaemonSet Pods and mirror Pods, also on a cordoned Node", async () => {
       expect(await world.maintenance.cordon(world.access, 'no-such-node', world.signal)).toBe(false);
       const pods = await world.maintenance.listPods(world.access, worker.name, world.signal);
       expect(pods).toContainEqual(
@@ -388,7 +388,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
         await delay(10);
         yield bytes.subarray(1000);
       };
-      // The second upload of the etcd snapshot finds it on the Machine, and does not read its content again.
+      // Copies the etcd snapshot to the Machine twice. The second call finds it already there, and must not read it again.
       for (let time = 0; time < 2; time += 1) {
         await world.snapshots.deliver(world.target(third), { id, bytes: etcd.bytes, sha256: etcd.sha256, content }, world.signal);
       }
@@ -449,7 +449,7 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     });
 
     test.each(['kept', 'own'] as const)(
-      "moving a restored cluster to a new API endpoint can be repeated and leaves the API server ready (mode for the cluster's keys: %j)",
+      "changing a restored cluster's API endpoint is idempotent and leaves the API server ready (cluster keys: %j)",
       async (keys) => {
         const move = { from: `https://${world.allocation.loadBalancerAddress}:${world.apiServerPort}`, to: 'https://192.0.2.1:6443', keys };
         for (let time = 0; time < 2; time += 1) await world.workload.moveEndpoint(world.access, move, world.signal);

@@ -42,7 +42,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
   };
 
   describe('an upgrade from one minor version of Kubernetes to the next', () => {
-    test("kubeadm's configuration can be uploaded with the older kubeadm, and with the newer one on a Machine that has not joined", async () => {
+    test("during an upgrade, kubeadm's configuration can be uploaded from an old Machine, and from a new Machine that has not joined yet", async () => {
       for (const [machine, step] of [
         [old, 1],
         [next, 2],
@@ -59,7 +59,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       });
     });
 
-    test('add-on images that a Machine lacks are copied to it once', async () => {
+    test('during an upgrade, the kube-proxy and CoreDNS images that a Machine lacks are copied to it only once', async () => {
       const { images, scope, signal, desired } = world;
       const carry = () =>
         images.carry({ ...scope, from: reference(old), to: reference(next), repositories: ['kube-proxy', 'coredns'] }, signal);
@@ -105,7 +105,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       expect(await world.workload.listComponents(access, signal)).toHaveLength(4);
     });
 
-    test('the rollouts of CoreDNS and kube-proxy are listed, and that of kube-proxy completes once the old worker has the new image', async () => {
+    test("during an upgrade, the CoreDNS and kube-proxy rollouts are listed, and kube-proxy's completes once the old worker Node has the new image", async () => {
       const { images, scope, signal, workload, access } = world;
       const rollouts = await workload.listAddonRollouts(access, signal);
       expect(rollouts.map(({ name }) => name).toSorted()).toEqual(['coredns', 'kube-proxy']);
@@ -115,7 +115,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       expect(await kubeProxy()).toEqual([{ name: 'kube-proxy', wanted: 2, updated: 2, available: 2, old: 0 }]);
     });
 
-    test('the certificates of the control plane that an upgrade has added are valid for only a year', async () => {
+    test('a control plane added by an upgrade gets certificates that are valid for one year', async () => {
       const left = (await world.bootstrapper.certificatesExpireAt(world.target(next), world.signal)) - Date.now();
       expect(left / 86_400_000).toBeGreaterThan(364);
       expect(left / 86_400_000).toBeLessThan(366);

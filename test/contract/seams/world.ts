@@ -33,7 +33,7 @@ import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { createProviderLookup, createProviders, overSsh, etcdImageTag } from '../../../workers/providers.ts';
 import { openTestStore } from '../../integration/store/open-store.ts';
 
-/** Fixture of the contract tests: one cluster and the worker's implementations for it, real or simulated depending on its manifest. */
+/** Fixture of the contract tests: a real or simulated cluster, and the clients with which the Temporal worker manages it. */
 export type ContractWorld = Awaited<ReturnType<typeof createContractWorld>>;
 
 type Backend = {

@@ -5,7 +5,7 @@ import { openKeptConnection, type KeptConnection } from './kept-connection.ts';
 import { kubeProxyHealthPort } from './served-workload.ts';
 
 const lookEveryMs = 500;
-/** Number of equal health checks in a row after which a load balancer considers a Node healthy or unhealthy. */
+/** Number of consecutive health checks that must pass or fail before the simulated load balancer adds or drops a Node. */
 const enoughLooks = 3;
 const pauseMs = 100;
 
@@ -25,10 +25,9 @@ export type ServiceClient = {
 };
 
 /**
- * Requests a NodePort Service continuously, with a new connection for each request and without retries, so that every
- * failure counts. It chooses workers as a user's load balancer would: in turns, among those that are Ready, not
- * cordoned and healthy by kube-proxy. The list of workers comes from the API, and stays the same while the API does
- * not answer.
+ * Sends requests to a NodePort Service continuously, each on a new connection and without retries, so that every failure counts. Like a
+ * load balancer, it rotates over the worker Nodes that are Ready, not cordoned and pass kube-proxy's health check. It keeps the last known
+ * list of Nodes while the API server is down.
  */
 export function askService(service: {
   readonly kubeconfigFile: string;
@@ -52,7 +51,7 @@ export function askService(service: {
   const asking = repeat(stopped.signal, pauseMs, async () => {
     const serving = backends.filter(({ serves }) => serves);
     const backend = serving[requests % Math.max(serving.length, 1)];
-    // Counting begins once a healthy worker Node has been found. After the first answer, having no healthy Node counts as a failure.
+    // The lack of a healthy worker Node counts as a failed request only after the Service has answered once.
     if (backend === undefined && lastAnswerAt === undefined) return;
     requests += 1;
     const error = backend === undefined ? 'no worker serves' : await get(backend.address, port, path, timeoutMs);
@@ -85,8 +84,8 @@ async function repeat(signal: AbortSignal, everyMs: number, once: () => Promise<
 }
 
 /**
- * A worker Node behind the simulated load balancer. `serves` is true while it gets requests. `doubts` counts consecutive health checks
- * whose result differs from `serves`.
+ * A worker Node behind the simulated load balancer. `serves`: the Node gets requests. `doubts`: number of consecutive health checks that
+ * contradict `serves`.
  */
 type Backend = { readonly name: string; readonly address: string; readonly serves: boolean; readonly doubts: number };
 

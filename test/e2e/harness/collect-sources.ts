@@ -5,7 +5,7 @@ import { decodePayloads, dumpHistories, readCurrentDetails } from './histories.t
 import type { Installation } from './installation.ts';
 import { source, type Source } from './secret-search.ts';
 
-/** Collects everything that can be read of an installation without its key file. */
+/** Collects all data of a Slipway installation that is readable without its key file, to search it for leaked secrets. */
 export async function collectSources(installation: Installation): Promise<readonly Source[]> {
   const { home, transcript } = installation;
   const client = await installation.temporal();

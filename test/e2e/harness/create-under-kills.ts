@@ -13,9 +13,9 @@ import { walkKills } from './walk-kills.ts';
 export type Size = { readonly controlPlanes: number; readonly workers: number };
 
 /**
- * Creates a cluster while the worker process is killed repeatedly. Checks that every kill happened, that the workflow histories show each
- * one, and that nothing was created twice. Then deletes the cluster.
- * @returns types of the activities in the create
+ * Creates a cluster while the Temporal worker is killed repeatedly, and then deletes it. Checks that the workflow histories show every
+ * kill, and that nothing was created twice.
+ * @returns the activity types that the create ran
  */
 export async function createUnderKills(installation: Installation, size: Size, kills: readonly Interruption[]): Promise<readonly string[]> {
   const cluster = installation.clusterName('kw');
@@ -55,7 +55,7 @@ const started = z.object({
   }),
 });
 
-/** Returns the types of activities whose worker was lost: the histories have a heartbeat timeout followed by another attempt. */
+/** Returns the activity types whose Temporal worker died, as shown by a heartbeat timeout and a retry in the workflow histories. */
 function typesOfLostAttempts(dumps: readonly WorkflowDump[]): ReadonlySet<string> {
   const lost = new Set<string>();
   for (const { history } of dumps) {

@@ -10,8 +10,8 @@ import { getCluster, getMachines, type MachineView } from './views.ts';
 export type SoundCluster = { readonly uid: string; readonly machines: readonly MachineView[]; readonly kubectl: Kubectl };
 
 /**
- * Checks a cluster at rest: no duplicate Docker object, one certificate authority, kubeadm run once for each Machine, etcd's members equal
- * to the control plane, and all Nodes Ready.
+ * Checks that an idle cluster is consistent: no duplicate Docker objects, one certificate authority, one kubeadm init or join per Machine,
+ * one etcd member per control plane, and all Nodes Ready.
  */
 export async function expectSound(installation: Installation, cluster: string): Promise<SoundCluster> {
   const { uid, phase, operation, installation: label } = await getCluster(installation, cluster);
@@ -20,7 +20,7 @@ export async function expectSound(installation: Installation, cluster: string): 
   expect(machines.map((machine) => machine.phase)).toEqual(machines.map(() => 'Running'));
   const names = machines.map(({ name }) => name);
 
-  // After a take-over, a cluster's Docker objects keep the labels of the Slipway installation that created them.
+  // A cluster's Docker objects keep the label of the Slipway installation that created them, even if another one now manages it.
   const objects = await installationObjects(label);
   expect(objects.containers.filter((name) => name.startsWith(`${cluster}-`))).toEqual([...names, `${cluster}-lb`].toSorted());
   expect(objects.networks.filter((name) => name === `slipway-${cluster}`)).toHaveLength(1);
@@ -52,12 +52,12 @@ export async function expectSound(installation: Installation, cluster: string): 
 
 /** Names of the kubeadm runs that start a cluster: its init, or the restore during a recovery. */
 const firstRuns: readonly string[] = ['kubeadm-init', 'kubeadm-restore'];
-/** Matches the kubeadm runs of an upgrade that act on the whole cluster: the upload of its configuration, and the add-ons. */
+/** Matches the cluster-wide kubeadm commands of an upgrade: uploading kubeadm's configuration and upgrading the add-ons. */
 const forTheCluster = /^kubeadm-(upload-config|addons)-\d+$/;
 
 /**
- * Returns a Machine's kubeadm runs without failed ones that were retried, and without the resets of a joining control plane. Such retries
- * are allowed, because kubeadm's timeouts for etcd and API servers may be too short on a busy machine.
+ * Filters failed and retried attempts out of a Machine's kubeadm runs, and the resets between a control plane's join attempts. Tests allow
+ * such retries, because kubeadm may time out on a busy host.
  */
 function withoutFailed(machine: string, runs: readonly KubeadmRun[]): readonly KubeadmRun[] {
   const joined = runs.some(({ operation }) => operation === 'kubeadm-join-etcd');
@@ -83,7 +83,7 @@ export async function expectMembers(machines: readonly MachineView[]): Promise<v
   expect(members.filter(({ learner }) => learner)).toEqual([]);
 }
 
-/** Checks that a cluster has left no container, network, volume, secret, claim or open workflow. */
+/** Checks that a deleted cluster has left no Docker object, secret, reserved port or subnet, or open workflow. */
 export async function expectGone(installation: Installation, cluster: string): Promise<void> {
   const { containers, networks } = await installationObjects(await installation.storeId());
   expect(containers.filter((name) => name.startsWith(`${cluster}-`))).toEqual([]);

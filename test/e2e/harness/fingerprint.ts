@@ -15,15 +15,15 @@ const objects = z.object({
 export type Fingerprint = {
   /** ID, start time, process ID and number of restarts of each container. */
   readonly containers: Readonly<Record<string, string>>;
-  /** Number of SSH logins and all durable commands ever started, for each Machine. */
+  /** For each Machine: its number of SSH logins, and Slipway's records of the long-running commands started on it. */
   readonly machines: Readonly<Record<string, string>>;
   /** UID and generation of Nodes, of system Pods and of their owners. */
   readonly kubernetes: readonly string[];
 };
 
 /**
- * Returns data that changes whenever a cluster is touched, so that two equal fingerprints show that nothing happened
- * between them. It is read with kubectl and docker exec, which leave no such trace.
+ * Captures the state of a cluster's containers, Machines and Kubernetes objects. Tests compare two captures to prove that Slipway did not
+ * touch the cluster in between. Reads with kubectl and docker exec, which do not alter that state.
  */
 export async function takeFingerprint(cluster: string, machines: readonly MachineView[], kubectl: Kubectl): Promise<Fingerprint> {
   const names = machines.map(({ name }) => name);
@@ -42,7 +42,7 @@ export async function takeFingerprint(cluster: string, machines: readonly Machin
 async function describeVisits(machine: string): Promise<string> {
   const logins = await readInside(machine, "journalctl --no-pager -o cat | grep -c '^Accepted publickey' || true");
   const operations = await readInside(machine, "cd /var/lib/slipway/operations && find . -type f ! -name .lock -printf '%p %T@\\n' | sort");
-  // Slipway has logged in to create the Machine. No login at all means that the journal was read incorrectly.
+  // Slipway logs in over SSH to set up every Machine, so a count of zero logins means that this check is broken.
   if (logins === '0' || operations === '') throw new Error(`${machine} has no trace of how it was made`);
   return `${logins} logins\n${operations}`;
 }

@@ -6,8 +6,8 @@ import { docker, listObjects, removeObjects } from './docker.ts';
 const ownerLabel = 'slipway-e2e-bystander-of';
 
 /**
- * Creates objects that Slipway must never touch: another installation's container, network and volume for a cluster of
- * the same name, and a container created by hand with a similar name.
+ * Creates Docker objects that Slipway must never touch: those of a same-named cluster in another installation, and a container with a
+ * similar name that Slipway did not create.
  */
 export async function makeForeignObjects(storeId: string, cluster: string): Promise<void> {
   const owner = { [ownerLabel]: storeId };
@@ -37,7 +37,7 @@ export async function makeForeignObjects(storeId: string, cluster: string): Prom
   await run(`${cluster}-lb-of-hand`, owner);
 }
 
-/** Lists the Docker objects that Slipway must not touch, containers with ID, status and start time, so that tests can detect changes. */
+/** Returns the state of the Docker objects that Slipway must not touch, so that tests can detect a removal or a restart. */
 export async function describeForeignObjects(storeId: string): Promise<readonly string[]> {
   const { containers, networks, volumes } = await listObjects(`${ownerLabel}=${storeId}`);
   const started = await Promise.all(

@@ -16,7 +16,7 @@ export async function listKubeadmRuns(machine: string): Promise<readonly Kubeadm
   });
 }
 
-/** Returns the fencing token of the latest attempt that has asked the Machine for a durable command; 0 if none has. */
+/** Returns the fencing token that the Machine has recorded for the latest attempt to run a command, such as kubeadm init; 0 if none. */
 export async function readFencingToken(machine: string, operation: string): Promise<number> {
   return Number((await execInside(machine, `cat ${operations}/${operation}/generation`)).stdout);
 }

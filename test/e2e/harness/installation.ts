@@ -41,7 +41,7 @@ export type Installation = {
 
 export async function createInstallation(name: string): Promise<Installation> {
   const root = await mkdtemp(join(tmpdir(), `${homePrefix}${name}-`));
-  // Records which test process owns this directory, so that a later run can remove it once that process is gone (sweep-abandoned.ts).
+  // Records this test process as the directory's owner, so that a later test run can remove the directory once the process has ended.
   await writeFile(join(root, 'owner.json'), describeOwner());
   await mkdir(join(root, 'tmp'));
   const env = cleanEnvironment(root);

@@ -10,11 +10,11 @@ export type Interruption = {
   /** Text that the activity's arguments must contain as JSON, such as '"stage":"serve"'. */
   readonly withArguments?: string;
   /**
-   * When the worker is interrupted, relative to the activity's work. "during" means `afterMs` after the work starts, or when the work ends
-   * if that is sooner.
+   * Whether the Temporal worker is interrupted before, during or after the activity. "during" means `afterMs` after the activity starts, or
+   * at its end if that is sooner.
    */
   readonly place: (typeof places)[number];
-  /** Signal for the worker process. After SIGSTOP and SIGCONT it continues. */
+  /** Signal with which the test interrupts the Temporal worker: SIGKILL ends it, SIGSTOP freezes it until SIGCONT. */
   readonly signal: 'SIGKILL' | 'SIGSTOP';
   /** For an interruption during an activity: milliseconds between the start of the activity's work and the signal. */
   readonly afterMs: number;
@@ -39,12 +39,12 @@ export function parseInterruption(text: string): Interruption {
   return schema.parse(JSON.parse(text));
 }
 
-/** Kills the worker while kubeadm runs, because kubeadm takes longest and must not run twice. Pass it to chooseKills as `always`. */
+/** Setting that kills the Temporal worker while kubeadm runs, the longest activity and one that must not run twice. */
 export const inMidstOfKubeadm = { runKubeadm: { place: 'during', afterMs: 3000 } } as const;
 
 /**
- * Chooses for each activity type whether the worker is killed before, during or after the activity. Types in `always` keep the moment given
- * there. The others get the three moments in rotation, beginning with one that the seed chooses.
+ * Chooses for each activity type whether the Temporal worker is killed before, during or after the activity. The choice rotates from a
+ * seeded start, except for the types that `always` fixes.
  */
 export function chooseKills(request: {
   readonly types: readonly string[];
@@ -55,7 +55,7 @@ export function chooseKills(request: {
   const random = seededRandom(seed);
   const others = types.filter((type) => always[type] === undefined);
   const first = Math.floor(random() * places.length);
-  // An activity type in `always` is kept even if the create never runs it, so that the test fails instead of skipping that kill.
+  // Plans the kills in `always` even for activities that the create never runs, so that the test fails instead of silently skipping them.
   const wanted = [...Object.keys(always), ...others];
   return wanted.map((type, index) => ({
     type,

@@ -3,8 +3,8 @@ import { note } from './note.ts';
 import { until } from './until.ts';
 
 /**
- * Makes each Machine the etcd leader before it is removed: the first before `remove` begins, each further one when the
- * member before it is gone. Each becomes leader only once, because the test shows that Slipway moves the leadership.
+ * Runs `remove`, and makes each of these Machines the etcd leader just before its own removal. Each is made leader only once, so that the
+ * test can check that Slipway moves the leadership away.
  */
 export async function leadVictims<T>(victims: readonly string[], via: string, remove: () => Promise<T>): Promise<T> {
   const [first = '', ...later] = victims;
@@ -29,7 +29,7 @@ export async function leadVictims<T>(victims: readonly string[], via: string, re
   return result;
 
   async function lead(victim: string): Promise<void> {
-    // During an election there is no leader that could hand the leadership over, so this is repeated.
+    // Retries, because etcd's leadership cannot be moved during an election.
     await until(`${victim} to lead etcd`, async () => moveEtcdLeader(via, victim).then(() => true));
     note(`${victim} leads etcd, and goes next`);
   }

@@ -16,8 +16,8 @@ export type ManifestRequest = {
 };
 
 /**
- * Writes a manifest to the installation's home: the output of `slipway generate cluster` in v1beta1, with the test's
- * own fields. Paths are dotted and begin below `spec`.
+ * Writes a v1beta1 manifest, as `slipway generate cluster` prints it, to the installation's home. The test can override fields by their
+ * dotted paths below `spec`.
  */
 export async function writeManifest(installation: Installation, request: ManifestRequest): Promise<string> {
   const { cluster, controlPlanes = 1, workers = 1, spec = {}, annotations = {} } = request;

@@ -7,16 +7,14 @@ const owner = z.object({ pid: z.int(), identity: z.string() });
 export const ownerLabel = 'slipway.test.owner';
 
 /**
- * Returns the PID and identity of this test process as JSON. Tests store it with the objects that they create, so that the next run can
- * remove the objects of a process that is gone.
+ * Returns JSON that identifies this test process. Tests label their objects with it, so that a later test run can remove the objects once
+ * the process has ended.
  */
 export function describeOwner(): string {
   return JSON.stringify({ pid: process.pid, identity: processIdentity(process.pid) });
 }
 
-/**
- * True if the test process that the text describes is gone. False if the text cannot be parsed, because its objects may still be in use.
- */
+/** True if the described test process has ended. False for an invalid description, so that objects still in use are not removed. */
 export function isGone(description: string): boolean {
   try {
     const { pid, identity } = owner.parse(JSON.parse(description));

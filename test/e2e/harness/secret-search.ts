@@ -1,11 +1,11 @@
-/** A text that the test for leaked secrets searches for: a secret, or a public text that proves that the search works. */
+/** A text to look for in the search for leaked secrets: either a secret, or a harmless text that proves that the search works. */
 export type Needle = { readonly name: string; readonly value: Buffer };
 /** A named file or output that the test searches for secrets. */
 export type Source = { readonly name: string; readonly bytes: Buffer };
 
 export function needle(name: string, value: string | Uint8Array): Needle {
   const bytes = Buffer.from(value);
-  // Refuses secrets under 12 bytes, because they could match by chance.
+  // A secret shorter than 12 bytes is no use in the search for leaks, because it could match by chance.
   if (bytes.length < 12) throw new RangeError(`${name} is too short to be looked for`);
   return { name, value: bytes };
 }
@@ -50,8 +50,8 @@ export function encodings(value: Buffer): readonly (readonly [encoding: string, 
 }
 
 /**
- * Returns the part of a value's base64 that is the same within any longer text. The first and last groups depend on
- * the neighbouring bytes, so they are left out.
+ * Returns the part of a value's base64 encoding that stays the same when the value is encoded inside a longer text. The first and last
+ * characters depend on the surrounding bytes, so they are left out.
  */
 function base64Core(value: Buffer, offset: number): string {
   const skipped = offset === 0 ? 0 : 3 - offset;

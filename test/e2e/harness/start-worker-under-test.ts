@@ -39,8 +39,8 @@ export type WorkerUnderTest = {
 };
 
 /**
- * Starts the product's worker with these interruptions, and waits until it polls. It replaces the worker that `slipway
- * up` has recorded, so that it is removed together with the installation.
+ * Starts a Temporal worker that interrupts itself at the given points, and waits until it polls. It is registered in place of the worker of
+ * `slipway up`, so that the test's clean-up stops it.
  */
 export async function startWorkerUnderTest(installation: Installation, interruptions: readonly Interruption[]): Promise<WorkerUnderTest> {
   const { home, env } = installation;

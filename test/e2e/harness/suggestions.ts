@@ -9,8 +9,8 @@ import type { Installation } from './installation.ts';
 const suggestion = /(?:^ {13}|: +|, then )(?:npx slipway|slipway|node \S+) (.*?)(?= {3}\(|, then |$)/gm;
 
 /**
- * Returns the commands that a failed command suggests, except those with a placeholder and `slipway adopt`, which needs a lost
- * database.
+ * Returns the follow-up commands that a failed command suggests. Leaves out commands that contain a placeholder, and `slipway adopt`, which
+ * works only after Temporal's database was lost.
  */
 export function suggestionsOf({ code, stdout, stderr }: CliResult): readonly string[] {
   expect(code).not.toBe(0);
@@ -32,8 +32,8 @@ export async function followSuggestions(installation: Installation, line: string
 }
 
 /**
- * Runs the printed command that `pattern` matches in a shell, as a user who pastes it. It must succeed. Returns its
- * standard output. It runs in the installation's home, with this checkout's `slipway`.
+ * Finds a suggested command in the CLI's output with `pattern`, and runs it in a shell as a user would paste it. Expects the command to
+ * succeed, and returns its standard output.
  */
 export async function paste(installation: Installation, printed: CliResult, pattern: RegExp, env: NodeJS.ProcessEnv = {}): Promise<string> {
   const output = `${printed.stdout}${printed.stderr}`;
@@ -47,5 +47,5 @@ export async function paste(installation: Installation, printed: CliResult, patt
   return stdout;
 }
 
-/** Returns a pattern for `paste` that matches a Slipway command with these first words, up to its explanation or line end. */
+/** Returns a pattern that finds, in the CLI's output, a suggested `slipway` command that begins with these words. */
 export const slipway = (words: string): RegExp => new RegExp(`(npx slipway|slipway|node \\S+) ${words}.*?(?= {3}|$)`, 'm');

@@ -5,16 +5,15 @@ import { note } from './note.ts';
 import { startWorkerUnderTest, type Reached } from './start-worker-under-test.ts';
 
 /**
- * Runs `work` while workers are killed and restarted. Each worker is killed at the first point in `kills` that has not been reached yet.
- * The installation has a running worker at the end.
- * @returns where each worker was killed, in order
+ * Runs `work` while the Temporal worker is killed once at each point in `kills`, and restarted after each kill.
+ * @returns the points at which the worker was killed, in order
  */
 export async function walkKills(
   installation: Installation,
   kills: readonly Interruption[],
   work: () => Promise<unknown>,
 ): Promise<readonly Reached[]> {
-  // Stops the running worker gracefully, because Temporal would send tasks to a killed one for some seconds and delay `work`.
+  // Stops the Temporal worker gracefully, because Temporal would keep sending tasks to a killed worker for some seconds.
   await stopRecorded({ home: installation.home, name: 'worker', graceMs: 30_000 });
   const reached: Reached[] = [];
   let worker = await startWorkerUnderTest(installation, kills);

@@ -1,7 +1,6 @@
 /**
- * Program that runs the product's worker and interrupts it inside activities. Its arguments are interruptions, each of
- * which happens once. It announces each beforehand as a JSON line on standard output, and also the end of an activity
- * that continued after SIGSTOP.
+ * Runs Slipway's Temporal worker, and kills or freezes it once at each point in an activity that the arguments name. Writes a JSON line to
+ * standard output before each interruption, and when a frozen activity has continued and ended.
  */
 import { writeSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -33,7 +32,7 @@ function interrupt(interruption: Interruption, detail: string): void {
 
 async function runInterrupted(interruption: Interruption, run: () => Promise<unknown>): Promise<unknown> {
   const { type, place, afterMs } = interruption;
-  // Another activity that matches the same interruption may have started before the first one was interrupted.
+  // Each interruption happens only once, even if several concurrent activities match it.
   const isFirst = (): boolean => pending.has(interruption);
   if (place === 'before') interrupt(interruption, 'its effect has not begun');
   const effect = run();

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { openKeptConnection, type KeptConnection } from './kept-connection.ts';
 
 /**
- * Timeout of a write, longer than an election. A request that a follower forwards during a change of leader may be
- * lost. etcd itself notices this only after 7 s (measured in one of 25 changes), so clients need a shorter timeout.
+ * Timeout of a write to the API server, longer than an etcd election. A write may be lost when etcd's leader changes (seen in 1 of 25
+ * changes), and etcd takes 7 s to notice, so the client retries sooner.
  */
 const timeoutMs = 2000;
 const pauseMs = 25;
@@ -15,17 +15,17 @@ const path = '/api/v1/namespaces/default/configmaps';
 export type SequenceWriter = {
   /** Returns how many writes the API server has acknowledged so far. */
   readonly acknowledged: () => number;
-  /** Returns the longest gap between acknowledged writes in milliseconds, including the current one. `since` limits it to later gaps. */
+  /** Returns the longest time in milliseconds without an acknowledged write, up to now. Ignores gaps before `since`. */
   readonly longestGapMs: (since?: number) => number;
-  /** Stops writing. @returns the count of acknowledged writes, and the acknowledged numbers that the cluster has lost */
+  /** Stops writing. Returns the number of writes that the API server acknowledged, and those among them that were lost. */
   readonly stop: () => Promise<{ readonly acknowledged: number; readonly lost: readonly number[] }>;
   /** Stops writing, without checking that the acknowledged writes exist. */
   readonly abort: () => void;
 };
 
 /**
- * Writes 1, 2, 3 and so on through a cluster's endpoint. Each number is repeated until it is acknowledged. "Already
- * exists" counts too, because the answer to an earlier attempt may have been lost.
+ * Writes the numbers 1, 2, 3 … as ConfigMaps to a cluster, and retries each write until it is acknowledged. "Already exists" counts as
+ * acknowledged, because the response to an earlier attempt may have been lost.
  */
 export function writeSequence(kubeconfigFile: string): SequenceWriter {
   const connection = openKeptConnection(kubeconfigFile);

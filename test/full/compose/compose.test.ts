@@ -63,10 +63,10 @@ afterAll(async () => {
   await removeStandIns();
 });
 
-/** Checks the cluster against a copy of the store, because the harness reads only stores in a directory. */
+/** Checks the cluster's consistency. Copies the PostgreSQL store to a directory first, because the test harness reads only file stores. */
 async function expectClusterSound(): Promise<void> {
   const copy = `rm -rf "$1/store" "$1/keys"; . ./.env; docker compose cp second-worker:/var/lib/slipway/keys "$1/keys"; echo "$SLIPWAY_STORE_PASSWORD"`;
-  // Copying the store fails if a worker writes meanwhile.
+  // Retries, because `slipway store copy` fails if a Temporal worker writes to the store during the copy.
   await until(
     'a copy of the store',
     async () => {
@@ -112,7 +112,7 @@ test('the Docker Compose installation starts with two healthy Temporal workers a
   await noteMemory('without clusters');
 });
 
-test('the Docker Compose installation encrypts Temporal payloads after the commands of docs/production.md', async () => {
+test('following docs/production.md turns on the encryption of Temporal payloads in the Docker Compose installation', async () => {
   await sh(
     /^\(umask 077; openssl rand -base64 32 > payload-keys\)$[^`]+/m.exec(readFileSync(at('clone/docs/production.md'), 'utf8'))?.[0] ??
       'false',
@@ -147,7 +147,7 @@ test('the Docker Compose installation creates a healthy cluster although one Tem
   await noteMemory('with one cluster');
 });
 
-test("the Docker Compose installation restores a cluster's backup into an etcd inside a Temporal worker's container", async () => {
+test('in the Docker Compose installation, slipway backup verify --restore can test a backup by restoring it into a temporary etcd', async () => {
   await installation.succeed(['backup', 'create', cluster]);
   const verified = await installation.succeed(['backup', 'verify', cluster, '--restore', '-o', 'json']);
   expect(verified).toContain('"totalKeys"');
@@ -222,7 +222,7 @@ test('Prometheus loads the rules, and has data for every panel and every metric 
   const { panels } = z.object({ panels: z.array(panel) }).parse(JSON.parse(deploy('grafana-dashboard.json')));
   const queries = panels.flatMap(({ targets }) => targets.map(({ expr }) => expr.replace('$__rate_interval', '1m')));
   const names = new Set(deploy('prometheus-rules.yml').match(/\b(slipway|temporal|persistence)_\w+/g));
-  // This metric is expected to have no data, because a workflow task fails only if Slipway has a bug.
+  // Skips the metric of failed workflow tasks, which has data only if Slipway has a bug.
   expect(names.delete('temporal_workflow_task_execution_failed')).toBe(true);
   const withoutData = async () =>
     (await Promise.all([...queries, ...names].map(async (query) => ((await hasData(query)) ? [] : [query])))).flat();

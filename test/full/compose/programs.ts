@@ -35,12 +35,12 @@ export async function buildTemporal(name: Name): Promise<string> {
   const part: Part = { name, version, platform: platformOf(), programs: Object.keys(programs), released: [], build };
   const bin = join(partDir({ part: name, version }), 'bin');
   if (existsSync(bin)) return bin;
-  // Builds in a folder of its own instead of calling obtainPart, whose work folder a concurrent set-up would delete.
+  // Builds in a private folder, because a concurrent `npm run setup` would delete the shared work folder.
   const work = `${bin}-${process.pid}`;
   try {
     await rename(await buildFromModules({ part, build, sources: '', go, work, ...reporting(name) }), bin);
   } catch (error) {
-    // Another test file may have finished the same build first.
+    // The rename may fail because another test file has finished the same build first, which is harmless.
     if (!existsSync(bin)) throw error;
   } finally {
     await rm(work, { recursive: true, force: true });

@@ -110,7 +110,7 @@ test('a read-only user is told which action the role forbids, and nothing change
   expect(await snapshot()).toEqual(before);
 });
 
-test('an expired token and a token of another namespace read nothing', async () => {
+test('neither an expired token nor a token for another Temporal namespace gives read access', async () => {
   for (const TEMPORAL_API_KEY of [as('read', -60).env.TEMPORAL_API_KEY, temporal.issueToken('anna', 'other:read')]) {
     const refused = await installation.run(['history', 'cluster', 'in-memory'], { env: { TEMPORAL_API_KEY } });
     expect(refused).toMatchObject({ code: 23, stdout: '', stderr: expect.stringContaining('Temporal refuses') });

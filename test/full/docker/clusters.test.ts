@@ -60,12 +60,12 @@ test('two installations see and delete only their own clusters, even if the UIDs
   expect(await docker.listNetworks({ filters: { name: [`slipway-${cluster.name}`] } })).toHaveLength(1);
 });
 
-test('a Temporal worker that resumes its work after the cluster was deleted leaves nothing behind in Docker', async () => {
+test('a provider call that is still running when its cluster is deleted leaves nothing behind in Docker', async () => {
   const testCluster = await createTestCluster();
   const { docker, store, provider, signal, wantMachine, cluster, allocation } = testCluster;
   const request = await wantMachine('a');
   await provider.deleteCluster(cluster, signal);
-  // Simulates a cluster that is deleted during a provider call: `isDeleted` is false at the first check and true afterwards.
+  // Simulates a cluster that is deleted in the middle of a provider call: only the first check finds that it still exists.
   let looks = 0;
   const late = createDockerInfrastructure({ docker, store, host: 'local', isDeleted: async () => (looks += 1) > 1 });
   const scope = { cluster, allocation };
@@ -177,7 +177,7 @@ test('the Docker provider refuses a Kubernetes version without a machine image, 
   ).rejects.toThrow('docker pull nowhere/none:1');
 });
 
-test('a missing Docker engine and an abort signal each cause their own error at once', async () => {
+test('the Docker provider fails at once with a specific error if the engine is unreachable or the call is aborted', async () => {
   const { docker, store, cluster, allocation, wantMachine } = await createTestCluster();
   const silent = createDockerInfrastructure({
     docker: new Docker({ socketPath: '/nonexistent/docker.sock' }),

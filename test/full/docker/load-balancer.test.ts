@@ -147,7 +147,7 @@ test('no request fails while API servers are added and removed, and sessions of 
   expect([...answers.keys()].sort()).toEqual(['a', 'b', 'c']);
 });
 
-test('setting the same backends again changes nothing, and a restarted HAProxy has the same backends and waits for their health checks', async () => {
+test('setting unchanged load balancer backends does nothing, and a restarted HAProxy keeps its backends but uses only the healthy ones', async () => {
   const at = await withApiServers('a', 'b');
   const [a, b] = at.servers;
   if (a === undefined || b === undefined) throw new Error('no servers');

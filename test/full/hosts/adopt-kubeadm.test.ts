@@ -68,11 +68,11 @@ async function takeFingerprint(): Promise<string> {
 test.each([
   { lost: 'configmap kubeadm-config', command: /sudo kubeadm init phase .*/ },
   { lost: 'clusterrolebinding kubeadm:cluster-admins', command: /kubectl create .*/ },
-])('a cluster without its $lost can be adopted after the suggested command', async ({ lost, command }) => {
+])('a kubeadm cluster that lacks its $lost can be adopted after running the suggested command', async ({ lost, command }) => {
   const [host = ''] = names;
   const inspect = () => installed().run(['adopt', 'kubeadm', '--host', host, '--name', cluster]);
-  // Imitates kubeadm before v1.29, whose admin.conf needs no ClusterRoleBinding. Otherwise Slipway could not read the cluster once
-  // kubeadm:cluster-admins is deleted.
+  // Imitates kubeadm before v1.29, whose admin.conf works without a ClusterRoleBinding. A newer admin.conf would lose its access when the
+  // test deletes the binding kubeadm:cluster-admins.
   await plain.run(host, 'cd /etc/kubernetes; mv admin.conf kept; cp super-admin.conf admin.conf');
   await plain.kubectl(`--namespace kube-system delete ${lost}`);
   const { stdout } = await inspect();
@@ -95,7 +95,7 @@ test('inspecting a kubeadm cluster through one of its two hosts changes nothing,
   expect((await access.inventory.list()).filter(({ claim }) => claim !== undefined)).toEqual([]);
 });
 
-test('adoption changes nothing on the cluster, and its API answers without interruption', async () => {
+test('adopting a kubeadm cluster changes nothing on it, and its API answers without interruption', async () => {
   const installation = installed();
   const before = await takeFingerprint();
   const probe = probeApi((...args) => plain.kubectl(args.join(' ')));
@@ -121,7 +121,7 @@ test("the adopted cluster's keys are only in the store, encrypted", async () => 
   expect(search(await collectSources(installed()), needles)).toEqual([]);
 });
 
-test('the adopted cluster can use a free host, and is backed up', async () => {
+test('an adopted kubeadm cluster can be scaled onto a free host and backed up', async () => {
   const installation = installed();
   await installation.succeed(['scale', `machinedeployment/${cluster}-md-0`, '--replicas', '2', '--yes']);
   const machines = await getMachines(installation, cluster);

@@ -26,7 +26,7 @@ afterAll(() => lent.remove());
 
 const hostList = z.object({ items: z.array(z.object({ name: z.string(), state: z.string(), machine: z.string().nullable() })) });
 
-test('a 3 + 2 cluster on SSH hosts with a virtual address can be scaled and upgraded with one spare host, and a host that failed is used again', async () => {
+test('a cluster of 3 control planes and 2 workers on SSH hosts can be scaled and upgraded with one spare host, and reuses a host that had failed', async () => {
   const installation = installed();
   const cluster = installation.clusterName('lab');
   const keyFile = join(installation.home.root, 'owner-key');

@@ -78,7 +78,7 @@ describe('packages that a host lacks', () => {
     expect(await inHost(ownSources)).toBe(before);
   });
 
-  test("containerd is installed on a host that still has its owner's config.toml, and that file is kept", async () => {
+  test("installing containerd on a host keeps the config.toml that the host's administrator has left there", async () => {
     await inHost("rm -rf /etc/containerd; mkdir /etc/containerd; echo '# mine' >/etc/containerd/config.toml");
     await install(signed());
     await expectInstalled();

@@ -8,7 +8,7 @@ export type OwnersEndpoint = { readonly host: string; readonly port: number; rea
 
 const apiServerPort = 6443;
 
-/** Starts a load balancer that belongs to the owner of the hosts. It forwards to every host with a ready API server. */
+/** Starts a load balancer that Slipway does not manage. It forwards to every host with a ready API server. */
 export async function startOwnersEndpoint({ hosts, network }: TestHosts): Promise<OwnersEndpoint> {
   const { IPAM } = await docker.getNetwork(network).inspect();
   const host = IPAM?.Config?.[0]?.['Gateway'] ?? '';

@@ -70,8 +70,8 @@ rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*
 }
 
 /**
- * Script that turns the downloaded containerd and runc packages into newer versions. containerd gets another configuration file
- * and depends on a new package with a kernel's file name. Also adds versions 1 and 2 of an empty package kubectl.
+ * Script that fakes package updates. It raises the versions of containerd and runc, changes containerd's configuration file, and makes
+ * containerd depend on a fake kernel package. It also adds versions 1 and 2 of an empty kubectl package.
  */
 export const asUpdates = `for name in containerd runc; do
   dpkg-deb --raw-extract $name*.deb /tmp/$name

@@ -122,7 +122,7 @@ test('all machines of a cluster are created on demand by a provisioner, and none
   const deployment = { replicas: 1, selector: { matchLabels: { app: 'web' } }, template };
   await writeFile(podsFile, stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'web' }, spec: deployment }));
   await kubectl('apply', '-f', podsFile);
-  /** Names of the Nodes on which the test's Pod has run, so that `untilMoved` can wait for it to run on a new one. */
+  /** Names of the Nodes on which the test's Pod has already run, to detect when it moves to a new Node. */
   const seen = new Set(['']);
   const untilMoved = async () => {
     const running = ['get', 'pods', '--field-selector=status.phase=Running', '-o', 'jsonpath={.items[*].spec.nodeName}'];

@@ -70,7 +70,7 @@ test('importing an Ansible inventory that uses a jump host adds none of its host
   expect(await listHosts()).toEqual([]);
 });
 
-test('the output of ansible-inventory is imported with the address for SSH, and with its name in lower case', async () => {
+test('importing the output of ansible-inventory adds each host with its SSH address and its name in lower case', async () => {
   const [container = ''] = lent.hosts.map((host) => host.address);
   await slipway('host', 'add', container, '--name', 'container', ...login(), '--trust-on-first-use');
   const hostvars = { 'VM-1': { ansible_host: container, ansible_ssh_host: address } };
@@ -79,7 +79,7 @@ test('the output of ansible-inventory is imported with the address for SSH, and 
   expect(await slipway('host', 'describe', 'vm-1')).toContain(address);
 });
 
-test("the host check finds a missing default route, an old containerd, and another cluster's network, which cleaning removes", async () => {
+test('the host check reports a missing default route, an old containerd and leftover CNI configuration, and --clean removes that configuration', async () => {
   const route = await vm.run(`ip route show default; ip route delete default; mkdir -p /etc/cni/net.d
 printf '#!/bin/sh\\necho containerd 1.5.9\\n' >/usr/local/bin/containerd; chmod +x /usr/local/bin/containerd
 echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/cni/net.d/10-calico.conflist`);
@@ -92,7 +92,7 @@ echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/c
   expect(await vm.run('ls /etc/cni/net.d')).toBe('');
 });
 
-test("a create on SSH hosts shows apt's last error lines, and ends in a cluster that is Available without a load balancer", async () => {
+test("creating a cluster on SSH hosts shows apt's last error lines if apt fails, and the cluster becomes Available without a load balancer", async () => {
   const spec = { clusterName: cluster, nodeProblemDetector: {}, rules: [{ signal: 'ReadonlyFilesystem', action: 'ignore' }] };
   const policy = { apiVersion: 'slipway.dev/v1alpha1', kind: 'RemediationPolicy', metadata: { name: cluster }, spec };
   const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
@@ -192,7 +192,7 @@ test("if one host hangs, only that host's Machine has an unknown status", async 
   expect(tree).toMatch(/InfrastructureReady +True +Running/);
 });
 
-test('a full disk gives DiskPressure, and the images that the kubelet deletes come back', async () => {
+test('a full disk causes DiskPressure, and Pods run again once there is space, even though the kubelet has deleted images', async () => {
   await vm.run('fallocate --length $(($(df --output=avail / | tail -n 1) - 500000))KiB /var/full');
   await expect.poll(conditionOf('DiskPressure'), seldom).toBe('True');
   await expect.poll(() => kubectl('get', 'pods', '-o', 'jsonpath={.items[*].status.phase}'), seldom).not.toContain('Running');

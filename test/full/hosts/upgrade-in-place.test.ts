@@ -18,7 +18,7 @@ let lent: TestHosts;
 beforeAll(async () => void (lent = await startTestHosts({ count: 2, label: 'in-place' })));
 afterAll(() => lent.remove());
 
-test('a single control plane and a worker Node are upgraded in place: an abort before kubeadm changes nothing, and killing the Temporal worker does not stop the upgrade', async () => {
+test('an in-place upgrade of one control plane and one worker Node can be aborted before kubeadm runs, and survives a killed Temporal worker', async () => {
   const installation = installed();
   const cluster = installation.clusterName('home');
   const inHome = async (name: string, content: string): Promise<string> => {
@@ -107,8 +107,8 @@ test('a single control plane and a worker Node are upgraded in place: an abort b
   const undone = await installation.run(['rollout', 'undo', `cluster/${cluster}`, '--yes']);
   expect(undone.stderr).toContain('the point of no return was the start of kubeadm upgrade');
 
-  // The upgraded cluster cannot be rolled back, so the test deletes it and restores its pre-upgrade backup as a new cluster on the same
-  // hosts.
+  // An upgrade cannot be rolled back once kubeadm has started. The test therefore deletes the cluster, and restores its pre-upgrade backup
+  // as a new cluster on the same hosts.
   const { stderr: refusal } = await installation.run(['recover', `cluster/${cluster}`, '--yes']);
   const [, backup = ''] = /recover cluster\/NEW --from (\S+)/.exec(refusal) ?? [];
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);

@@ -18,7 +18,7 @@ const execute = promisify(execFile);
 const recipe = fileURLToPath(new URL('virtual-host-image.sh', import.meta.url));
 const ofServers = ['linux-image-cloud-amd64', 'udev', 'apparmor', 'unattended-upgrades', 'needrestart'];
 const qemu = 'qemu-system-x86_64';
-/** Kernel options that keep the fast clock on a busy machine, and let QEMU reuse translated code for the next process. */
+/** Kernel options that speed up a QEMU guest: it keeps the TSC clock on a busy host, and QEMU can reuse translated code. */
 const forEmulation = 'no_timer_check tsc=reliable mitigations=off norandmaps';
 
 export type VirtualHost = {
@@ -35,8 +35,8 @@ export type VirtualHost = {
 };
 
 /**
- * Creates a virtual machine in the network of the test hosts `lent`, with their user and SSH key. QEMU emulates its processor, so KVM is
- * not needed. Its disk and the output of its console are in `folder`.
+ * Creates a QEMU virtual machine with the same network, user and SSH key as the other test hosts. It needs no KVM. Its disk and its console
+ * log are stored in `folder`.
  */
 export async function createVirtualHost(
   lent: TestHosts,

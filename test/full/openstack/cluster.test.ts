@@ -48,7 +48,7 @@ async function writeManifest(cluster: string): Promise<string> {
   return path;
 }
 
-test("a manifest of Cluster API's OpenStack kinds becomes a cluster behind a floating IP, and leaves nothing in the cloud", async () => {
+test("a manifest with Cluster API's OpenStack kinds creates a cluster behind a floating IP, and deleting it leaves nothing in the cloud", async () => {
   const installation = installed();
   const cluster = installation.clusterName('os');
   await installation.succeed(['apply', '-f', await writeManifest(cluster), '--yes']);

@@ -30,8 +30,8 @@ if [[ -n $NEEDS_PACKAGES ]]; then echo nameserver 127.0.0.11 >/etc/resolv.conf; 
 exec /sbin/init`;
 
 /**
- * Runs a container for each server of Nova's fake driver, with the server's name, its port's address and the keys of its user data. Each
- * floating IP becomes a container that forwards SSH and the Kubernetes API to its port's address.
+ * Runs a container for each server that Nova's fake driver pretends to boot, with that server's name, IP address and SSH keys. For each
+ * floating IP, another container forwards SSH and the Kubernetes API.
  */
 export async function runGuests(cloud: Cloud): Promise<{ readonly stop: () => Promise<void> }> {
   const id = `openstack-${randomBytes(3).toString('hex')}`;

@@ -100,7 +100,7 @@ test('the OpenStack provisioner puts control planes on different hypervisors of 
   expect(await listEverything(cloud)).toEqual(before);
 });
 
-test("the OpenStack provisioner reuses the server that a killed attempt has created, and allows the endpoint's virtual address on a load balancer's port", async () => {
+test("the OpenStack provisioner reuses the server of an interrupted attempt, and allows the virtual IP address on a load balancer's port", async () => {
   const before = await listEverything(cloud);
   const balancer = order('balancer', { role: 'load-balancer' });
   const killed = program.start('CreateRequest', balancer);

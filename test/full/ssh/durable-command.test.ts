@@ -64,7 +64,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(2);
   });
 
-  it('a durable (reconnectable) SSH command runs again after a reset command has undone it, but still refuses a delayed attempt from before its first run', async () => {
+  it('a durable (reconnectable) SSH command can run again after a reset, but a stale attempt from before the reset is refused', async () => {
     const script = counting('true');
     await attempt({ script, generation: 1001 });
     await attempt({ operation: `${operation}-reset`, script: 'true', undoes: [operation, 'never-run'] });
@@ -72,7 +72,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect(await executions()).toBe(1);
     await expect(attempt({ script, generation: 2001 })).resolves.toMatchObject({ exitCode: 0 });
     expect(await executions()).toBe(2);
-    // Repeating the reset only returns its stored result, so it does not let the original command run a third time.
+    // A repeated reset only returns its stored result, so the command that it once undid must not run a third time.
     await attempt({ operation: `${operation}-reset`, script: 'true', undoes: [operation], generation: 1002 });
     await attempt({ script, generation: 3001 });
     expect(await executions()).toBe(2);
@@ -95,7 +95,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     await Promise.all(runners.map((by) => by.close()));
   });
 
-  it('a durable (reconnectable) SSH command continues after its connection is cut, and the next attempt continues to follow it', async () => {
+  it('a durable (reconnectable) SSH command keeps running if its connection is cut, and the next attempt gets its output and result', async () => {
     const script = counting('for n in 1 2 3 4; do echo "line $n"; sleep 0.7; done');
     const lost = attempt({ script });
     lost.catch(() => undefined);
@@ -112,7 +112,7 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     await expect(attempt({ script })).rejects.toThrow(FencedAttemptError);
   });
 
-  it('a durable (reconnectable) SSH command continues after its attempt was aborted, which leaves no process behind', async () => {
+  it('a durable (reconnectable) SSH command keeps running if its caller aborts, and no helper process is left behind', async () => {
     const controller = new AbortController();
     const script = counting('sleep 6; echo survived');
     const aborted = attempt({ script, signal: controller.signal });

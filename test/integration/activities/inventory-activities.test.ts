@@ -134,7 +134,7 @@ describe('adding a host to the inventory', () => {
 const at = (address: string) => ({ hostKey: 'k', address, port: 22 });
 
 describe("a worker's host whose address has changed", () => {
-  test("a worker's host whose address has changed is recognized by its host key when the old address does not answer, and its cluster uses the new one", async () => {
+  test("a worker Machine's host can be added again at a new address if it has the same host key and its old address no longer answers", async () => {
     const [open, host] = [await openInventory(), await lendHost()];
     const worker = { cluster, machine: 'demo-md-0-x' };
     await add(open, host, { name: 'web-1', pool: 'racks' });
@@ -173,7 +173,7 @@ describe("a worker's host whose address has changed", () => {
     expect(await runner.run(target, 'true', { signal, timeoutMs: 10_000 })).toMatchObject({ exitCode: 0 });
   });
 
-  test("a worker's host whose address has changed can return to an earlier address", async () => {
+  test("the inventory finds a host's current address from its earlier ones, even if the host moves back to an earlier address", async () => {
     const { inventory } = await openInventory();
     const find = async (host: string) => (await inventory.findMoved('k', { host, port: 22 }))?.host;
     await inventory.noteAddress(at('a'));

@@ -77,7 +77,7 @@ describe('the catalog of backups', () => {
     expect(await ids()).toEqual(['20261121-100000-aaaaaa']);
   });
 
-  test('the backup catalog lists backups beside an unreadable one, and fails only if none can be read', async () => {
+  test('the backup catalog lists the readable backups even if one is unreadable, and fails only if none can be read', async () => {
     await put('20261121-100000-aaaaaa', 1);
     await put('20261121-110000-aaaaaa', 2);
     const { destination } = opened;
@@ -117,7 +117,7 @@ describe('the catalog of backups', () => {
   );
 });
 
-test("a backup request from the schedule of an earlier cluster with the same name does not change the new cluster's schedule", async () => {
+test('a scheduled backup of a deleted cluster is refused, and does not remove the schedule of a new cluster with the same name', async () => {
   await expect(run(() => opened.activities.findBackupSource({ cluster: 'demo', uid: 'uid-before' }))).rejects.toMatchObject({
     name: 'ClusterNotFoundError',
     message: expect.stringContaining('--remove'),

@@ -16,7 +16,7 @@ test('simultaneous requests for the first backup key get the same one, and a rot
   expect((await keys.list()).map(({ keyId }) => keyId)).toEqual([next.keyId, asked[0]?.keyId]);
 });
 
-test('an export contains all backup keys, which count as exported only after the export is confirmed', async () => {
+test('exporting the backup keys returns all of them, and they are marked as exported only once the export is confirmed', async () => {
   const { keys } = await openBackups();
   const first = await keys.ensureCurrent();
   const exported = await keys.export();
@@ -53,7 +53,7 @@ test('listing backups creates no backup key, so a key imported later encrypts th
 });
 
 const mine = createBackupKey(1);
-/** The key of another installation's backups. It is newer than this test's key, so new backups would use it if it were stored. */
+/** Backup key of another installation. It is newer than the test's own key, so storing it by mistake would make new backups use it. */
 const anothers = createBackupKey(2);
 
 /** Creates a store that has no backup key, and a backup encrypted with the key `mine`. */
@@ -67,14 +67,14 @@ async function setUp() {
   return { keys, check };
 }
 
-test('a backup key that the user supplies and that decrypts the backup is stored, and encrypts later backups', async () => {
+test('a user-supplied backup key is stored and used for later backups if it decrypts the given backup', async () => {
   const { keys, check } = await setUp();
   await expect(check(mine)).resolves.toMatchObject({ id: sampleId });
   expect(await keys.view()).toMatchObject([{ keyId: mine.keyId, isCurrent: true, exported: { actor: 'somebody' } }]);
   await expect(check()).resolves.toMatchObject({ id: sampleId });
 });
 
-test('a backup key that the user supplies and that does not decrypt the backup is named in the error and not stored', async () => {
+test('a user-supplied backup key that does not decrypt the given backup is named in the error and not stored', async () => {
   const { keys, check } = await setUp();
   await expect(check(anothers)).rejects.toMatchObject({
     name: 'BackupKeyError',

@@ -10,7 +10,7 @@ const nobody: ClusterLookup = { find: async () => undefined };
 /** A lookup in which only cluster "demo" exists, with the UID uid-demo. */
 const demo: ClusterLookup = { find: async (name) => (name === 'demo' ? running(1, 0) : undefined) };
 
-/** Creates a store with a secret of the cluster with this UID, as a terminated workflow leaves it. */
+/** Creates a store with what a terminated restore from a backup leaves behind: a secret of a cluster that was never created. */
 async function leaveBehind(uid: string) {
   const { store, records, secrets } = await openTestStore();
   const seeds = createClusterSeeds(store);
@@ -22,7 +22,7 @@ async function leaveBehind(uid: string) {
 }
 
 describe('stored data of a terminated attempt to create a cluster from a backup', () => {
-  test("the stored data of a terminated attempt to create a cluster from a backup is removed, and nothing can be stored under that cluster's UID any more", async () => {
+  test('the data left by a terminated restore into a new cluster is removed, and nothing can be stored for that cluster afterwards', async () => {
     const { store, seeds, records, secrets, clear } = await leaveBehind('uid-1');
     await clear(nobody);
     expect(await store.list('clusters/uid-1/secrets/')).toEqual([]);
@@ -34,14 +34,14 @@ describe('stored data of a terminated attempt to create a cluster from a backup'
     expect(await records.reserveUid('demo')).not.toBe('uid-1');
   });
 
-  test('the stored data of a terminated attempt to create a cluster from a backup is kept while the attempt may continue', async () => {
+  test('the data of a restore into a new cluster is kept while the restore may still continue', async () => {
     const { store, seeds, clear } = await leaveBehind('uid-1');
     await clear(nobody, true);
     expect(await store.list('clusters/uid-1/secrets/')).toHaveLength(1);
     expect(await seeds.list()).toMatchObject([{ uid: 'uid-1', name: 'demo' }]);
   });
 
-  test('the stored data of a terminated attempt to create a cluster from a backup is kept if the cluster exists, whether or not the store has its record yet', async () => {
+  test('the data left by a terminated restore into a new cluster is kept if that cluster exists, even if the store has no record of it yet', async () => {
     for (const { uid, clusters, isRecorded } of [
       { uid: 'uid-1', clusters: nobody, isRecorded: true },
       { uid: 'uid-demo', clusters: demo, isRecorded: false },
@@ -55,13 +55,13 @@ describe('stored data of a terminated attempt to create a cluster from a backup'
     }
   });
 
-  test('the stored data of a terminated attempt to create a cluster from a backup is removed if another cluster has the name now', async () => {
+  test('the data left by a terminated restore into a new cluster is removed if another cluster now has that name', async () => {
     const { store, clear } = await leaveBehind('uid-1');
     await clear(demo);
     expect(await store.list('clusters/uid-1/secrets/')).toEqual([]);
   });
 
-  test('the stored data of a terminated attempt to create a cluster from a backup does not prevent a new cluster with that name after the old one was deleted', async () => {
+  test("the data left by a terminated restore does not prevent reusing the cluster's name after the cluster was deleted", async () => {
     const { store, seeds, records, clear } = await leaveBehind('uid-1');
     await records.save(sampleRecord({ installation: store.id, version: 1 }));
     await records.markDeleted('uid-1', 4);

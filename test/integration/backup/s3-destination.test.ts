@@ -94,7 +94,7 @@ describe('a bucket in another region', () => {
     expect(await destination.locate('demo/a/1')).toMatchObject({ url: expect.stringContaining('eu-central-1') });
   });
 
-  test.for(['AWS_REGION', 'AWS_DEFAULT_REGION'])("a bucket's region is found with %s if the S3 server names none", async (variable) => {
+  test.for(['AWS_REGION', 'AWS_DEFAULT_REGION'])('the S3 client takes the region from %s if the server names none', async (variable) => {
     vi.stubEnv(variable, 'eu-central-1');
     const { destination, requests } = await serve(() => noObjects);
     expect(await destination.list('demo/', signal)).toEqual([]);

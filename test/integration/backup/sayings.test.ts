@@ -40,7 +40,7 @@ const collect = (standing: ClusterRecord['standing'], machines?: ClusterRecord['
 
 const paused = { actor: 'ada@laptop', at: 1, reason: 'the audit' };
 
-test("a backup contains what users have set on the cluster, such as pauses, but not Slipway's note of which configuration it has uploaded to the cluster", async () => {
+test("a backup includes user settings such as a pause, but not Slipway's record of what it has already applied to the cluster", async () => {
   const { manifest: made } = await collect({ paused, published: { config: 'a', addons: 'b', nodes: 'c' } });
   expect(made.sayings).toEqual({ paused });
   const read: unknown = JSON.parse(JSON.stringify(made));

@@ -95,7 +95,7 @@ test('a host without a known host key is refused with instructions, and nothing 
   expect({ code, told, names: await names() }).toEqual({ code: 70, told: [], names: [] });
 });
 
-test('a host with another key than in the manifest prevents any change of the cluster', async () => {
+test('apply leaves the cluster unchanged if a host presents a different SSH host key than the manifest gives', async () => {
   const [one, other] = await Promise.all([lendHost(), lendHost()]);
   const { code, stderr } = await apply([{ host: one, name: 'one', more: { hostKey: other.hostKey.publicKey.trim() } }], '--yes');
   expect(stderr).toContain('shows a different host key than the one that you gave');

@@ -226,7 +226,7 @@ describe('slipway host check', () => {
     });
   });
 
-  test('slipway host check --clean removes what a Machine has left on the host, and what a foreign cluster has left only after a confirmation', async () => {
+  test("slipway host check --clean removes a Machine's leftovers from a host, but asks for confirmation before it removes a foreign cluster's files", async () => {
     const host = await lendHost();
     await add(host, 'one', '--trust-on-first-use');
     await inventory.inventory.update('one', (before) => ({

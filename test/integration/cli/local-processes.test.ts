@@ -99,7 +99,7 @@ describe('starting a background process', () => {
     await expect(child.exited).resolves.toBe('exit status 3');
   });
 
-  it('a background process does not keep the CLI from exiting, even if the CLI fails before that process answers', () => {
+  it('the CLI can exit while a background process that it has started is still running', () => {
     const request = node('setTimeout(() => undefined, 60_000)');
     const program = new URL('../../../cli/local/start-process.ts', import.meta.url).href;
     const starter = `const { startProcess } = await import('${program}');
@@ -140,7 +140,7 @@ describe("ports of Temporal's server", () => {
   });
 
   it.runIf(process.platform === 'linux')(
-    'the error for a port in use names the process, and says how to end a process left by a removed installation',
+    'the error for a port in use names the listening process, and suggests killing it if its working folder no longer exists',
     async () => {
       const folder = scratchOfTest();
       const listener = "require('node:net').createServer().listen(0, '127.0.0.1', function () { console.log(this.address().port); });";

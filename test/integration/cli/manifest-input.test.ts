@@ -112,7 +112,7 @@ test.for([
   expect(nameFiles(sources.map((source) => ({ source })))).toBe(name);
 });
 
-test('-R reads the folders inside a folder, and -f takes patterns and lists with commas', async () => {
+test("the CLI's -f option accepts glob patterns and comma-separated paths, and -R also reads subfolders", async () => {
   for (const name of ['a.yaml', 'b.yml', 'pools/c.yaml', '.github/d.yaml']) await write(`tree/${name}`, TEXT);
   const tree = join(folder, 'tree');
   const read = async (path: string, recursive?: true) =>

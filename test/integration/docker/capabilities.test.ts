@@ -10,7 +10,7 @@ test.each([
   ['a host that lacks several', '000001fffedfffff', '40\n', ['CAP_SYS_ADMIN', 'CAP_SYS_RESOURCE']],
   ['an older kernel, which has no PERFMON, BPF and CHECKPOINT_RESTORE', '0000003fffffffff', '37\n', []],
   ['a kernel with capabilities that have no name yet', '000003ffffffffff', '41\n', []],
-])('finds the missing Linux capabilities in the bounding set of %s', (_, bounding, last, expected) => {
+])('the missing Linux capabilities are found in the bounding set of %s', (_, bounding, last, expected) => {
   expect(missingCapabilities(status(bounding), last)).toEqual(expected);
 });
 

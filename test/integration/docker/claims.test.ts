@@ -36,7 +36,7 @@ test('only the cluster that has claimed a subnet or port can release it', async 
   expect((await listClaims(scope)).map(({ value }) => value)).toEqual(['22002']);
 });
 
-test('claims of subnets and ports on different hosts are independent, and a claimed subnet keeps its slash', async () => {
+test('subnets and ports are reserved separately and per host, and a reserved subnet is listed in CIDR notation', async () => {
   const scope = await ports();
   const subnets = { ...scope, kind: 'subnets' as const };
   await claimValue(subnets, { cluster, name: 'network', value: '172.30.4.0/24' });

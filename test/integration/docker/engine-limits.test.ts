@@ -41,7 +41,7 @@ test("probing a Docker engine infers the host's missing features from its refusa
   expect(containers.size).toBe(0);
 });
 
-test('recognizes a Docker engine that remaps users by its security options', async () => {
+test('a Docker engine that remaps users is recognized by its security options', async () => {
   const { docker } = await startFakeEngine({ refuse: () => undefined, info: { SecurityOptions: ['name=userns'] } });
   expect(await createEngineLimits(docker)(request())).toEqual({ ...all, remapsUsers: true });
 });
@@ -56,7 +56,7 @@ test.each([
   );
 });
 
-test('probing a Docker engine passes unexpected refusals on, and probes again the next time', async () => {
+test("probing a Docker engine's features fails on an unexpected error, and the next call probes again", async () => {
   let full = true;
   const { docker, containers } = await startFakeEngine({
     refuse: () => (full ? { at: 'start', message: 'no space left on device' } : undefined),

@@ -40,7 +40,7 @@ describe('a request to the Docker engine', () => {
 describe('repeating a Docker request until it is done', () => {
   const request = { what: 'remove cluster demo', timeoutMs: 60_000, signal: new AbortController().signal };
 
-  test('repeating a Docker request stops as soon as a round reports that the work is done', async () => {
+  test('a repeated Docker request stops as soon as one attempt reports success', async () => {
     let rounds = 0;
     await repeatUntil(request, async () => (rounds += 1) === 3);
     expect(rounds).toBe(3);

@@ -28,7 +28,7 @@ describe('asking the first control-plane Machine that answers', () => {
   });
 
   test('an etcd query asks the next control-plane Machine at once if one refuses', async () => {
-    // setImmediate fires before any timer, so this test fails if the code waits at all before it asks the next Machine.
+    // setImmediate fires before any timer, so this test fails if the etcd query waits at all before it tries the next Machine.
     const nextTurn = new Promise((resolve) => setImmediate(resolve, 'too late'));
     expect(await Promise.race([asking({ 'cp-1': refuse, 'cp-2': async () => 'two' }), nextTurn])).toBe('two');
   });

@@ -17,9 +17,9 @@ function createBalancerHost(address: string) {
     isRunning: false,
     holds: false,
     reaches: true,
-    /** What the host's check prints if another device already uses the virtual IP address; empty if the address is free. */
+    /** Output of the simulated check for another device that uses the virtual IP address; empty if the address is free. */
     neighbour: '',
-    /** What the removal of the load balancer reports as left behind, such as "the address 10.0.0.100"; empty: nothing. */
+    /** Leftovers that the simulated host reports after its load balancer is removed, such as "the address 10.0.0.100"; empty if none. */
     left: '',
     config: '',
     slots: new Map<string, Slot>(haproxySlots.map((slot) => [slot, { ...emptySlot, admin: 'maint' }])),
@@ -28,10 +28,7 @@ function createBalancerHost(address: string) {
   };
 }
 
-/**
- * Simulates the hosts of a load balancer as far as Slipway's scripts need it: HAProxy's socket, and keepalived, which
- * gives the address to the first running host.
- */
+/** Simulates load balancer hosts with an HAProxy socket and with keepalived. The first running host holds the virtual IP address. */
 export function createBalancerHosts(names: readonly string[]) {
   const hosts = new Map(names.map((name, index) => [name, createBalancerHost(`10.0.0.${11 + index}`)]));
   const get = (name: string): BalancerHost => {

@@ -54,7 +54,7 @@ test('the hosts of a load balancer are claimed, set up one after the other, and 
   expect(hosts.get('node-1').log).toEqual([]);
 });
 
-test("a new cluster claims its load balancer's hosts before its Machines can get them", async () => {
+test('a new cluster reserves the hosts for its load balancer first, so that its Machines cannot take them', async () => {
   const { addresses, claims } = await start();
   const endpoint = { host: '10.0.0.100', port: 6443, loadBalancer };
   expect(Object.keys(await addresses.claimPlaces({ cluster, names: ['cp-1'], endpoint }))).toEqual(['cp-1']);
@@ -111,7 +111,7 @@ test('two load balancer hosts that both hold the virtual address are reported, d
   await expect(endpoint.listBackends(scope, signal)).rejects.toThrow(/^lb-1 and lb-2 have the address/);
 });
 
-test('all load balancer hosts must answer during the set-up; later changes skip a silent host, which is updated when it returns', async () => {
+test('setting up a load balancer needs all its hosts, but later changes skip an unreachable host and update it when it returns', async () => {
   const { endpoint, hosts } = await start();
   hosts.get('lb-2').isOff = true;
   await expect(endpoint.ensure(request, signal)).rejects.toThrow(/lb-2.*cannot be reached/);

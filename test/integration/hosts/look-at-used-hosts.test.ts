@@ -47,7 +47,7 @@ test('a load balancer host that does not work is reported, and switched on if it
   expect(await look()).toEqual([{ state: 'in use' }, { state: 'in use' }]);
 });
 
-test("a Machine's host that does not answer is reported, and left to the remediation of its Machine", async () => {
+test("the periodic host check reports a Machine's unreachable host, but leaves switching it on to the Machine's remediation", async () => {
   const { inventory, hosts, look, switched } = await open(['a', 'b']);
   for (const name of ['a', 'b']) {
     await inventory.claim(name, { cluster, machine: `demo-${name}` });

@@ -36,7 +36,7 @@ test('a free host that is switched off stays available and off', async () => {
   expect(await open.readSwitch()).toBe('off');
 });
 
-test('a host with a fault found before it was switched off stays in quarantine', async () => {
+test('a quarantined host with a known fault stays in quarantine while it is switched off', async () => {
   const open = await openWithSwitch('off');
   await open.inventory.update('rack-1', (host) => ({
     ...host,

@@ -86,7 +86,7 @@ test.each([
   expect(commands).toEqual(expected);
 });
 
-test('a restart without a power cycle waits for a host that is already booting', async () => {
+test('a host that is already booting is waited for instead of restarted, if the restart must not cut its power', async () => {
   const { note, read } = await logOfPower();
   const { runner: booted, commands } = hostThatIsUp(3);
   const runner: Pick<CommandRunner, 'run'> = {

@@ -151,7 +151,7 @@ test('taking over a kubeadm cluster can be repeated after an interruption at any
   const calls = await whole.takeOver();
   expect(calls).toBeGreaterThan(10);
   const expected = await whole.records.load(whole.cluster.uid);
-  // The take-over loses its connection at the first host, between two hosts and at the last one.
+  // Interrupts the adoption of the cluster by dropping the SSH connection: at the first host, between two hosts, and at the last host.
   for (const failAt of [1, 2, 3, 4, 5, calls]) {
     const { takeOver, records, inventory, cluster } = await createWorld(`fails-${failAt}`);
     await expect(takeOver(failAt)).rejects.toThrow('the connection is lost');

@@ -25,7 +25,7 @@ const node = (name: string, ready = true): V1Node => ({
   status: { conditions: [{ type: 'Ready', status: ready ? 'True' : 'Unknown' }] },
 });
 
-/** Makes a Pod from a text: "n1:3" runs on n1 with the third template, "n1:3!" is not Ready yet, "n1:2-" is being deleted. */
+/** Makes a Pod from a shorthand: "n1:3" is on Node n1 with template generation 3. A suffix "!" means not Ready, "-" terminating. */
 function pod(text: string): V1Pod {
   const [, nodeName = '', template = '', mark] = /^(\w+):(\d)([!-])?$/.exec(text) ?? [];
   const metadata = { labels: { 'pod-template-generation': template }, ...(mark === '-' ? { deletionTimestamp: new Date(0) } : {}) };

@@ -9,7 +9,7 @@ import { createWorkloadCluster } from '../../../activities/kubernetes/workload-c
 import { startApiServer } from './api-server.ts';
 
 const { signal } = new AbortController();
-/** Bytes of the fake API server's last response that the client has read or that are buffered. */
+/** Number of bytes that the fake API server has sent in an endless response. */
 let sent = 0;
 
 beforeEach(() => void (sent = 0));
@@ -68,7 +68,7 @@ test.each([
   [503, true],
   [429, true],
   [403, false],
-])('an API server that answers with status %i counts as busy: %s', async (code, isBusy) => {
+])('an API server response with status %i is treated as a temporary overload: %s', async (code, isBusy) => {
   const { access, maintenance } = await serve((_request, response) => {
     response.statusCode = code;
     response.end(JSON.stringify({ kind: 'Status', message: 'etcdserver: leader changed' }));

@@ -5,7 +5,7 @@ import { startApiServer } from './api-server.ts';
 
 type Pod = { readonly metadata: { readonly uid: string } };
 
-/** A timeout that outlasts the watcher's delay before it lists the objects again. */
+/** A timeout longer than the delay before an interrupted Kubernetes watch lists its objects again. */
 const patient = { timeout: 60_000 };
 
 /** The Pods that the fake API server lists. Events written to `watcher` reach the current watch. */

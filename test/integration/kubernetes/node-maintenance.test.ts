@@ -57,7 +57,7 @@ test.each([
   ['taintBreakfix', [], [foreign, breakfixTaint]],
   ['uncordon', [breakfixTaint], [foreign]],
 ] as const)(
-  "%s(), which changes a Node's taint for manual repair, keeps a taint that another client sets at the same time",
+  "%s(), which sets or removes a Node's breakfix taint, keeps a taint that another client adds at the same time",
   async (call, before, after) => {
     const { access, maintenance, node } = await serveNode(before, 1);
     await maintenance[call](access, 'a', signal);

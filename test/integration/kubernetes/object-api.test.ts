@@ -5,9 +5,7 @@ import { readObjects } from '../../../api/delivered-objects.ts';
 import { UnknownKindError, type Sending } from '../../../activities/kubernetes/object-api.ts';
 import { startApiServer } from './api-server.ts';
 
-/**
- * Sample objects with kinds for which the client library has other names, a field that it does not know, and a name with capital letters.
- */
+/** Sample objects that the Kubernetes client library could alter: kinds that it renames, an unknown field, and a name with capitals. */
 const policy = `
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

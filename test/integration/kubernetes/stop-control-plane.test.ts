@@ -28,11 +28,11 @@ const lost = async (target: SshTarget): Promise<CommandResult> =>
   Promise.reject(new SshConnectionLostError({ target, reason: 'reset', outcome: 'unknown' }));
 const gone = async (target: SshTarget): Promise<CommandResult> => Promise.reject(new SshUnreachableError(target, new Error('refused')));
 
-test('stopping an old control plane reports the Machine on which it has stopped', async () => {
+test('during a recovery, stopping an old control plane reports success if the stop command succeeds', async () => {
   await expect(stop(1, ended(0))).resolves.toEqual({ stopped: true });
 });
 
-test('stopping an old control plane is retried on a reachable Machine, but only a few times, so that the recovery is not held up', async () => {
+test('stopping an old control plane on a reachable Machine is tried only three times, so that it cannot hold up a recovery', async () => {
   for (const attempt of [1, 2]) {
     await expect(stop(attempt, ended(1))).rejects.toMatchObject({
       name: 'ControlPlaneRunsOnError',

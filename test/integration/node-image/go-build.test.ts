@@ -24,7 +24,7 @@ describe('the Go module that pins a build', () => {
     },
   );
 
-  test("each Go library in a machine image's build has the version that Kubernetes requires, and storage libraries the version that etcd requires", async () => {
+  test('a machine image is built with the Go library versions that Kubernetes requires, except that etcd decides those of its storage libraries', async () => {
     const requirements: Record<string, readonly { Path: string; Version: string }[]> = {
       [`k8s.io/kubernetes@${kubernetes}`]: [
         { Path: 'k8s.io/api', Version: 'v0.0.0' },

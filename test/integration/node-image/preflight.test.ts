@@ -67,7 +67,7 @@ describe('error messages of set-up', () => {
 });
 
 describe('arguments of set-up', () => {
-  test('without arguments, set-up prepares everything that Slipway needs in the pinned version', () => {
+  test('without arguments, set-up prepares everything that Slipway needs for the default Kubernetes version', () => {
     const wanted = parseSetupArguments([]);
     expect(wanted.otherVersions).toEqual([]);
     expect([...wanted.only]).toEqual(scopes.filter((scope) => scope !== 'postgresql' && scope !== 'browser'));

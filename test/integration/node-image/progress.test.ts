@@ -31,7 +31,7 @@ describe('progress of set-up', () => {
     ]);
   });
 
-  test('without a terminal, set-up prints nothing about a waiting step while other steps print', async () => {
+  test('without a terminal, set-up does not repeat the status of a waiting step while other steps report progress', async () => {
     vi.useFakeTimers();
     let written = '';
     const output = { write: (text: string) => (written += text) };
@@ -77,7 +77,7 @@ describe('progress of set-up', () => {
     expect(written.endsWith('\u001b[1A\u001b[J[1/2] kubernetes, which takes long: done in 0.0s\n')).toBe(true);
   });
 
-  test('set-up does not show a step as failed if it ended because of another one', async () => {
+  test('set-up shows a step as stopped instead of failed if another step has failed first', async () => {
     let written = '';
     const progress = new Progress({ total: 2, output: { write: (text: string) => (written += text) }, now: () => 0 });
     await expect(progress.step('a', () => Promise.reject(new Error('no')))).rejects.toThrow('no');

@@ -78,7 +78,7 @@ describe('downloads of official releases', () => {
     expect(await readdir(folder)).toEqual([]);
   });
 
-  test('release downloads count as reachable only if a site with published files answers', async () => {
+  test('set-up considers release downloads available only if their download site answers', async () => {
     expect(await releasesReachable(publishedAt(site))).toBe(true);
     expect(await releasesReachable(publishedAt('http://127.0.0.1:1'))).toBe(false);
     expect(await releasesReachable([])).toBe(false);

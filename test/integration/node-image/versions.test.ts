@@ -78,7 +78,7 @@ describe('parts of the machine images', () => {
 });
 
 describe('the configuration of a container image', () => {
-  test("the configuration of a container image is equal for equal inputs, and has a placeholder for the layer's digest", () => {
+  test("the generated configuration of a container image is deterministic, and has a placeholder for the layer's digest", () => {
     for (const config of render()) {
       expect(config.architecture).toBe('arm64');
       expect(config.rootfs.diff_ids).toEqual(['@DIFF_ID@']);

@@ -32,7 +32,7 @@ async function installation() {
   return { store, backups, start, warn };
 }
 
-test("a provider host's name belongs to one Docker engine until the user confirms that another engine replaces it", async () => {
+test("a Temporal worker cannot use its host's name with a different Docker engine unless the user confirms the replacement", async () => {
   const { store, start } = await installation();
   await expect(start('a', 'second')).rejects.toThrow('SLIPWAY_REPLACE_ENGINE=first');
   await expect(start('a', undefined)).rejects.toThrow('start Docker');
@@ -42,7 +42,7 @@ test("a provider host's name belongs to one Docker engine until the user confirm
   expect(await listProviderHosts(store)).toEqual(['a']);
 });
 
-test('a new provider host joins only if the running hosts share its backup destination; a known host joins even if they do not answer', async () => {
+test('a new computer joins an installation only if it shares the backup destination of the running ones; a known computer rejoins even if they do not answer', async () => {
   const { store, backups, start, warn } = await installation();
   const unanswered = { runOn: () => Promise.reject(new HostAwayError('a')) };
   await expect(start('b', 'second', { destination: backups('own') })).rejects.toThrow('does not see what this worker writes');

@@ -83,7 +83,7 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
   };
 }
 
-test('a provisioner that is killed while it creates a machine gets the same request again, and a deleted cluster leaves nothing', async () => {
+test('a provisioner that is killed while it creates a machine gets the same request again, and deleting the cluster removes that machine', async () => {
   const cloud = await openCloud();
   await cloud.write('CreateRequest', 'kill -9 $$');
   await cloud.start();
@@ -137,7 +137,7 @@ test("a request that would exceed a pool's maxMachines creates no machine, and m
   );
 });
 
-test('a machine that no cluster knows is listed with its age, and stays until a user removes it', async () => {
+test("a provisioner's machine that belongs to no cluster is listed with its age, and is kept until a user removes it", async () => {
   const cloud = await openCloud();
   await cloud.write('machines/stray');
   await cloud.start();
@@ -157,7 +157,7 @@ test('a Temporal worker takes over the provisioning lease that another worker ha
   expect(terms).toEqual(['provisioning/lease/8']);
 });
 
-test("machines for a load balancer are requested with the cluster's other machines, and created only once the provisioner has prepared an API endpoint", async () => {
+test("a provisioner creates a cluster's machines, including those for its load balancer, only after it has prepared the API endpoint", async () => {
   const cloud = await openCloud({}, { endpoint: { port: 443, ordered: { pool: 'cloud', replicas: 2 } } });
   await cloud.start();
   expect(await cloud.claim(1)).toBe('HostsOrderedError: pool cloud is making 3 machines');

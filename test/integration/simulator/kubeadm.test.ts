@@ -55,7 +55,7 @@ describe('simulated kubeadm join', () => {
     { phase: 'etcd-add', members: 1 },
     { phase: 'etcd-promote', members: 2 },
     { phase: 'control-plane', members: 2 },
-  ])('a join that fails in phase $phase leaves $members etcd members, and succeeds after removal and reset', ({ phase, members }) => {
+  ])('a join that fails in phase $phase leaves $members etcd members, and can be retried after a clean-up', ({ phase, members }) => {
     const drive = runningCluster(1);
     drive.addMachine('cp-2', 'control-plane');
     drive.ask('control/addFault', { id: 'f', operation: `kubeadm/${phase}`, effect: { kind: 'fail' }, times: 1 });

@@ -44,7 +44,7 @@ test('a simulated cluster restored from a backup has the network add-on that it 
   expect(readiness(next)).toMatchObject({ 'cp-9': 'True' });
 });
 
-test('a cluster of an older simulator without a network add-on still gets Ready Nodes', () => {
+test('a cluster saved by an older simulator, which did not model network add-ons, still gets Ready Nodes', () => {
   const drive = runningCluster(1);
   const { networkAddon: _unknown, ...workloads } = drive.cluster.workloads;
   drive.cluster = { ...drive.cluster, workloads };

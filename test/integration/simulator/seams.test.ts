@@ -15,8 +15,8 @@ import { unlessItHangs } from '../../workflow/simulator-calls.ts';
 /** Runs the contract tests against the simulator. docker.test.ts and test/full/seams.test.ts run them with real machines. */
 describe('simulated machines', () => {
   const simulatorAccess = join(scratchOfFile(), 'access.json');
-  // The simulator runs 50 times as fast as real time. A Node stays Ready for about 40 s after a reset, and with a faster clock that period
-  // would end before one test step does on a busy host.
+  // The simulator runs at 50 times real time. Any faster, and a busy host could miss the 40 simulated seconds for which a Node stays Ready
+  // after a kubeadm reset.
   beforeAll(() => startSimulator(simulatorAccess, 50));
 
   const create = async () => {

@@ -29,7 +29,7 @@ describe('versions of simulated Machines', () => {
     expect(drive.cluster).toMatchObject({ uploadedVersion: kubernetes, addonsVersion: kubernetes });
   });
 
-  test("a simulated control plane needs the images of the version in kubeadm's uploaded configuration, and only has those of its own version", () => {
+  test("a simulated control plane can join only if its Kubernetes version matches kubeadm's uploaded configuration", () => {
     const drive = clusterOf('v1.33.13');
     drive.addMachine('cp-2', 'control-plane', {}, 'v1.34.4');
     expect(drive.bootstrap('cp-2', 'join-control-plane')).toMatchObject({

@@ -21,5 +21,5 @@ export function runnerFor(
   return runner;
 }
 
-/** SSH options with a short silence limit, only for tests of timeouts: a busy machine may exceed it in any other test. */
+/** SSH options with a short timeout. Use them only in tests of timeouts, because they would make other tests flaky on a busy machine. */
 export const impatient = { limits: { silenceMs: 1500 } };

@@ -38,7 +38,7 @@ describe('a durable (reconnectable) command on a broken Machine', () => {
     await expect(attempt(1001)).rejects.toThrow(FencedAttemptError);
   });
 
-  it('a durable (reconnectable) SSH command does not consider a unit gone because systemd does not answer', async () => {
+  it('a durable (reconnectable) SSH command is not started a second time just because systemd does not answer', async () => {
     fakePrograms({ systemctl: 'echo "Connection timed out" >&2; exit 1', 'systemd-run': `echo started >>${folder}/starts` }, folder);
     const first = attempt(1001, impatient);
     // The fake systemd-run succeeds, but the command never reports progress, so the attempt times out.

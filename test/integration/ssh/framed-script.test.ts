@@ -35,7 +35,7 @@ describe('a script sent to a remote shell with its length in front', () => {
     expect(existsSync(join(folder, 'ran-to-the-end'))).toBe(true);
   });
 
-  it('a script sent to a remote shell leaves no input in a file', () => {
+  it('a script sent to a remote shell does not leave its input in a file', () => {
     const { command, stdin } = frameScript({ script: 'ls /run | grep -c slipway-input', input: 'secret' });
     expect(runFramed(command, stdin).stdout).toBe('0\n');
   });

@@ -8,7 +8,7 @@ import { DEFAULT_SETTINGS } from '../../../domain/autoscaler/settings.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { input } from '../../unit/domain/autoscaler/support/inputs.ts';
 
-test('the stored input of an autoscaler decision is loaded unchanged, including its limit of 320 cores', async () => {
+test('the stored input of an autoscaler decision keeps a configured limit of 320 cores when it is loaded', async () => {
   const ledger = createLedger(await openFileStore(scratchOfTest()));
   const stored = input({ settings: { coresTotal: { min: cores(0), max: cores(320) } } });
   expect(await ledger.load('uid-1', await ledger.add('uid-1', stored))).toEqual(stored);

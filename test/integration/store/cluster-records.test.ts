@@ -97,7 +97,7 @@ test('looking a cluster up by name finds the existing one, not deleted ones', as
   await expect(records.findByName('demo')).rejects.toThrow('2 live clusters named demo (UIDs new, twin)');
 });
 
-test('listing clusters reads no unchanged record again, and listing clusters with alerts reads only their records', async () => {
+test("listing clusters does not reread unchanged records, and listing clusters with alerts reads no other cluster's record", async () => {
   const { records, store, installation } = await openTestStore();
   const alerts = [{ machine: 'a', signal: 'alert/Down', id: '1', message: 'down', since: 0 }] as const;
   await records.save(sampleRecord({ installation, version: 1, uid: 'quiet' }));
@@ -168,7 +168,7 @@ test('the recorded deletion of a cluster is final, and keeps the time of the fir
   expect((await records.load('uid-1'))?.deletedAt).toBe(5_000);
 });
 
-test("a cluster record that was saved with a deletedAt field does not count as deleted unless the store has also recorded the cluster's deletion", async () => {
+test("a deletedAt field in a saved cluster record is ignored unless the store has recorded the cluster's deletion", async () => {
   const { records, installation } = await openTestStore();
   await records.save({ ...sampleRecord({ installation, version: 1 }), deletedAt: 4_000 });
   expect((await records.load('uid-1'))?.deletedAt).toBeUndefined();

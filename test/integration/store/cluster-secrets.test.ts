@@ -148,7 +148,7 @@ test('after its deletion, a cluster has no secrets and gets no new ones', async 
 });
 
 test('a cluster deleted while its secrets are created keeps none of them', async () => {
-  // Deletes the cluster just before the nth call to the store, for each n.
+  // Tries each point at which the cluster can be deleted: before the first call to the store, before the second, and so on.
   for (let stopBefore = 1; stopBefore <= 10; stopBefore += 1) {
     const { secrets, store, box, identity, records } = await openTestStore();
     let calls = 0;
@@ -200,7 +200,7 @@ test('a cluster created from a backup gets the secrets that were selected from t
   await secrets.ensure(identity);
   expect(await secrets.loadPki('uid-1')).toEqual(pki);
   expect(await secrets.loadSshKey('uid-1')).not.toEqual(await secrets.loadSshKey('uid-old'));
-  // If the restored secrets have no certificates, the cluster creates new ones.
+  // A cluster that is restored without certificates gets newly generated ones.
   await secrets.restore('uid-2', texts);
   await secrets.ensure({ ...identity, uid: 'uid-2' });
   expect((await secrets.loadPki('uid-2')).serviceAccount).not.toEqual(pki.serviceAccount);

@@ -41,7 +41,7 @@ test('a cluster whose SSH key is created before its certificates still uses the 
   expect((await secrets.loadPki('uid-1')).ca).toEqual(ca);
 });
 
-test('the content of a ClusterResourceSet is stored like a secret, but is not among the texts that are removed from logs', async () => {
+test('the content of a ClusterResourceSet is stored like a secret, but is not redacted from logs', async () => {
   const { secrets } = await openSecrets();
   const ref = await secrets.internSecret('uid-1', 'apiVersion: v1', 'delivered');
   const other = await secrets.internSecret('uid-1', 'a password');

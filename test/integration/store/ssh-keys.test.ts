@@ -23,7 +23,7 @@ test('every generated SSH key can be parsed, for any bytes and comments', () => 
     if (!parsedPublic.verify('x', parsed.sign('x'))) throw new Error(`the halves of key ${index} do not match`);
   }
   expect(seen.size).toBe(3000);
-  // About twelve of the generated keys should begin with a zero byte, which an encoder could omit by mistake.
+  // About twelve of the 3000 keys should begin with a zero byte, so the test covers the case that an encoder drops that byte.
   expect(leadingZeros.length).toBeGreaterThan(0);
 });
 

@@ -50,7 +50,7 @@ export function describeStoreContract(name: string, open: () => Promise<Store>):
       expect(lines.every((line) => whole.includes(line))).toBe(true);
     });
 
-    test("lines appended to a store's key follow the value that was put, on a new line, until the next put or delete", async () => {
+    test("a line appended to a store's key starts on a new line after the existing value, and a put or delete discards it", async () => {
       const store = await open();
       await store.put('log', Buffer.from('one\ntor'));
       await store.appendLine('log', 'two');

@@ -4,7 +4,7 @@ import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import type { StoreJob } from './processes.ts';
 
-/** The certificate modules load slowly, so only the job that creates secrets imports them, before this process reports ready. */
+/** Imports the slow certificate modules only for the job that creates secrets, and before this process tells the test that it is ready. */
 const clusterSecrets = process.argv[2] === 'ensureSecrets' ? await import('../../../activities/store/cluster-secrets.ts') : undefined;
 
 /** Runs the store operation that the parent test sends, so that tests can use one store from several processes, as workers do. */

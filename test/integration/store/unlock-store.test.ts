@@ -12,7 +12,7 @@ import { unlockStore } from '../../../activities/store/unlock-store.ts';
 import { unpackReleasedHome } from '../../e2e/harness/released-home.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
-/** The default key file of a host that has none yet. */
+/** Returns the key settings of a new host: a key file that does not exist yet and may be created. */
 async function newHost() {
   return { kind: 'file', path: join(scratchOfTest(), 'keys', 'store.json'), create: true } as const;
 }
@@ -100,7 +100,7 @@ describe('a store that has secrets but no record of its key', () => {
     },
   );
 
-  test('a store without a record of its key accepts the newer key if some secrets are encrypted with a lost key and others with its replacement', async () => {
+  test('a store whose secrets are encrypted partly with a lost key and partly with its replacement can be unlocked with the replacement', async () => {
     const [store, lost, present] = [await openFileStore(scratchOfTest()), await newHost(), await newHost()];
     await store.put('a', createSecretBox(await loadStoreKey(lost.path)).encrypt('old', 'a'));
     await store.put('b', createSecretBox(await loadStoreKey(present.path)).encrypt('new', 'b'));

@@ -28,7 +28,7 @@ afterAll(async () => world.remove());
 
 const workers = (state: ClusterState) => namesOf(state, 'worker');
 
-test('a scale by the autoscaler is carried out exactly once, whenever its worker is killed', { timeout: 20 * 60_000 }, async () => {
+test('an autoscaler decision is carried out exactly once, even if its Temporal worker is killed', { timeout: 20 * 60_000 }, async () => {
   await applyDesired(env(), growing(simulatedDesired(cluster, 1, 1)));
   expect(await growBesideKills('killed during', 1)).toHaveLength(2);
   expect(await growBesideKills('killed after', 2)).toHaveLength(3);
@@ -36,7 +36,7 @@ test('a scale by the autoscaler is carried out exactly once, whenever its worker
   await shrinkBesideKills();
 });
 
-/** Sends the decision to remove a Node directly, because the simulator has no scheduler that would confirm it. */
+/** Scales down while the Temporal worker is killed. Skips the autoscaler's decision making, because the simulator has no scheduler. */
 async function shrinkBesideKills(): Promise<void> {
   const state = await untilAnswered(world, cluster, operationEnded);
   const [leaving = '', ...staying] = workers(state).toSorted();
@@ -69,9 +69,9 @@ async function shrinkBesideKills(): Promise<void> {
 }
 
 /**
- * Scales up while the worker is killed.
- * @param size number of workers, all without room for another Pod
- * @returns the names of the workers after the scale-up
+ * Lets the autoscaler add a worker Machine while the Temporal worker is killed.
+ * @param size current number of worker Machines, all of them full
+ * @returns the names of the worker Machines afterwards
  */
 async function growBesideKills(kind: Fault['kind'], size: number): Promise<readonly string[]> {
   const state = await untilAnswered(world, cluster, operationEnded);

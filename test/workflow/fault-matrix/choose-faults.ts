@@ -5,12 +5,12 @@ import { rowOf, type ScenarioName } from './rows.ts';
 /** Durations in milliseconds of the activities in one operation without faults, by activity or kubeadm stage. */
 export type OperationRuns = ReadonlyMap<string, readonly number[]>;
 
-/** Number of runs of a scenario after which every activity has had every kind of fault. */
+/** Number of times that a scenario must run for every activity to get every kind of fault. */
 export const livesOfAll = faultKinds.length;
 
 /**
- * Chooses the faults for each operation in one run ("life") of a scenario. With a shared seed, each activity gets its fault in exactly one
- * scenario. Each further run gives it the next kind of fault.
+ * Chooses the faults to inject into each operation during one run (`life`) of a scenario. Each activity gets its faults in exactly one
+ * scenario, and a different kind of fault in each run.
  */
 export function chooseFaults(request: {
   readonly scenario: ScenarioName;
@@ -45,7 +45,7 @@ export function chooseKills(runs: OperationRuns, seed: string, life: number): re
   });
 }
 
-/** Returns how many milliseconds into an activity to kill the worker: the fraction `share` of the activity's median duration. */
+/** Returns the delay in milliseconds after which to kill the Temporal worker: a fraction (`share`) of the activity's median duration. */
 function momentIn(durations: readonly number[], share: number): number {
   return Math.round(share * (durations.toSorted((a, b) => a - b)[Math.floor(durations.length / 2)] ?? 0));
 }

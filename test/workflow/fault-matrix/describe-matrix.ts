@@ -43,7 +43,7 @@ export function describeMatrix(scenario: Scenario): void {
         note(`${scenario.name}, life ${life}, seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${faults.flat().length} faults`);
         const lived = await runStruckLives({ world, scenario, cluster: `${prefix}-${life}`, faults, seed: `${seed}/${life}` });
         expect(lived.at(-1)?.missed).toEqual([]);
-        // Activities that run only after a fault need an entry in rows.ts, too.
+        // Every activity that ran must be listed in the fault matrix (rows.ts), including activities that run only after a fault.
         const subjects = new Set(lived.flatMap(({ operations: all }) => all.flatMap((runs) => [...runs.keys()])));
         expect([...subjects].filter((subject) => rowOf(subject) === undefined)).toEqual([]);
       },

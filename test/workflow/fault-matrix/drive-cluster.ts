@@ -62,8 +62,8 @@ export function driveCluster(life: Life): {
   };
 
   /**
-   * Chooses by seed how to resume a Blocked operation. A create can only be retried or deleted, a delete only retried,
-   * and an operation that the scenario blocks is always retried.
+   * Chooses between retry and abort for a Blocked operation, at random by seed. Aborts only a scale or a replace, and only if an injected
+   * fault has blocked it.
    */
   const decide = ({ verb, id }: Operation, blocks: number): ResumeHow => {
     const mayAbort = blocks === 0 && (verb === 'scale' || verb === 'replace');
@@ -95,7 +95,7 @@ export function driveCluster(life: Life): {
       if (state.phase !== 'Deleting') await check(state, 'Done');
       if (!aborted) break;
     }
-    // Removes injected permanent faults that were triggered without blocking the operation, so that they do not affect the next one.
+    // Removes permanent faults that were triggered but did not block this operation, so that they cannot affect the next operation.
     for (const subject of lastingFailures(world)) await worker.lift(subject);
     // The worker process may not have reported its last activities on standard output yet.
     await delay(200);
@@ -105,7 +105,7 @@ export function driveCluster(life: Life): {
 
   const look = async () => ({ state: await handle.query(clusterQuery), held: await readHeld(simulator, uid) });
 
-  /** Sends a command about a Machine only if that Machine still exists. An abort may have come too late to prevent its removal. */
+  /** Sends a command only if its Machine still exists, because an earlier operation may have removed the Machine despite an abort. */
   const ifThere = async (machine: string, send: () => Promise<CommandAccepted>): Promise<CommandAccepted | undefined> =>
     (await look()).state.machines.some(({ name }) => name === machine) ? send() : undefined;
 
@@ -162,7 +162,7 @@ export function driveCluster(life: Life): {
       await operation(size, () => command('patch', { machines }));
     },
     retire: async () => {
-      // The list of Machines set aside for repair is empty if an abort has returned the Machine to service.
+      // No Machine is set aside by a breakfix if an abort has returned that Machine to service.
       const machine = (await look()).state.breakfix?.[0]?.machine.name;
       await operation(size, async () => (machine === undefined ? undefined : command('breakfix', { machine, how: 'retire' })));
     },

@@ -6,7 +6,7 @@ import type { MatrixWorld } from './matrix-world.ts';
 import { readHeld } from './snapshot.ts';
 import { untilAnswered } from './until-answered.ts';
 
-/** Waits for the end of a recovery and checks its cluster, whose backup has the key "before" and not the key "after". */
+/** Waits until a recovery has ended, and checks that etcd has the key written before the backup but not the one written after it. */
 export async function expectRestored(world: MatrixWorld, cluster: string, operationId: string, members: number): Promise<ClusterState> {
   const state = await untilAnswered(
     world,

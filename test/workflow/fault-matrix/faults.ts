@@ -49,7 +49,7 @@ export function isKill({ kind }: Pick<Fault, 'kind'>): boolean {
   return kind.startsWith('killed');
 }
 
-/** Returns the name by which faults target an activity ("subject"): its type, and for kubeadm also its stage. */
+/** Returns the name under which faults are injected into an activity: its type, plus the stage for kubeadm ("runKubeadm etcd"). */
 export function subjectOf(type: string, input: unknown): string {
   return typeof input === 'object' && input !== null && 'stage' in input ? `${type} ${String(input.stage)}` : type;
 }

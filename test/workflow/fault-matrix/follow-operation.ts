@@ -29,8 +29,8 @@ type Followed = {
 };
 
 /**
- * Waits until an operation has ended. If a fault or the scenario makes it Blocked, removes the cause and resumes it as a person would.
- * @returns the last state, and whether the operation was aborted; then the wait was for the operation that the abort started
+ * Waits until an operation has ended. If the test has made it Blocked, removes the cause and resumes it as a user would.
+ * @returns the cluster's last state, and whether the operation was aborted (the state is then the one after the abort has finished)
  * @throws if the operation is Blocked for another reason, or the cluster's state stops changing
  */
 export async function followOperation(
@@ -109,7 +109,7 @@ async function letRolloutsGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, s
       await sendTo(handle)('pauseRollout', { owner, paused: false, reason: 'go on' });
     }
   } catch (error) {
-    // Ignores a refused update: the rollout may have continued, or the workflow's run ended, since the last check. The caller checks again.
+    // Ignores a refused approval or resume, because the rollout may have moved on since the last poll. The caller polls again.
     if (!(error instanceof WorkflowUpdateFailedError || error instanceof ServiceError)) throw error;
   }
 }

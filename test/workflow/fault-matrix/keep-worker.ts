@@ -24,7 +24,7 @@ export type KeptWorker = {
   readonly lift: (subject: string) => Promise<void>;
   /** Removes all faults and records before the next run of a scenario. */
   readonly forget: () => Promise<void>;
-  /** Rejects if a worker ends by itself, so that tests stop waiting for a cluster. */
+  /** Rejects if the Temporal worker exits without an injected kill, so that tests fail instead of waiting for the cluster. */
   readonly broken: Promise<never>;
   readonly stop: () => Promise<void>;
 };

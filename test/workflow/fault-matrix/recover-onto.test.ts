@@ -56,7 +56,7 @@ async function recoverOnto(name: string): Promise<void> {
 }
 
 test(
-  `a cluster is made from another's backup whichever activity the worker is killed in, seed ${seed}`,
+  `a new cluster is restored from a backup even if the Temporal worker is killed in every activity, seed ${seed}`,
   { timeout: (killKinds.length + 1) * lifeTimeoutMs },
   async () => {
     await world.worker.forget();

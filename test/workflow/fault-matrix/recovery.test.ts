@@ -60,7 +60,7 @@ async function recoverInPlace(): Promise<string> {
   return (await sendTo(clusterHandle(env(), cluster))('recover', { backup: restorable() })).operationId;
 }
 
-/** Removes the cluster from Temporal and from the store, except for the key to which its backup is sealed, and recovers it. */
+/** Removes the cluster from Temporal and from the store, keeping only the backup key, and then recovers it from its backup. */
 async function recoverLost(): Promise<string> {
   await clusterHandle(env(), cluster).terminate('its database is lost');
   for (const prefix of [`clusters/${uid}/`, `names/${cluster}/`]) {
@@ -83,7 +83,7 @@ async function strike(faults: readonly Fault[]): Promise<void> {
 
 /** All recoveries run in a single test, because each one starts from the cluster that the previous one has left. */
 test(
-  `a recovery goes on whichever activity the worker is killed in, seed ${seed}`,
+  `a recovery completes even if the Temporal worker is killed in every activity, seed ${seed}`,
   { timeout: (killKinds.length + 1) * lifeTimeoutMs },
   async () => {
     await createCluster();

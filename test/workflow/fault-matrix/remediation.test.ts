@@ -12,7 +12,7 @@ describeMatrix({
     await cluster.create({ controlPlanes: 1, workers: 2 });
     await leaveStrayLearner(cluster);
     await failKubeadm(cluster, 'etcd-promote', 1);
-    // A join tries kubeadm three times, so three failures make the operation Blocked.
+    // A join tries kubeadm three times, so three injected failures make the scale-up Blocked.
     await failKubeadm(cluster, 'control-plane', 3);
     await cluster.scale('control-plane', 3, { blocks: true });
     await cluster.scale('worker', 1);

@@ -15,14 +15,14 @@ export type Row =
       /** Scenarios that run the activity without any fault. */
       readonly in: readonly [ScenarioName, ...ScenarioName[]];
       /**
-       * True if a cluster cannot continue without the activity, so that every failure is retried without limit and
-       * never ends as Blocked.
+       * True if the cluster cannot continue without this activity. Its failures are then retried without limit, and never block the
+       * operation.
        */
       readonly endless?: true;
     }
   /** Reason why no scenario of the fault matrix runs the activity. */
   | { readonly not: string }
-  /** Reason why no scenario can rely on the activity running, for example because it belongs to another workflow. */
+  /** Reason why the activity is not certain to run in any test scenario, for example because it belongs to another workflow. */
   | { readonly beside: string };
 
 const everywhere = { in: ['control plane', 'workers', 'repairs', 'rollouts'] } as const;
@@ -35,10 +35,7 @@ const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
-/**
- * The scenarios in which each activity runs. An activity without a row does not compile, and one that runs in other scenarios
- * than its row says fails a test.
- */
+/** Lists for each activity the test scenarios in which it runs. A missing activity is a compile error, and a wrong list fails a test. */
 export const rows: Readonly<Record<Subject, Row>> = {
   admitCluster: everywhere,
   findBackupProbe: { not: 'answers a worker of another host as it starts: test/full/two-engines.test.ts' },

@@ -11,7 +11,7 @@ const listed = z.array(z.object({ uid: z.string() }));
 export type LivedLife = {
   /** The activities that ran in each operation of the scenario. */
   readonly operations: readonly OperationRuns[];
-  /** Activities whose fault was not triggered, because another fault led the cluster along another path. */
+  /** Activities whose injected fault was never triggered, because after an earlier fault they did not run. */
   readonly missed: readonly string[];
 };
 

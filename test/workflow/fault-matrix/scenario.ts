@@ -6,8 +6,8 @@ import type { ScenarioName } from './rows.ts';
 import type { HeldCluster, Size } from './snapshot.ts';
 
 /**
- * The operations of a scenario on its cluster, in each of which faults may strike. Each function resolves when its
- * operation has ended as expected and all invariants hold.
+ * The operations that a test scenario can run on its cluster while faults are injected. Each function resolves once its operation has ended
+ * as expected and the cluster's invariants hold.
  */
 export type DrivenCluster = {
   readonly name: string;
@@ -16,11 +16,11 @@ export type DrivenCluster = {
   readonly scale: (role: MachineRole, replicas: number, options?: { readonly blocks?: true }) => Promise<void>;
   /** Replaces a Machine. For a control plane, this is the one whose etcd member leads. */
   readonly deleteMachine: (role: MachineRole) => Promise<void>;
-  /** Remediates a worker. "restart" restarts it, its services first; "breakfix" sets it aside for manual repair and replaces it. */
+  /** Causes a remediation of a worker Machine: "restart" restarts it, and "breakfix" replaces it but keeps it for examination. */
   readonly remediate: (rung: 'restart' | 'breakfix') => Promise<void>;
   /** Installs operating system updates on a worker's host. */
   readonly patch: () => Promise<void>;
-  /** Permanently removes the Machine that was set aside for repair. */
+  /** Permanently removes the Machine that a breakfix has kept for examination. */
   readonly retire: () => Promise<void>;
   /** Applies the manifest with this change, and resumes or approves the rollout if it waits for a person. */
   readonly apply: (change: (manifest: DesiredCluster) => DesiredCluster) => Promise<void>;

@@ -63,7 +63,7 @@ export async function readRecords(
     if (workflowId !== entity && !workflowId.startsWith(`${entity}/`)) continue;
     if (status.name === 'RUNNING') open.push(workflowId);
     if (workflowId !== entity && type !== 'tellPeople') count(workflowId);
-    // Steps that the cluster's workflow ran itself are activities with the ID of the step.
+    // Some steps run as activities of the cluster's workflow instead of as child workflows. Their activity ID is the step's ID.
     const { events } =
       workflowId === entity ? await request.env.client.workflow.getHandle(workflowId, runId).fetchHistory() : { events: [] };
     for (const { activityTaskScheduledEventAttributes: scheduled } of events ?? []) {

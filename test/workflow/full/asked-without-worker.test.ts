@@ -12,13 +12,13 @@ import { replay } from '../replay-histories.ts';
 import { useClusters } from '../use-clusters.ts';
 import { workflowBundle } from '../workflow-bundle.ts';
 
-/** The test uses eight clusters, because the race that it needs (history events arriving in two batches) happens only by chance. */
+/** Uses eight clusters to make the race under test likely, because Temporal splits history events into two batches only by chance. */
 const clusters = Array.from({ length: 8 }, (_, index) => `asked-${index}`);
 const { env, apply, until, untilEnded, handleOf } = useClusters();
 
 /**
- * While no Temporal worker runs, one step of a cluster ends and the test queries the cluster. The next worker first sees that step's result
- * while it answers the query. Then a second step ends. A replay sees both results at once, and must still decide the same.
+ * A Temporal worker first sees one step's result while it answers a query, and a second step's result later. A replay of the history sees
+ * both results at once, and must still make the same decisions.
  */
 test("the history of a cluster's workflow that was queried while no Temporal worker ran can be replayed", async () => {
   const world = createFakeWorld();
@@ -41,8 +41,8 @@ test("the history of a cluster's workflow that was queried while no Temporal wor
       phases: [],
     });
   };
-  // This worker serves only the clusters' workflows, so their steps make no progress. It is created before the query is sent, because the
-  // query times out after ten seconds.
+  // This Temporal worker runs only the clusters' own workflows, so their steps make no progress. It is created before the query is sent,
+  // because the query times out after ten seconds.
   const control = await Worker.create({
     ...workerOptions(env()),
     workflowBundle: workflowBundle(),
@@ -61,8 +61,8 @@ test("the history of a cluster's workflow that was queried while no Temporal wor
 }, 180_000);
 
 /**
- * The cluster's workflow creates a worker Machine with its own activity, and prepares a control plane with a child
- * workflow. The next steps must begin in the order in which these end, because a replay may see both ends at once.
+ * Two steps run in parallel, one as an activity and one as a child workflow. Their follow-up steps must start in the order in which the two
+ * ended, even if a replay sees both results at once.
  */
 test.each([
   ['ensureMachine', 'runKubeadm prepare'],

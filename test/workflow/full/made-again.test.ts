@@ -12,7 +12,7 @@ const stoppedMachines = ({ steps, machines }: ClusterState) =>
   );
 const joining = ({ machines }: ClusterState) => machines.find(({ role, phase }) => role === 'worker' && phase === 'Bootstrapping');
 
-test('a retry recreates a Machine that disappeared after its bootstrap had failed, be it the first control plane, a joining one or a worker', async () => {
+test('a retry recreates a Machine that disappeared after a failed bootstrap, whether it is the first control plane, a joining one or a worker', async () => {
   const name = 'sim-again';
   await using world = await startSimulation(50);
   const { operationId } = await world.apply(simulatedDesired(name, 3, 1));

@@ -67,7 +67,7 @@ test('an abort is accepted while twenty callers wait for the Blocked operation',
     await expect.poll(() => watchers.every(({ phases }) => phases.has('Blocked'))).toBe(true);
 
     world.failing.clear();
-    // Sends the abort while more callers wait on the workflow than Temporal allows. Callers that Temporal refuses retry.
+    // Aborts the operation while the workflow has more waiting callers than Temporal allows. Callers that Temporal refuses try again.
     const abort = (session: TemporalSession) =>
       sendCommand(session, {
         cluster: name,

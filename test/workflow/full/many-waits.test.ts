@@ -6,10 +6,10 @@ import { useClusters } from '../use-clusters.ts';
 const { startWorld, apply, send, handleOf } = useClusters();
 
 /**
- * Regression: in two hundred simultaneous creates, Nodes that waited for their network add-on blocked the steps that
- * install it.
+ * Regression test: with 200 simultaneous creates, activities that waited for Nodes took all worker slots, so the network add-on that those
+ * Nodes needed could not be installed.
  */
-test('any number of activities that wait for Nodes leaves worker slots free for other activities', async () => {
+test('activities that wait for Nodes never take all slots of the Temporal worker, so other clusters still make progress', async () => {
   await using world = await startWorld();
   world.hanging.add('waitForNode');
   await apply(desiredCluster('crowded', 1, 50));

@@ -9,7 +9,7 @@ const app = { app: 'web' };
 const web = { kind: 'Deployment', namespace: 'default', name: 'web', replicas: 4, labels: app, emptyDir: false, graceSeconds: 1 } as const;
 const budget = { kind: 'PodDisruptionBudget', namespace: 'default', name: 'web', selector: app, maxUnavailable: 0 } as const;
 
-test('cancelling an OS patch during the drain uncordons the Node, and a patch succeeds once a Machine that died in its reboot is replaced', async () => {
+test('cancelling an OS patch during the drain uncordons the Node, and a patch completes even if a Machine dies in its reboot and is replaced', async () => {
   await using world = await startSimulation();
   const name = 'sim-patch-ends';
   const { uid, first, cordoned, updates } = await createTwoWorkers(world, name, 1);

@@ -114,7 +114,7 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     expect(names).toContain(worker?.name);
     for (const gone of [...controlPlanes, goneWorker?.name]) expect(names).not.toContain(gone);
 
-    // The new store has other secret references for the same file contents, yet the Machines still count as up to date.
+    // The recovered Machines count as up to date, although the new store refers to the same file contents by other secret IDs.
     expect(state.desired.controlPlane.bootstrap.files).not.toEqual(lost.desired.controlPlane.bootstrap.files);
     const records = await openRecords(after);
     expect(await records.findByName('sim-lost')).toMatchObject({ identity: { uid }, desired: state.desired });
@@ -204,7 +204,7 @@ async function expectMade(world: SimulatedWorld, state: ClusterState, keys: 'kep
   for (const { node } of web) expect(names).toContain(node);
 }
 
-test('a new cluster made from a backup keeps the certificate authorities of a lost cluster, but gets new ones as a clone of a running cluster', async () => {
+test("a cluster restored from a backup keeps the original's certificate authorities if the original is lost, and gets new ones if it still runs", async () => {
   const before = await createSimulatedWorld(env(), 50);
   const old = await before.withWorkers(async () => {
     await before.apply(await withFile(simulatedDesired('sim-old', 3, 2)));

@@ -17,9 +17,8 @@ export function issueCertificate(folder: string, name: string): void {
 }
 
 /**
- * Starts a proxy for Temporal's dev server, which has neither TLS nor an authorizer. The proxy has the name "temporal"
- * and asks for a client certificate. It refuses calls as Temporal's authorizer does, unless `allowed` has both the
- * certificate's name and the bearer token.
+ * Starts a proxy that adds mutual TLS and authorization to Temporal's dev server, under the server name "temporal". It refuses a call
+ * unless `allowed` contains both the client certificate's name and the bearer token.
  */
 export async function startGate(folder: string, temporal: string) {
   for (const name of ['ca', 'temporal']) issueCertificate(folder, name);

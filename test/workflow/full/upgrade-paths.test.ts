@@ -6,15 +6,15 @@ import { useClusters } from '../use-clusters.ts';
 
 const { env, startSimulation, send, until, untilEnded } = useClusters();
 
-test('a confirmed plan still applies after a Machine was replaced, and a step that would differ from it waits for the user', async () => {
+test('a confirmed upgrade plan stays valid after a Machine is replaced, but a step that deviates from the plan waits for the user', async () => {
   const name = 'sim-held';
   await using world = await startSimulation(50);
   const before = ofVersion(simulatedDesired(name, 3, 1), 'v1.33.13');
   const created = await world.create(before);
   const wanted = ofVersion(before, 'v1.34.4');
   const { order } = await planOf(env(), wanted);
-  // Alters the worker's removal in the plan that the user approved, so that the upgrade follows the plan at first and departs from it at
-  // the end.
+  // Falsifies a late step of the approved plan, the removal of a worker Machine. The upgrade then matches the plan at first, and deviates
+  // from it at the end.
   const lanes = Object.fromEntries(
     Object.entries(order?.lanes ?? {}).map(([lane, steps]) => [
       lane,

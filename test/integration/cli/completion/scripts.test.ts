@@ -70,7 +70,7 @@ describe('completion in bash', () => {
   });
 
   it('the completion script leaves file names to bash', async () => {
-    // compopt works only during an interactive completion. In this test it fails, so the script lists the file names itself.
+    // Outside an interactive shell compopt fails, so the completion script falls back to listing the file names itself.
     const replies = await bash(['get', 'kubeconfig', 'demo', '-f', 'comp']);
     expect(replies.filter((line) => !line.includes('compopt'))).toEqual(['completion.bash']);
   });

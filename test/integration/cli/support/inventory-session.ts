@@ -12,8 +12,8 @@ export type InventorySession = TemporalSession & {
 };
 
 /**
- * Creates a fake Temporal session for the CLI, with a worker that uses this host inventory and a cluster workflow that accepts every
- * update. `tell` is called with each update.
+ * Creates a fake Temporal session for CLI tests. Host requests use the given inventory. Every update of a cluster's workflow is accepted
+ * and passed to `tell`.
  */
 export function inventorySession(
   { run, box }: OpenInventory,

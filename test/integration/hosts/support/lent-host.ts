@@ -14,7 +14,7 @@ export type LentHost = Pick<InProcessServer, 'hostKey' | 'clientKey'> & {
   readonly become: (facts: Readonly<Record<string, string>>) => Promise<void>;
   /** Makes sudo ask for a password. */
   readonly lockSudo: () => Promise<void>;
-  /** Interrupts the connection while `clean` cleans the host, before it can finish. */
+  /** Runs `clean`, and cuts its SSH connection before it has finished cleaning the host. */
   readonly cutClean: (clean: () => Promise<void>) => Promise<void>;
   /** Closes the SSH server, so that the address no longer answers. */
   readonly leave: () => Promise<void>;

@@ -25,8 +25,7 @@ export type OpenInventory = {
 };
 
 /**
- * Creates an empty inventory in a real store, with the worker's activities. `reach` lists the blocked connections
- * between hosts.
+ * Creates an empty host inventory in a real store, with its activities. `reach` lists the connections between hosts to report as blocked.
  */
 export async function openInventory(reach: readonly ReachFinding[] = []): Promise<OpenInventory> {
   const folder = await temporaryDirectory();

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 
 globalThis.fetch = () => Promise.reject(new TypeError('fetch failed'));
 
-// Set-up uses threads only to measure the host's speed (see estimate.test.ts). To save CPU time, they report a fixed result at once.
+// Set-up starts threads only to benchmark the host. In tests each thread reports a fixed result at once, to save CPU time.
 if (parentPort !== null) {
   parentPort.postMessage(20);
   process.exit();
