@@ -32,7 +32,7 @@ export function currentAttempt(): number {
 export type CommandTask = {
   /** Generation of the workflow step, which grows each time the step is restarted. A failed command only runs again in a new generation. */
   readonly generation: number;
-  /** Number of times that the workflow has rescheduled this activity after an SSH failure. Each time, Temporal's attempts restart at 1. */
+  /** Number of times that the workflow has rescheduled this activity after a lost connection. Each time, Temporal's attempts restart at 1. */
   readonly retries: number;
 };
 

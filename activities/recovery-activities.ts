@@ -9,7 +9,7 @@ import { removePodsOfLostNodes } from './kubernetes/lost-pods.ts';
 import { removeStaticPodsOfLostNodes } from './kubernetes/lost-static-pods.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { lastLines } from './ssh/last-lines.ts';
-import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
+import { cancellationSignal, currentAttempt, reportProgress, type CommandTask } from './progress.ts';
 import { openBackup, type OpenedBackup } from './backup/open-backup.ts';
 import type { Bootstrapper } from './seams/bootstrapper.ts';
 import type { EtcdSnapshots } from './seams/etcd-snapshots.ts';
@@ -50,10 +50,9 @@ export function createRecoveryActivities(deps: {
   return {
     /**
      * Stops a Machine's control plane before etcd is restored. An unreachable Machine yields `stopped: false`; the load balancer no longer
-     * sends it requests. If the Machine is reachable but the stop is not confirmed, fails so that Temporal retries, up to `stopAttempts`
-     * times.
+     * sends it requests. If the Machine is reachable but the stop is not confirmed, tries three times before it gives up in the same way.
      */
-    async stopControlPlane(task: MachineTask): Promise<{ readonly stopped: boolean }> {
+    async stopControlPlane(task: MachineTask & Pick<CommandTask, 'retries'>): Promise<{ readonly stopped: boolean }> {
       const signal = cancellationSignal();
       try {
         const { exitCode, stderr } = await bootstrapper.stopControlPlane(sshTarget(task), signal);
@@ -61,7 +60,7 @@ export function createRecoveryActivities(deps: {
         return { stopped: true };
       } catch (error) {
         signal.throwIfAborted();
-        if (wasReached(error) && currentAttempt() < stopAttempts) throw error;
+        if (wasReached(error) && task.retries + currentAttempt() < stopAttempts) throw error;
         return { stopped: false };
       }
     },

@@ -52,8 +52,7 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_BACKUPS: {
     for: 'the worker',
     default: 'SLIPWAY_HOME/backups',
-    meaning:
-      'where backups go: an absolute path, or `s3://BUCKET/PREFIX?region=REGION&endpoint=URL`, of which all but the bucket may be left out',
+    meaning: 'where backups go: an absolute path, or `s3://BUCKET/PREFIX?region=REGION&endpoint=URL`, where only the bucket is required',
   },
   SLIPWAY_HOST: {
     for: 'the worker',

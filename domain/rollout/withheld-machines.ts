@@ -26,7 +26,7 @@ export function withheldMachines(
   const isAnyAsked = !joined.every(isStaying);
   const controlPlanes = state.machines.filter(({ name, phase }) => {
     if (!outdated.has(name) || phase === 'Running') return false;
-    // Never holds back a Machine whose etcd member already votes: it must become healthy before any other Machine can be removed.
+    // A joined Machine goes on if it is etcd's only voter, or if another voter is to be removed, which waits until this one is healthy.
     if (phase === 'Joined' && (isAnyAsked || joined.every((other) => other.name === name))) return false;
     return isBlind || failed.includes(phase);
   });

@@ -141,10 +141,11 @@ describe('transient failures', () => {
       const type = failures[tokens.push(attemptGeneration(task)) - 1];
       if (type !== undefined) throw ApplicationFailure.create({ type });
     };
-    await using _world = await startWorld(createFakeWorld({ host: { runKubeadm } }));
+    await using world = await startWorld(createFakeWorld({ host: { runKubeadm } }));
     await apply(desiredCluster('shaky', 1, 0));
     expect(operationOf(await untilEnded('shaky')).phase).toBe('Succeeded');
     expect(tokens).toEqual([11_001, 11_002, 11_011, 11_012]);
+    await expect.poll(() => world.recorded.journal.find(({ action }) => action === 'InitControlPlane')?.attempts).toBe(2);
   });
 });
 

@@ -279,8 +279,22 @@ test('a stuck drain causes a notification, and ends by --skip or by a drain time
   expect([namesOf(ended, 'worker').length, ended.notices, world.told.length]).toEqual([1, undefined, 2]);
 });
 
+test('an outage of the API server does not start the timeout of a drain again', async () => {
+  const timeouts: number[] = [];
+  const drainNode = async ({ drainTimeoutMs }: { readonly drainTimeoutMs: number }) => {
+    if (timeouts.push(drainTimeoutMs) === 1) throw ApplicationFailure.nonRetryable('no answer', 'ApiUnreachableError');
+    return { outcome: 'timeout', left: [] };
+  };
+  await using world = await startWithCluster('outage', 1, 2, { world: createFakeWorld({ host: { drainNode } }) });
+  const { desired } = world.created;
+  const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, replicas: 1, deletion: { drainTimeoutMs: 30_000 } }));
+  await apply({ ...desired, machineDeployments });
+  await until('outage', isAtRest('apply'));
+  expect(timeouts).toEqual([30_000, expect.toSatisfy((ms: number) => ms > 0 && ms < 30_000)]);
+});
+
 test('the drain of a Machine that is being replaced can be skipped while another operation stays Blocked', async () => {
-  const name = 'impatient-repair';
+  const name = 'impatient-replace';
   await using world = await startWithCluster(name, 1, 3);
   world.failing.set('drainNode', impossible);
   const { operationId } = await scale(name, poolOf(name), 2);

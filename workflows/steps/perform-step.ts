@@ -23,7 +23,10 @@ export type StepRun = {
    */
   readonly phase: <T>(name: string, work: (activities: StepActivities, retries: number) => Promise<T>, patience?: Patience) => Promise<T>;
   /** Runs a phase that a person may skip before or during its run. Returns undefined if it was skipped. */
-  readonly skippable: <T>(name: SkippablePhase, work: (activities: StepActivities) => Promise<T>) => Promise<T | undefined>;
+  readonly skippable: <T>(
+    name: SkippablePhase,
+    work: (activities: StepActivities, retries: number) => Promise<T>,
+  ) => Promise<T | undefined>;
   /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
   readonly gaveUp: (left: readonly string[]) => void;
   /**
@@ -108,7 +111,10 @@ export async function performStep(
         show();
       };
       const end = (how: Pick<PhaseRecord, 'failed'>): void => update({ ...started, endedAt: Date.now(), ...how });
-      const attempt = (retries: number): Promise<T> => work(activities(name), retries);
+      const attempt = (retries: number): Promise<T> => {
+        progress.tried(retries + 1);
+        return work(activities(name), retries);
+      };
       try {
         // If the cluster workflow runs the step itself, it does not wait out an outage (ADR 13). The planner starts the step again.
         const result = await (run.isOneActivity

@@ -97,7 +97,7 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
 ): Promise<Result | undefined> {
   const [since, limitMs] = [Date.now(), limitOfPhase(limits, phase)];
   let waitedMs = 0;
-  const result = await run.skippable(phase, async (activities) => {
+  const result = await run.skippable(phase, async (activities, retries) => {
     for (const afterMs of reportAfterMs.filter((ms) => ms > waitedMs && (limitMs === 0 || ms < limitMs))) {
       const waited = await wait(activities, afterMs - waitedMs);
       if (waited.outcome !== 'timeout') return waited;
@@ -105,7 +105,9 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
       const person = limitMs === 0 && afterMs === reportAfterMs[1];
       await run.reached({ kind: 'waiting', wait: { phase, since, left: waited.left, limitMs, person } });
     }
-    return wait(activities, Math.max(0, limitMs - waitedMs));
+    // After an outage of the API server, the time that has already passed counts towards the user's timeout.
+    const usedMs = retries === 0 ? waitedMs : Date.now() - since;
+    return wait(activities, limitMs === 0 ? 0 : Math.max(1, limitMs - usedMs));
   });
   if (waitedMs > 0) await run.reached({ kind: 'waiting' });
   return result;

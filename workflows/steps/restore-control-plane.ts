@@ -46,10 +46,11 @@ export async function stopControlPlane(input: StepInput): Promise<StepReport> {
     if (recovery === undefined) throw malformed(input, 'belongs to no recovery');
     await phase('load balancer without backends', ({ quick }) => quick.setBackends({ ...clusterScope(input), backends: [] }));
     const old = machines.filter(({ name }) => recovery.lost.includes(name));
-    // Temporal retries SSH errors here, so that the activity can count its attempts and give up on an unreachable Machine.
     await Promise.all(
       old.map((machine) =>
-        phase(`${machine.name}: control plane stopped`, ({ brief }) => brief.stopControlPlane({ ...clusterScope(input), machine })),
+        phase(`${machine.name}: control plane stopped`, ({ quick }, retries) =>
+          quick.stopControlPlane({ ...clusterScope(input), machine, retries }),
+        ),
       ),
     );
   });

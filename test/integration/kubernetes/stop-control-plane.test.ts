@@ -9,7 +9,7 @@ const notAsked = async (): Promise<never> => Promise.reject(new Error('nobody as
 const cluster = { installation: 'i', name: 'demo', uid: 'u' };
 
 /** Runs one attempt of the activity that stops an old control plane during a recovery. `answer` fakes the Machine's response. */
-function stop(attempt: number, answer: (target: SshTarget) => Promise<CommandResult>): Promise<unknown> {
+function stop(attempt: number, answer: (target: SshTarget) => Promise<CommandResult>, retries = 0): Promise<unknown> {
   const activities = createRecoveryActivities({
     catalog: { open: notAsked },
     keys: { list: notAsked },
@@ -19,7 +19,7 @@ function stop(attempt: number, answer: (target: SshTarget) => Promise<CommandRes
     workload: { listNodes: notAsked, listComponents: notAsked, moveEndpoint: notAsked, isServing: notAsked },
   });
   return new MockActivityEnvironment({ attempt }).run(() =>
-    activities.stopControlPlane({ cluster, allocation, machine: machine('cp-1', 'Running') }),
+    activities.stopControlPlane({ cluster, allocation, machine: machine('cp-1', 'Running'), retries }),
   );
 }
 
@@ -42,6 +42,7 @@ test('stopping an old control plane on a reachable Machine is tried only three t
   }
   await expect(stop(3, ended(1))).resolves.toEqual({ stopped: false });
   await expect(stop(3, lost)).resolves.toEqual({ stopped: false });
+  await expect(stop(1, lost, 2)).resolves.toEqual({ stopped: false });
 });
 
 test('stopping an old control plane tries an unreachable Machine only once', async () => {

@@ -53,7 +53,7 @@ function stepThat(failures: readonly string[], reset: unknown) {
   const run: StepRun = {
     isOneActivity: false,
     phase: async (_name, work) => work(activities, 0),
-    skippable: async (_name, work) => work(activities),
+    skippable: async (_name, work) => work(activities, 0),
     gaveUp: () => undefined,
     reached: async () => undefined,
     joined: async () => undefined,
