@@ -105,7 +105,7 @@ export function createHostLoadBalancer(
       const { answers, silent } = await askAll(await findOwn(scope), (host) =>
         changeBackends(haproxyOn(host, heldAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal),
       );
-      // One updated load balancer host is enough. Hosts that missed the new backends are detected and updated later.
+      // Succeeds if at least one load balancer host got the new backends. A later drift check updates the others.
       if (answers.length === 0) throw silent[0];
     },
     async listBackends({ cluster, allocation }, signal) {

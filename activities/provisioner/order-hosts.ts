@@ -14,7 +14,7 @@ import { HostsOrderedError, NotProvisionedError } from './errors.ts';
  * @throws HostsOrderedError, NotProvisionedError, NoHostError
  */
 export async function requireHosts(inventory: Inventory, cluster: ClusterIdentity, requests: readonly HostRequest[]): Promise<void> {
-  // Reads the ordered machines before the inventory, so that a machine which becomes a host between the reads is not missed.
+  // Reads the provisioner's open orders before the host inventory, so that a machine delivered between the two reads is not missed.
   const pools = await inventory.pools.list();
   const { action, order, discard, reasons } = decideSupply(cluster, requests, { pools, hosts: await inventory.list() });
   const why = reasons.join('; ');

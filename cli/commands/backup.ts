@@ -120,7 +120,7 @@ function registerSchedule(command: Command): void {
     )
     .option(
       '--catchup-window <duration>',
-      "skip a missed backup that is later than this (default: the schedule's interval)",
+      "skip a missed backup if it is overdue by more than this (default: the schedule's interval)",
       durationArgument,
     )
     .option('--pause', 'take no scheduled backups until --resume')

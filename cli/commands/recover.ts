@@ -18,7 +18,7 @@ export function register(command: Command): void {
     .option('--backup <id>', 'ID of the backup to restore, or "newest" (the default)')
     .option(
       '--from <cluster|backup>',
-      'create cluster/NAME from the newest backup of cluster/OLD (or its --backup), or from the backup with this ID',
+      "create a new cluster from a backup: give its ID, or cluster/OLD for that cluster's newest (--backup picks another)",
       sourceArgument,
     )
     .option(

@@ -19,7 +19,7 @@ export type HostRequest = {
 export type HostRequests = Readonly<Record<string, Omit<HostRequest, 'machine'>>>;
 
 export type HostChoice = {
-  /** Names of the chosen hosts by the name of the Machine. */
+  /** Maps each Machine's name to the name of the host that was chosen for it. */
   readonly chosen: ReadonlyMap<string, string>;
   /** Machines for which no host is free, each with the reason as a sentence. */
   readonly without: readonly { readonly machine: string; readonly reason: string }[];

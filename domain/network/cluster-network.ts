@@ -29,7 +29,7 @@ export type ClusterAllocation = {
 
 /**
  * Returns the subnet of a cluster's own network.
- * @throws TypeError for a cluster of hosts, which has none
+ * @throws TypeError for a cluster on SSH hosts, which has none
  */
 export function subnetOf({ subnet }: Pick<ClusterAllocation, 'subnet'>): string {
   if (subnet === undefined) throw new TypeError('the cluster has no network of its own');

@@ -68,7 +68,7 @@ type Surroundings = {
   /** Called when a phase begins or ends, and when the step ends. */
   readonly show: (outcome?: StepOutcome) => void;
   readonly tell: (report: StepReport) => Promise<void>;
-  /** ID of the step's only activity. Undefined: the step may have several. */
+  /** Activity ID for a step that runs exactly one activity; undefined for all other steps. */
   readonly activityId?: string;
   /** Called as soon as the work of a step's phase has ended, before the phase's end is recorded. */
   readonly ended?: () => void;

@@ -6,7 +6,7 @@ import type { Pool, Slot, Snapshot } from './snapshot.ts';
 type NewNodes = { left: number };
 
 /**
- * Places equal Pods in the snapshot of the cluster, each on the first Node that can take it. Adds a Node only for a Pod that no other Node
+ * Simulates scheduling identical Pods, each on the first Node that can take it. Adds a Node only for a Pod that no other Node
  * can take.
  * @returns the number of placed Pods
  */
@@ -18,7 +18,7 @@ export function placePods(snapshot: Snapshot, pools: readonly Pool[], index: num
 }
 
 /**
- * Places equal Pods that have no affinity or spread rules. The search never revisits a Node, because a Node that refused one of these Pods
+ * Places identical Pods that have no affinity or spread rules. The search never revisits a Node, because a Node that refused one of these Pods
  * would refuse the rest too.
  */
 function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, index }: PodOfClass, pods: number): number {
@@ -47,7 +47,7 @@ function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, inde
 }
 
 /**
- * Places equal Pods that have affinity or spread rules. Adds new Nodes only if no existing Node can take a Pod. Then retries the existing
+ * Places identical Pods that have affinity or spread rules. Adds new Nodes only if no existing Node can take a Pod. Then retries the existing
  * Nodes, because the rules may now allow more Pods there.
  */
 function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClass, pods: number): number {

@@ -74,7 +74,7 @@ function reportNodes({ nodes, members }: KubeadmCluster, hosts: KubeadmFacts['ho
   return reported.toSorted((a, b) => (a.role === b.role ? (a.name < b.name ? -1 : 1) : a.role === 'control-plane' ? -1 : 1));
 }
 
-/** Names of network add-ons by the DaemonSets of their official manifests. */
+/** Maps the name of a well-known DaemonSet to the network add-on that it belongs to. */
 const networks: Readonly<Record<string, string>> = {
   'kube-flannel-ds': 'flannel',
   flannel: 'flannel',

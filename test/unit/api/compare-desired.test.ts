@@ -158,7 +158,7 @@ describe('comparing two specifications of a cluster', () => {
     expect(compareDesired(cluster, newer)).toEqual([{ field: 'Cluster/full.paused', from: undefined, to: true, effect: 'rollout' }]);
   });
 
-  test('a change of any single field of the cluster is reported', () => {
+  test('comparing two cluster specifications finds a change of any single field', () => {
     const unseen = listLeaves(cluster).filter((path) => compareDesired(cluster, withLeaf(path)).length === 0);
     expect(unseen).toEqual([]);
   });

@@ -104,7 +104,7 @@ describe('choosing the etcd member to take a snapshot from', () => {
     );
   });
 
-  test('a Machine with a running removal step counts as being removed when the member for a snapshot is chosen', () => {
+  test('the choice of an etcd member for a snapshot treats a Machine as leaving while its removal step runs', () => {
     expect(
       leavingMachines([
         { kind: 'RemoveMachine', state: 'Running', machine: 'a' },
