@@ -118,7 +118,7 @@ test('if Temporal, kubectl or machine images are missing, the set-up command tha
   // Copies the base image and most builds from the real cache, because building them again would take minutes.
   await mkdir(env.SLIPWAY_CACHE);
   const parts = (await readdir(cacheDir())).filter((name) =>
-    /^(containerd|coredns|etcd|flannel|kubernetes|node-problem-detector|pause|probe)$/.test(name),
+    /^(containerd|coredns|etcd|flannel|kube-network-policies|kubernetes|node-problem-detector|pause|probe)$/.test(name),
   );
   await shell(
     `cd '${cacheDir()}' && { cp -Rl ${parts.join(' ')} '${env.SLIPWAY_CACHE}' || cp -Rn ${parts.join(' ')} '${env.SLIPWAY_CACHE}'; }`,

@@ -74,7 +74,8 @@ test('after two of three control planes are lost for good, the cluster is recove
     installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'two machines burnt']),
   );
   expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
-  expect(recovered.stderr).toContain(`everything written to the API after ${createdAt.slice(0, 'YYYY-MM-DDTHH:MM:SS'.length)}`);
+  const takenAt = createdAt.slice(0, 'YYYY-MM-DDTHH:MM:SS'.length).replace('T', ' ');
+  expect(recovered.stderr).toContain(`everything written to the API after ${takenAt} UTC is lost (backup ${backup})`);
   for (const name of lost) expect(recovered.stderr).toMatch(new RegExp(`control-plane Machines .*${name}.* are stopped and replaced`));
   const { requests, failed, longestGapMs } = await client.stop();
   note(`the Service meanwhile: ${failed.length} of ${requests} requests failed, longest gap ${Math.round(longestGapMs)} ms`);

@@ -77,7 +77,9 @@ test('if etcd is too old for the next Kubernetes version, the upgrade first repl
   expect(plan).toMatchObject({ action: 'change', waiting: [] });
   const joins = plan.steps.filter(({ kind }) => kind === 'JoinControlPlane').map(({ to }) => to?.split('/')[0]);
   expect(joins).toEqual(['v1.33.13', 'v1.34.4']);
-  expect(plan.steps.find(({ kind }) => kind === 'UploadConfig')?.reasons.join()).toContain('(3.5.21) is older than 3.5.26');
+  expect(plan.steps.find(({ kind }) => kind === 'UploadConfig')?.reasons.join()).toContain(
+    '(3.5.21) is too old to be upgraded to 3.6: it must be updated to 3.5.26 or a later 3.5 first',
+  );
 
   const { operationId } = await applyAgreed(env(), wanted, plan);
   const state = await untilEnded(name, operationId);
