@@ -166,9 +166,11 @@ apt-get update; NEEDRESTART_SUSPEND=1 apt-get install kubectl=1`);
   await expectPodServes('after-patch');
 });
 
-test("the kubelet reserves 100 MiB of the Node's memory, and is the last process that the OOM killer chooses", async () => {
+test("the kubelet reserves a quarter of the Node's memory plus 100 MiB, and is the last process that the OOM killer chooses", async () => {
   const [capacity, allocatable] = await Promise.all([ofNode('.status.capacity.memory'), ofNode('.status.allocatable.memory')]);
-  expect(Number.parseInt(capacity, 10) - Number.parseInt(allocatable, 10)).toBe(100 * 1024);
+  const capacityKiB = Number.parseInt(capacity, 10);
+  const kubeReservedMiB = Math.round(capacityKiB / 1024 / 4);
+  expect(capacityKiB - Number.parseInt(allocatable, 10)).toBe((kubeReservedMiB + 100) * 1024);
   expect(await vm.run('cat /proc/$(pgrep -x kubelet)/oom_score_adj')).toBe('-999');
 });
 
