@@ -169,7 +169,9 @@ test('the Docker provider refuses a Kubernetes version without a machine image, 
   await expect(provider.images.check({ version: 'v1.99.0', infrastructure })).rejects.toThrow(
     expect.objectContaining({
       name: 'VersionNotAvailableError',
-      message: `Kubernetes v1.99.0; it knows ${knownReleases.join(', ')} and other patch releases of these minor versions. Nothing was started. Use one of these, or a customImage.`,
+      message:
+        `Slipway does not know Kubernetes v1.99.0; it knows ${knownReleases.join(', ')} ` +
+        'and other patch releases of these minor versions. Nothing was started. Use one of these, or a customImage.',
     }),
   );
   await expect(
