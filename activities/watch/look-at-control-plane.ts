@@ -57,10 +57,13 @@ export function createControlPlaneLook(deps: {
     const { cluster, machines, desired } = request;
     const observe = createObserver({ now, patienceMs, cancelled: () => signal });
     const ends = certificateEnds(request, signal);
-    const [infrastructure, nodes] = await Promise.all([
-      observe(async (limited) => (await provider.machines.list(cluster, limited)).map(({ machine, state }) => ({ name: machine, state }))),
+    const [listed, nodes] = await Promise.all([
+      observe((limited) => provider.machines.list(cluster, limited)),
       lookAtNodes(request, observe),
     ]);
+    const infrastructure = listed.known
+      ? { ...listed, value: listed.value.map(({ machine, state }) => ({ name: machine, state })) }
+      : listed;
     // If listing the Nodes succeeded, API server and etcd work, so no separate probe is needed.
     const apiServer =
       nodes?.known === true ? { ...nodes, value: true } : await observe((limited) => workload.isReady(apiAccess(request), limited));
@@ -74,7 +77,7 @@ export function createControlPlaneLook(deps: {
     const etcd = serves ? undefined : await askEtcd(cluster, machines, signal);
     // Checks load balancer, kubeadm configuration and add-ons for drift only if the API server answers or etcd has its quorum.
     const isWell = serves || (etcd?.members !== undefined && !hasLostQuorum(etcd.members));
-    const beside = isWell ? await lookForDrift(request, observe, nodes) : {};
+    const beside = isWell ? await lookForDrift(request, observe, { nodes, listed: listed.known ? listed.value : [] }) : {};
     return { infrastructure, apiServer, ...beside, ...defined({ expiring, etcd, nodes }) };
   };
 }

@@ -3,11 +3,13 @@ import { seeEndpoint, seeNodes, seeWhole, type SeenPart } from '../../domain/hea
 import type { WatchedFacts } from '../../domain/health/judge-control-plane.ts';
 import { judgeFlapping, type ReadyChanges } from '../../domain/health/judge-flapping.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
+import { atCurrentAddresses } from '../../domain/node/serving-request.ts';
 import { kubeletsReturnMs } from '../../domain/state/control-plane-health.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Observed } from '../../domain/state/observation.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
+import type { ObservedMachine } from '../seams/machines.ts';
 import type { Provider } from '../seams/provider.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
@@ -86,7 +88,7 @@ export function createDriftLook(deps: {
   return async (
     request: LookRequest,
     observe: Observe,
-    nodes: Observed<readonly WatchedNode[]> | undefined,
+    { nodes, listed }: { readonly nodes: Observed<readonly WatchedNode[]> | undefined; readonly listed: readonly ObservedMachine[] },
   ): Promise<SeenBesideMachines> => {
     const { uid } = request.cluster;
     const labels = nodes === undefined ? [] : seeNodes(request, nodes);
@@ -98,7 +100,7 @@ export function createDriftLook(deps: {
       observe((signal) => workload.hasKubeadmConfig(apiAccess(request), signal)),
       isOurs ? observe((signal) => workload.hasNetworkAddon(apiAccess(request), signal)) : undefined,
       request.desired.controlPlane.safeguards?.kubeletServingCertificates === true
-        ? observe((signal) => workload.approveServingRequests(apiAccess(request), request.machines, signal))
+        ? observe((signal) => workload.approveServingRequests(apiAccess(request), atCurrentAddresses(request.machines, listed), signal))
         : undefined,
     ]);
     const seen = [

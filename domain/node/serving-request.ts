@@ -17,7 +17,7 @@ export type ServingMachine = Pick<Machine, 'name' | 'address'>;
 const servingUsages: readonly string[] = ['digital signature', 'key encipherment', 'server auth'];
 
 /**
- * Decides whether to approve a kubelet's request for a serving certificate. Allows only the name and address in the Machine's record,
+ * Decides whether to approve a kubelet's request for a serving certificate. Allows only the name and address that Slipway knows,
  * because a Node could report any address. Other requests stay pending, and an administrator may approve them.
  */
 export function decideServingRequest(
@@ -36,4 +36,13 @@ export function decideServingRequest(
     ...usages.filter((usage) => !servingUsages.includes(usage)).map((usage) => `a server does not need "${usage}"`),
   ];
   return reasons.length > 0 ? { action: 'leave', reasons } : { action: 'approve', reasons: [`it names only Machine ${machine.name}`] };
+}
+
+/** Returns the Machines with the addresses that their provider lists, because an SSH host may have got a new address since it joined. */
+export function atCurrentAddresses(
+  machines: readonly ServingMachine[],
+  listed: readonly { readonly machine: string; readonly address: string }[],
+): readonly ServingMachine[] {
+  const current = new Map(listed.map(({ machine, address }) => [machine, address]));
+  return machines.map(({ name, address }) => ({ name, address: current.get(name) ?? address }));
 }

@@ -76,7 +76,8 @@ test('with --on-failure block, a failed create waits with its error, and another
   });
   const described = await installation.succeed(['describe', 'cluster', cluster]);
   for (const part of ['Blocked', gateComplaint, `slipway resume cluster ${cluster} --retry`]) expect(described).toContain(part);
-  expect(await countUnitStarts(name, 'slipway-kubeadm-init')).toBe(3);
+  // After the manifest's command had failed twice, Slipway recreated the Machine, whose journal shows only the third attempt.
+  expect(await countUnitStarts(name, 'slipway-kubeadm-init')).toBe(1);
   expect(await listOpenSteps(cluster)).toEqual([]);
   // The operation stays Blocked, and a later command shows the same state with the same exit code.
   expect((await installation.run(['watch', 'cluster', cluster])).code).toBe(30);
@@ -88,7 +89,7 @@ test('with --on-failure block, a failed create waits with its error, and another
   const mended = await getCluster(installation, cluster);
   expect([mended.uid, mended.phase, mended.operation?.evidence]).toEqual([uid, 'Provisioned', null]);
   expect((await getMachines(installation, cluster)).map((one) => [one.name, one.phase])).toEqual([[name, 'Running']]);
-  expect(await countUnitStarts(name, 'slipway-kubeadm-init')).toBe(4);
+  expect(await countUnitStarts(name, 'slipway-kubeadm-init')).toBe(2);
   expect((await getOperation(installation, `${cluster}-create-1`)).phase).toBe('Superseded');
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   await expectNothingLeft(cluster, uid);

@@ -18,7 +18,7 @@ export function placePods(snapshot: Snapshot, pools: readonly Pool[], index: num
 }
 
 /**
- * Places identical Pods that have no affinity or spread rules. The search never revisits a Node, because a Node that refused one of these Pods
+ * Places identical Pods without affinity or spread rules. The search never revisits a Node, because a Node that refused one of these Pods
  * would refuse the rest too.
  */
 function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, index }: PodOfClass, pods: number): number {
@@ -47,7 +47,7 @@ function placeAnywhere(snapshot: Snapshot, pools: readonly Pool[], { shape, inde
 }
 
 /**
- * Places identical Pods that have affinity or spread rules. Adds new Nodes only if no existing Node can take a Pod. Then retries the existing
+ * Places identical Pods with affinity or spread rules. Adds new Nodes only if no existing Node can take a Pod. Then retries the existing
  * Nodes, because the rules may now allow more Pods there.
  */
 function placeByRules(snapshot: Snapshot, pools: readonly Pool[], pod: PodOfClass, pods: number): number {

@@ -224,7 +224,8 @@ test('a host that comes back with another address stays the same Machine', async
   await slipway('host', 'add', address, '--name', 'vm-1', ...login());
   await expect.poll(() => ofNode('.status.addresses[?(@.type=="InternalIP")].address'), seldom).toBe(address);
   await expectPodServes('after-move');
-  await kubectl('logs', 'after-move');
+  // The logs can be read once Slipway has approved the kubelet's certificate for the new address.
+  await expect.poll(() => kubectl('logs', 'after-move'), seldom).toBeTypeOf('string');
   expect(await slipway('ssh', worker, '--', 'hostname')).toBe('vm-1\n');
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { decideServingRequest, type ServingRequest } from '../../../../domain/node/serving-request.ts';
+import { atCurrentAddresses, decideServingRequest, type ServingRequest } from '../../../../domain/node/serving-request.ts';
 
 const machines = [
   { name: 'w-1', address: '192.0.2.1' },
@@ -15,6 +15,12 @@ const own: ServingRequest = {
 
 test("approves a kubelet's serving-certificate request (CSR) for its own name and address", () => {
   expect(decideServingRequest(own, machines).action).toBe('approve');
+});
+
+test("after a host has got a new address, approves its kubelet's certificate for that address and not for the old one", () => {
+  const moved = atCurrentAddresses(machines, [{ machine: 'w-1', address: '192.0.2.9' }]);
+  expect(decideServingRequest({ ...own, names: ['dns:w-1', 'ip:192.0.2.9'] }, moved).action).toBe('approve');
+  expect(decideServingRequest(own, moved).action).toBe('leave');
 });
 
 test.for<[string, Partial<ServingRequest>]>([
