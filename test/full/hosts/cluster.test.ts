@@ -97,7 +97,7 @@ test('a cluster of 3 control planes and 2 workers on SSH hosts can be scaled and
   const holder = holders.find(({ has }) => has)?.host.name ?? '';
   const writer = writeSequence(join(installation.home.root, `${cluster}.kubeconfig`));
   onTestFinished(() => writer.abort());
-  await untilTrue('writes', () => writer.longestGapMs() > 0);
+  await untilTrue('writes', () => writer.acknowledged() > 0);
   await docker.getContainer(holder).kill();
   await until('another to have the address', async () => ((await kubectl('get', '--raw', '/readyz')) === 'ok' ? true : undefined));
   const { lost, acknowledged } = await writer.stop();
