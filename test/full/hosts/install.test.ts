@@ -41,7 +41,8 @@ beforeEach(async () => {
     docker,
   });
   await lendHosts(access.inventory, lent);
-  await inHost(`apt-get purge --yes ${packages.join(' ')}; apt-get clean; rm -rf /var/lib/slipway`);
+  await inHost(`systemctl stop containerd; apt-get purge --yes ${packages.join(' ')}; apt-get clean`);
+  await inHost('rm -rf /var/lib/slipway /var/lib/containerd');
 });
 
 const hostName = (): string => lent.hosts[0]?.name ?? '';
@@ -97,7 +98,7 @@ describe('packages that a host lacks', () => {
       const disk = `/mnt${path}`;
       await inHost(`mkdir -p ${path} ${disk} && mount -t tmpfs -o size=${size} small ${disk} && mkdir ${disk}/upper ${disk}/work
 mount -t overlay -o lowerdir=${path},upperdir=${disk}/upper,workdir=${disk}/work overlay ${path}`);
-      await expect(install(signed())).rejects.toThrow(full);
+      await expect(install(signed()), `with ${path} full`).rejects.toThrow(full);
       await inHost(`mount -o remount,size=2g ${disk}`);
     }
     await install(signed());
