@@ -60,7 +60,7 @@ const withoutClusters = [
   // One checker, because each further one would check the shared types again, which doubles the CPU time.
   { name: 'types', command: [...collectLess, 'tsc', '--noEmit', '--checkers', '1'] },
   { name: 'lint', command: [...collectLess, 'oxlint', '--type-aware', '--deny-warnings'] },
-  e2e('package and contracts', ['test/e2e/!(package).test.ts', 'test/full/**']),
+  e2e('package', ['test/e2e/!(package).test.ts', 'test/{contract,full}/**']),
 ];
 
 /**
@@ -73,7 +73,10 @@ const stages = [
     withoutClusters.map((check) => ({ ...check, command: [...lowPriority, ...check.command] })),
     [e2e('clusters', ['test/e2e/@(package|in-memory|take-over).test.ts', 'test/contract/**'])],
   ],
-  [[vitest('workflow')], [e2e('commands', ['test/e2e/!(in-memory|take-over).test.ts', 'test/{contract,full}/**']), vitest('integration')]],
+  [
+    [vitest('workflow'), e2e('contracts', ['test/{e2e,full}/**'])],
+    [e2e('commands', ['test/e2e/!(in-memory|take-over).test.ts', 'test/{contract,full}/**']), vitest('integration')],
+  ],
 ];
 
 for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {

@@ -22,7 +22,8 @@ test("after a worker's host has got a new address, the API server reaches its ku
   await installation.succeed(['create', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
   const kubectl = await kubectlFor(installation, cluster);
   const [, worker] = await getMachines(installation, cluster);
-  const host = lent.hosts.find(({ address }) => address === worker?.address) ?? expect.unreachable('no host has the worker');
+  const host = lent.hosts.find(({ address }) => address === worker?.address);
+  if (host === undefined) throw new Error('no host has the worker');
 
   const address = host.address.replace(/\d+$/, '200');
   const script = `route=$(ip route show default); ip address flush dev eth0; ip address add ${address}/16 dev eth0; ip route add $route`;
