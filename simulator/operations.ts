@@ -90,7 +90,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   installUpdates: overSsh((cluster, _request, { update = 'installed', ...machine }) =>
     answer(replaceMachine(cluster, { ...machine, update }), { packages: ['kernel'], needsReboot: update === 'installed' }),
   ),
-  /** Stops the simulated API server permanently: restarting the Machine does not start it again. */
+  /** Stops the simulated API server. It stays stopped when the Machine restarts, as do all components after stopControlPlane. */
   stopApiServer: overSsh((cluster, _request, { apiServer: _apiServer, ...rest }) => done(replaceMachine(cluster, rest))),
   stopControlPlane: overSsh((cluster, _request, { apiServer: _apiServer, etcd: _etcd, kubelet: _kubelet, ...rest }) =>
     done(replaceMachine(cluster, rest)),

@@ -46,8 +46,8 @@ const workloadObject = z.discriminatedUnion('kind', [
 ]);
 
 /**
- * Effect of an injected fault. fail: the call returns an error. hang: the call gets no answer. late: the answer is delayed. With `after`, a
- * call takes effect before it fails or hangs.
+ * Effect of an injected fault. fail: the call returns an error. hang: the call gets no answer. late: the call takes effect, but its answer
+ * is delayed. With `after`, a call takes effect before it fails or hangs.
  */
 const effect = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('fail'), after: z.boolean().exactOptional(), message: z.string().max(1000).exactOptional() }),

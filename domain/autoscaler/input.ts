@@ -63,7 +63,8 @@ export type NodeGroup = GroupAnnotations & {
   /** The pool whose provisioner makes the group's hosts, if there is one. */
   readonly pool?: { readonly name: string; readonly maxMachines: number };
   /**
-   * Number of the node group's Machines that wait for a provisioner to deliver a host. They have no name yet, so `unregistered` lacks them.
+   * Number of the node group's Machines that wait for a provisioner to deliver a host, whoever asked for them. They have no name yet, so
+   * `unregistered` lacks them.
    */
   readonly ordered?: number;
   /** The latest failure to create or remove a Machine of this node group. If it names no Machine, it applies to all that lack a Node. */
@@ -113,6 +114,7 @@ export type AutoscalerInput = {
   readonly pods: readonly PodRow[];
   readonly budgets: readonly PodDisruptionBudget[];
   readonly daemonSets: readonly DaemonSet[];
+  /** PersistentVolumeClaims by `NAMESPACE/NAME`. */
   readonly claims: Readonly<Record<string, VolumeClaim>>;
   /** Labels of namespaces, for selectors that use them. */
   readonly namespaces: Readonly<Record<string, Labels>>;

@@ -9,8 +9,8 @@ const DAY = 24 * HOUR;
 
 /**
  * Returns the backups that retention deletes, oldest first, so that an interrupted deletion leaves the newest. Retention keeps the newest
- * `last` backups, plus one for each of the latest `hourly` hours and `daily` days (UTC). Hours and days without a backup do not count, so
- * downtime loses no history. The newest backup always stays; manual backups stay too, and do not count.
+ * `last` backups, plus the newest of each of the latest `hourly` hours and `daily` days (UTC). Hours and days without a backup do not
+ * count, so downtime loses no history. The newest backup always stays; manual backups stay too, and do not count.
  */
 export function backupsToRemove(backups: readonly KeptBackup[], rule: BackupRetention): readonly KeptBackup[] {
   const newestFirst = backups.toSorted((a, b) => b.createdAt - a.createdAt || (a.id < b.id ? 1 : -1));

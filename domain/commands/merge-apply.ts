@@ -34,7 +34,7 @@ export function mergeApply({ current, overrides, manifest }: Merge): MergedApply
     const override = overrides.find(({ field }) => field === storedName(change.field));
     return override === undefined || override.instead !== undefined || restarted.has(override.field) ? [] : [{ change, override }];
   });
-  // After an apply, a value set by a command such as `scale` survives only if the manifest omits that field.
+  // A field stays recorded as set by a command such as `scale` only if the manifest omits it. Otherwise the manifest owns it again.
   return { desired, changes, conflicts, overrides: overrides.filter(({ field }) => leftOut.has(field)) };
 }
 

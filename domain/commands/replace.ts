@@ -28,7 +28,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   const fixed = whyIrreplaceable(state.desired, owner);
   if (fixed !== undefined) return refuse('Conflict', fixed);
   const operation = operationOfOwner(state, owner);
-  // If the Machine is already being removed, attaches to that operation, unless it has ended or was cancelled.
+  // If the Machine is already being removed, attaches to that operation only if it is open, because a cancelled one removes nothing.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
     const message = `Machine ${name} is already being removed`;
     return accept(confirmReplacement(state, name, actor), 'attached', { message });

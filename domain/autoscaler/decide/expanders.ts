@@ -42,7 +42,7 @@ const scores: Readonly<Record<Exclude<Expander, 'random'>, Score>> = {
 
 export type Choice = { readonly chosen: string; readonly scores: ReadonlyMap<string, Partial<Record<Expander, number>>> };
 
-/** Chooses a scale-up option. The expanders run in order, each keeping the best of the remaining options. Ties are broken at random. */
+/** Chooses a scale-up option. The expanders run in order, each keeping the best of the remaining options. The seed breaks ties. */
 export function chooseCandidate(
   candidates: readonly Candidate[],
   { settings, clusterNodes, seed }: { readonly settings: Settings; readonly clusterNodes: number; readonly seed: string },

@@ -24,7 +24,7 @@ export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): rea
     const before = input.memory.templates[group.name];
     const seen = example === undefined ? before : rememberNode(example, group, input.settings);
     // A Node whose GPUs or other devices have not appeared yet does not overwrite its node group's stored Node template, because the
-    // template would lose the devices.
+    // template would lose the devices. Such a Node serves as the template for this decision only.
     const remembered = node !== undefined && findMissingDevice(node, input) !== undefined ? before : seen;
     return { group, remembered, template: templateOf(group, input, { example, remembered: seen }), progress: progressOf(group, input) };
   });
