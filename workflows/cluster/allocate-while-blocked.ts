@@ -11,7 +11,10 @@ import { allocateFor, allocateMachines } from './allocate-machines.ts';
 import { allocationEvidence, waitsOf } from './allocation-failure.ts';
 import { continueOperation } from '../../domain/commands/continue-operation.ts';
 
-/** Allocates names and addresses for replacement Machines while an operation is Blocked. A failure is retried in the background. */
+/**
+ * Allocates names and addresses for replacement Machines while an operation is Blocked. An error cannot block that operation again, so the
+ * allocation is retried in the background.
+ */
 export async function nameReplacements(inbox: ClusterInbox): Promise<readonly Wait[]> {
   const state = inbox.current();
   const desired = replicasToName(state, 'Blocked');

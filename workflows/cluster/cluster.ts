@@ -115,7 +115,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     }
     summary.withdrawOld(inbox.current());
     const seen = inbox.current().version;
-    // Saves users' commands and approvals to the store immediately, in parallel with planning, so that they cannot be lost.
+    // Saves users' commands and approvals to the store immediately, in parallel with planning. Reports of steps are saved later, together
+    // with the steps that follow from them.
     const early = recorder.owesWord() ? recorder.save() : undefined;
     // Saves the backup schedule to the store before changing it in Temporal, so that it survives a loss of Temporal's database.
     const scheduled = failures.attempt('keep the backup schedule', async () => {

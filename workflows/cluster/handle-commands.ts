@@ -7,8 +7,8 @@ import type { ClusterInbox } from './cluster-inbox.ts';
 const remembered = 30;
 
 /**
- * Registers an update handler for each command. Recent answers are remembered, because Temporal does not deduplicate updates across a
- * continue-as-new.
+ * Registers an update handler for each command. Recent answers are remembered, so that a repeated update is executed only once. Temporal
+ * itself does not deduplicate updates across a continue-as-new.
  * @param carriedOut called after each command, before its answer is sent
  * @param earlier the answers from before the continue-as-new
  * @returns a function that returns the remembered answers, for the next run

@@ -23,7 +23,7 @@ const startAttempts = 15;
 
 /**
  * Starts a step's workflow. If an earlier run of the step is still open, for example because its cluster workflow was lost, first cancels
- * that run and waits for it to end.
+ * that run and waits for it to end. That run is not reused, because its report might never reach this cluster workflow.
  * @returns undefined if the earlier run did not stop in time
  */
 export async function startWhenFree(

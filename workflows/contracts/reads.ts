@@ -40,7 +40,10 @@ export type ReaderSinks = { readonly readers: { readonly start: (read: Read) => 
 /** Workflow ID of `acceptReaders`, which receives `readQuery`. */
 export const readersWorkflowId = `installation/readers-${workflowGeneration}`;
 
-/** Query by which a read-only user asks the Temporal worker to start a workflow. It returns once that workflow has started. */
+/**
+ * Query by which a read-only user asks the Temporal worker to start a workflow. It returns once that workflow has started. The answer is
+ * the result of that workflow, whose ID is `readWorkflowId`.
+ */
 export const readQuery = defineQuery<void, [Read]>('read');
 
 /** Returns the ID of the workflow that answers a read request. The prefix keeps a reader from taking the ID of any other workflow. */
