@@ -29,7 +29,10 @@ export type MemberRemoval =
   | { readonly action: 'gone' }
   | { readonly action: 'refuse'; readonly reasons: readonly string[] };
 
-/** Decides whether a Machine's etcd member may be removed now. Refuses if etcd's member list has changed since the removal was planned. */
+/**
+ * Decides whether a Machine's etcd member may be removed now. Refuses if etcd's member list has changed since the removal was planned,
+ * because the plan is then outdated, or something other than Slipway changes the membership too.
+ */
 export function decideMemberRemoval(
   members: readonly EtcdMember[],
   { machine, expected }: Leaving & { readonly expected: readonly string[] },

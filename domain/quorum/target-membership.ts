@@ -17,7 +17,7 @@ export type TargetMembership = {
  * unstarted (Cluster API remediation.go, targetEtcdClusterHealthy).
  *
  * A new member counts as an unhealthy voter, because it may fail right after its promotion. The second member is exempt, or no cluster
- * could grow. Unlike Cluster API, Slipway also checks the health of members without a Machine.
+ * could grow. Unlike Cluster API, Slipway also checks the health of members without a Machine, so that it never relies on a dead one.
  */
 export function targetMembershipSafe(members: readonly EtcdMember[], change: MembershipChange): TargetMembership {
   const before = countMembership(members);

@@ -21,8 +21,8 @@ export function recoveredCluster(request: {
   readonly restorable: Restorable;
   readonly from: RecoverySource;
   /**
-   * The backup schedule that was set by command on the original cluster. Other settings made by command are not inherited, because they
-   * concern that cluster's Machines.
+   * The backup schedule that was set by command on the original cluster. Only this and the patch schedule are inherited, because other
+   * settings made by command concern that cluster's Machines.
    */
   readonly backupSchedule?: CommandedSchedule;
   readonly patchSchedule?: PatchSchedule;

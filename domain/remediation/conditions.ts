@@ -8,8 +8,8 @@ import { isUnconfirmed } from './alerts.ts';
 import { signalsOf } from './signals.ts';
 
 /**
- * Returns Cluster API's conditions for an unhealthy Machine: what is wrong, and what Slipway does about it. Also reports alerts that
- * Slipway's own health checks do not confirm.
+ * Returns Cluster API's conditions for an unhealthy Machine: what is wrong, and what Slipway does about it. If the Machine has no health
+ * signals, reports the alerts that Slipway's own health checks do not confirm instead.
  */
 export function remediationConditions(state: ClusterState, machine: Machine, now: number): readonly Condition[] {
   const signals = signalsOf(state).filter((signal) => signal.machine === machine.name);

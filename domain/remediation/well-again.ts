@@ -17,8 +17,8 @@ const ofReadiness: readonly Signal[] = [
 
 /**
  * Returns the remediation that is replacing this Machine, if it can still be cancelled when the Machine recovers. It cannot if a user
- * requested it, the drain is over, or the Node was deleted. During the drain it can only if the cause was a NotReady Node, because draining
- * may hide other faults.
+ * requested it, the drain is over, or the Node was deleted and so has lost its labels and taints. During the drain it can only if the
+ * cause was a NotReady Node, because draining may hide other faults.
  */
 export function revocableReplacement(state: ClusterState, name: string): Remediation | undefined {
   const remediation = remediationOf(state, name);

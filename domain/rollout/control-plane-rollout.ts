@@ -166,8 +166,8 @@ function mustMakeRoom(machines: readonly Machine[], replicas: number, outdated: 
 }
 
 /**
- * Plans the next surge Machine of a control-plane rollout. It may be created while the previous old Machine is still being removed, but
- * joins etcd only afterwards.
+ * Plans the next surge Machine of a control-plane rollout. It may be created while the previous old Machine is still being removed, because
+ * creating it does not change etcd's membership. It joins etcd only after that removal.
  */
 export function planSurge(state: ClusterState, { outdated }: ControlPlaneRollout): PlannedSurge | undefined {
   const { replicas, rollout, name: owner } = state.desired.controlPlane;

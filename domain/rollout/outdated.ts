@@ -10,10 +10,11 @@ const dayMs = 24 * 60 * 60 * 1000;
 export type OutdatedBy = {
   readonly template: MachineTemplate;
   readonly infrastructure: Machine['infrastructure'];
+  /** The manifest's spec.rollout.after (epoch milliseconds) and spec.rollout.before.certificatesExpiryDays, if set. */
   readonly rollout?: { readonly after?: number; readonly certificatesExpiryDays?: number };
   /** Validity of the Machine's certificates in days. Undefined: a year. */
   readonly certificateDays?: number;
-  /** Time of the check in epoch milliseconds. A later rollout.after or certificate deadline does not make the Machine outdated yet. */
+  /** Cut-off time in epoch milliseconds. A later rollout.after or certificate deadline does not make the Machine outdated yet. */
   readonly asOf: number;
 };
 

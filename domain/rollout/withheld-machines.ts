@@ -11,7 +11,8 @@ const failed: readonly MachinePhase[] = ['Bootstrapping', 'Joined'];
 
 /**
  * Returns the Machines that get no further steps because they will probably be removed: outdated Machines whose join has failed and, until
- * the Nodes have been read, any outdated or surplus Machine that may be removed next.
+ * the Nodes have been read, any outdated or surplus Machine that may be removed next. Another attempt at such a join would fail again and
+ * delay the removal.
  * @param isBlind true if the Nodes have not been read yet
  */
 export function withheldMachines(

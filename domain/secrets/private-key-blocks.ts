@@ -8,7 +8,7 @@ const END = /-----END [A-Z0-9 ]*PRIVATE KEY-----/;
 const BODY_BEFORE = /(?<![A-Za-z0-9+/= ])(?:\\+[nr]|[A-Za-z0-9+/= ])+$/;
 const BODY_AFTER = /^(?:\\+[nr]|[A-Za-z0-9+/= ])+/;
 
-/** True if a line looks like part of a PEM key's body, with or without a log prefix. */
+/** True if a line looks like part of a PEM key's body, with or without a log prefix. Any other line ends a key without END line. */
 function isKeyBody(line: string): boolean {
   const text = line.trim();
   return /^[A-Za-z0-9+/=]*$/.test(text) || /[A-Za-z0-9+/=]{20}/.test(text) || /^(?:Proc-Type|DEK-Info):/.test(text);

@@ -122,7 +122,10 @@ export type Step = {
   readonly runsIn?: 'cluster';
   /** ID of the operation that the step belongs to. */
   readonly operation: string;
-  /** Increases each time the step is restarted, so that reports and commands of an earlier run can be rejected. */
+  /**
+   * Increases each time the step is restarted, so that reports and commands of an earlier run can be rejected. It is never lower than the
+   * operation's number.
+   */
   readonly generation: number;
   readonly reasons: readonly string[];
   readonly state: 'Running' | 'Done' | 'Blocked' | 'Cancelled';
@@ -134,7 +137,7 @@ export type Step = {
   readonly longWait?: LongWait;
   readonly endedAt?: number;
   readonly phases: readonly PhaseRecord[];
-  /** Highest number of attempts that any activity of this step has needed. */
+  /** Highest number of attempts that any activity of this step, or kubeadm, has needed. */
   readonly attempts?: number;
   /** Why the step was blocked or postponed, for example "KubeadmFailedError: …". At most 1000 characters. */
   readonly evidence?: string;
@@ -158,7 +161,7 @@ export type StepReport = {
 export type StepView = {
   readonly stepId: string;
   readonly phases: readonly PhaseRecord[];
-  /** Highest number of attempts that any activity of this step has needed so far. */
+  /** Highest number of attempts that any activity of this step, or kubeadm, has needed so far. */
   readonly attempts?: number;
 };
 

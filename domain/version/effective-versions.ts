@@ -35,7 +35,8 @@ export type VersionFacts = {
 
 /**
  * Returns the Kubernetes version for new control-plane Machines during an upgrade. The next minor version starts only when all control
- * planes have the previous one and no kubelet would become too old. Outdated etcd members are replaced first, at their current version.
+ * planes have the previous one and no kubelet would become too old. etcd members that are too old for the next etcd version are replaced
+ * first, at their current Kubernetes version.
  */
 export function controlPlaneVersion({ desired, machines, known }: VersionFacts): EffectiveVersion {
   const { version: wanted, infrastructure } = desired.controlPlane;
