@@ -15,7 +15,8 @@ import { carryOut, type SentCommand } from './send-command.ts';
 export type ChangeFlags = FollowFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 
 /**
- * Prints a command's plan, asks for confirmation if Machines would be removed, sends the command and shows the progress.
+ * Prints a command's plan, asks for confirmation if Machines would be removed or `alwaysAsks` is set, sends the command and shows the
+ * progress.
  * @throws UsageError if confirmation is needed but there is no terminal and no --yes; CliError if the command is refused
  */
 export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>>(

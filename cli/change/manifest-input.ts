@@ -85,7 +85,10 @@ async function* download(address: string): AsyncIterable<Uint8Array> {
   }
 }
 
-/** Opens a manifest file, URL or stdin, and returns its bytes and its name for messages. The name omits a URL's credentials and query. */
+/**
+ * Opens a manifest file, URL or stdin, and returns its bytes and its name for messages. The name omits a URL's credentials and query,
+ * because they may be secret.
+ */
 function open(path: string): readonly [bytes: AsyncIterable<Uint8Array>, source: string] {
   if (path === '-') return [process.stdin, 'stdin'];
   if (!isUrl(path)) return [createReadStream(path), path];

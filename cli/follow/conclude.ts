@@ -80,7 +80,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
   }
 }
 
-/** Returns the delete operation that superseded `operation`; undefined if there is none. */
+/** Returns the delete operation that superseded `operation`, if any. The cluster still exists for a few seconds after that. */
 function removalAfter(operation: Operation, { state }: Progress): Operation | undefined {
   const newest = state.operations.at(-1);
   return operation.phase === 'Superseded' && newest?.verb === 'delete' ? newest : undefined;
@@ -104,7 +104,7 @@ function concludeClosed(followed: Closed, { cluster, operationId }: Subject): vo
   }
 }
 
-/** Returns a message for each Machine whose removal the operation started but did not finish. */
+/** Returns a message for each Machine whose removal the operation started but did not finish. Such a Node accepts no Pods. */
 function halfRemoved(operation: Operation, { state }: Progress): readonly string[] {
   const { back, tooFar } = sortRemovals(state, operation);
   return [...back, ...tooFar].map(({ name }) => `the removal of Machine ${name} has begun, and the next operation completes it`);

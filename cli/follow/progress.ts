@@ -41,7 +41,7 @@ export type StepProgress = {
   readonly askedAt?: number;
 };
 
-/** State of a cluster and progress of its running steps. A step is left out if its progress could not be fetched. */
+/** State of a cluster and progress of its running steps. A step that does not answer has its last known progress. */
 export type Progress = {
   readonly state: ClusterState;
   /** ID of the operation to show. Default: the newest unfinished operation. */
@@ -106,8 +106,8 @@ function progressOf(
 }
 
 /**
- * Fetches the progress of a step that runs as a child workflow. Retry counts are read from the Temporal server instead of a workflow query,
- * because a busy worker answers queries late.
+ * Fetches the progress of a step that runs as a child workflow. Its phases and highest attempt count come from a workflow query, which a
+ * busy worker answers late. Its pending activities come from the Temporal server, which knows of their retries first.
  */
 async function fetchStep(session: TemporalSession, step: Step, before: StepProgress | undefined): Promise<StepProgress> {
   if (before?.askedAt !== undefined && Date.now() - before.askedAt < STEP_REST_MS) return before;

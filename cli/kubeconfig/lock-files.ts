@@ -9,7 +9,7 @@ const RETRY_MS = 50;
 
 /**
  * Runs `work` while holding client-go's `<file>.lock` on each kubeconfig file, so that kubectl cannot change them. `work` must be
- * synchronous. Signals are ignored meanwhile, so that no lock is left behind.
+ * synchronous. Signals are ignored meanwhile, so that no lock is left behind. Takes the locks in sorted order, as client-go does.
  * @throws ConflictError if another lock file is still there after `waitMs`; that file is not removed
  */
 export async function withLockedFiles<T>(files: readonly string[], work: () => T, waitMs = WAIT_MS): Promise<T> {

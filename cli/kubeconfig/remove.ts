@@ -86,7 +86,10 @@ function isOurs(user: string | undefined, cluster: string): boolean {
   return user === cluster || user?.endsWith(`@${cluster}`) === true;
 }
 
-/** Returns "slipway-NAME", the name of the cluster, user and context entries in an administrator's kubeconfig. */
+/**
+ * Returns "slipway-NAME", the name of the cluster, user and context entries in an administrator's kubeconfig. The user and context entries
+ * of other users are named "USER@slipway-NAME".
+ */
 export function entryName(cluster: string): string {
   return `slipway-${cluster}`;
 }

@@ -12,7 +12,10 @@ export type LocalHome = {
   readonly run: string;
   readonly logs: string;
   readonly database: string;
-  /** Address of the store, from SLIPWAY_STORE; default: a folder in `root`. It is not validated yet, and may contain a password. */
+  /**
+   * Address of the store, which holds everything that must survive the loss of Temporal's database. It comes from SLIPWAY_STORE; default: a
+   * folder in `root`. The address is not validated yet, and may contain a password.
+   */
   readonly store: string;
 };
 

@@ -93,8 +93,8 @@ async function workerStatus(home: LocalHome, session: TemporalSession): Promise<
 }
 
 /**
- * Returns the row of `slipway status` for one Docker host. Omits a host that has no clusters and no responding worker, so that a retired
- * host is not reported forever.
+ * Returns the row of `slipway status` for one Docker host. Omits a host that has no Docker clusters and no responding worker, so that a
+ * retired host is not reported forever.
  */
 async function hostStatus(
   session: TemporalSession,

@@ -9,7 +9,7 @@ const pauseMs = 1_000;
 /**
  * Detects a SQLite bug that makes Temporal's development server fail every statement as "interrupted" until it is restarted
  * (https://gitlab.com/cznic/sqlite/-/issues/241). Probes twice, because a single interrupted request is normal. Returns false if the server
- * is merely too busy to answer.
+ * is merely too busy to answer. The restart loses no data.
  */
 export async function hasStuckDatabase(address: string): Promise<boolean> {
   // Omits the Temporal client's default interceptors, because they would retry the failing request until the deadline.

@@ -24,7 +24,7 @@ const header = ['NAME', 'READY', 'STATUS', 'REASON', 'SINCE', 'MESSAGE'];
 
 /**
  * Renders a cluster's control plane, MachineDeployments and Machines as a tree with their conditions, like `clusterctl describe`. With
- * `grouping`, sibling Machines in the same state share one line.
+ * `grouping`, sibling Machines in the same state share one line, except a Machine whose conditions were requested.
  */
 export function renderDescription(described: {
   readonly name: string;

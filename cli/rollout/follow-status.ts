@@ -25,7 +25,8 @@ export type StatusRequest = Polling & {
 
 /**
  * Shows a rollout until it is complete.
- * @throws TimeoutError; TemporalUnreachableError; OperationBlockedError or OperationCancelledError if the rollout has stopped
+ * @throws TimeoutError; TemporalUnreachableError; OperationBlockedError or OperationCancelledError if the rollout has stopped; the
+ * signal's reason on Ctrl-C
  */
 export async function followStatus(request: StatusRequest): Promise<ShownRollout> {
   const { cluster, owner, look, observe, view, pollMs = POLL_MS } = request;

@@ -19,7 +19,8 @@ export type StatusFlags = OutputFlags & { readonly watch: boolean; readonly time
 
 /**
  * Prints the status of a rollout, and keeps updating it with --watch.
- * @throws DetachedError on Ctrl-C; NotFoundError; OperationBlockedError or OperationCancelledError if the rollout has stopped
+ * @throws DetachedError on Ctrl-C; NotFoundError; OperationBlockedError or OperationCancelledError if the rollout has stopped;
+ * TimeoutError after --timeout; TemporalUnreachableError
  */
 export async function showRolloutStatus(target: RolloutTarget, flags: StatusFlags): Promise<void> {
   const { watch, output } = flags;

@@ -113,7 +113,7 @@ async function failWithoutWorker(session: TemporalSession, attempt: Omit<Attempt
 
 /**
  * Returns whether a worker has polled the task queue within about the last minute. If `pid` is given, only the worker with that process ID
- * counts.
+ * counts, which is possible because a worker's Temporal identity ends with its process ID.
  * @throws TemporalUnreachableError
  */
 export async function hasWorker(session: TemporalSession, pid?: number, queue = controlTaskQueue): Promise<boolean> {
