@@ -104,8 +104,8 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     },
 
     /**
-     * Runs a Machine's in-place upgrade or its preflight checks. The new software must already be on the Machine. @throws
-     * KubeadmFailedError
+     * Runs a Machine's in-place upgrade or its preflight checks. The new software must already be on the Machine.
+     * @throws KubeadmFailedError
      */
     async upgradeNode(task: UpgradeTask & { readonly part: 'node-preflight' | 'node' }): Promise<void> {
       await run(task, task.part, { node: nodeOptions(task.desired, task.machine) });

@@ -4,7 +4,10 @@ import { AnswerTooLargeError } from './bounded-answers.ts';
 import { ApiUnreachableError, DeliveryError, ObjectsNotAcceptedError, statusOf } from './errors.ts';
 import { UnknownKindError, type ObjectApi } from './object-api.ts';
 
-/** Kinds that a ClusterResourceSet creates first, in Cluster API's order, because other objects depend on them. */
+/**
+ * Kinds that a ClusterResourceSet creates first, in Cluster API's order, because other objects depend on them. Objects of all other kinds
+ * keep their order.
+ */
 const FIRST = [
   'Namespace',
   'CustomResourceDefinition',

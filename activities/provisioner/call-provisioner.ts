@@ -22,8 +22,8 @@ const answerBytes = 512 * 1024;
 const stderrLength = 16 * 1024;
 
 /**
- * Shell wrapper that kills a provisioner's process group if the worker dies, which closes file descriptor 3. Otherwise the orphaned
- * provisioner could create a machine while the next worker repeats the request.
+ * Shell wrapper that kills a provisioner's process group if file descriptor 3 closes without a line, as when the provisioner fails or the
+ * worker dies. Otherwise an orphaned provisioner could create a machine while the next worker repeats the request.
  */
 const guardScript = '(read -r _ <&3 || kill -9 0) </dev/null >/dev/null 2>&1 & exec "$@" 3<&-';
 

@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream';
 
 export type StoredObject = { readonly key: string; readonly bytes: number };
 
-/** Where the CLI can fetch a backup: a file on the worker's host, or a presigned URL that expires. */
+/** Where the CLI can fetch a backup: a file on the worker's host, or a presigned URL with which anyone can read it until it expires. */
 export type ObjectLocation = { readonly kind: 'file'; readonly path: string } | { readonly kind: 'url'; readonly url: string };
 
 /**

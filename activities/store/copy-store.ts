@@ -12,9 +12,9 @@ type Place = { readonly values: StoreValues; readonly shown: string };
 const AT_ONCE = 8;
 
 /**
- * Copies a store to an empty directory or database, and verifies the copy by count and digest. Secrets stay encrypted, so no key is needed.
- * The store's ID is written last, so that no worker opens an unfinished copy; a retry completes it. The destination is only created if the
- * source is a store.
+ * Copies a store to an empty directory or database, and verifies the copy by count and digest. The source stays unchanged. Secrets stay
+ * encrypted, so no key is needed. The store's ID is written last, so that no worker opens an unfinished copy; a retry completes it. The
+ * destination is only created if the source is a store.
  * @throws StoreCopyError, StoreUnavailableError, StoreVersionError
  */
 export async function copyStore(from: Place, openDestination: () => Promise<Place>, now: number): Promise<StoreCopy> {

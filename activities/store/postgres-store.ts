@@ -27,7 +27,7 @@ const GET = `
   select value, (select string_agg(line, ''::bytea order by number) from slipway_lines where key = $1) as lines
   from slipway_values where key = $1`;
 
-/** SQL query that reads the last $2 bytes of a stored value, by walking backwards through its appended lines. */
+/** SQL query for the end of a stored value. Reads whole appended lines, newest first, until it has $2 bytes, so it may return more. */
 const GET_END = `
   with recursive newest as (
     (select number, line, length(line) as bytes from slipway_lines where key = $1 order by number desc limit 1)

@@ -19,7 +19,8 @@ export type CertificateEnds = (request: Request, signal: AbortSignal) => readonl
 
 /**
  * Caches the expiry times of a cluster's CA and control-plane certificates. Refreshes them every six hours and when Machines are added,
- * removed or upgraded. The refresh runs in the background, so that it does not delay the health check.
+ * removed or upgraded. The refresh runs in the background, because the health check must notice a stopped Machine within one or two
+ * seconds.
  */
 export function createCertificateEnds(deps: {
   readonly secrets: Pick<ClusterSecrets, 'loadPki'>;

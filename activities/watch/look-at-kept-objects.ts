@@ -11,8 +11,8 @@ import type { createObserver } from './observer.ts';
 const batchSize = 30;
 
 /**
- * Returns a function that checks one batch of a cluster's ClusterResourceSet objects for drift per call. A batch with drift is checked
- * again on the next call, because drift is only reported after two checks.
+ * Returns a function that checks one batch of a cluster's ClusterResourceSet objects for drift per call, among those that `isKept`
+ * selects. A batch with drift is checked again on the next call, because drift is only reported after two checks.
  */
 export function createKeptObjectsLook(deps: {
   readonly workload: Pick<WorkloadCluster, 'findChanged'>;
