@@ -73,7 +73,8 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 
 /**
  * Returns a function that checks a cluster's load balancer, kubeadm configuration, network add-on and ClusterResourceSet objects for drift.
- * It checks at intervals, or on every call while there is drift. It also approves kubelets' CSRs if kubeletServingCertificates is enabled.
+ * It checks at intervals, or on every call while there is drift or a load balancer backend is down or unknown. It also approves kubelets'
+ * CSRs if kubeletServingCertificates is enabled.
  */
 export function createDriftLook(deps: {
   readonly provider: Pick<Provider, 'endpoint'>;
