@@ -2,7 +2,7 @@ import type { MachineInfrastructure } from '../api/desired-cluster.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { Provider } from './seams/provider.ts';
 
-/** The first argument of every provider call identifies the cluster: by its UID, by a `cluster` field, or as the identity itself. */
+/** The first argument of most provider calls identifies the cluster: by its UID, by a `cluster` field, or as the identity itself. */
 type OfCluster = { readonly clusterUid: string } | { readonly cluster: ClusterIdentity } | ClusterIdentity;
 /** Argument of a provider call that has no cluster UID. The kind of infrastructure in the Machine's specification selects the provider. */
 type OfSpec = { readonly infrastructure: MachineInfrastructure };

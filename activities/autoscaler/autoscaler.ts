@@ -60,7 +60,7 @@ export type Autoscaler = {
 
 /**
  * Creates the autoscaler for the clusters of this provider host. It watches them outside Temporal, so that idle cluster workflows do no
- * work. It stores each decision to scale and starts a workflow to carry it out.
+ * work. It stores each decision to scale with its input, and starts a workflow to carry it out.
  */
 export function createAutoscaler(deps: {
   readonly connect: (access: ApiAccess) => Promise<KubeConfig>;

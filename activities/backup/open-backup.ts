@@ -19,8 +19,9 @@ export type OpenedBackup = {
   readonly header: BackupHeader;
   readonly manifest: BackupManifest;
   /**
-   * The files in the backup's archive. Iterate only once, and read each file to its end before the next. Iteration fails if a file's length
-   * or checksum differs from the backup's manifest, or if data follows the last file.
+   * The files in the backup's archive, in the order of the backup's manifest. Iterate only once, and read each file to its end before the
+   * next. If a file's length or checksum differs from the manifest, reading it fails before its last chunk. Iteration also fails if data
+   * follows the last file.
    */
   readonly parts: AsyncIterable<{ readonly part: BackupPart; readonly content: AsyncIterable<Buffer> }>;
 };

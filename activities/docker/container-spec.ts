@@ -21,8 +21,8 @@ export type EngineLimits = {
 };
 
 /**
- * Returns Docker settings equivalent to `--privileged`. That flag itself fails if the host lacks a single capability, and exposes the
- * host's disks to the Machine. Every engine gets these settings, so that tests cover what users run.
+ * Returns the Docker settings that replace `--privileged`. That flag fails if the host lacks a single capability, and adds all the host's
+ * devices, including disks, to the Machine's /dev. Every engine gets these settings, so that tests cover what users run.
  */
 export function machineRights(limits: EngineLimits): Dockerode.HostConfig & { readonly CgroupnsMode: 'private' } {
   return {

@@ -8,7 +8,10 @@ type EndedIn = Pick<ClusterIdentity, 'name' | 'uid'>;
 /** The part of an event of the Docker engine that has the container's labels. */
 const event = z.object({ Actor: z.object({ Attributes: z.record(z.string(), z.string()) }) });
 
-/** Watches Docker's events, and yields a Machine's cluster whenever that Machine's container exits or is removed. */
+/**
+ * Watches Docker's events, and yields a Machine's cluster whenever that Machine's container exits or is removed. Ends when Docker closes
+ * the event stream.
+ */
 export async function* endedContainers(docker: Dockerode, signal: AbortSignal): AsyncGenerator<EndedIn> {
   // Does not use callEngine, whose timeout would end the stream.
   const stream = await docker.getEvents({

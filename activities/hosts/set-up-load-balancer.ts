@@ -28,7 +28,7 @@ export async function lookAtCarrier(run: RunOnHost, host: Host, signal: AbortSig
 
 /**
  * Installs and starts HAProxy and keepalived on the hosts that lack them. Existing backends are kept.
- * @throws LoadBalancerError, before starting anything, if a host cannot take the virtual IP address or another machine uses it
+ * @throws LoadBalancerError, before starting the load balancer, if a host cannot take the virtual IP address or another machine uses it
  */
 export async function setUpCarriers(request: {
   readonly run: RunOnHost;

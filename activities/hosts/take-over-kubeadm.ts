@@ -39,7 +39,7 @@ export type KubeadmTakeOver = HostDeps & {
 
 /**
  * Prepares a kubeadm cluster for `slipway adopt cluster/NAME`: stores its record and secrets, and gives Slipway SSH access to its hosts.
- * Leaves running workloads alone. Safe to retry after an interruption.
+ * Does not touch anything that runs there. Safe to retry after an interruption.
  */
 export async function takeOverKubeadm(
   deps: KubeadmTakeOver,
