@@ -1,7 +1,7 @@
 import { findLongestPause } from './cron-times.ts';
 import { findTimeZone } from './validation/cron.ts';
 
-/** How many backups a schedule keeps: the newest ones, plus one for each of the latest hours and days (UTC) that have a backup. */
+/** How many backups a schedule keeps: the newest ones, and the newest of each of the latest hours and days (UTC) that have a backup. */
 export type BackupRetention = { readonly last: number; readonly hourly: number; readonly daily: number };
 
 /** When Slipway backs up a cluster automatically, and how long it keeps the backups. */

@@ -230,7 +230,7 @@ export type DesiredControlPlane = {
   readonly bootstrap: BootstrapSpec;
   /** The cluster's security settings, such as encryption of Secrets. They apply to the whole cluster, not only to the control plane. */
   readonly safeguards?: Safeguards;
-  /** Number of the key that encrypts Secrets in etcd; 0: none. In a stored cluster, set only while secretsEncryption is on. */
+  /** Number of the key that encrypts Secrets in etcd; 0: none. In a stored cluster, set if and only if secretsEncryption is on. */
   readonly secretsKey?: number;
 };
 

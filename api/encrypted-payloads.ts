@@ -49,8 +49,9 @@ export function parsePayloadKeys(text: string): PayloadKeys {
 }
 
 /**
- * Returns the data converter for Temporal's clients and workers. It compresses large payloads, and encrypts every payload if an encryption
- * key is configured. It also reads unencrypted payloads, so that an existing installation can switch encryption on.
+ * Returns the data converter for Temporal's clients and workers. It compresses large payloads, and then encrypts every payload if keys are
+ * configured and the key file does not begin with "plain". It also reads unencrypted payloads, so that an existing installation can switch
+ * encryption on.
  */
 export function payloadConverter(keys: PayloadKeys | undefined) {
   const encryption = {

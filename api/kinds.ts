@@ -46,7 +46,7 @@ export type Version<K extends Kind = Kind> = (typeof KINDS)[K]['versions'][numbe
 
 /**
  * Kinds that a Cluster's infrastructureRef may name. DevCluster is the newer name of DockerCluster, and SSHCluster is Slipway's own kind
- * for existing hosts.
+ * for SSH hosts. An OpenStackCluster stands for hosts that slipway-openstack creates.
  */
 export const INFRASTRUCTURE_CLUSTERS = ['DockerCluster', 'DevCluster', 'SSHCluster', 'OpenStackCluster'] as const satisfies readonly Kind[];
 export const MACHINE_TEMPLATES = [

@@ -99,7 +99,7 @@ export const BUILT_IN_RULES: readonly RemediationRule[] = [
   { signal: 'KernelDeadlock=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
   { signal: 'CperHardwareErrorFatal=True', rung: 'breakfix', afterSeconds: seconds.atOnce },
   { signal: 'DiskPressure=True', rung: 'breakfix', afterSeconds: seconds.long },
-  // Remediation for Prometheus alerts starts at once, because Prometheus has already waited 15 minutes before it fires them.
+  // Remediation for the following alerts starts at once, because Prometheus has already waited 15 minutes before it fires them.
   { signal: 'alert/KubeNodeNotReady', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'alert/KubeNodeUnreachable', rung: 'restart', afterSeconds: seconds.atOnce },
   { signal: 'alert/NodeRAIDDegraded', rung: 'breakfix', afterSeconds: seconds.atOnce },

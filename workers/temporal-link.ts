@@ -27,7 +27,7 @@ export async function connectTemporal() {
       logger.info('the worker uses a new token for Temporal');
     }
     if (tls === undefined || isDeepStrictEqual(tls, current.options.tls)) return;
-    // Reconnects with the renewed certificates, because an open connection keeps the old ones and would fail once they expire.
+    // Opens new connections with the renewed certificates, because a connection keeps its old ones and cannot reconnect once they expire.
     const before = current;
     current = await connectPair({ ...before.options, tls });
     for (const worker of workers) worker.connection = current.native;

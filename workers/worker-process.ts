@@ -58,7 +58,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     dataConverter,
     // Time for running activities to stop when the worker shuts down. Commands on Machines continue without the worker.
     shutdownGraceTime: '5 seconds',
-    // Sends heartbeats every second, because Temporal delivers cancellations in heartbeat replies. The default could take eight seconds.
+    // Holds heartbeats back for at most a second, because their replies deliver cancellations. The default delay is up to eight seconds.
     maxHeartbeatThrottleInterval: '1 second',
     defaultHeartbeatThrottleInterval: '1 second',
     interceptors: { activity: [(context) => ({ inbound: new ActivityGuard(context) })] },

@@ -62,7 +62,7 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
 /** Fields of a ClusterResourceSet. If one changes, Slipway applies the objects of all the cluster's sets again. */
 export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
 
-/** Describes the timeouts for removing a Machine, such as the drain timeout. Changing them does not replace any Machine. */
+/** Describes the timeouts for removing a Machine, such as the drain timeout. They are read only at removal, so a change is just stored. */
 const deletionFields = (owner: string): readonly Field[] => [
   { path: ['deletion', 'drainTimeoutMs'], field: `${owner}.deletion.nodeDrainTimeoutSeconds`, effect: 'record', show: inSeconds },
   {

@@ -13,7 +13,10 @@ const isSecret = (value: unknown): boolean => {
 /** Reads a map's value with Object.hasOwn, because a label named "constructor" would otherwise match Object.prototype. */
 const own = (map: Readonly<Record<string, unknown>>, key: string): unknown => (Object.hasOwn(map, key) ? map[key] : undefined);
 
-/** Returns the paths at which two values differ. Maps are compared key by key; a list or a secret is compared as a whole. */
+/**
+ * Returns the paths at which two values differ. Maps are compared key by key. A list or a secret is compared as a whole, because its parts
+ * have no names to show.
+ */
 export const findDifferences = (from: unknown, to: unknown, path: readonly string[] = []): readonly Difference[] => {
   if (isMap(from) && isMap(to) && !isSecret(from) && !isSecret(to)) {
     const keys = [...new Set([...Object.keys(from), ...Object.keys(to)])].toSorted();

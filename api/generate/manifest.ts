@@ -49,8 +49,8 @@ export const generateManifest = (options: GenerateOptions): string => {
 };
 
 /**
- * Manifest fields that are copied directly from the user's options. Problems in other fields are not reported, because they would only
- * repeat the problems in these.
+ * Manifest fields that are copied directly from the user's options. If one of them has a problem, problems in other fields are not
+ * reported, because they would only repeat it.
  */
 const OWN_FIELDS = new Set(['metadata.name', 'metadata.namespace', 'spec.replicas', 'spec.version']);
 

@@ -27,8 +27,8 @@ const BINARY: ScalarTag = {
 };
 
 /**
- * Rules for typing unquoted YAML values. The set `kubectl` follows kubectl. The set `core` keeps `yes` and `1_000` as strings, but still
- * reads `0644` as octal.
+ * Rules for typing unquoted YAML values. The set `kubectl` follows kubectl. The set `core` keeps `yes` and `1_000` as strings, for
+ * callers that know each field's type. It still reads `0644` as octal, where the `yaml` package would read 644.
  */
 export const TAGS = {
   kubectl: [BINARY, tagOf('bool', BOOLEAN), tagOf('int', INTEGER), tagOf('float', FLOAT)],

@@ -163,7 +163,10 @@ const describeKey = (key: string): Wrong | undefined => {
 
 type Field = { readonly value: unknown; readonly place: Place | undefined };
 
-/** Returns the fields that a YAML merge key (`<<`) adds, with later entries overriding earlier ones; undefined if a value is not a map. */
+/**
+ * Returns the fields that a YAML merge key (`<<`) adds; undefined if a value is not a map. Of several merged maps the first takes
+ * precedence, so its fields come last in the result.
+ */
 const listMaps = (value: unknown, place: Place | undefined): readonly (readonly [name: string, field: Field])[] | undefined => {
   if (Array.isArray(value)) {
     const maps = (value as readonly unknown[]).map((one, index) =>

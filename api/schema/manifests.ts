@@ -25,7 +25,7 @@ import { sshHostPoolSchema } from './ssh-host-pool.ts';
 
 const safeguard = (name: SafeguardName) => z.boolean().optional().meta({ description: SAFEGUARDS[name], default: true });
 
-/** Schema of Slipway's ClusterSafeguards kind, which switches security settings on or off. An omitted field keeps its current value. */
+/** Schema of Slipway's ClusterSafeguards kind, which switches security settings. In an existing cluster, omitted ones stay as they are. */
 const clusterSafeguardsSchema = object({
   ...headOf('ClusterSafeguards'),
   spec: object({

@@ -89,7 +89,10 @@ export const rolloutType = z
 
 const isNone = (value: Amount): boolean => value === 0 || value === '0%';
 
-/** Refuses a rollout strategy in which maxSurge and maxUnavailable are both 0 or "0%", because it could never replace a Machine. */
+/**
+ * Refuses a rolling update in which maxSurge and maxUnavailable are both 0 or "0%", because it could never replace a Machine. Cluster API
+ * refuses 0 too, but accepts "0%".
+ */
 export const checkAmounts = ({ type, rollingUpdate }: DeploymentStrategy, context: z.RefinementCtx): void => {
   const { maxSurge = 1, maxUnavailable = 0 } = rollingUpdate ?? {};
   if (type === 'OnDelete' || !isNone(maxSurge) || !isNone(maxUnavailable)) return;

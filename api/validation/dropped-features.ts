@@ -16,8 +16,8 @@ import { CLUSTER_CONFIGURATION, listKubeletArguments } from '../read/secret-sour
 const PROGRAMS = { apiServer: 'kube-apiserver', controllerManager: 'kube-controller-manager', scheduler: 'kube-scheduler' };
 
 /**
- * Refuses feature gates, flags and etcd releases that the requested Kubernetes version no longer supports. Otherwise the upgrade would fail
- * only when its first new Machine joins.
+ * Refuses feature gates, flags and etcd releases that the requested Kubernetes version no longer supports. Kubernetes' programs would not
+ * start with them, and an upgrade would show that only when its first new Machine joins.
  */
 export const checkDroppedFeatures = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...ofKind(resources, 'KubeadmControlPlane').flatMap((controlPlane) => {

@@ -10,7 +10,7 @@ const hasNone = ({ document }: Resource): boolean =>
 
 /**
  * Requires an API endpoint for a cluster on SSH hosts with several control-plane Machines. Without one, all clients would depend on a
- * single Machine's address.
+ * single Machine's address, because Slipway runs a load balancer for SSH hosts only if the manifest asks for one.
  */
 export const checkEndpoint = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const replicas = numberAt(findResource(resources, 'KubeadmControlPlane')?.document, ['spec', 'replicas']) ?? DEFAULT_REPLICAS;

@@ -69,8 +69,8 @@ export const checkConditionStatus = ({ type, status }: { readonly type: string; 
 const OWNED = /^([^/]*\.)?(kubernetes|k8s|x-k8s)\.io\//;
 
 /**
- * Refuses taints that Kubernetes or Cluster API manages in a remediation rule, because Slipway removes the rule's taint when the Node
- * recovers.
+ * Refuses a remediation rule's taint if Kubernetes or Cluster API manages it. Slipway removes the rule's taint when the health signal ends,
+ * and would remove theirs as well.
  */
 export const checkTaint: Check<string> = (key) =>
   OWNED.test(key)
