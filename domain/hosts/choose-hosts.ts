@@ -11,7 +11,7 @@ export type HostRequest = {
   readonly failureDomain?: string;
   /** Role that Slipway passes to the provisioner when it orders the host; undefined means worker. */
   readonly role?: MachineRole | 'load-balancer';
-  /** Hash of the required machine specification. A host from a provisioner matches only if it was ordered with the same hash. */
+  /** Hash of the required machine specification. A provisioner's host matches only if it was ordered with it; undefined: none does. */
   readonly spec?: string;
 };
 

@@ -40,7 +40,7 @@ export type ReachFinding = HostFinding & { readonly host: string };
 
 /**
  * Plans which ports each host opens to test the connections between hosts. A host in use opens none, because a new Machine may need them.
- * Hosts that share an address are skipped, because the test cannot tell them apart.
+ * Hosts that share an address are skipped, because the test cannot tell them apart; the host check reports them separately.
  */
 export function planReach(hosts: readonly SeenHost[], { node, controlPlane, pods }: ClusterPorts): readonly ReachSite[] {
   return hosts.flatMap(({ host, claim, facts }) => {

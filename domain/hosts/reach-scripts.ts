@@ -14,9 +14,9 @@ export function reachSeconds(sites: readonly ReachSite[]): number {
 }
 
 /**
- * Opens ports on a host to test the connections between hosts, for at most `seconds` or until SSH disconnects. Uses
- * systemd-socket-activate, because a minimal Debian has neither nc nor Python. Answers TCP connections with the host's name, and prints
- * which hosts sent UDP packets.
+ * Opens ports on a host to test the connections between hosts, for at most `seconds` or until standard input ends, as it also does when
+ * SSH disconnects. Uses systemd-socket-activate, because a minimal Debian has neither nc nor Python. Answers TCP connections with the
+ * host's name, and prints which hosts sent UDP packets.
  */
 export function listenScript({ host, address, opened }: ReachSite, seconds: number): string {
   const listeners = opened.map((name) => {

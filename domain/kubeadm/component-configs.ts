@@ -3,7 +3,7 @@ import { providerOf } from '../../api/provider-name.ts';
 
 /**
  * Settings for a kubelet that runs in a container. It gets no negative OOM score. Disk thresholds are off, because the container shares its
- * disk with the Docker host, so disk usage says nothing about this Node.
+ * disk with the Docker host, so disk usage says nothing about this Node. SSH hosts get Kubernetes' defaults instead.
  */
 const kubeletInContainer = {
   oomScoreAdj: 0,

@@ -52,7 +52,7 @@ export type BackendsPlan = {
 
 /**
  * Returns the runtime commands that give HAProxy this list of API servers. An API server that stays keeps its server slot, so that its
- * connections survive.
+ * connections survive. If nothing changes, there are no commands.
  * @throws RangeError if there are more API servers than slots
  */
 export function planBackends(current: readonly SlotState[], backends: readonly HaproxyBackend[]): BackendsPlan {

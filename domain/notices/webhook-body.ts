@@ -4,7 +4,7 @@ import type { Notice } from '../state/notice.ts';
 
 const mostReasons = 20;
 const longestReason = 500;
-/** Maximum number of reasons that a webhook message lists. It is small because chat tools show the whole message. */
+/** Maximum number of reasons in the `text` field of a webhook's body. It is small because chat tools show the whole message. */
 const reasonsInText = 5;
 
 /** JSON body that Slipway sends to the webhook. Its keys are a stable interface (docs/notifications.md). */

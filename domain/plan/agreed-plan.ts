@@ -100,8 +100,8 @@ export const planChangedError = 'PlanChangedError';
 /**
  * How strictly a step must follow the plan that the user confirmed.
  * `free`: the step is always allowed.
- * `asked`: a Machine removal that a user requested; it may run out of order.
- * `ordered`: the step must come next in the plan.
+ * `asked`: a Machine removal that a user requested; it may run out of order, and uses up a matching removal in the plan.
+ * `ordered`: the step must come next in the plan of its control plane or MachineDeployment.
  */
 type Rule = 'free' | 'asked' | 'ordered';
 
@@ -116,6 +116,7 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
   const outdated = machine.role === 'control-plane' ? outdatedControlPlanes(asIfKept) : outdatedWorkers(asIfKept, deployment);
   const like = comesBack(state, machine);
   // The confirmed plan does not cover the removal of an up-to-date Machine, or of a Machine whose replacement will be outdated too.
+  // In the second case, the plan's entry is kept for the removal of that replacement.
   if (!outdated.has(machine.name) || like === 'for now') return 'free';
   // The plan upgrades this Machine in place, so a removal of it can only come from a scale-down or a remediation.
   if (planUpgrade(state, machine) !== undefined) return 'free';

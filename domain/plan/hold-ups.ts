@@ -40,7 +40,8 @@ const settlingMs = 15_000;
 
 /**
  * Returns the polling interval in milliseconds while an operation waits for the cluster to become healthy. If no step is running, it is at
- * most 500 ms for the first 15 s after the reason for waiting has changed.
+ * most 500 ms for the first 15 s after the reason for waiting has changed. Running steps need no fast polling, because
+ * their reports cause a check anyway.
  */
 export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan, 'recheckMs'>, now: number): number | undefined {
   if (recheckMs === undefined || runningSteps(state).length > 0) return recheckMs;

@@ -21,7 +21,8 @@ export type ClusterStepPlan = StepPlan & {
 
 /**
  * Plans the next steps of all unfinished operations.
- * @param awaited control planes and MachineDeployments that are waiting for ordered hosts; their operations start no steps
+ * @param awaited control planes and MachineDeployments that are waiting for ordered hosts; their operations start no steps,
+ * because the planner counts on the Machines that will get those hosts
  */
 export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: readonly Wait[] = []): ClusterStepPlan {
   const isHeld = ({ id, phase, verb }: Operation): boolean =>

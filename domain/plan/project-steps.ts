@@ -27,7 +27,7 @@ const roundsOfEach = 20;
 
 /**
  * Predicts an operation's steps by running the real planner repeatedly and assuming that every step succeeds. Conditions that only need
- * time, such as a starting Pod, are listed in `waits` and do not end the prediction.
+ * time, such as a starting Pod, are listed in `waits` and do not end the prediction. Steps of other operations are left out.
  */
 export function projectSteps(state: ClusterState, operation: string, facts: PlanFacts): Projection {
   const steps: ProjectedStep[] = [];

@@ -32,7 +32,7 @@ export type StepPlan = {
 
 /**
  * Extracts one operation's plan from the plan for the whole cluster. Leaves out steps that are already running, and steps on a Machine that
- * is being patched.
+ * is being patched. The plan's action is `finished` if nothing is left to start, to run or to wait for.
  */
 export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pick<Wanted, 'start'> & Partial<Wanted>): StepPlan {
   const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
