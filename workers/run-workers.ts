@@ -11,14 +11,16 @@ type Runnable = Pick<Worker, 'run' | 'getState' | 'shutdown'> & { readonly optio
  * while one task queue goes unserved.
  */
 export async function runWorkers(workers: readonly Runnable[], { lookMs, stopMs } = usualTimes): Promise<void> {
-  const runs = workers.map((worker) => worker.run());
+  const runs = workers.map((worker) =>
+    worker.run().catch((error: unknown) => {
+      throw notPolling(worker.options.taskQueue, error instanceof Error ? error.message : String(error));
+    }),
+  );
   const { promise: failed, reject } = Promise.withResolvers<never>();
   // Checks each Temporal worker's state, because run() never settles if the worker fails after a minute of refused polls.
   const timer = setInterval(() => {
     const queue = workers.find((worker) => worker.getState() === 'FAILED')?.options.taskQueue;
-    if (queue !== undefined) {
-      reject(new Error(`the worker no longer polls the task queue ${queue}; the log's line "Worker failed" says why`));
-    }
+    if (queue !== undefined) reject(notPolling(queue, 'the line "Worker failed" in its log says why'));
   }, lookMs);
   try {
     await Promise.race([Promise.all(runs), failed]);
@@ -29,6 +31,10 @@ export async function runWorkers(workers: readonly Runnable[], { lookMs, stopMs 
   } finally {
     clearInterval(timer);
   }
+}
+
+function notPolling(queue: string, why: string): Error {
+  return new Error(`the worker no longer polls the task queue ${queue}: ${why}`);
 }
 
 export function stopWorkers(workers: readonly Runnable[]): void {

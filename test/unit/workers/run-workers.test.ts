@@ -23,7 +23,7 @@ function workerThatRuns(taskQueue: string) {
 }
 
 test.each([
-  ['with an error', new Error('out of memory'), 'out of memory'],
+  ['with an error', new Error('out of memory'), 'no longer polls the task queue host: out of memory'],
   ['and never ends', undefined, 'no longer polls the task queue host'],
 ])('if the Temporal worker of one task queue fails %s, the others stop and the process fails', async (_, error, message) => {
   const [control, host] = [workerThatRuns('control'), workerThatRuns('host')];
