@@ -45,7 +45,7 @@ export function sortMachines(view: ControlPlaneView, goal: ControlPlaneGoal): So
 
 /**
  * Sorts control-plane Machines in the order in which they join: one with an etcd member first, because its learner blocks all others; then
- * those whose join has started; then prepared ones; then the rest. Ties go to the oldest.
+ * Machines whose join has started; then Machines that kubeadm has prepared for it; then the rest. Within each group the oldest is first.
  */
 function inTurn(view: ControlPlaneView, staying: readonly ControlPlaneMachine[]): readonly ControlPlaneMachine[] {
   const rank = (machine: ControlPlaneMachine): number =>

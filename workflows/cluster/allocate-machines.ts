@@ -75,7 +75,7 @@ async function allocateAll(inbox: ClusterInbox): Promise<void> {
   );
 }
 
-/** Names the Machines that `desired` and `surge` want and the cluster lacks, and claims an address and SSH port for each. */
+/** Gives each missing Machine a name, an address and an SSH port. Missing are absent replicas and a rollout's surge Machines. */
 export async function allocateMachines(inbox: ClusterInbox, desired: DesiredCluster, surge: readonly PlannedSurge[] = []): Promise<void> {
   const { allocation, machines, identity, claimsUnsure } = inbox.current();
   const existing = existingMachines(inbox.current());

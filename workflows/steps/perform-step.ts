@@ -13,6 +13,9 @@ import type { createRecordActivities } from '../../activities/record-activities.
 import { persistent, quick } from '../contracts/activity-options.ts';
 import { onHost, type ActivityName } from '../contracts/host-activities.ts';
 
+/** The work of one phase of a step. `retries` is how often the workflow has already repeated the phase after a transient error. */
+type PhaseWork<T> = (activities: StepActivities, retries: number) => Promise<T>;
+
 /** Functions that a step's body uses to run its phases and to report to the cluster workflow. */
 export type StepRun = {
   /** True if the cluster workflow runs the step itself, which allows only one activity (ADR 13). */
@@ -21,12 +24,9 @@ export type StepRun = {
    * Runs one named phase of a step, such as "drain". While a server that it needs is unavailable, the phase is retried, by default for up
    * to ten minutes.
    */
-  readonly phase: <T>(name: string, work: (activities: StepActivities, retries: number) => Promise<T>, patience?: Patience) => Promise<T>;
+  readonly phase: <T>(name: string, work: PhaseWork<T>, patience?: Patience) => Promise<T>;
   /** Runs a phase that a person may skip before or during its run. Returns undefined if it was skipped. */
-  readonly skippable: <T>(
-    name: SkippablePhase,
-    work: (activities: StepActivities, retries: number) => Promise<T>,
-  ) => Promise<T | undefined>;
+  readonly skippable: <T>(name: SkippablePhase, work: PhaseWork<T>) => Promise<T | undefined>;
   /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
   readonly gaveUp: (left: readonly string[]) => void;
   /**
@@ -99,7 +99,7 @@ export async function performStep(
 
   const run: StepRun = {
     isOneActivity: activityId !== undefined,
-    phase: async <T>(name: string, work: (activities: StepActivities, retries: number) => Promise<T>, patience: Patience = 'full') => {
+    phase: async <T>(name: string, work: PhaseWork<T>, patience: Patience = 'full') => {
       const started: PhaseRecord = { name, startedAt: Date.now() };
       let shown = started;
       progress.phases = [...progress.phases, started];
