@@ -5,6 +5,8 @@ export type Progress = {
   /** What the activity does now: "waiting for SSH", "kubeadm: [etcd] Creating static Pod manifest". */
   readonly phase: string;
   readonly waitingFor?: string;
+  /** True while a PodDisruptionBudget refuses an eviction of the drain. */
+  readonly evictionRefused?: boolean;
 };
 
 /** Latest progress of each running activity. The worker's interceptor sends it as heartbeat details. */

@@ -47,7 +47,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
         lookAtNode: () => lookAtNode(task, signal),
         elapsedMs: () => now() - activityStartedAt(),
         ...defined({ timeoutMs: task.drainTimeoutMs }),
-        onProgress: (waitingFor) => reportProgress({ phase: 'drain', waitingFor }),
+        onProgress: (progress) => reportProgress({ phase: 'drain', ...progress }),
       });
     },
 

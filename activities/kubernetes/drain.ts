@@ -3,6 +3,7 @@ import { defined } from '../../api/defined.ts';
 import { decideDrain, decidePod, nameOf, type PodDecision } from '../../domain/drain/decide-drain.ts';
 import type { EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import type { NodeStanding } from '../../domain/drain/node-standing.ts';
+import type { Progress } from '../progress.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import { DrainImpossibleError } from './errors.ts';
@@ -35,7 +36,7 @@ export async function drain(request: {
   readonly lookAtNode: () => Promise<NodeStanding>;
   readonly elapsedMs: () => number;
   readonly timeoutMs?: number;
-  readonly onProgress: (waitingFor: string) => void;
+  readonly onProgress: (progress: Omit<Progress, 'phase'>) => void;
 }): Promise<DrainResult> {
   const { maintenance, access, node, signal, timeoutMs } = request;
   for (;;) {
@@ -59,7 +60,10 @@ export async function drain(request: {
       case 'giveUp':
         throw new DrainImpossibleError(node, progress.reasons);
       case 'again':
-        request.onProgress(progress.waitingFor);
+        request.onProgress({
+          waitingFor: progress.waitingFor,
+          evictionRefused: [...answers.values()].some(({ kind }) => kind === 'refused'),
+        });
         await sleep(request.elapsedMs() < firstRoundsMs ? roundMs.first : roundMs.later, undefined, { signal });
     }
   }

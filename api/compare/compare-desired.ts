@@ -1,3 +1,4 @@
+import type { Kind } from '../kinds.ts';
 import {
   CLUSTER_FIELDS,
   CONTROL_PLANE_FIELDS,
@@ -13,6 +14,8 @@ import { defined } from '../defined.ts';
 import { BUILT_IN_RULES, type DesiredRemediation, type MachineHealthCheck, type RemediationRule } from '../remediation.ts';
 import { writeSeconds } from '../validation/durations.ts';
 
+export type NamedObject = { readonly kind: Kind; readonly name: string };
+
 /** A field that differs between two versions of a cluster, with its name in the manifest. */
 export type DesiredChange = {
   /**
@@ -20,6 +23,8 @@ export type DesiredChange = {
    * to the template: "DevMachineTemplate(MachineDeployment/demo-md-0).spec.template.spec.backend.docker.customImage"
    */
   readonly field: string;
+  /** The object that has the field, or that refers to the template which has it. */
+  readonly object: NamedObject;
   /** Previous value; undefined if the field was not set. Secrets are shown as "(hidden)". */
   readonly from: unknown;
   /** New value; undefined if the field is no longer set. */
@@ -32,9 +37,9 @@ export type DesiredChange = {
  * the same form in both (plain text, encrypted or a reference), because they are compared as they are.
  */
 export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): readonly DesiredChange[] => [
-  ...compareFields(`Cluster/${next.name}`, CLUSTER_FIELDS, viewCluster(previous), viewCluster(next)),
+  ...compareFields({ kind: 'Cluster', name: next.name }, CLUSTER_FIELDS, viewCluster(previous), viewCluster(next)),
   ...compareFields(
-    `KubeadmControlPlane/${next.controlPlane.name}`,
+    { kind: 'KubeadmControlPlane', name: next.controlPlane.name },
     CONTROL_PLANE_FIELDS,
     viewControlPlane(previous),
     viewControlPlane(next),
@@ -115,7 +120,7 @@ const fillIn = <T extends Owner>(owner: T) => ({
 const compareNamed = <T extends { readonly name: string }>(request: {
   readonly previous: readonly T[];
   readonly next: readonly T[];
-  readonly kind: string;
+  readonly kind: Kind;
   readonly fields: readonly Field[];
   readonly view: (object: T) => unknown;
   /** Returns the short description with which a plan shows an added or removed object. */
@@ -126,22 +131,23 @@ const compareNamed = <T extends { readonly name: string }>(request: {
   const names = [...new Set([...previous, ...next].map(({ name }) => name))].toSorted();
   return names.flatMap((name): readonly DesiredChange[] => {
     const [before, after] = [previous, next].map((list) => list.find((object) => object.name === name));
-    const field = `${kind}/${name}`;
-    if (before !== undefined && after !== undefined) return compareFields(field, fields, view(before), view(after));
+    if (before !== undefined && after !== undefined) return compareFields({ kind, name }, fields, view(before), view(after));
     const [from, to] = [before, after].map((object) => (object === undefined ? undefined : summarise(object)));
-    return [{ field, from, to, effect }];
+    return [{ field: `${kind}/${name}`, object: { kind, name }, from, to, effect }];
   });
 };
 
-const compareFields = (owner: string, fields: readonly Field[], previous: unknown, next: unknown): readonly DesiredChange[] =>
+const compareFields = (object: NamedObject, fields: readonly Field[], previous: unknown, next: unknown): readonly DesiredChange[] =>
   findDifferences(previous, next).map(({ path, from, to }) => {
     // A changed field that change-effects.ts does not list is shown by its internal path, so that no change is hidden.
     const known = fields.find((field) => field.path.every((part, index) => path[index] === part));
     const { path: prefix, kind, field, effect = 'rollout', show = asItIs } = known ?? { path: [], field: '' };
     const rest = path.slice(prefix.length).map((part) => (/^[\w-]+$/.test(part) ? `.${part}` : `[${part}]`));
-    const object = kind === undefined ? owner : `${kind}(${owner})`;
+    const owner = `${object.kind}/${object.name}`;
+    const holder = kind === undefined ? owner : `${kind}(${owner})`;
     return {
-      field: `${object}.${field}${rest.join('')}`.replace('..', '.'),
+      field: `${holder}.${field}${rest.join('')}`.replace('..', '.'),
+      object,
       from: show(hideSecrets(from)),
       to: show(hideSecrets(to)),
       effect,

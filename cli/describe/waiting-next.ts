@@ -1,8 +1,10 @@
+import { defined } from '../../api/defined.ts';
 import { waitToCut } from '../../domain/commands/resume.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { draining, type Step } from '../../domain/state/step.ts';
+import { causeOf } from '../../domain/state/wait.ts';
 import { nextForLost, type NextCommand } from '../../domain/status/lost-next.ts';
-import type { Waiting } from '../../domain/status/waiting.ts';
+import type { ExplainedWait } from '../../domain/status/waiting.ts';
 import { findWaits } from '../../domain/status/waits.ts';
 import { nextForRemoval } from '../../domain/status/ways-out.ts';
 import { describeWaits } from '../follow/activity-text.ts';
@@ -18,18 +20,18 @@ export function nextForWaiting(progress: Progress): readonly NextCommand[] {
 }
 
 /** Returns all reasons why work on a cluster is waiting, including stuck drains and an unreachable Docker host. */
-export function allWaits(progress: Progress): readonly Waiting[] {
+export function allWaits(progress: Progress): readonly ExplainedWait[] {
   return [...hostWaits(progress), ...findWaits(progress, progress.at), ...removalWaits(progress)];
 }
 
-export function hostWaits({ awayHost: host }: Progress): readonly Waiting[] {
+export function hostWaits({ awayHost: host }: Progress): readonly ExplainedWait[] {
   if (host === undefined) return [];
   return [
     {
       kind: 'HostAway',
       subject: `host/${host}`,
       what: "everything that needs the cluster's machines",
-      why: [`provider host ${host} is away: none of its workers is connected to Temporal`],
+      reasons: [`provider host ${host} is away: none of its workers is connected to Temporal`],
       next: [`slipway up   (on provider host ${host})`],
     },
   ];
@@ -44,26 +46,27 @@ const BUDGET_MS = 10_000;
  * Returns an entry for each Machine whose drain is stuck on Pods that cannot be evicted or on volumes that stay attached. The user can
  * choose to skip the wait.
  */
-function removalWaits(progress: Progress): readonly Waiting[] {
+function removalWaits(progress: Progress): readonly ExplainedWait[] {
   const { state } = progress;
   const phase = currentOperation(state, progress.operation)?.phase;
   if (state.phase === 'Deleting' || (phase !== 'Running' && phase !== 'Blocked')) return [];
   // Suggests no `--skip` for drains while etcd has no quorum, because they are then stuck on the API server and not on Pods.
   if (state.health?.quorumLost !== undefined) return [];
-  return state.steps.flatMap((step): readonly Waiting[] => {
+  return state.steps.flatMap((step): readonly ExplainedWait[] => {
     const wait = draining.includes(step.kind) && step.state === 'Running' ? lastingWait(step, progress) : undefined;
     if (wait === undefined || step.machine === undefined) return [];
     const { phase: waitsIn, reason, since } = wait;
-    const { limitMs = 0, person = false } = step.longWait?.phase === waitsIn ? step.longWait : {};
+    const drain = causeOf(step.longWait, 'drain');
+    const { limitMs = 0, person } = drain?.phase === waitsIn ? { ...step.longWait, ...drain } : {};
     return [
       {
         kind: 'Draining',
         subject: step.machine,
         what: `the ${step.kind === 'RemoveMachine' ? 'removal' : stepVerb(step)} of Machine ${step.machine}`,
-        why: [reason],
+        reasons: [reason],
         since,
         ...(limitMs > 0 ? { until: since + limitMs } : {}),
-        ...(person ? { person } : {}),
+        ...defined({ person }),
         next: [nextForRemoval(state.identity.name, step.machine, waitsIn)],
       },
     ];
@@ -80,9 +83,10 @@ function lastingWait(
 ): { readonly phase: string; readonly reason: string; readonly since: number } | undefined {
   const { phases } = steps[step] ?? { phases: [] };
   // The drain activity's heartbeat says what it is waiting for. Before the first heartbeat, the cluster's state is used instead.
-  const [reason = longWait?.left[0]] = describeWaits(steps[step]);
+  const [reason = longWait?.reasons[0]] = describeWaits(steps[step]);
   const phase = waitToCut({ phases });
   const since = phases.findLast(({ name }) => name === phase)?.startedAt;
   if (reason === undefined || phase === undefined || since === undefined) return undefined;
-  return at - since >= (reason.includes('PodDisruptionBudget') ? BUDGET_MS : PODS_END_MS) ? { phase, reason, since } : undefined;
+  const isRefused = steps[step]?.activities.some(({ heartbeat }) => heartbeat?.evictionRefused === true) === true;
+  return at - since >= (isRefused ? BUDGET_MS : PODS_END_MS) ? { phase, reason, since } : undefined;
 }

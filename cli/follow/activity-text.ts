@@ -6,7 +6,7 @@ import type { HeartbeatDetails, Progress, StepProgress } from './progress.ts';
 /** Returns what a running step is doing, as one line: "kubeadm init: waiting for the API server". */
 export function describeStepWork(step: Step, progress: StepProgress | undefined): string {
   const open = (progress?.phases ?? step.phases).filter((phase) => phase.endedAt === undefined);
-  const phases = open.map((phase) => phase.name);
+  const phases: readonly string[] = open.map((phase) => phase.name);
   const troubles = open.flatMap(({ trouble }) => (trouble === undefined ? [] : [`tried again: ${trouble}`]));
   const waits = heartbeatsOf(progress).map((heartbeat) => describeWait(heartbeat) ?? heartbeat.detail ?? heartbeat.phase);
   const work = phases.length > 0 ? phases.join(', ') : 'starting';

@@ -1,6 +1,5 @@
 import { planSteps } from '../../domain/plan/plan-steps.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
-import { concerns } from '../../domain/state/hold-up.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { isOpen, type Operation, type OperationPhase } from '../../domain/state/operation.ts';
 import type { Owner } from '../../domain/state/owner.ts';
@@ -8,6 +7,7 @@ import { beforePatch, machinesToPatch } from '../../domain/state/patch.ts';
 import { describePause, pauseThatHolds } from '../../domain/state/pause-cluster.ts';
 import { touchesOwner } from '../../domain/state/scope.ts';
 import type { Step } from '../../domain/state/step.ts';
+import { concerns } from '../../domain/state/wait.ts';
 import { describeDown, machinesDown, type Down } from '../../domain/status/machines-down.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { countEqualRows, type CountedRow } from '../render/equal-rows.ts';

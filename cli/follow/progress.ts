@@ -19,7 +19,13 @@ const STEP_REST_MS = 1_400;
 const HOST_REST_MS = 5_000;
 
 /** Payload of an activity's heartbeat: its current phase and what it waits for. */
-export type HeartbeatDetails = { readonly phase: string; readonly waitingFor?: string; readonly detail?: string };
+export type HeartbeatDetails = {
+  readonly phase: string;
+  readonly waitingFor?: string;
+  readonly detail?: string;
+  /** True while a PodDisruptionBudget refuses an eviction of the drain. */
+  readonly evictionRefused?: boolean;
+};
 
 export type ActivityProgress = {
   readonly name: string;

@@ -40,7 +40,7 @@ function createLiveView(): ProgressView {
   return {
     show: (progress) => {
       last = progress;
-      draw(hostWaits(progress)[0]?.why.join('; '));
+      draw(hostWaits(progress)[0]?.reasons.join('; '));
     },
     silent: (silence) => draw(describeSilence(silence)),
     end: () => {

@@ -43,7 +43,7 @@ function waitsOf(progress: Progress): readonly (readonly [subject: string, text:
     ...(paused === undefined
       ? []
       : [[operation.id, `cluster ${describePause(paused)}. To resume: slipway resume cluster ${state.identity.name}`] as const]),
-    ...hostWaits(progress).map(({ why }) => [operation.id, `waits: ${why.join('; ')}`] as const),
+    ...hostWaits(progress).map(({ reasons }) => [operation.id, `waits: ${reasons.join('; ')}`] as const),
     ...holdUps.map(({ subject, reasons }) => [subject, `held up: ${reasons.join('; ')}`] as const),
     ...state.steps
       .filter((step) => step.state === 'Running')

@@ -1,6 +1,6 @@
 import type { ClusterIncarnation } from '../../domain/journal/journal-page.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
-import type { Waiting } from '../../domain/status/waiting.ts';
+import type { ExplainedWait } from '../../domain/status/waiting.ts';
 
 /**
  * Outcome of a command or step in `slipway history`.
@@ -34,7 +34,7 @@ export type HistoryItem = {
   readonly attempts?: number;
   readonly outcome: HistoryOutcome;
   readonly evidence?: string;
-  readonly phases: readonly PhaseRecord[];
+  readonly phases: readonly PhaseRecord<string>[];
 };
 
 export type ClusterHistory = {
@@ -48,5 +48,5 @@ export type ClusterHistory = {
   /** Time at which the history was fetched, in epoch milliseconds. Durations of running items end here. */
   readonly at: number;
   /** What the cluster's operations currently wait for, and why; undefined if the cluster no longer exists. */
-  readonly waits?: readonly Waiting[];
+  readonly waits?: readonly ExplainedWait[];
 };

@@ -67,7 +67,7 @@ function isFirstToSay(item: HistoryItem, _index: number, all: readonly HistoryIt
 
 function barOf(step: HistoryItem, now: number): StepBar {
   const end = step.endedAt ?? (step.outcome === 'running' ? now : step.startedAt);
-  const whole: PhaseRecord = { name: '', startedAt: step.startedAt, endedAt: end };
+  const whole: PhaseRecord<string> = { name: '', startedAt: step.startedAt, endedAt: end };
   const segments = (step.phases.length === 0 ? [whole] : step.phases).map((phase): Segment => {
     const last = phase.endedAt ?? end;
     return {

@@ -47,6 +47,6 @@ export function historyVerb(kind: string): string {
 }
 
 /** Returns a line for each phase of a step that gave up waiting, for example for Pods to be evicted, and continued. */
-export function describeGaveUp(phases: readonly PhaseRecord[]): readonly string[] {
+export function describeGaveUp(phases: readonly PhaseRecord<string>[]): readonly string[] {
   return phases.flatMap(({ name, gaveUp }) => (gaveUp === undefined ? [] : [`${name} gave up waiting for ${gaveUp.join('; ')}`]));
 }

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
-import { explainWait, type Waiting } from '../../domain/status/waiting.ts';
+import { explainWait, type ExplainedWait } from '../../domain/status/waiting.ts';
 import type { Colors } from '../terminal.ts';
 import { formatAge } from './age.ts';
 import { renderNext } from './next.ts';
@@ -14,12 +14,12 @@ const mostReasons = 3;
  * Returns a block of text for each reason why a cluster's work waits: what waits, why, until when, and which commands help. "" if nothing
  * waits.
  */
-export function renderWaits(waits: readonly Waiting[], { now, colors }: { readonly now: number; readonly colors: Colors }): string {
+export function renderWaits(waits: readonly ExplainedWait[], { now, colors }: { readonly now: number; readonly colors: Colors }): string {
   return waits.map((wait) => renderWait(wait, { now, colors })).join('\n\n');
 }
 
 function renderWait(
-  { what, why, waitsFor, person, since, until, next }: Waiting,
+  { what, reasons, waitsFor, person, since, until, next }: ExplainedWait,
   { now, colors }: { readonly now: number; readonly colors: Colors },
 ): string {
   const times = [
@@ -29,7 +29,7 @@ function renderWait(
   ];
   return [
     `${colors.yellow('Waiting')}: ${what}${times.length === 0 ? '' : ` (${times.join(', ')})`}`,
-    ...explainWait({ why: why.slice(0, mostReasons), ...defined({ waitsFor }) }).map((line) => `  ${printableLine(line)}`),
+    ...explainWait({ reasons: reasons.slice(0, mostReasons), ...defined({ waitsFor }) }).map((line) => `  ${printableLine(line)}`),
     ...(next.length === 0 ? [] : [indent(renderNext(next), 2)]),
   ].join('\n');
 }

@@ -4,13 +4,13 @@ import type { ToldNotice } from '../../domain/state/notice.ts';
 import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
 import { isoTimeOrNull, viewCluster, viewMachine } from '../../domain/status/cluster-view.ts';
 import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
-import type { Waiting } from '../../domain/status/waiting.ts';
+import type { ExplainedWait } from '../../domain/status/waiting.ts';
 
 /** Returns the value for `describe cluster -o json`: the cluster as `get` prints it, with the conditions of every object. */
 export function viewDescription(
   state: ClusterState,
   conditions: ClusterConditions,
-  { backups, waits = [] }: { readonly backups?: Condition; readonly waits?: readonly Waiting[] } = {},
+  { backups, waits = [] }: { readonly backups?: Condition; readonly waits?: readonly ExplainedWait[] } = {},
 ): object {
   const viewOwner = (owner: OwnerConditions): object => ({
     kind: owner.kind,
@@ -38,12 +38,12 @@ export function viewMachineConditions(state: ClusterState, { machine, conditions
 }
 
 /** Returns one reason why a cluster's work waits, for the JSON output of `describe cluster` and `history`. */
-export function viewWaiting({ kind, subject, what, why, waitsFor, person, since, until, next }: Waiting): object {
+export function viewWaiting({ kind, subject, what, reasons, waitsFor, person, since, until, next }: ExplainedWait): object {
   return {
     kind,
     subject,
     what,
-    why,
+    why: reasons,
     waitsFor: waitsFor ?? null,
     person: person ?? false,
     since: isoTimeOrNull(since),

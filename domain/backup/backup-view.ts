@@ -76,7 +76,7 @@ export type BackupResult = {
 };
 
 /** Progress of a running backup, as its workflow returns it to a query. */
-export type BackupProgress = { readonly id: string; readonly phases: readonly PhaseRecord[] };
+export type BackupProgress = { readonly id: string; readonly phases: readonly PhaseRecord<string>[] };
 
 /** A command's change to the backup schedule that is stored with the cluster. `set` keeps the settings that are not given. */
 export type ScheduleRequest =

@@ -9,11 +9,12 @@ import type { Operation, OperationDecision } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf, ownersIn } from '../state/owner.ts';
 import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
-import { touches, withDesired } from './change-cluster.ts';
+import { withDesired } from './change-cluster.ts';
 import { withOperation } from '../state/update-state.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { accept, operationFor, refuse, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
+import { isFieldOf } from './merge-apply.ts';
 
 /**
  * Aborts a Blocked or Cancelled operation: restores the earlier specification of the control plane or MachineDeployments that it changed.
@@ -92,7 +93,7 @@ function machinesAskedToGo(state: ClusterState, { id }: Operation): ReadonlySet<
 function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since: number, scope: Scope): ClusterState {
   const { previousSettings = {} } = state;
   const owners = ownersIn(state.desired).filter((owner) => touchesOwner(scope, owner));
-  const isWithin = ({ field }: FieldOverride): boolean => scope === undefined || owners.some((owner) => touches(field, owner));
+  const isWithin = ({ field }: FieldOverride): boolean => scope === undefined || owners.some((owner) => isFieldOf(field, owner));
   const stay = overrides.filter((override) => override.at < since || !isWithin(override));
   const back = (previousSettings.overrides ?? []).filter(
     (override) => isWithin(override) && !stay.some((kept) => kept.field === override.field),

@@ -150,10 +150,9 @@ function wordsThatCount({ rollouts, desired }: Pick<ClusterState, 'rollouts' | '
   };
 }
 
-/** True if a field belongs to this owner or to a template that the owner refers to. `compareDesired` defines the names of fields. */
-export function touches(field: string, { role, name }: Owner): boolean {
-  const object = `${kindOf(role)}/${name}`;
-  return field === object || field.startsWith(`${object}.`) || field.includes(`(${object})`);
+/** True if the change belongs to this owner or to a template that the owner refers to. */
+export function touches({ object }: DesiredChange, { role, name }: Owner): boolean {
+  return object.kind === kindOf(role) && object.name === name;
 }
 
 /**
@@ -164,11 +163,10 @@ export function scopeOfChanges(changes: readonly DesiredChange[], before: Desire
   const names = new Set([...before.machineDeployments, ...after.machineDeployments].map(({ name }) => name));
   const deployments = [...names]
     .map((name): Owner => ({ role: 'worker', name }))
-    .filter((owner) => changes.some(({ field }) => touches(field, owner)));
-  const isOfCluster = changes.some(
-    ({ field, effect }) =>
-      effect === 'nodes' || !deployments.some((owner) => touches(field, owner) && field !== `${kindOf(owner.role)}/${owner.name}`),
-  );
+    .filter((owner) => changes.some((change) => touches(change, owner)));
+  const isAddedOrRemoved = (owner: Owner): boolean => [before, after].some((desired) => findDesired(desired, owner) === undefined);
+  const isOfCluster =
+    deployments.some(isAddedOrRemoved) || changes.some(({ object, effect }) => effect === 'nodes' || object.kind !== 'MachineDeployment');
   return isOfCluster ? [ownerOfControlPlane(before), ...deployments] : deployments;
 }
 

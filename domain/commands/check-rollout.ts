@@ -26,7 +26,7 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
   if (unreadable !== undefined) return refuse('ChangeNotSupported', unreadable);
   const owner = ownerOfControlPlane(desired);
   const why = whyIrreplaceable(desired, owner);
-  const fields = changes.filter(({ field, effect }) => effect === 'rollout' && touches(field, owner)).map(({ field }) => field);
+  const fields = changes.filter((change) => change.effect === 'rollout' && touches(change, owner)).map(({ field }) => field);
   if (why === undefined || fields.length === 0) return undefined;
   const others = fields.filter((field) => field !== `${kindOf(owner.role)}/${owner.name}.spec.version`);
   if (others.length > 0) {

@@ -3,8 +3,8 @@ import { behindTemplate } from '../rollout/rollout-turn.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
-import { concerns } from '../state/hold-up.ts';
 import { ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
+import { concerns } from '../state/wait.ts';
 import { agreedBefore, mayBeSideBySide, type ChangeRequest } from './change-cluster.ts';
 
 /**

@@ -101,6 +101,12 @@ export function storedName(field: string): string {
   return field.replace(/^Dev(.*\.spec)\.backend(?:\.docker)?\./, 'Docker$1.');
 }
 
+/** True if a key that `storedName` has made names a field of this owner or of a template that the owner refers to. */
+export function isFieldOf(stored: string, { role, name }: Owner): boolean {
+  const object = `${kindOf(role)}/${name}`;
+  return stored === object || stored.startsWith(`${object}.`) || stored.includes(`(${object})`);
+}
+
 /** Returns the key under which an override of an owner's spec.rollout.after is stored. The key uses the v1beta1 name. */
 function restartField({ role, name }: Owner): string {
   return `${kindOf(role)}/${name}.spec.rolloutAfter`;

@@ -3,6 +3,7 @@ import { passHost } from '../progress/record-patch.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Operation, OperationDecision, OperationPhase } from '../state/operation.ts';
 import { operationServedBy, plannedOperations } from '../state/operations-of.ts';
+import { drainPhases, isDrainPhase } from '../state/phase.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { draining, type PhaseRecord, type SkippedPhase } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
@@ -26,9 +27,6 @@ export type ResumeRequest = Caller & {
   /** Waits that the user wants to end in running Machine removals, such as a drain. */
   readonly running?: readonly SkippedPhase[];
 };
-
-/** Phases of a removal in which a person may stop waiting. */
-const waits: readonly string[] = ['drain', 'volumes detached'];
 
 /** Handles `slipway resume`: retries, skips or aborts a stopped operation, or ends the waits of running Machine removals. */
 export function resume(state: ClusterState, request: ResumeRequest, now: number): Decision {
@@ -102,12 +100,12 @@ export function chooseOperation(state: ClusterState, { how, operationId, running
 function endWaits(state: ClusterState, operation: Operation, running: readonly SkippedPhase[], decision: OperationDecision): Decision {
   const { id, phase: phaseOfOperation } = operation;
   if (running.length === 0) {
-    return refuse('Conflict', `${id} is Running, and is not waiting in a phase that can be skipped; these can: ${waits.join(', ')}`);
+    return refuse('Conflict', `${id} is Running, and is not waiting in a phase that can be skipped; these can: ${drainPhases.join(', ')}`);
   }
   const removals = runningSteps(state).filter(({ kind }) => draining.includes(kind));
   const wrong = running.flatMap(({ step, phase }) => {
     if (!removals.some((removal) => removal.id === step)) return [`${step} is not a running removal`];
-    return waits.includes(phase) ? [] : [`${phase} cannot be skipped; these can: ${waits.join(', ')}`];
+    return isDrainPhase(phase) ? [] : [`${phase} cannot be skipped; these can: ${drainPhases.join(', ')}`];
   });
   if (wrong.length > 0) return refuse('Conflict', ...wrong);
   const decided = withOperation(state, withDecision(operation, decision));
@@ -135,7 +133,7 @@ export function hostToSkip({ steps }: ClusterState, operation: Operation): strin
 
 /** Returns the phase in which a removal is waiting, if a person may end the wait. */
 export function waitToCut({ phases }: { readonly phases: readonly PhaseRecord[] }): string | undefined {
-  return phases.findLast(({ name, endedAt }) => endedAt === undefined && waits.includes(name))?.name;
+  return phases.findLast(({ name, endedAt }) => endedAt === undefined && isDrainPhase(name))?.name;
 }
 
 /**

@@ -43,7 +43,7 @@ export function revisionHistory(
 
 function summarize({ desired, ...who }: Revision, before: Revision | undefined, owner: Owner | undefined): readonly RevisionSummary[] {
   const all = before === undefined ? [] : compareDesired(before.desired, desired);
-  const own = owner === undefined ? all : all.filter(({ field }) => touches(field, owner));
+  const own = owner === undefined ? all : all.filter((change) => touches(change, owner));
   if (owner !== undefined && before !== undefined && own.length === 0) return [];
   const lines = own.map((change) => cut(describeChange(change)));
   const more = lines.length > maxChanges ? [`and ${lines.length - maxChanges} more`] : [];

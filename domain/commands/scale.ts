@@ -4,6 +4,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { includesOwner } from '../state/scope.ts';
 import { replicasField } from './merge-apply.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
@@ -54,10 +55,11 @@ function scaleToSame(state: ClusterState, request: ScaleRequest, now: number): D
  * Returns the reasons why repeating `scale` should resume a stopped operation, or none. It does if the operation scaled the same control
  * plane or MachineDeployment, or left one of its Machines half removed.
  */
-function reasonsToResume(state: ClusterState, owner: Owner, { id, phase, verb, changes = [] }: Operation): readonly string[] {
+function reasonsToResume(state: ClusterState, owner: Owner, { id, phase, verb, scope }: Operation): readonly string[] {
   const isStopped = phase === 'Blocked' || phase === 'Cancelled' || phase === 'Failed';
   if (!isStopped || verb === 'create' || verb === 'adopt' || verb === 'recover') return [];
-  const isOfOwner = verb === 'scale' && changes.some((change) => change.startsWith(`${replicasField(owner)}: `));
+  const isScaled = state.overrides?.some(({ field }) => field === replicasField(owner)) === true;
+  const isOfOwner = verb === 'scale' && isScaled && includesOwner(scope, owner);
   const halfRemoved = state.machines.filter(
     (machine) => machine.phase === 'Deleting' && findOwner(state.desired, machine) === findDesired(state.desired, owner),
   );

@@ -1,6 +1,15 @@
 import { addonsRolledOut } from '../kubeadm/upgrade-scripts.ts';
+import type { PhaseName } from '../state/phase.ts';
 
-const phases = ['drain', 'volumes detached', 'Node ready', 'network add-on', 'add-on images', addonsRolledOut, 'backup'] as const;
+const phases = [
+  'drain',
+  'volumes detached',
+  'Node ready',
+  'network add-on',
+  'add-on images',
+  addonsRolledOut,
+  'backup',
+] as const satisfies readonly PhaseName[];
 
 /** A phase of a step, such as a drain, that a user may skip. No later phase needs its result, so skipping can affect only workloads. */
 export type SkippablePhase = (typeof phases)[number] | `ClusterResourceSet ${string}`;

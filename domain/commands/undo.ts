@@ -44,7 +44,7 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   // Unlike in kubectl, an undo also resumes a paused rollout. If the user had to resume a bad rollout first, it could advance so far that
   // it can no longer be undone.
   const paused = ownersIn(state.desired).filter(
-    (each) => pauseReasons(state, each).length > 0 && changes.some(({ field, effect }) => effect === 'rollout' && touches(field, each)),
+    (each) => pauseReasons(state, each).length > 0 && changes.some((change) => change.effect === 'rollout' && touches(change, each)),
   );
   const ends = paused.flatMap((each) => pauseReasons(state, each).map((why) => `${describeOwner(each)}: ${why}; the undo ends this pause`));
   const reasons = [...changes.map(describeChange), ...ends];

@@ -31,7 +31,7 @@ export type JournalEntry = {
   /** Why a step was blocked or an operation has failed. Contains no secrets. */
   readonly evidence?: string;
   /** Phases of a step in the order of their start. At most the newest 40. */
-  readonly phases?: readonly PhaseRecord[];
+  readonly phases?: readonly PhaseRecord<string>[];
 };
 
 const keptPhases = 40;

@@ -1,4 +1,5 @@
 import type { Machine } from '../state/machine.ts';
+import type { FixedPhase } from '../state/phase.ts';
 import { initCommands } from './init-commands.ts';
 import { skipAllBut, type JoinPhase } from './join-phases.ts';
 import { tellLastWords } from './last-words.ts';
@@ -32,7 +33,7 @@ export type BootstrapRole = 'init' | 'join-control-plane' | 'join-worker';
 export type KubeadmStage = 'init' | 'restore' | 'join' | 'prepare' | 'etcd' | 'serve';
 
 /** Display names of the bootstrap stages, for timings, the CLI's progress tree and errors. */
-export const stageNames: Readonly<Record<KubeadmStage, string>> = {
+export const stageNames: Readonly<Record<KubeadmStage, FixedPhase>> = {
   init: 'kubeadm init',
   restore: 'kubeadm init from the backup',
   join: 'kubeadm join',

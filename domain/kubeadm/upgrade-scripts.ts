@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
 import { findOwner } from '../state/owner.ts';
+import type { FixedPhase } from '../state/phase.ts';
 import { ignoredPreflightErrors, joinRegistrationOf } from './node-registration.ts';
 import {
   addonsConfigPath,
@@ -23,7 +24,7 @@ import { quote } from './quote.ts';
 export type UpgradePart = 'upload-config' | 'addons' | 'node-preflight' | 'node';
 
 /** Display names of kubeadm's upgrade tasks, for timings, the CLI's progress tree and errors. */
-export const upgradePartNames: Readonly<Record<UpgradePart, string>> = {
+export const upgradePartNames: Readonly<Record<UpgradePart, FixedPhase>> = {
   'upload-config': 'kubeadm configuration',
   addons: 'kubeadm add-ons',
   'node-preflight': 'kubeadm preflight',

@@ -8,7 +8,8 @@ import { describeLost, lostMachines } from '../state/lost-machines.ts';
 import type { DeliveryReport, Notice, NoticeKind, ToldNotice } from '../state/notice.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
-import { explainWait, patienceMs, type Waiting } from '../status/waiting.ts';
+import { causeOf } from '../state/wait.ts';
+import { explainWait, patienceMs, type ExplainedWait } from '../status/waiting.ts';
 import { findWaits } from '../status/waits.ts';
 import { nextForRemoval } from '../status/ways-out.ts';
 
@@ -42,13 +43,13 @@ export function nextNotice(state: ClusterState, now: number): number | undefined
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
-function noticeOfWait(wait: Waiting, now: number): readonly Notice[] {
+function noticeOfWait(wait: ExplainedWait, now: number): readonly Notice[] {
   const { kind, subject, operation, since = now, next, tellAt } = wait;
   if (tellAt === undefined || tellAt > now || !isNoticeKind(kind)) return [];
   return [{ kind, subject, ...defined({ operation }), since, reasons: explainWait(wait), next }];
 }
 
-function isNoticeKind(kind: Waiting['kind']): kind is Waiting['kind'] & NoticeKind {
+function isNoticeKind(kind: ExplainedWait['kind']): kind is ExplainedWait['kind'] & NoticeKind {
   return kind !== 'Cancelled' && kind !== 'Paused' && kind !== 'Draining';
 }
 
@@ -80,9 +81,10 @@ function tellLostAt(state: ClusterState, { name, since }: { readonly name: strin
 /** Returns a notice for each Machine whose removal has waited so long for Pods or volumes that a person has to decide. */
 function removalNotices(state: ClusterState): readonly Notice[] {
   return runningSteps(state).flatMap(({ machine = '', longWait }): readonly Notice[] => {
-    if (longWait?.person !== true) return [];
-    const { phase, since, left } = longWait;
-    return [{ kind: 'Draining', subject: machine, since, reasons: left, next: [nextForRemoval(state.identity.name, machine, phase)] }];
+    const phase = causeOf(longWait, 'drain')?.phase;
+    if (longWait?.person !== true || phase === undefined) return [];
+    const { since, reasons } = longWait;
+    return [{ kind: 'Draining', subject: machine, since, reasons, next: [nextForRemoval(state.identity.name, machine, phase)] }];
   });
 }
 

@@ -10,7 +10,6 @@ import {
   type LanePlan,
   type PlannedStep,
   type PlannedSurge,
-  type Wait,
   runningSteps,
 } from '../state/plan-parts.ts';
 import { machineOf, type ControlPlaneView } from '../quorum/control-plane-view.ts';
@@ -30,6 +29,7 @@ import { planLostMachines } from '../recovery/plan-recovery.ts';
 import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
 import { controlPlaneBootstraps } from '../state/step.ts';
+import type { Wait } from '../state/wait.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { mapObserved } from '../state/observation.ts';
 

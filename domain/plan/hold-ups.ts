@@ -1,10 +1,10 @@
 import { defined } from '../../api/defined.ts';
 import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { HoldUp } from '../state/hold-up.ts';
 import { isOpen } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
-import { runningSteps, type Wait } from '../state/plan-parts.ts';
+import { runningSteps } from '../state/plan-parts.ts';
+import type { DatedWait, Wait } from '../state/wait.ts';
 import { recheckEveryMs, type StepPlan } from './step-plan.ts';
 import type { Condition } from '../state/conditions.ts';
 
@@ -14,13 +14,13 @@ import type { Condition } from '../state/conditions.ts';
  */
 export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number): ClusterState {
   const { holdUps: before = [], ...rest } = state;
-  const isLeft = ({ subject, role = 'worker' }: HoldUp): boolean => {
+  const isLeft = ({ subject, role = 'worker' }: DatedWait): boolean => {
     const operation = operationOfOwner(state, { role, name: subject });
     return operation === undefined || !isOpen(operation);
   };
   const held = plan.waiting.filter(({ recheck, person }) => recheck === true || person === true);
   // Records only one wait for each control plane or MachineDeployment: the new plan's wait replaces the stored one.
-  const isTold = (known: HoldUp): boolean => held.some(({ subject, role }) => subject === known.subject && role === known.role);
+  const isTold = (known: DatedWait): boolean => held.some(({ subject, role }) => subject === known.subject && role === known.role);
   const holdUps = [
     ...before.filter((known) => known.recheck !== true && isLeft(known) && !isTold(known)),
     ...held.map((wait) => before.find((known) => isSame(known, wait)) ?? newHoldUp(wait, before, now)),
@@ -50,7 +50,7 @@ export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan
 }
 
 /** Builds the record of why a control plane or MachineDeployment waits. A check whose result is unchanged keeps its timestamp. */
-function newHoldUp({ subject, role, reasons, person, checks = [] }: Wait, before: readonly HoldUp[], now: number): HoldUp {
+function newHoldUp({ subject, role, cause, reasons, person, checks = [] }: Wait, before: readonly DatedWait[], now: number): DatedWait {
   const earlier = before.find((known) => known.subject === subject && known.role === role)?.checks ?? [];
   const dated = (check: Condition): Condition => ({
     ...check,
@@ -58,7 +58,7 @@ function newHoldUp({ subject, role, reasons, person, checks = [] }: Wait, before
   });
   return {
     subject,
-    ...defined({ role }),
+    ...defined({ role, cause }),
     ...(person === true ? {} : { recheck: true }),
     reasons,
     since: now,
@@ -66,10 +66,11 @@ function newHoldUp({ subject, role, reasons, person, checks = [] }: Wait, before
   };
 }
 
-function isSame(a: Pick<HoldUp, 'subject' | 'role' | 'reasons'>, b: Pick<HoldUp, 'subject' | 'role' | 'reasons'>): boolean {
+function isSame(a: Wait, b: Wait): boolean {
   return (
     a.subject === b.subject &&
     a.role === b.role &&
+    a.cause?.type === b.cause?.type &&
     a.reasons.length === b.reasons.length &&
     a.reasons.every((reason, index) => reason === b.reasons[index])
   );

@@ -5,7 +5,8 @@ import { failingReasons } from '../state/conditions.ts';
 import { hasJoined, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { beforePatch, machinesToPatch } from '../state/patch.ts';
-import { controlPlaneWait, runningSteps, type Wait } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
+import type { Wait } from '../state/wait.ts';
 import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
 
@@ -18,7 +19,7 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
   const other = beforePatch(state);
   if (other !== undefined) {
     const reason = `${other.id} goes first`;
-    return waitingPlan([{ subject: state.identity.name, reasons: [reason], operation: other.id }], reason);
+    return waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: other.id } }], reason);
   }
   if (facts === undefined) {
     return { action: 'observe', start: [], waiting: [], reasons: ["the control plane's health must be checked first"] };

@@ -1,7 +1,8 @@
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner, plannedOperations, unfinishedOperations } from '../state/operations-of.ts';
 import { heedSpareHosts } from '../rollout/spare-hosts.ts';
-import { controlPlaneWait, runningSteps, type Wait } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
+import type { Wait } from '../state/wait.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, toStepPlan, waitForRunning, type StepPlan } from './step-plan.ts';
 import { describePause, pauseThatHolds } from '../state/pause-cluster.ts';

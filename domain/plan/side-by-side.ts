@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
-import type { Wait } from '../state/plan-parts.ts';
+import type { Wait } from '../state/wait.ts';
 import { waitingPlan, finished, type StepPlan } from './step-plan.ts';
 import { isStaying } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
@@ -29,7 +29,7 @@ export function combinePlans(plans: readonly StepPlan[]): StepPlan {
 /** Merges the reasons why a cluster's operations are waiting. Drops duplicates, and waits of one operation for another. */
 function withoutRepeated(waits: readonly Wait[]): readonly Wait[] {
   const once = new Map(
-    waits.filter(({ operation }) => operation === undefined).map((wait) => [JSON.stringify([wait.subject, wait.role, wait.reasons]), wait]),
+    waits.filter(({ cause }) => cause?.type !== 'operation').map((wait) => [JSON.stringify([wait.subject, wait.role, wait.reasons]), wait]),
   );
   return [...once.values()];
 }
@@ -68,14 +68,18 @@ function waitForAnother(state: ClusterState, machine: string, owner: Owner, othe
   // An operation that has successfully restarted a Machine ends first. If it ended together with the waiting operation, neither would
   // remove a surplus Machine.
   if (other.phase === 'Running' && isRestartOver(state, other)) {
-    return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], operation: other.id }];
+    return [{ subject: owner.name, role: owner.role, reasons: [`${other.id} ends first`], cause: { type: 'operation', id: other.id } }];
   }
   const found = state.machines.find(({ name }) => name === machine);
   if (found !== undefined) {
     const isRemediated = isStaying(found);
     if (isRemediated && remediationOf(state, machine) === undefined) return [];
     return [
-      { subject: machine, reasons: [`it is ${isRemediated ? 'remediated' : 'removed'} while ${other.id} is open`], operation: other.id },
+      {
+        subject: machine,
+        reasons: [`it is ${isRemediated ? 'remediated' : 'removed'} while ${other.id} is open`],
+        cause: { type: 'operation', id: other.id },
+      },
     ];
   }
   const serving = machinesOf(state.machines, owner).filter((each) => isStaying(each) && each.phase === 'Running');
@@ -85,7 +89,7 @@ function waitForAnother(state: ClusterState, machine: string, owner: Owner, othe
       subject: owner.name,
       role: owner.role,
       reasons: [`the Machine's replacement is created while ${other.id} is open`],
-      operation: other.id,
+      cause: { type: 'operation', id: other.id },
     },
   ];
 }

@@ -1,11 +1,12 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { runningSteps, plannedId, type LanePlan, type PlannedStep, type PlannedSurge, type Wait } from '../state/plan-parts.ts';
+import { runningSteps, plannedId, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import { isBeingUncordoned } from '../progress/take-back.ts';
 import type { Step } from '../state/step.ts';
 import type { Operation, OperationVerb } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { ownerOfControlPlane, describeOwner, ownerOf, type Owner } from '../state/owner.ts';
+import type { Wait } from '../state/wait.ts';
 
 /**
  * Milliseconds between two checks of a condition that holds up a step. Cluster API waits 15 s (preflight.go), but most conditions pass
@@ -81,12 +82,12 @@ const rollingOut: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
 /** True if the operation may finish although rollouts are pending, because they wait for a person or belong to another operation. */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
-  if (!waiting.every(({ recheck, operation: other }) => recheck !== true && other === undefined)) return false;
+  if (!waiting.every(({ recheck, cause }) => recheck !== true && cause?.type !== 'operation')) return false;
   return waiting.some(({ person }) => person === true) || waiting.every((wait) => isSeenTo(state, operation, wait));
 }
 
-function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: name, role, turn }: Wait): boolean {
-  if (turn !== true || role === undefined) return false;
+function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: name, role, cause }: Wait): boolean {
+  if (cause?.type !== 'turn' || role === undefined) return false;
   // With no operation on the control plane, its rollout is on hold. Whichever operation resumes it will also roll out the waiting
   // MachineDeployments.
   if (operationOfOwner(state, ownerOfControlPlane(state.desired)) === undefined) return true;
@@ -152,6 +153,6 @@ function waitForOthers(others: readonly AtWork[]): readonly Wait[] {
   return [...once.values()].map(({ owner, operation }) => {
     const { id = '', phase } = operation ?? {};
     const reason = phase === 'Running' ? `${id} is changing it` : `it belongs to ${id}, which is ${phase}`;
-    return { subject: owner.name, role: owner.role, reasons: [reason], operation: id };
+    return { subject: owner.name, role: owner.role, reasons: [reason], cause: { type: 'operation', id } };
   });
 }

@@ -79,7 +79,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
     });
     const held = addonsFirst(state, deployment);
     if ((remove.length > 0 || pool.start.length > 0) && held.length > 0) {
-      return { ...pool, start, waiting: [...pool.waiting, { subject: owner, role: 'worker', reasons: held, turn: true }] };
+      return { ...pool, start, waiting: [...pool.waiting, { subject: owner, role: 'worker', reasons: held, cause: { type: 'turn' } }] };
     }
     const removals = removeUnlessBusy(state, remove);
     return { ...pool, start: [...start, ...pool.start, ...removals.start], waiting: [...pool.waiting, ...removals.waiting] };

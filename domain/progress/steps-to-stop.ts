@@ -8,6 +8,7 @@ import { isGivenUp } from '../remediation/late-starts.ts';
 import { isWellAgain } from '../remediation/well-again.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
+import { causeOf } from '../state/wait.ts';
 
 /**
  * Returns the running steps that must be stopped before their operation can continue, because they are no longer wanted
@@ -41,9 +42,10 @@ function isPatchWanted(state: ClusterState, { machine }: Step): boolean {
  * removal with the new timeout.
  */
 function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): boolean {
-  if (longWait === undefined) return false;
+  const drain = causeOf(longWait, 'drain');
+  if (drain === undefined) return false;
   const machine = state.machines.find((each) => each.name === name);
-  return machine !== undefined && longWait.limitMs !== limitOfPhase(deletionPolicy(state, machine), longWait.phase);
+  return machine !== undefined && drain.limitMs !== limitOfPhase(deletionPolicy(state, machine), drain.phase);
 }
 
 function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): boolean {

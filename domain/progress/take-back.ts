@@ -4,6 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, type Machine } from '../state/machine.ts';
 import { automatic, type Operation } from '../state/operation.ts';
 import { leftCordoned } from '../state/patch.ts';
+import type { PhaseName } from '../state/phase.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { isStepRunning, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import { touchesOwner } from '../state/scope.ts';
@@ -15,7 +16,7 @@ import { ownerOf, isSameOwner } from '../state/owner.ts';
  * Phases of a removal after which the Machine can still return to service. Later phases remove a control plane from the load balancer, or
  * delete a worker's container.
  */
-const harmless: readonly string[] = ['still not Ready', 'cordon', 'drain', 'volumes detached', 'preflight'];
+const harmless: readonly PhaseName[] = ['still not Ready', 'cordon', 'drain', 'volumes detached', 'preflight'];
 
 /**
  * Records the phase that the Machine returns to if its removal is taken back. A removal that is started again keeps the

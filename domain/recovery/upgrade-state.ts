@@ -1,3 +1,5 @@
+import { APPROVAL_GATES } from '../../api/approval-gates.ts';
+import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeOwner, findDesired, type Owner } from '../state/owner.ts';
@@ -7,6 +9,7 @@ import type { RolloutPause, RolloutControl } from '../state/rollout-control.ts';
 import { lastAction, phaseDuring, type Remediation, type RemediationOutcome } from '../state/remediation.ts';
 import type { Standing } from '../state/standing.ts';
 import { isStepKind } from '../state/step.ts';
+import type { DatedWait } from '../state/wait.ts';
 
 /** A rollout pause as older versions of Slipway stored it: it names a control plane or MachineDeployment, but not which of the two. */
 type StoredPause = Omit<RolloutPause, 'role'> & Partial<Pick<RolloutPause, 'role'>>;
@@ -15,7 +18,7 @@ type StoredLanes = Readonly<Record<string, readonly (AgreedStep | string)[]>>;
 
 /** Converts a cluster state that an older Slipway version has stored to the current format. Returns the same object if it is current. */
 export function upgradeState(stored: ClusterState): ClusterState {
-  const state = upgradeHealth(upgradeFailures(stored));
+  const state = upgradeWaits(upgradeHealth(upgradeFailures(stored)));
   const operations = state.operations.map((operation, index) =>
     upgradeOperation(withSuccessor(operation, state.operations[index + 1]), state.desired),
   );
@@ -36,6 +39,24 @@ function upgradeFailures(stored: ClusterState & { readonly troubles?: ClusterSta
   if (stored.troubles === undefined) return stored;
   const { troubles: failures, ...state } = stored;
   return { ...state, failures };
+}
+
+/**
+ * Converts the waits that older Slipway versions stored without a cause. A gate's wait has the gate only in its text. A step's long wait is
+ * dropped, because the step starts again and then reports it anew.
+ */
+function upgradeWaits(state: ClusterState): ClusterState {
+  const holdUps = state.holdUps?.map((wait): DatedWait => {
+    const gate = APPROVAL_GATES.find((each) => wait.reasons.some((reason) => reason.endsWith(` --gate ${each} --reason …`)));
+    return wait.cause !== undefined || gate === undefined ? wait : { ...wait, cause: { type: 'gate', gate } };
+  });
+  const steps = state.steps.map((step) => {
+    const { longWait, ...rest } = step;
+    return longWait === undefined || longWait.cause !== undefined ? step : rest;
+  });
+  const isSame =
+    steps.every((step, index) => step === state.steps[index]) && (holdUps ?? []).every((wait) => state.holdUps?.includes(wait));
+  return isSame ? state : { ...state, steps, ...defined({ holdUps }) };
 }
 
 /** Drops the 'missing nodes' drift that older Slipway versions stored. Missing Nodes are now reported as health signals. */

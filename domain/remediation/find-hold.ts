@@ -6,25 +6,15 @@ import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, findDesired, isSameOwner, ownerOf } from '../state/owner.ts';
 import { isBeingPatched } from '../state/patch.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
+import type { Wait } from '../state/wait.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
 import { limitsFor, calmAt, type UnhealthyLimit } from './pool-health.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
 
 type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
 
-/** Why an unhealthy Machine is not remediated now, and what has to happen first. */
-export type Hold = {
-  readonly reasons: readonly string[];
-  /**
-   * What has to happen before the remediation starts, worded to complete the sentence "It waits for …". Names no command,
-   * because `findWaits` lists those that work.
-   */
-  readonly waitsFor: string;
-  /** Epoch milliseconds at which Slipway decides again. Undefined: no time is known. */
-  readonly until?: number;
-  /** True if the remediation starts only after a person has acted. */
-  readonly person?: true;
-};
+/** The wait of an unhealthy Machine, which is its subject. `waitsFor` names no command, because `findWaits` lists those that work. */
+export type Hold = Omit<Wait, 'subject'> & Required<Pick<Wait, 'waitsFor'>>;
 
 /**
  * Maximum number of successive replacements before a person has to decide. If that many new Machines fail, the cause is

@@ -2,9 +2,10 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { isStepRunning, runningSteps, type LanePlan, type PlannedStep, type PlannedSurge, type Wait } from '../state/plan-parts.ts';
+import { isStepRunning, runningSteps, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
-import { gateReasons, pauseReasons } from './hold-rollout.ts';
+import type { Wait } from '../state/wait.ts';
+import { pauseReasons, gateWait } from './hold-rollout.ts';
 import { etcdStuckReasons, etcdToBeSeen } from './etcd-versions.ts';
 import { noDetector, publishedBefore, wantedPublished } from './published.ts';
 import { outdatedControlPlanes, type Outdated } from './rollout-turn.ts';
@@ -29,8 +30,9 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   if (outdated.size === 0) return { outdated };
   const { name: subject } = state.desired.controlPlane;
   const role = 'control-plane';
-  const reasons = [...pauseReasons(state, { role, name: subject }), ...gateReasons(state, 'control-plane')];
-  if (reasons.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons, person: true } };
+  const gate = gateWait(state, 'control-plane', { role, name: subject });
+  const reasons = [...pauseReasons(state, { role, name: subject }), ...(gate?.reasons ?? [])];
+  if (reasons.length > 0) return { outdated: new Map(), heldUp: { ...gate, subject, role, reasons, person: true } };
   const upgrades = controlPlanesOf(state.machines)
     .filter(({ name }) => outdated.has(name))
     .toSorted((a, b) => Number(a.upgrading === undefined) - Number(b.upgrading === undefined))

@@ -1,9 +1,9 @@
 import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
 import { APPROVAL_GATES, approvalGates, type ApprovalGate } from '../../api/approval-gates.ts';
-import type { HoldUp } from '../state/hold-up.ts';
 import type { Owner } from '../state/owner.ts';
 import type { RolloutPause, RolloutSaying, RolloutControl } from '../state/rollout-control.ts';
 import { bump } from '../state/update-state.ts';
+import { type Wait, causeOf } from '../state/wait.ts';
 import { rolloutId } from './wanted-templates.ts';
 import { describePause } from '../state/pause-cluster.ts';
 
@@ -21,18 +21,26 @@ export function pauseOf({ rollouts }: Pick<ClusterState, 'rollouts'>, { role, na
   return rollouts?.paused?.find((pause) => pause.owner === name && pause.role === role);
 }
 
-/** Returns why the rollout waits at an approval gate. Empty if the Cluster does not use this gate or a user has approved the rollout. */
-export function gateReasons(state: ClusterState, gate: ApprovalGate): readonly string[] {
-  if (!approvalGates(state.desired.metadata).includes(gate)) return [];
-  const rollout = rolloutId(state.desired);
-  const isApproved = state.rollouts?.approvals?.some((approval) => approval.gate === gate && approval.rollout === rollout) ?? false;
-  return isApproved ? [] : [`waits for approval: slipway approve cluster/${state.identity.name} --gate ${gate} --reason …`];
+/** True if the Cluster uses this gate and no user has approved the current rollout there. */
+export function needsApproval({ desired, rollouts }: ClusterState, gate: ApprovalGate): boolean {
+  if (!approvalGates(desired.metadata).includes(gate)) return false;
+  const rollout = rolloutId(desired);
+  return rollouts?.approvals?.some((approval) => approval.gate === gate && approval.rollout === rollout) !== true;
+}
+
+/** Returns the wait of an owner's rollout at an approval gate. Undefined: it needs no approval there. */
+export function gateWait(state: ClusterState, gate: ApprovalGate, { role, name: subject }: Owner): Wait | undefined {
+  if (!needsApproval(state, gate)) return undefined;
+  return { subject, role, cause: { type: 'gate', gate }, reasons: [describeGate(state, gate)], person: true };
+}
+
+function describeGate({ identity }: ClusterState, gate: ApprovalGate): string {
+  return `waits for approval: slipway approve cluster/${identity.name} --gate ${gate} --reason …`;
 }
 
 /** Returns the recorded waits of the control planes and MachineDeployments whose rollout needs approval at this gate. */
-export function waitingAt(state: ClusterState, gate: ApprovalGate): readonly HoldUp[] {
-  const wanted = gateReasons(state, gate);
-  return (state.holdUps ?? []).filter(({ reasons }) => reasons.some((reason) => wanted.includes(reason)));
+export function waitingAt(state: ClusterState, gate: ApprovalGate): readonly Wait[] {
+  return needsApproval(state, gate) ? (state.holdUps ?? []).filter((wait) => causeOf(wait, 'gate')?.gate === gate) : [];
 }
 
 /** Returns the cluster state as if every approval had been given, so that a preview also shows the steps after an approval. */
@@ -44,7 +52,7 @@ export function withGatesOpen(state: ClusterState): ClusterState {
 
 /** Returns one line for each gate at which the rollout will need an approval. */
 export function gatesAhead(state: ClusterState): readonly string[] {
-  return APPROVAL_GATES.flatMap((gate) => gateReasons(state, gate).map((reason) => `${gate} ${reason}`));
+  return APPROVAL_GATES.filter((gate) => needsApproval(state, gate)).map((gate) => `${gate} ${describeGate(state, gate)}`);
 }
 
 /**

@@ -4,9 +4,10 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
-import { runningSteps, type LanePlan, type PlannedStep, type Wait } from '../state/plan-parts.ts';
+import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isAvailable, viewWorker } from '../scale/view-worker.ts';
+import type { Wait } from '../state/wait.ts';
 import {
   toRemoval,
   decideWorkerRollout,
@@ -15,7 +16,7 @@ import {
   type PoolGoal,
   type PoolRemoval,
 } from './decide-worker-rollout.ts';
-import { gateReasons, pauseReasons } from './hold-rollout.ts';
+import { pauseReasons, gateWait } from './hold-rollout.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import { laterReasons, turnReasons, type Outdated } from './rollout-turn.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
@@ -39,7 +40,7 @@ type Pool = {
 export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeployment): Wait | undefined {
   const subject = deployment.name;
   const turn = turnReasons(state, deployment);
-  if (turn.length > 0) return { subject, role: 'worker', reasons: turn, turn: true };
+  if (turn.length > 0) return { subject, role: 'worker', reasons: turn, cause: { type: 'turn' } };
   const paused = pauseReasons(state, { role: 'worker', name: subject });
   return paused.length === 0 ? undefined : { subject, role: 'worker', reasons: paused, person: true };
 }
@@ -47,7 +48,7 @@ export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeploy
 /** Returns the wait of a pool whose desired Kubernetes version needs a newer control plane first. Undefined: it does not wait for one. */
 export function poolToComeLater(state: ClusterState, deployment: DesiredMachineDeployment): Wait | undefined {
   const reasons = laterReasons(state, deployment);
-  return reasons.length === 0 ? undefined : { subject: deployment.name, role: 'worker', reasons, turn: true };
+  return reasons.length === 0 ? undefined : { subject: deployment.name, role: 'worker', reasons, cause: { type: 'turn' } };
 }
 
 /** Plans which Machines of a pool to create, to remove and to upgrade in place next, so that all get the new template. */
@@ -61,12 +62,9 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
   const upgrades = pool.machines.filter(({ name }) => pool.outdated.has(name)).flatMap((machine) => planUpgrade(state, machine) ?? []);
   const amounts = resolveAmounts(replicas, upgrades.length === 0 ? rollout : { ...rollout, maxSurge: 0 });
   const isProven = machines.some(({ outdated, available }) => !outdated && available);
-  const gate = isProven ? gateReasons(state, 'after-canary') : [];
+  const gate = isProven ? gateWait(state, 'after-canary', { role: 'worker', name: owner }) : undefined;
   const goal: PoolGoal = { replicas, deletePolicy, leaving: pool.leaving, ...amounts };
-  if (gate.length > 0) {
-    const waiting = [{ subject: owner, role: 'worker', reasons: gate, person: true }] as const;
-    return { start: [], remove: removeWhileHeld(machines, goal), waiting };
-  }
+  if (gate !== undefined) return { start: [], remove: removeWhileHeld(machines, goal), waiting: [gate] };
   const decision = decideWorkerRollout(machines, goal);
   if (upgrades.length > 0) return upgradeInPlace(state, pool, { machines, upgrades, decision });
   if (decision.action === 'wait') return { start: [], remove: [], ...waitFor(pool, decision.reasons) };

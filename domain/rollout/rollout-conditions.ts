@@ -2,7 +2,7 @@ import { APPROVAL_GATES } from '../../api/approval-gates.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import { describeOwner, roleOf, type Owner } from '../state/owner.ts';
-import { concerns } from '../state/hold-up.ts';
+import { concerns } from '../state/wait.ts';
 import { pauseOf, pauseReasons, waitingAt } from './hold-rollout.ts';
 import type { OwnerRollout } from './rollout-status.ts';
 

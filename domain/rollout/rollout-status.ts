@@ -1,11 +1,11 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { concerns } from '../state/hold-up.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import type { Observed, ObservedNode } from '../state/observation.ts';
 import { isOpen } from '../state/operation.ts';
 import { kindOf, machinesOf, type OwnerKind, type Owner } from '../state/owner.ts';
+import { concerns } from '../state/wait.ts';
 import { pauseReasons } from './hold-rollout.ts';
 import { noDetector, publishedBefore, wantedPublished } from './published.ts';
 import { isAvailable } from '../scale/view-worker.ts';

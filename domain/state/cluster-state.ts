@@ -4,7 +4,6 @@ import type { BackupStale } from './backup-stale.ts';
 import type { BreakfixTicket } from './breakfix.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { ControlPlaneHealth } from './control-plane-health.ts';
-import type { HoldUp } from './hold-up.ts';
 import type { ClusterIdentity } from './identity.ts';
 import { joinedControlPlanes, type Machine } from './machine.ts';
 import type { ToldNotice } from './notice.ts';
@@ -17,6 +16,7 @@ import type { RolloutControl } from './rollout-control.ts';
 import type { SkippedPhase, Step } from './step.ts';
 import type { Failure } from './failure.ts';
 import type { CommandedSchedule, PatchSchedule } from './schedules.ts';
+import type { DatedWait } from './wait.ts';
 
 /** Cluster API's Cluster phases. Failed: the creation of the cluster was given up. */
 export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deleting' | 'Failed';
@@ -69,7 +69,7 @@ export type ClusterState = {
   /** Paused rollouts of single owners, and approvals of rollout gates. */
   readonly rollouts?: RolloutControl;
   /** Control planes and MachineDeployments whose next change has to wait, with the reasons. */
-  readonly holdUps?: readonly HoldUp[];
+  readonly holdUps?: readonly DatedWait[];
   /** Current notices to people, such as a lost etcd quorum, each with the state of its delivery. */
   readonly notices?: readonly ToldNotice[];
   /** Background tasks of the cluster workflow that have failed and are being retried. */

@@ -1,7 +1,7 @@
 import type { DeletionPolicy } from '../../api/desired-cluster.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { Machine } from './machine.ts';
-import type { LongWait } from './step.ts';
+import type { DrainPhase } from './phase.ts';
 
 /**
  * Returns the deletion settings of the Machine's owner. If the owner was removed from the manifest, uses the
@@ -14,6 +14,6 @@ export function deletionPolicy({ desired, previous }: Pick<ClusterState, 'desire
 }
 
 /** Returns the time limit of a removal's phase in milliseconds. 0: none. */
-export function limitOfPhase({ drainTimeoutMs = 0, volumeDetachTimeoutMs = 0 }: DeletionPolicy, phase: LongWait['phase']): number {
+export function limitOfPhase({ drainTimeoutMs = 0, volumeDetachTimeoutMs = 0 }: DeletionPolicy, phase: DrainPhase): number {
   return phase === 'drain' ? drainTimeoutMs : volumeDetachTimeoutMs;
 }

@@ -1,9 +1,9 @@
 import type { ClusterState } from './cluster-state.ts';
-import type { Condition } from './conditions.ts';
 import type { Machine, MachineRole, MachineUpgrade } from './machine.ts';
 import type { Owner } from './owner.ts';
 import { once } from './once.ts';
 import { stepId, type Step, type StepKind } from './step.ts';
+import type { Wait } from './wait.ts';
 
 /** A step that can start now, with the reasons for it. */
 export type PlannedStep = {
@@ -30,26 +30,6 @@ export type PlannedSurge = {
   readonly reasons: readonly string[];
   /** True if the surge Machine is created before it may join, to save time. If no host is free now, it is created only when it may join. */
   readonly ahead?: true;
-};
-
-/**
- * A part of the cluster (`subject`) whose next step has to wait, and the reasons.
- * `role`: role of the subject, if it is a control plane or MachineDeployment.
- * `recheck`: no event will report the end of the wait, so the workflow has to poll.
- * `person`: a person has to approve.
- * `checks`: all checks of a preflight.
- * `operation`: ID of the operation that it waits for.
- * `turn`: the rollout waits for other rollouts.
- */
-export type Wait = {
-  readonly subject: string;
-  readonly role?: MachineRole;
-  readonly reasons: readonly string[];
-  readonly recheck?: true;
-  readonly person?: true;
-  readonly checks?: readonly Condition[];
-  readonly operation?: string;
-  readonly turn?: true;
 };
 
 export function plannedId(cluster: string, { kind, machine, member }: PlannedStep): string {

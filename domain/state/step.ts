@@ -1,5 +1,7 @@
 import type { Evidence } from './evidence.ts';
 import type { MachinePhase } from './machine.ts';
+import type { PhaseName } from './phase.ts';
+import type { DatedWait } from './wait.ts';
 
 /**
  * Defines each kind of step. `id`: its workflow ID after "cluster/NAME/", with "*" for the Machine's name or etcd member's ID. `start` and
@@ -50,8 +52,8 @@ export function isStepKind(text: string): text is StepKind {
 }
 
 /** Timing and result of one phase of a step, for example "kubeadm init" or "Node ready". */
-export type PhaseRecord = {
-  readonly name: string;
+export type PhaseRecord<Name extends string = PhaseName> = {
+  readonly name: Name;
   /** When the phase began (epoch milliseconds, workflow time). */
   readonly startedAt: number;
   readonly endedAt?: number;
@@ -93,19 +95,7 @@ export type StepOutcome =
 
 export type Milestone =
   | { readonly kind: 'provisioning' | 'provisioned' }
-  | { readonly kind: 'waiting'; /** The step's current long wait. Undefined: the wait has ended. */ readonly wait?: LongWait };
-
-/** A removal's wait for Pods or volumes that has lasted for a minute or more. */
-export type LongWait = {
-  readonly phase: 'drain' | 'volumes detached';
-  readonly since: number;
-  /** The Pods or volumes that were left at the time of the report, each with its reason. */
-  readonly left: readonly string[];
-  /** Time limit of the phase in milliseconds. 0: none. */
-  readonly limitMs: number;
-  /** True if the wait has no time limit and has lasted for ten minutes. */
-  readonly person: boolean;
-};
+  | { readonly kind: 'waiting'; /** The step's current long wait. Undefined: the wait has ended. */ readonly wait?: DatedWait };
 
 export type Step = {
   /** Workflow ID, for example "cluster/demo/machine/demo-cp-x2f9k/init". */
@@ -134,7 +124,8 @@ export type Step = {
   readonly provisioning?: boolean;
   /** When a join step finished recreating its Machine's infrastructure (epoch milliseconds). Undefined: it did not have to. */
   readonly provisionedAt?: number;
-  readonly longWait?: LongWait;
+  /** A drain's wait for Pods or volumes, once it has lasted for a minute. */
+  readonly longWait?: DatedWait;
   readonly endedAt?: number;
   readonly phases: readonly PhaseRecord[];
   /** Highest number of attempts that any activity of this step, or kubeadm, has needed. */

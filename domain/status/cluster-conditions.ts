@@ -1,6 +1,6 @@
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { condition, countTrue, summarize, type Condition } from '../state/conditions.ts';
-import { concerns } from '../state/hold-up.ts';
+import { concerns } from '../state/wait.ts';
 import { describeMachineConditions, type MachineConditions } from './machine-conditions.ts';
 import { rolloutConditions } from '../rollout/rollout-conditions.ts';
 import { rolloutStatus, type OwnerRollout } from '../rollout/rollout-status.ts';

@@ -19,27 +19,33 @@ import { describeOwner, ownerOf } from '../state/owner.ts';
 import { isBeingPatched } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { lastAction, runningRemediation } from '../state/remediation.ts';
-import { patienceMs, type Waiting } from './waiting.ts';
+import type { Wait } from '../state/wait.ts';
+import { patienceMs, type ExplainedWait } from './waiting.ts';
 import { waysOutOf } from './ways-out.ts';
 
 const namedAtMost = 3;
 
-type Explained = Pick<Waiting, 'why' | 'waitsFor' | 'person' | 'until'>;
+type Explained = Pick<Wait, 'reasons' | 'waitsFor' | 'person' | 'until'>;
 type Held = Explained & { readonly machine: Machine; readonly since: number };
 
 /**
  * Returns unhealthy Machines whose remediation does not begin yet. Machines of one owner with the same reasons are combined.
  */
-export function heldRemediations(state: ClusterState, now: number): readonly Waiting[] {
+export function heldRemediations(state: ClusterState, now: number): readonly ExplainedWait[] {
   const held = [...heldSick(state, now), ...heldLate(state, now), ...heldReturning(state)];
-  const alike = Map.groupBy(held, ({ machine, why, waitsFor = '', until }) => {
-    const reasons = [...why, waitsFor].map((reason) => reason.replaceAll(machine.name, ''));
-    return JSON.stringify([describeOwner(ownerOf(machine)), reasons, until]);
+  const alike = Map.groupBy(held, ({ machine, reasons, waitsFor = '', until }) => {
+    const texts = [...reasons, waitsFor].map((reason) => reason.replaceAll(machine.name, ''));
+    return JSON.stringify([describeOwner(ownerOf(machine)), texts, until]);
   });
   return [...alike.values()].flatMap((group) => group.slice(0, 1).map((first) => toWaiting(state, first, group, now)));
 }
 
-function toWaiting(state: ClusterState, { machine, why, waitsFor, person, until }: Held, group: readonly Held[], now: number): Waiting {
+function toWaiting(
+  state: ClusterState,
+  { machine, reasons, waitsFor, person, until }: Held,
+  group: readonly Held[],
+  now: number,
+): ExplainedWait {
   const since = Math.min(...group.map((each) => each.since));
   const names = group.map((each) => each.machine.name);
   const more = names.length > namedAtMost ? ` and ${names.length - namedAtMost} more` : '';
@@ -48,7 +54,7 @@ function toWaiting(state: ClusterState, { machine, why, waitsFor, person, until 
     kind: 'RepairHeld',
     subject: describeOwner(ownerOf(machine)),
     what: `the remediation of ${ofAll}`,
-    why,
+    reasons,
     since,
     ...defined({ waitsFor, person }),
     next: nextForMachine(state, machine, now),
@@ -90,7 +96,7 @@ function heldReturning(state: ClusterState): readonly Held[] {
   if (phase !== 'Provisioned' || paused !== undefined || returning === undefined) return [];
   const hold = {
     since: returning.since,
-    why: ['the API server was down, and kubelets get time to report again'],
+    reasons: ['the API server was down, and kubelets get time to report again'],
     waitsFor: 'its kubelet to report',
     until: returning.since + kubeletsReturnMs,
   };
@@ -107,16 +113,16 @@ function holdOf(state: ClusterState, machine: Machine, decision: RemediationDeci
   if (decision.action === 'none') return [];
   if (!mayRemediate(state)) {
     return state.paused === undefined
-      ? [{ why: ['another operation changes the whole cluster'], waitsFor: 'this operation to end' }]
-      : [{ why: [`the cluster is ${describePause(state.paused)}`], person: true }];
+      ? [{ reasons: ['another operation changes the whole cluster'], waitsFor: 'this operation to end' }]
+      : [{ reasons: [`the cluster is ${describePause(state.paused)}`], person: true }];
   }
   if (decision.action === 'wait') {
     const { reasons, waitsFor, person, until } = decision;
-    return [{ why: reasons.map(withoutCommand), waitsFor, ...defined({ person, until }) }];
+    return [{ reasons: reasons.map(withoutCommand), waitsFor, ...defined({ person, until }) }];
   }
   // A remediation follows the same rules as a manual replacement, so a dry run of that command explains why it waits.
   const replacement = decision.action === 'restart' ? undefined : replace(state, { machine: machine.name, actor: 'somebody' }, 0);
-  return replacement?.action === 'refuse' ? [{ why: replacement.reasons.map(withoutCommand) }] : [];
+  return replacement?.action === 'refuse' ? [{ reasons: replacement.reasons.map(withoutCommand) }] : [];
 }
 
 /** Cuts a suggested `slipway` command off the end of a message, because the output lists suggested commands separately. */

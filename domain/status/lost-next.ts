@@ -3,10 +3,10 @@ import { replace } from '../commands/replace.ts';
 import { quorumOf } from '../quorum/membership.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Condition } from '../state/conditions.ts';
-import { concerns } from '../state/hold-up.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { ClusterObservation } from '../state/observation.ts';
 import { isOpen } from '../state/operation.ts';
+import { concerns } from '../state/wait.ts';
 import { machinesDown } from './machines-down.ts';
 
 /** A CLI command that Slipway suggests to the user. `subject`: name of the Machine or owner that it concerns. */

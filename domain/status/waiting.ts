@@ -1,4 +1,5 @@
 import type { Operation } from '../state/operation.ts';
+import type { Wait } from '../state/wait.ts';
 
 /** How long Slipway waits for a problem to pass before it sends a notice to people. */
 export const patienceMs = 5 * 60_000;
@@ -16,7 +17,7 @@ export const patienceMs = 5 * 60_000;
  * HostAway    no worker of the cluster's provider host runs
  * Draining    a removal waits for Pods or volumes
  */
-export type WaitingKind =
+export type WaitKind =
   | 'Blocked'
   | 'Cancelled'
   | 'Paused'
@@ -29,27 +30,16 @@ export type WaitingKind =
   | 'HostAway'
   | 'Draining';
 
-/** An operation, rollout, remediation or other work of a cluster that cannot continue now, and why. Times are epoch milliseconds. */
-export type Waiting = {
-  readonly kind: WaitingKind;
-  /**
-   * Identifies the wait together with `kind`: an operation's ID, the name of a Machine, or an owner such as
-   * "machinedeployment/demo-md-0".
-   */
-  readonly subject: string;
+/**
+ * A wait with what people need to act on it. `kind` and `subject` identify it together; an owner's `subject` has the form that commands
+ * take, such as "machinedeployment/demo-md-0".
+ */
+export type ExplainedWait = Wait & {
+  readonly kind: WaitKind;
+  /** The Blocked operation. Undefined for other kinds. */
   readonly operation?: Pick<Operation, 'id' | 'verb' | 'actor'>;
   /** What is waiting, for example "the remediation of Machine demo-md-0-x2f9k". */
   readonly what: string;
-  /** Why the work cannot continue, one reason per line. */
-  readonly why: readonly string[];
-  /** When the wait began (epoch milliseconds). Undefined: not known. */
-  readonly since?: number;
-  /** What has to happen first, worded to complete the sentence "It waits for …". Undefined if `why` already says it. */
-  readonly waitsFor?: string;
-  /** True if the wait ends only after a person has acted. */
-  readonly person?: true;
-  /** When the wait ends by itself (epoch milliseconds). Undefined: it does not end at a known time. */
-  readonly until?: number;
   /** Commands that Slipway accepts in this state, the most useful first. */
   readonly next: readonly string[];
   /**
@@ -60,6 +50,6 @@ export type Waiting = {
 };
 
 /** Returns all lines that explain a wait: its reasons, and what has to happen before it continues. */
-export function explainWait({ why, waitsFor }: Pick<Waiting, 'why' | 'waitsFor'>): readonly string[] {
-  return waitsFor === undefined ? why : [...why, `It waits for ${waitsFor}`];
+export function explainWait({ reasons, waitsFor }: Pick<Wait, 'reasons' | 'waitsFor'>): readonly string[] {
+  return waitsFor === undefined ? reasons : [...reasons, `It waits for ${waitsFor}`];
 }

@@ -1,24 +1,23 @@
 import { defined } from '../../api/defined.ts';
-import { APPROVAL_GATES } from '../../api/approval-gates.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { breakfix, breakfixEnds } from '../commands/breakfix.ts';
-import { pauseOf, waitingAt } from '../rollout/hold-rollout.ts';
+import { pauseOf, needsApproval } from '../rollout/hold-rollout.ts';
 import { quorumOf } from '../quorum/membership.ts';
 import { needsPerson } from '../remediation/decide-remediation.ts';
 import { joinedControlPlanes } from '../state/machine.ts';
 import { lostMachines } from '../state/lost-machines.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { HoldUp } from '../state/hold-up.ts';
 import { automatic, isUnfinished, type Operation } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { operationOfOwner, runningStepsOf } from '../state/operations-of.ts';
 import { describeOwner, type Owner } from '../state/owner.ts';
 import { beforePatch, machinesToPatch, openPatch } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
+import { type DatedWait, causeOf } from '../state/wait.ts';
 import { heldRemediations } from './held-remediations.ts';
 import { isMajorityLost, nextForLost, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
-import { patienceMs, type Waiting } from './waiting.ts';
+import { patienceMs, type ExplainedWait } from './waiting.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
 
@@ -32,7 +31,7 @@ const progressMs = 10 * 60_000;
  * Returns everything in a cluster that is waiting now: what, why, until when, and the commands that work in this state.
  * `describe cluster`, `history` and notices all use this result.
  */
-export function findWaits(seen: Seen, now: number): readonly Waiting[] {
+export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   const { state } = seen;
   return [
     ...quorumWaits(seen, now),
@@ -49,7 +48,7 @@ export function findWaits(seen: Seen, now: number): readonly Waiting[] {
   ];
 }
 
-function quorumWaits(seen: Seen, now: number): readonly Waiting[] {
+function quorumWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   const { state } = seen;
   if (state.phase === 'Deleting' || !isMajorityLost(seen)) return [];
   const { message = 'most control-plane Machines do not run', since } = state.health?.quorumLost ?? {};
@@ -59,7 +58,7 @@ function quorumWaits(seen: Seen, now: number): readonly Waiting[] {
       kind: 'QuorumLost',
       subject: state.desired.controlPlane.name,
       what: 'everything that changes the cluster',
-      why: [message],
+      reasons: [message],
       ...(isForGood ? { person: true } : {}),
       ...(since === undefined ? {} : { since, tellAt: isForGood ? since : since + patienceMs }),
       next: nextForLost(seen).map(({ command }) => command),
@@ -68,7 +67,7 @@ function quorumWaits(seen: Seen, now: number): readonly Waiting[] {
 }
 
 /** Reports that the API server does not answer, unless etcd has lost its quorum, which is reported separately. */
-function apiWaits(seen: Seen): readonly Waiting[] {
+function apiWaits(seen: Seen): readonly ExplainedWait[] {
   const { phase, health, desired } = seen.state;
   const { apiSilentSince: since, unseen } = health ?? {};
   if (phase !== 'Provisioned' || since === undefined || unseen === undefined || isRecovering(seen.state) || isMajorityLost(seen)) return [];
@@ -77,7 +76,7 @@ function apiWaits(seen: Seen): readonly Waiting[] {
       kind: 'APISilent',
       subject: desired.controlPlane.name,
       what: 'everything that needs the API server',
-      why: [`the API server does not answer requests to list Nodes: ${unseen}`],
+      reasons: [`the API server does not answer requests to list Nodes: ${unseen}`],
       waitsFor: 'the API server to answer again',
       since,
       next: lookAtApiServer(seen.state),
@@ -102,15 +101,15 @@ function isLostForGood(state: ClusterState, now: number): boolean {
   return joined.length - lost.length < quorumOf(joined.length);
 }
 
-function blockedWait(state: ClusterState, operation: Operation): Waiting {
+function blockedWait(state: ClusterState, operation: Operation): ExplainedWait {
   const { id, evidence, verb, actor } = operation;
-  const why = evidence === undefined ? [] : [`at ${evidence.at}`, ...`${evidence.error}: ${evidence.message}`.trimEnd().split('\n')];
+  const reasons = evidence === undefined ? [] : [`at ${evidence.at}`, ...`${evidence.error}: ${evidence.message}`.trimEnd().split('\n')];
   return {
     kind: 'Blocked',
     subject: id,
     operation: { id, verb, actor },
     what: `operation ${id}`,
-    why: [...why, ...stoppedHosts(state, operation)],
+    reasons: [...reasons, ...stoppedHosts(state, operation)],
     next: waysOutOf(state, operation),
     ...(waitsForPerson(state, operation) ? { person: true, tellAt: 0 } : {}),
   };
@@ -129,14 +128,14 @@ function waitsForPerson({ steps }: ClusterState, { verb, onFailure }: Operation)
 }
 
 /** Returns a Paused wait if the cluster is paused. No notice is sent for it, because a person paused the cluster on purpose. */
-function pauseWaits({ identity, paused }: ClusterState): readonly Waiting[] {
+function pauseWaits({ identity, paused }: ClusterState): readonly ExplainedWait[] {
   if (paused === undefined) return [];
   const next = [`slipway resume cluster ${identity.name}   (resumes it)`];
-  const why = [describePause(paused)];
-  return [{ kind: 'Paused', subject: identity.name, what: 'all new steps of the cluster', why, person: true, since: paused.at, next }];
+  const reasons = [describePause(paused)];
+  return [{ kind: 'Paused', subject: identity.name, what: 'all new steps of the cluster', reasons, person: true, since: paused.at, next }];
 }
 
-function failureWaits(state: ClusterState): readonly Waiting[] {
+function failureWaits(state: ClusterState): readonly ExplainedWait[] {
   const { failures = [], identity } = state;
   if (failures.length === 0) return [];
   const since = Math.min(...failures.map((failure) => failure.since));
@@ -145,7 +144,7 @@ function failureWaits(state: ClusterState): readonly Waiting[] {
       kind: 'NotManaged',
       subject: identity.name,
       what: "the cluster's own workflow",
-      why: describeFailures(failures),
+      reasons: describeFailures(failures),
       since,
       next: ['slipway status   (shows the health of the worker and its dependencies, and the path of its log)'],
       tellAt: since + patienceMs,
@@ -154,17 +153,17 @@ function failureWaits(state: ClusterState): readonly Waiting[] {
 }
 
 /** Returns a wait for drift that Slipway cannot correct yet, because a stopped operation on the control plane has to end first. */
-function driftWaits(state: ClusterState): readonly Waiting[] {
+function driftWaits(state: ClusterState): readonly ExplainedWait[] {
   const owner: Owner = { role: 'control-plane', name: state.desired.controlPlane.name };
   const operation = operationOfOwner(state, owner);
   const drift = state.health?.drift ?? [];
   if (drift.length === 0 || operation === undefined || operation.phase === 'Running') return [];
-  const why = [...drift.map(({ reason }) => reason), `operation ${operation.id} is ${operation.phase}, and has to end first`];
+  const reasons = [...drift.map(({ reason }) => reason), `operation ${operation.id} is ${operation.phase}, and has to end first`];
   const next = operation.phase === 'Blocked' ? waysOutOf(state, operation) : nextForCancelled(state, operation);
-  return [{ kind: 'RepairHeld', subject: describeOwner(owner), what: 'the correction of drift', why, person: true, next }];
+  return [{ kind: 'RepairHeld', subject: describeOwner(owner), what: 'the correction of drift', reasons, person: true, next }];
 }
 
-function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
+function holdUpWaits(seen: Seen, holdUp: DatedWait): readonly ExplainedWait[] {
   const { state } = seen;
   const { subject, role, reasons, since } = holdUp;
   const isControlPlane = role !== 'worker' && subject === state.desired.controlPlane.name;
@@ -172,13 +171,13 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
   if (isControlPlane && isMajorityLost(seen)) return [];
   const owner: Owner = { role: isControlPlane ? 'control-plane' : 'worker', name: subject };
   const wait = { kind: 'HeldUp', subject: describeOwner(owner), what: `a change of ${describeOwner(owner)}`, since } as const;
-  const gate = APPROVAL_GATES.find((each) => waitingAt(state, each).includes(holdUp));
-  if (gate !== undefined) {
+  const gate = causeOf(holdUp, 'gate')?.gate;
+  if (gate !== undefined && needsApproval(state, gate)) {
     const next = [`slipway approve cluster/${state.identity.name} --gate ${gate} --reason TEXT`];
-    return [{ ...wait, why: [`it needs a person's approval: ${gate}`], person: true, next, tellAt: since }];
+    return [{ ...wait, reasons: [`it needs a person's approval: ${gate}`], person: true, next, tellAt: since }];
   }
   if (pauseOf(state, owner) !== undefined) {
-    return [{ ...wait, why: reasons, person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] }];
+    return [{ ...wait, reasons, person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] }];
   }
   const lost = isControlPlane ? nextForLost(seen).map(({ command }) => command) : [];
   const named = state.machines.find(({ name }) => reasons.some((reason) => reason.includes(name)));
@@ -187,25 +186,25 @@ function holdUpWaits(seen: Seen, holdUp: HoldUp): readonly Waiting[] {
       ? [`slipway get machines --cluster ${state.identity.name}   (shows each Machine's phase)`]
       : lookAtApiServer(state);
   const look = named === undefined ? general : [`slipway describe machine ${named.name}   (shows its conditions)`];
-  return [{ ...wait, why: reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
+  return [{ ...wait, reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
 }
 
 /** Returns the wait of a patch that lets another operation finish before it updates the next host. */
-function patchWaits(state: ClusterState): readonly Waiting[] {
+function patchWaits(state: ClusterState): readonly ExplainedWait[] {
   const [patch, other] = [openPatch(state), beforePatch(state)];
   if (patch?.phase !== 'Running' || other === undefined || runningStepsOf(state, patch).length > 0) return [];
   const next = [`slipway cancel ${patch.id}   (patches no more hosts)`];
-  return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, why: [`operation ${other.id} has to end first`], next }];
+  return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, reasons: [`operation ${other.id} has to end first`], next }];
 }
 
-function breakfixWaits(state: ClusterState): readonly Waiting[] {
+function breakfixWaits(state: ClusterState): readonly ExplainedWait[] {
   return (state.breakfix ?? [])
     .map((ticket) => ({ ...ticket, reason: explainTicket(ticket) }))
     .map(({ machine: { name }, since, reason }) => ({
       kind: 'Breakfix',
       subject: name,
       what: `Machine ${name}, in breakfix`,
-      why: [reason],
+      reasons: [reason],
       person: true,
       since,
       next: breakfixEnds
@@ -225,16 +224,16 @@ const endings = {
  * Returns a wait for each cancelled operation whose change the specification still asks for. No automatic operation changes the affected
  * control plane or MachineDeployments until a person resumes or reverts the change.
  */
-function cancelledWaits(state: ClusterState): readonly Waiting[] {
+function cancelledWaits(state: ClusterState): readonly ExplainedWait[] {
   return state.operations
     .filter((operation) => operation.phase === 'Cancelled' && isUnfinished(operation))
     .map((operation) => {
       const { id, cancelled, endedAt } = operation;
       const { actor = automatic, reason, at = endedAt } = cancelled ?? {};
-      const why = [
+      const reasons = [
         `${actor} cancelled it${reason === undefined ? '' : ` (${reason})`}; the specification still asks for the rest of the change`,
       ];
       const next = nextForCancelled(state, operation);
-      return { kind: 'Cancelled', subject: id, what: `operation ${id}`, why, person: true, ...defined({ since: at }), next };
+      return { kind: 'Cancelled', subject: id, what: `operation ${id}`, reasons, person: true, ...defined({ since: at }), next };
     });
 }

@@ -37,11 +37,11 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
   if (!isBackupId(id)) {
     throw ApplicationFailure.nonRetryable('the backup ID is not valid: an ID looks like 20260131-120000-3fa9c1', 'Invalid');
   }
-  let phases: readonly PhaseRecord[] = [];
+  let phases: readonly PhaseRecord<string>[] = [];
   setHandler(backupQuery, () => ({ id, phases }));
   const phase = async <T>(name: string, work: (summary: string) => Promise<T>): Promise<T> => {
-    const started: PhaseRecord = { name, startedAt: Date.now() };
-    const tell = (record: PhaseRecord): void => {
+    const started: PhaseRecord<string> = { name, startedAt: Date.now() };
+    const tell = (record: PhaseRecord<string>): void => {
       phases = [...phases.filter(({ name: other }) => other !== name), record];
       setCurrentDetails(renderStepDetails({ phases }));
     };

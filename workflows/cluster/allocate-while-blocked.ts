@@ -4,7 +4,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Operation } from '../../domain/state/operation.ts';
 import { nameMissingMachines } from '../../domain/plan/name-machines.ts';
 import { replicasToName } from '../../domain/plan/beside-blocked.ts';
-import type { Wait } from '../../domain/state/plan-parts.ts';
+import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { allocateFor, allocateMachines } from './allocate-machines.ts';

@@ -13,6 +13,7 @@ import { beginScheduledPatch } from '../../domain/commands/patch.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
+import type { Wait } from '../../domain/state/wait.ts';
 import { ensureMachinesNamed } from './allocate-machines.ts';
 import { askForHosts, nameReplacements } from './allocate-while-blocked.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
@@ -29,7 +30,6 @@ import { recordEtcdVersions } from '../../domain/rollout/etcd-versions.ts';
 import { recordUpgradeWays } from '../../domain/rollout/upgrade-way.ts';
 import { chore } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
-import type { Wait } from '../../domain/state/plan-parts.ts';
 
 const { observePlanFacts } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...chore, summary: 'observe the cluster' });
 

@@ -4,18 +4,17 @@ import { operationsToTell } from '../../domain/state/operations-of.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Evidence } from '../../domain/state/evidence.ts';
 import type { Operation } from '../../domain/state/operation.ts';
+import type { Wait } from '../../domain/state/wait.ts';
 import { clusterWorkflowId } from '../contracts/messages.ts';
 import { moment, paragraphs, plain, table, verbatim, workflowLink } from './markdown.ts';
 
 /** Maximum number of rows in a list on the workflow's page. Further rows are only counted, because the Web UI puts the page into a URL. */
 const shownRows = 30;
 
-type Waiting = { readonly subject: string; readonly reasons: readonly string[] };
-
 export type ClusterDetailsRequest = {
   readonly state: ClusterState;
   /** What the planner is waiting for before it starts more steps, with the reasons. */
-  readonly waiting: readonly Waiting[];
+  readonly waiting: readonly Wait[];
   /** Temporal namespace of the workflows, used in links to the Web UI. */
   readonly namespace: string;
 };
@@ -107,7 +106,7 @@ function linkToStep({ steps }: ClusterState, link: { readonly id: string; readon
   return isHere ? plain(link.id) : workflowLink(link);
 }
 
-function describeWaiting(state: ClusterState, waiting: readonly Waiting[]): string | undefined {
+function describeWaiting(state: ClusterState, waiting: readonly Wait[]): string | undefined {
   const running = new Set(state.steps.filter((step) => step.state === 'Running').map((step) => step.machine ?? state.identity.name));
   const held = waiting.filter(({ subject }) => !running.has(subject));
   if (held.length === 0) return undefined;

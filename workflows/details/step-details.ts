@@ -2,7 +2,7 @@ import type { PhaseRecord, StepOutcome } from '../../domain/state/step.ts';
 import { clock, paragraphs, plain, table, verbatim } from './markdown.ts';
 
 /** Returns the "current details" of a step in Temporal's Web UI: its phases and its result, as Markdown. */
-export function renderStepDetails(step: { readonly phases: readonly PhaseRecord[]; readonly outcome?: StepOutcome }): string {
+export function renderStepDetails(step: { readonly phases: readonly PhaseRecord<string>[]; readonly outcome?: StepOutcome }): string {
   const { phases, outcome } = step;
   const open = phases.filter((phase) => phase.endedAt === undefined);
   const rows = phases.map((phase) => {
@@ -18,7 +18,7 @@ export function renderStepDetails(step: { readonly phases: readonly PhaseRecord[
   );
 }
 
-function describeEnd({ failed, gaveUp }: PhaseRecord): string {
+function describeEnd({ failed, gaveUp }: PhaseRecord<string>): string {
   if (failed === true) return '**failed**';
   return gaveUp === undefined ? 'done' : plain(`gave up waiting for ${gaveUp.join('; ')}`);
 }

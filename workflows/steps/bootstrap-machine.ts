@@ -54,6 +54,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
   };
   await repeatKubeadm(
     input,
+    run,
     async ({ attempt, generation, suffix }) => {
       const kubeadm = async (stage: KubeadmStage, role: BootstrapRole): Promise<void> => {
         await runStage(input, run, { stage, generation, suffix, data: { role, desired } });
@@ -86,7 +87,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
  * would change etcd's membership while another Machine may be changing it.
  */
 export async function startApiServer(input: StepInput, run: StepRun): Promise<void> {
-  await repeatKubeadm(input, ({ generation, suffix }) => runStage(input, run, { stage: 'serve', generation, suffix }));
+  await repeatKubeadm(input, run, ({ generation, suffix }) => runStage(input, run, { stage: 'serve', generation, suffix }));
 }
 
 type Stage = Omit<Attempt, 'attempt'> & {

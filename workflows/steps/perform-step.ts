@@ -2,6 +2,7 @@ import { isCancellation, proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { SkippablePhase } from '../../domain/commands/skippable-phase.ts';
 import { type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
+import type { PhaseName } from '../../domain/state/phase.ts';
 import type { Milestone, PhaseRecord, StepOutcome, StepReport, StepView } from '../../domain/state/step.ts';
 import { type StepInput, controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
@@ -24,7 +25,7 @@ export type StepRun = {
    * Runs one named phase of a step, such as "drain". While a server that it needs is unavailable, the phase is retried, by default for up
    * to ten minutes.
    */
-  readonly phase: <T>(name: string, work: PhaseWork<T>, patience?: Patience) => Promise<T>;
+  readonly phase: <T>(name: PhaseName, work: PhaseWork<T>, patience?: Patience) => Promise<T>;
   /** Runs a phase that a person may skip before or during its run. Returns undefined if it was skipped. */
   readonly skippable: <T>(name: SkippablePhase, work: PhaseWork<T>) => Promise<T | undefined>;
   /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
@@ -34,6 +35,8 @@ export type StepRun = {
    * Machines can continue.
    */
   readonly joined: (tell: 'at once' | 'at the end') => Promise<void>;
+  /** Records that the step has begun this attempt of a kubeadm run, counted from 1. */
+  readonly tried: (attempt: number) => void;
   /** Reports a milestone to the cluster workflow. The step continues. */
   readonly reached: (milestone: Milestone) => Promise<void>;
 };
@@ -99,12 +102,11 @@ export async function performStep(
 
   const run: StepRun = {
     isOneActivity: activityId !== undefined,
-    phase: async <T>(name: string, work: PhaseWork<T>, patience: Patience = 'full') => {
+    phase: async <T>(name: PhaseName, work: PhaseWork<T>, patience: Patience = 'full') => {
       const started: PhaseRecord = { name, startedAt: Date.now() };
       let shown = started;
       progress.phases = [...progress.phases, started];
       show();
-      progress.tried(attemptNamed(name));
       const update = (record: PhaseRecord): void => {
         progress.phases = progress.phases.map((phase) => (phase === shown ? record : phase));
         shown = record;
@@ -141,6 +143,7 @@ export async function performStep(
       progress.phases = [...progress.phases.slice(0, -1), { ...last, gaveUp: left }];
       show();
     },
+    tried: (attempt) => progress.tried(attempt),
     reached: (milestone) => tell(report(milestone)),
     joined: async (when) => {
       hasJoined = true;
@@ -152,11 +155,6 @@ export async function performStep(
   if (outcome.kind === 'blocked') progress.tried(outcome.evidence.attempts);
   show(outcome);
   return report(outcome);
-}
-
-/** Returns the attempt from the name of a repeated phase, for example 2 for "kubeadm init (attempt 2 of 3)". */
-function attemptNamed(phase: string): number {
-  return Number(/\(attempt (\d+) of \d+\)$/.exec(phase)?.[1] ?? 1);
 }
 
 async function conclude(input: StepInput, body: () => ReturnType<StepBody>, progress: StepProgress): Promise<StepOutcome> {

@@ -1,9 +1,9 @@
 import { defined } from '../../api/defined.ts';
-import type { DeletionPolicy } from '../../api/desired-cluster.ts';
 import { limitOfPhase } from '../../domain/state/deletion-policy.ts';
 import { viewMachines } from '../../domain/plan/plan-facts.ts';
 import { planRemoval } from '../../domain/scale/plan-removal.ts';
-import type { LongWait, StepReport } from '../../domain/state/step.ts';
+import type { DrainPhase } from '../../domain/state/phase.ts';
+import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import type { StepActivities, StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
@@ -66,12 +66,11 @@ export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean
   const task = machineTask(input);
   const { exists } = await run.phase('cordon', ({ quick }) => quick.cordonNode(task));
   if (!exists) return true;
-  const { limits = {} } = input;
-  const drained = await waitAndReport(run, { phase: 'drain', limits }, ({ patient }, drainTimeoutMs) =>
+  const drained = await waitAndReport(run, { phase: 'drain', input }, ({ patient }, drainTimeoutMs) =>
     patient.drainNode({ ...task, drainTimeoutMs }),
   );
   if (drained?.outcome === 'timeout') run.gaveUp(drained.left);
-  const detached = await waitAndReport(run, { phase: 'volumes detached', limits }, ({ patient }, volumeDetachTimeoutMs) =>
+  const detached = await waitAndReport(run, { phase: 'volumes detached', input }, ({ patient }, volumeDetachTimeoutMs) =>
     patient.waitForVolumesDetached({ ...task, volumeDetachTimeoutMs }),
   );
   run.gaveUp(detached?.left ?? []);
@@ -92,7 +91,7 @@ const reportAfterMs = [60_000, 10 * 60_000] as const;
  */
 async function waitAndReport<Result extends { readonly outcome?: string; readonly left: readonly string[] }>(
   run: StepRun,
-  { phase, limits }: { readonly phase: LongWait['phase']; readonly limits: DeletionPolicy },
+  { phase, input: { limits = {}, machine: subject = '' } }: { readonly phase: DrainPhase; readonly input: StepInput },
   wait: (activities: StepActivities, timeoutMs: number) => Promise<Result>,
 ): Promise<Result | undefined> {
   const [since, limitMs] = [Date.now(), limitOfPhase(limits, phase)];
@@ -102,8 +101,9 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
       const waited = await wait(activities, afterMs - waitedMs);
       if (waited.outcome !== 'timeout') return waited;
       waitedMs = afterMs;
-      const person = limitMs === 0 && afterMs === reportAfterMs[1];
-      await run.reached({ kind: 'waiting', wait: { phase, since, left: waited.left, limitMs, person } });
+      const person = limitMs === 0 && afterMs === reportAfterMs[1] ? ({ person: true } as const) : {};
+      const cause = { type: 'drain', phase, limitMs } as const;
+      await run.reached({ kind: 'waiting', wait: { subject, cause, reasons: waited.left, since, ...person } });
     }
     // After an outage of the API server, the time that has already passed counts towards the user's timeout.
     const usedMs = retries === 0 ? waitedMs : Date.now() - since;

@@ -1,12 +1,14 @@
 import { ActivityFailure, ApplicationFailure } from '@temporalio/workflow';
+import type { AttemptSuffix } from '../../domain/state/phase.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { isMachineDown } from './outlast-failures.ts';
+import type { StepRun } from './perform-step.ts';
 
 /** Maximum number of kubeadm runs. kubeadm is not atomic, so a failed run starts again from the beginning. */
 const attempts = 3;
 
 /** One attempt to run kubeadm. `suffix` is appended to the phase names of retries, to tell them apart in timings. */
-export type Attempt = { readonly attempt: number; readonly generation: number; readonly suffix: string };
+export type Attempt = { readonly attempt: number; readonly generation: number; readonly suffix: AttemptSuffix };
 
 /** A failed run of kubeadm. `down` is the error if the Machine is stopped or gone, and undefined if kubeadm itself has failed. */
 export type FailedAttempt = Omit<Attempt, 'suffix'> & { readonly down?: unknown };
@@ -17,12 +19,14 @@ export type FailedAttempt = Omit<Attempt, 'suffix'> & { readonly down?: unknown 
  */
 export async function repeatKubeadm(
   input: StepInput,
+  run: Pick<StepRun, 'tried'>,
   body: (attempt: Attempt) => Promise<void>,
   cleanUp?: (failed: FailedAttempt) => Promise<void>,
 ): Promise<void> {
   let first: unknown;
   for (let attempt = 1; ; attempt += 1) {
     const generation = input.generation * 10 + attempt;
+    run.tried(attempt);
     try {
       return await body({ attempt, generation, suffix: attempt === 1 ? '' : ` (attempt ${attempt} of ${attempts})` });
     } catch (error) {

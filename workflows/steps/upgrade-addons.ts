@@ -20,7 +20,7 @@ export async function upgradeAddons(input: StepInput): Promise<StepReport> {
     if (older.length > 0) {
       await run.skippable('add-on images', ({ remote }) => remote.carryAddonImages({ ...clusterScope(input), from: [machine], to: older }));
     }
-    await repeatKubeadm(input, ({ generation, suffix }) =>
+    await repeatKubeadm(input, run, ({ generation, suffix }) =>
       run.phase(`${upgradePartNames.addons}${suffix}`, ({ remote }, retries) =>
         remote.upgradeAddons({ ...clusterScope(input), machine, desired, version, step, generation, retries }),
       ),

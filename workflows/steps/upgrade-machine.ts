@@ -42,7 +42,7 @@ async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgra
   if (hasOtherNodes) await emptyNode(input, run);
   const holdUps = task.machine.role === 'control-plane' ? await preflightAgain(input, run) : [];
   if (holdUps.length > 0) return holdUps;
-  await repeatKubeadm(input, ({ generation, suffix }) =>
+  await repeatKubeadm(input, run, ({ generation, suffix }) =>
     run.phase(`${upgradePartNames['node-preflight']}${suffix}`, ({ remote }, retries) =>
       remote.upgradeNode({ ...task, part: 'node-preflight', desired, version, step, generation, retries }),
     ),
@@ -70,7 +70,7 @@ async function takeBack(input: StepInput, run: StepRun): Promise<void> {
 async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgrade): Promise<void> {
   const task = machineTask(input);
   const { desired, generation: step } = input;
-  await repeatKubeadm(input, ({ generation, suffix }) =>
+  await repeatKubeadm(input, run, ({ generation, suffix }) =>
     run.phase(`${upgradePartNames.node}${suffix}`, ({ remote }, retries) =>
       remote.upgradeNode({ ...task, part: 'node', desired, version, step, generation, retries }),
     ),

@@ -12,14 +12,14 @@ import { clusterScope, malformed } from './step-context.ts';
  * Uploads kubeadm's configuration for the next template. kubeadm reads it from the cluster when a new Machine joins.
  */
 export async function uploadConfig(input: StepInput): Promise<StepReport> {
-  return runStep(input, async ({ phase }) => {
+  return runStep(input, async (run) => {
     const { desired, machines, generation: step } = input;
     const { version, olderEtcd } = wantedTemplates(input).controlPlane;
     const wanted = olderEtcd === true ? { ...desired, controlPlane: withoutEtcdTag(desired.controlPlane) } : desired;
     const uploader = chooseUploader(machines, version);
     if (uploader === undefined) throw malformed(input, 'names no control-plane Machine that has joined');
-    await repeatKubeadm(input, ({ generation, suffix }) =>
-      phase(`${upgradePartNames['upload-config']}${suffix}`, ({ remote }, retries) =>
+    await repeatKubeadm(input, run, ({ generation, suffix }) =>
+      run.phase(`${upgradePartNames['upload-config']}${suffix}`, ({ remote }, retries) =>
         remote.uploadConfig({ ...clusterScope(input), ...uploader, desired: wanted, version, step, generation, retries }),
       ),
     );

@@ -13,6 +13,7 @@ const CONFIG = `${CONTROL_PLANE}.kubeadmConfigSpec`;
 const KUBEADM = `${CONFIG}.clusterConfiguration`;
 const NETWORK = 'Cluster/full.spec.clusterNetwork';
 const DEPLOYMENT = 'MachineDeployment/full-md';
+const object: unknown = { kind: expect.any(String), name: expect.any(String) };
 
 describe('comparing two specifications of a cluster', () => {
   test('comparing equal cluster specifications finds no change, whatever the order of their keys', () => {
@@ -115,7 +116,7 @@ describe('comparing two specifications of a cluster', () => {
       'rollout',
     ],
   ])('a change of %s is reported with its field, old value, new value and effect', ([, find, replace, field, from, to, effect]) => {
-    expect(compareDesired(cluster, parseGood(replaceOnce(FULL, find, replace)).cluster)).toEqual([{ field, from, to, effect }]);
+    expect(compareDesired(cluster, parseGood(replaceOnce(FULL, find, replace)).cluster)).toEqual([{ object, field, from, to, effect }]);
   });
 
   test('comparing two cluster specifications names a secret that has changed without showing it', () => {
@@ -137,25 +138,36 @@ describe('comparing two specifications of a cluster', () => {
     const two: DesiredCluster = { ...cluster, machineDeployments: [{ ...first, name: 'a' }, first] };
     expect(compareDesired(two, { ...two, machineDeployments: two.machineDeployments.toReversed() })).toEqual([]);
     const size = { replicas: 4, version: 'v1.33.13' };
-    expect(compareDesired(cluster, two)).toEqual([{ field: 'MachineDeployment/a', from: undefined, to: size, effect: 'machines' }]);
-    expect(compareDesired(two, cluster)).toEqual([{ field: 'MachineDeployment/a', from: size, to: undefined, effect: 'machines' }]);
+    expect(compareDesired(cluster, two)).toEqual([{ object, field: 'MachineDeployment/a', from: undefined, to: size, effect: 'machines' }]);
+    expect(compareDesired(two, cluster)).toEqual([{ object, field: 'MachineDeployment/a', from: size, to: undefined, effect: 'machines' }]);
+  });
+
+  test("a change of a template names the owner that refers to it as the change's object", () => {
+    const controlPlane = { ...cluster.controlPlane, infrastructure: { ...cluster.controlPlane.infrastructure, customImage: 'a/b:c' } };
+    expect(compareDesired(cluster, { ...cluster, controlPlane })).toMatchObject([
+      { object: { kind: 'KubeadmControlPlane', name: 'full-cp' } },
+    ]);
   });
 
   test('renaming the control plane object is reported as a change of an immutable field', () => {
     const changes = compareDesired(cluster, { ...cluster, controlPlane: { ...cluster.controlPlane, name: 'other' } });
-    expect(changes).toEqual([{ field: 'Cluster/full.spec.controlPlaneRef.name', from: 'full-cp', to: 'other', effect: 'immutable' }]);
+    expect(changes).toEqual([
+      { object, field: 'Cluster/full.spec.controlPlaneRef.name', from: 'full-cp', to: 'other', effect: 'immutable' },
+    ]);
   });
 
   test('comparing two cluster specifications treats a label called "constructor" like any other', () => {
     const labels = { ...cluster.metadata.labels, constructor: 'x' };
     const next: DesiredCluster = { ...cluster, metadata: { ...cluster.metadata, labels } };
     const field = 'Cluster/full.metadata.labels.constructor';
-    expect(compareDesired(cluster, next)).toEqual([{ field, from: undefined, to: 'x', effect: 'record' }]);
+    expect(compareDesired(cluster, next)).toEqual([{ object, field, from: undefined, to: 'x', effect: 'record' }]);
   });
 
   test('a changed field that has no display name is reported by its internal name', () => {
     const newer = { ...cluster, paused: true };
-    expect(compareDesired(cluster, newer)).toEqual([{ field: 'Cluster/full.paused', from: undefined, to: true, effect: 'rollout' }]);
+    expect(compareDesired(cluster, newer)).toEqual([
+      { object, field: 'Cluster/full.paused', from: undefined, to: true, effect: 'rollout' },
+    ]);
   });
 
   test('comparing two cluster specifications finds a change of any single field', () => {

@@ -4,6 +4,7 @@ import { assembleHistory } from '../../../cli/history/assemble-history.ts';
 import { renderHistory } from '../../../cli/render/history.ts';
 import { viewHistory } from '../../../cli/views/history-view.ts';
 import type { JournalEntry } from '../../../domain/journal/journal.ts';
+import type { PhaseRecord } from '../../../domain/state/step.ts';
 import { at, creatingState, sampleOperation, sampleState, sampleStep } from './support/sample-cluster.ts';
 import { sampleHistory } from './support/sample-history.ts';
 
@@ -91,7 +92,7 @@ describe("assembling a cluster's history from its journal", () => {
   test('in the history, running steps are listed with their current activity and number of attempts', () => {
     const init = 'cluster/demo/machine/demo-control-plane-x2f9k/init';
     const activities = [{ name: 'runKubeadm', attempt: 2 }];
-    const phases = [{ name: 'kubeadm init', startedAt: at(5) }];
+    const phases: readonly PhaseRecord[] = [{ name: 'kubeadm init', startedAt: at(5) }];
     const items = assembleHistory({
       name: 'demo',
       journal: [accepted],

@@ -94,7 +94,7 @@ describe('progress lines of an operation', () => {
 
 function draining(seconds: number, waitingFor: string, phases: readonly PhaseRecord[] = []): Progress {
   const step = sampleStep({ id: 'cluster/demo/machine/demo-md-0-bbbbb/remove', kind: 'RemoveMachine', machine: 'demo-md-0-bbbbb' });
-  const activity = { name: 'drainNode', attempt: 1, heartbeat: { phase: 'drain', waitingFor } };
+  const activity = { name: 'drainNode', attempt: 1, heartbeat: { phase: 'drain', waitingFor, evictionRefused: true } };
   return { at: at(seconds), state: sampleState({ steps: [step] }), steps: { [step.id]: { phases, activities: [activity] } } };
 }
 

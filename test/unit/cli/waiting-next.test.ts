@@ -5,6 +5,8 @@ import { currentNotices } from '../../../domain/notices/decide-notices.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { condition } from '../../../domain/state/conditions.ts';
 import type { LostMachine } from '../../../domain/state/control-plane-health.ts';
+import type { PhaseName } from '../../../domain/state/phase.ts';
+import type { DatedWait } from '../../../domain/state/wait.ts';
 import { tryCommand } from '../domain/support/try-command.ts';
 import { at, sampleMachine, sampleOperation, sampleState, sampleStep } from './support/sample-cluster.ts';
 
@@ -16,19 +18,26 @@ describe('suggested commands for a removal that waits', () => {
   const removing = (
     seconds: number,
     waitingFor: string,
-    { phase = 'drain', ...facts }: Partial<Omit<ClusterState, 'phase'>> & { readonly phase?: string } = {},
+    { phase = 'drain', ...facts }: Partial<Omit<ClusterState, 'phase'>> & { readonly phase?: PhaseName } = {},
   ): Progress => ({
     at: at(seconds),
     state: sampleState({ phase: 'Provisioned', steps: [remove], ...facts }),
     steps: {
       [remove.id]: {
         phases: [{ name: phase, startedAt: at(0) }],
-        activities: [{ name: 'drainNode', attempt: 1, heartbeat: { phase, waitingFor } }],
+        activities: [{ name: 'drainNode', attempt: 1, heartbeat: { phase, waitingFor, evictionRefused: waitingFor === budget } }],
       },
     },
   });
   const waiting = (limitMs: number): Progress => {
-    const longWait = { phase: 'drain', since: at(0), left: [budget], limitMs, person: limitMs === 0 } as const;
+    const cause = { type: 'drain', phase: 'drain', limitMs } as const;
+    const longWait: DatedWait = {
+      subject: 'demo-md-0-bbbbb',
+      cause,
+      since: at(0),
+      reasons: [budget],
+      ...(limitMs === 0 && { person: true }),
+    };
     const operations = [
       sampleOperation({ id: remove.operation, phase: 'Superseded', supersededBy: 'demo-scale-3' }),
       sampleOperation({ id: 'demo-scale-3', verb: 'scale' }),
@@ -64,7 +73,7 @@ describe('suggested commands for a removal that waits', () => {
   });
 
   it('for a waiting Machine removal, Slipway suggests --skip only if the phase may be skipped', () => {
-    expect(commands(removing(40, budget, { phase: 'leave etcd' }))).toEqual([]);
+    expect(commands(removing(40, budget, { phase: 'etcd member' }))).toEqual([]);
     expect(commands(removing(40, budget, { operations: [sampleOperation({ phase: 'Blocked' })] }))).toHaveLength(1);
     expect(commands(removing(40, budget, { operations: [sampleOperation({ phase: 'Cancelling' })] }))).toEqual([]);
     const health = { lost: [], quorumLost: { message: 'etcd has lost its majority', since: at(20) } };

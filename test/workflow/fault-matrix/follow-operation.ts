@@ -3,9 +3,9 @@ import { type WorkflowHandle, ServiceError, WorkflowUpdateFailedError } from '@t
 import { APPROVAL_GATES } from '../../../api/approval-gates.ts';
 import { waitingAt } from '../../../domain/rollout/hold-rollout.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
-import { concerns } from '../../../domain/state/hold-up.ts';
 import { isOpen, type Operation } from '../../../domain/state/operation.ts';
 import type { Owner } from '../../../domain/state/owner.ts';
+import { concerns } from '../../../domain/state/wait.ts';
 import type { clusterWorkflow } from '../../../workflows/cluster/cluster.ts';
 import type { ResumeHow } from '../../../domain/commands/resume.ts';
 import { clusterQuery } from '../../../workflows/contracts/messages.ts';

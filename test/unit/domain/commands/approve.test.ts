@@ -4,7 +4,7 @@ import { resultOf } from '../../../../domain/commands/command.ts';
 import { journalOf } from '../../../../domain/journal/journal.ts';
 import { recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { gateReasons, waitingAt } from '../../../../domain/rollout/hold-rollout.ts';
+import { waitingAt, needsApproval } from '../../../../domain/rollout/hold-rollout.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { withPools } from '../rollout/support/desired-changes.ts';
 import { asking, rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
@@ -39,7 +39,7 @@ describe('approving a rollout that waits at an approval gate', () => {
 
   test('an approval covers one change only: a later rollout, even of the same change, needs a new one', () => {
     const approved = accepted(approve(waiting, request, now + 90_000));
-    expect(gateReasons(approved, 'control-plane')).toEqual([]);
+    expect(needsApproval(approved, 'control-plane')).toBe(false);
     expect(approve(approved, request, now)).toMatchObject({
       answer: { result: 'unchanged' },
       reasons: ['"control-plane" was approved by bob@laptop: seen on staging'],
@@ -51,14 +51,14 @@ describe('approving a rollout that waits at an approval gate', () => {
       reason: 'seen on staging',
     });
     const back = rollTo(approved, asking(whole, 'control-plane').desired);
-    expect(gateReasons(back, 'control-plane')).toHaveLength(1);
+    expect(needsApproval(back, 'control-plane')).toBe(true);
     // A rollout of the same change, requested a second time, needs the user's approval again.
-    expect(gateReasons(rollTo(back, waiting.desired), 'control-plane')).toHaveLength(1);
+    expect(needsApproval(rollTo(back, waiting.desired), 'control-plane')).toBe(true);
   });
 
   test("a rollout's approval still counts if only replicas change", () => {
     const approved = accepted(approve(waiting, request, now + 90_000));
     const grown = withPools({ replicas: 4 })(waiting.desired);
-    expect(gateReasons(rollTo(approved, grown), 'control-plane')).toEqual([]);
+    expect(needsApproval(rollTo(approved, grown), 'control-plane')).toBe(false);
   });
 });

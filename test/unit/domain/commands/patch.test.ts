@@ -119,7 +119,7 @@ describe('the OS patch of the next host', () => {
 
   test('an OS patch is shown as waiting while another operation goes first', () => {
     expect(findWaits({ state: after(patching(), 'replace', { actor, machine: 'w-2' }) }, now)).toMatchObject([
-      { kind: 'HeldUp', subject: id, why: ['operation demo-replace-3 has to end first'] },
+      { kind: 'HeldUp', subject: id, reasons: ['operation demo-replace-3 has to end first'] },
     ]);
   });
 

@@ -3,7 +3,7 @@ import { withDesired } from '../../../../domain/commands/change-cluster.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { mayLeaveOutBlocked, resume, waitToCut, type ResumeHow } from '../../../../domain/commands/resume.ts';
-import type { SkippedPhase } from '../../../../domain/state/step.ts';
+import type { SkippedPhase, PhaseRecord } from '../../../../domain/state/step.ts';
 import { accepted, acceptedCluster, clusterWith, desired, machine, now, step } from '../support/clusters.ts';
 import { inPhase, blockNewest, newestOperation } from '../support/newest-operation.ts';
 
@@ -128,9 +128,9 @@ describe('resuming with --skip while a Machine is being removed', () => {
   });
 
   test('--skip applies to a drain that is still running, but not to the removal of infrastructure', () => {
-    const drain = { name: 'drain', startedAt: now };
+    const drain: PhaseRecord = { name: 'drain', startedAt: now };
     expect(waitToCut({ phases: [{ name: 'cordon', startedAt: now, endedAt: now }, drain] })).toBe('drain');
-    const infrastructure = { name: 'infrastructure', startedAt: now };
+    const infrastructure: PhaseRecord = { name: 'infrastructure', startedAt: now };
     expect(waitToCut({ phases: [{ ...drain, endedAt: now }, infrastructure] })).toBeUndefined();
   });
 });

@@ -63,7 +63,11 @@ describe('the journal of a cluster', () => {
   });
 
   test("a step's journal entry has its number of attempts and its newest forty phases", () => {
-    const phases = Array.from({ length: 45 }, (_, index) => ({ name: `phase ${index}`, startedAt: now + index, endedAt: now + index + 1 }));
+    const phases = Array.from({ length: 45 }, (_, index) => ({
+      name: `ClusterResourceSet ${index}` as const,
+      startedAt: now + index,
+      endedAt: now + index + 1,
+    }));
     const ended = step('JoinWorker', { machine: 'w-1', state: 'Done', endedAt: now + 50, phases, attempts: 3 });
     const [entry] = journalOf(clusterWith([machine('w-1')], { steps: [ended] })).filter(({ kind }) => kind === 'step');
     expect(entry).toMatchObject({ attempts: 3, startedAt: now, endedAt: now + 50 });

@@ -7,14 +7,14 @@ import { forgetJournaled } from '../../../../domain/journal/journal.ts';
 import type { MachinePhase } from '../../../../domain/state/machine.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';
 import type { OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
-import type { Step, StepKind, StepOutcome } from '../../../../domain/state/step.ts';
+import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
 import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { blockNewest } from '../support/newest-operation.ts';
 import { endSteps } from '../support/steps.ts';
 
 const later = now + 5000;
 const evidence: Evidence = { at: 'here', error: 'SshError', message: 'refused', attempts: 4 };
-const phases = [{ name: 'kubeadm init', startedAt: now, endedAt: later }];
+const phases: readonly PhaseRecord[] = [{ name: 'kubeadm init', startedAt: now, endedAt: later }];
 
 const report = (state: ClusterState, { id, generation }: Step, outcome: StepOutcome) =>
   applyReport(state, { stepId: id, generation, outcome, phases }, later);

@@ -6,6 +6,7 @@ import { concludeOperation } from '../../../../domain/plan/conclude-operation.ts
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
+import type { PhaseName } from '../../../../domain/state/phase.ts';
 import type { StepOutcome } from '../../../../domain/state/step.ts';
 import { sortRemovals } from '../../../../domain/progress/take-back.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
@@ -35,7 +36,7 @@ function removing(name = 'w-1'): ClusterState {
   return startStep({ ...shrinking, operations }, 'RemoveMachine', name);
 }
 
-function ended(state: ClusterState, outcome: StepOutcome, ...names: readonly string[]): ClusterState {
+function ended(state: ClusterState, outcome: StepOutcome, ...names: readonly PhaseName[]): ClusterState {
   const step = state.steps.findLast(({ kind }) => kind === 'RemoveMachine');
   if (step === undefined) throw new Error('no removal runs');
   const phases = names.map((name) => ({ name, startedAt: now, endedAt: now }));
@@ -105,7 +106,7 @@ describe('the postponed removal of a Machine', () => {
 });
 
 describe('aborting an operation does not cancel the removal of a Machine', () => {
-  test.each<readonly [string, string, StepOutcome, readonly string[]]>([
+  test.each<readonly [string, string, StepOutcome, readonly PhaseName[]]>([
     ['whose container may already be deleted', 'w-1', blocked, ['cordon', 'drain', 'volumes detached', 'infrastructure']],
     [
       'whose load balancer backend is removed',

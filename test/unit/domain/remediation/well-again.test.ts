@@ -7,6 +7,7 @@ import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import type { PhaseName } from '../../../../domain/state/phase.ts';
 import { addMachines } from '../../../../domain/state/update-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
@@ -29,7 +30,7 @@ function withoutHost(state: ClusterState): ClusterState {
   return blockNewest(state, { at: '', error: 'NoHostError', message: 'no host is free', attempts: 1 });
 }
 
-function blockedAt(phase: string, state: ClusterState): ClusterState {
+function blockedAt(phase: PhaseName, state: ClusterState): ClusterState {
   const outcome = { kind: 'blocked', evidence: { at: phase, error: 'Error', message: 'it fails', attempts: 1 } } as const;
   return endSteps(startStep(state, 'RemoveMachine', 'w-1', decidedAt), outcome, [{ name: phase, startedAt: decidedAt }], decidedAt);
 }

@@ -17,7 +17,7 @@ import {
   targetReplicas,
 } from '../../../../domain/rollout/control-plane-rollout.ts';
 import { etcdToBeSeen, recordEtcdVersions, refusedReasons } from '../../../../domain/rollout/etcd-versions.ts';
-import { gateReasons, pauseReasons } from '../../../../domain/rollout/hold-rollout.ts';
+import { pauseReasons, needsApproval } from '../../../../domain/rollout/hold-rollout.ts';
 import { publishedBefore, recordPublished, wantedPublished } from '../../../../domain/rollout/published.ts';
 import { outdatedControlPlanes, outdatedWorkers, turnReasons } from '../../../../domain/rollout/rollout-turn.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
@@ -232,7 +232,7 @@ describe('before a control plane with a newer etcd joins', () => {
       action: 'wait',
       waiting: [
         { reasons: [expect.stringContaining('no answer')], recheck: true },
-        { subject: pool, turn: true },
+        { subject: pool, cause: { type: 'turn' } },
       ],
     });
   });
@@ -384,15 +384,15 @@ describe('order of a rollout, pauses and gates', () => {
 
   test("a rollout's approval covers the approved change, and a later template change needs a new one", () => {
     const gated = asking(up, 'control-plane');
-    expect(gateReasons(up, 'control-plane')).toEqual([]);
-    expect(gateReasons(gated, 'control-plane')).toEqual([expect.stringContaining('slipway approve cluster/demo --gate control-plane')]);
-    expect(gateReasons(gated, 'after-canary')).toEqual([]);
+    expect(needsApproval(up, 'control-plane')).toBe(false);
+    expect(needsApproval(gated, 'control-plane')).toBe(true);
+    expect(needsApproval(gated, 'after-canary')).toBe(false);
     const approved = also(gated, { kind: 'approve', gate: 'control-plane' });
-    expect(gateReasons(approved, 'control-plane')).toEqual([]);
+    expect(needsApproval(approved, 'control-plane')).toBe(false);
     const other = also(approved, { kind: 'want', what: '', desired: withPools(image('z')) });
-    expect(gateReasons(other, 'control-plane')).not.toEqual([]);
+    expect(needsApproval(other, 'control-plane')).toBe(true);
     // Unlike a rollout, a change of replicas needs no user's approval.
-    expect(gateReasons(also(approved, { kind: 'want', what: '', desired: withPools({ replicas: 7 }) }), 'control-plane')).toEqual([]);
+    expect(needsApproval(also(approved, { kind: 'want', what: '', desired: withPools({ replicas: 7 }) }), 'control-plane')).toBe(false);
   });
 
   test('a KubeadmControlPlane and a MachineDeployment with the same name are rolled out separately', () => {

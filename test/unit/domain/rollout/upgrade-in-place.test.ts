@@ -16,6 +16,7 @@ import { recordUpgradeWays } from '../../../../domain/rollout/upgrade-way.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Machine } from '../../../../domain/state/machine.ts';
 import { describeOwner, ownersIn } from '../../../../domain/state/owner.ts';
+import type { PhaseName } from '../../../../domain/state/phase.ts';
 import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import type { StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
 import { accepted, now } from '../support/clusters.ts';
@@ -82,7 +83,7 @@ function pass(before: ClusterState, facts = factsOf(before)): ClusterState {
   return onePass(recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts.freeHosts), later, facts).state;
 }
 
-const end = (state: ClusterState, outcome: StepOutcome, phases: readonly (string | PhaseRecord)[] = []) =>
+const end = (state: ClusterState, outcome: StepOutcome, phases: readonly (PhaseName | PhaseRecord)[] = []) =>
   endSteps(state, outcome, phases, later);
 
 /** Lets all steps succeed until `count` Machines have begun their in-place upgrade. */
@@ -99,7 +100,7 @@ const blocked: StepOutcome = { kind: 'blocked', evidence: { at: 'there', error: 
 const [beforeKubeadm, inKubeadm] = [
   ['software', 'drain'],
   ['software', 'drain', 'kubeadm upgrade'],
-];
+] as const;
 const marked = ({ machines }: ClusterState) => machines.filter(({ upgrading }) => upgrading !== undefined);
 const withFlag = ({ desired }: ClusterState): Shape => ({
   controlPlane: { joinNodeRegistration: { ...desired.controlPlane.joinNodeRegistration, kubeletExtraArgs: { v: '4' } } },
@@ -260,7 +261,7 @@ describe('the record of a Machine that is upgraded in place', () => {
     expect(certificatesDueAt(machine ?? { createdAt: 0 }, 30)).toBe(later + 335 * day);
   });
 
-  test.each<readonly [string, StepOutcome, readonly string[], number]>([
+  test.each<readonly [string, StepOutcome, readonly PhaseName[], number]>([
     ['is blocked before kubeadm', blocked, beforeKubeadm, 0],
     ['is cancelled before kubeadm', { kind: 'cancelled' }, beforeKubeadm, 0],
     ['reports a long drain', { kind: 'waiting' }, beforeKubeadm, 1],
@@ -286,7 +287,7 @@ describe('the record of a Machine that is upgraded in place', () => {
 });
 
 describe('aborting or superseding an upgrade in place', () => {
-  test.each<readonly [string, Shape, number, readonly string[], string]>([
+  test.each<readonly [string, Shape, number, readonly PhaseName[], string]>([
     ['accepted if the upgrade is Blocked on the only control plane before kubeadm has run', { lone: true }, 1, beforeKubeadm, 'accept'],
     ['refused if kubeadm upgrade has failed on the only control plane', { lone: true }, 1, inKubeadm, 'refuse'],
     ['refused if the upgrade is Blocked on a worker after the control plane was upgraded', { lone: true }, 2, beforeKubeadm, 'refuse'],

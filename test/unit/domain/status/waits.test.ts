@@ -5,12 +5,13 @@ import { resume } from '../../../../domain/commands/resume.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { currentNotices, nextNotice } from '../../../../domain/notices/decide-notices.ts';
 import { planChanged } from '../../../../domain/plan/agreed-plan.ts';
+import { recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { kubeletsReport } from '../../../../domain/state/control-plane-health.ts';
 import type { Operation } from '../../../../domain/state/operation.ts';
 import { findWaits } from '../../../../domain/status/waits.ts';
-import { gateReasons } from '../../../../domain/rollout/hold-rollout.ts';
 import { asking, controlPlaneOwner, poolOwner, rollTo, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
 import { accepted, acceptedCluster, machine, now, step, withMachine } from '../support/clusters.ts';
 import { tryCommand } from '../support/try-command.ts';
@@ -41,8 +42,7 @@ const inBreakfix = (name: string): ClusterState => ({
 });
 const gated = (() => {
   const rolling = rollTo(asking(whole, 'control-plane'), withVersion(asking(whole, 'control-plane').desired, 'v1.34.5'));
-  const reasons = gateReasons(rolling, 'control-plane');
-  return { ...rolling, holdUps: [{ subject: controlPlaneOwner.name, role: controlPlaneOwner.role, reasons, since: now }] };
+  return recordHoldUps(rolling, planSteps(rolling), now);
 })();
 const pausedRollout = {
   ...upgrading,
@@ -171,7 +171,7 @@ describe('the explanation of what a cluster waits for', () => {
   test.each(cases)('for %s, the status explains the wait and suggests commands that work', async (_name, state, what, why, first) => {
     const waits = findWaits({ state }, later);
     const wait = waits.find((each) => what.test(each.what));
-    expect(wait?.why.join('\n')).toMatch(why);
+    expect(wait?.reasons.join('\n')).toMatch(why);
     expect(await tryCommand(state, wait?.next[0] ?? '', later)).toBe(first);
     const commands = [...waits, ...currentNotices(state, later)].flatMap(({ next = [] }) => next);
     const answers = await Promise.all(commands.map(async (command) => [command, await tryCommand(state, command, later)]));

@@ -1,4 +1,5 @@
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import type { PhaseName } from '../../../../domain/state/phase.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import type { StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
@@ -23,7 +24,7 @@ export function startStep(state: ClusterState, kind: StepKind, machine: string, 
 export function endSteps(
   state: ClusterState,
   outcome: StepOutcome,
-  passed: readonly (string | PhaseRecord)[] = [],
+  passed: readonly (PhaseName | PhaseRecord)[] = [],
   at = now,
 ): ClusterState {
   const phases = passed.map((phase) => (typeof phase === 'string' ? { name: phase, startedAt: at, endedAt: at } : phase));

@@ -17,7 +17,7 @@ import { hasJoined, type Machine } from '../../../../../domain/state/machine.ts'
 import type { Notice } from '../../../../../domain/state/notice.ts';
 import { unfinishedOperations } from '../../../../../domain/state/operations-of.ts';
 import type { PlannedStep } from '../../../../../domain/state/plan-parts.ts';
-import type { Step, StepKind, StepOutcome } from '../../../../../domain/state/step.ts';
+import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../../domain/state/step.ts';
 import { healthyFacts } from '../../../../healthy-facts.ts';
 import { nameMachines } from '../../rollout/support/world.ts';
 import { wholeCluster } from '../../rollout/support/rolling.ts';
@@ -260,7 +260,7 @@ function endStep(world: FailingWorld, step: Step): FailingWorld {
 }
 
 function report(world: FailingWorld, { id: stepId, generation }: Step, outcome: StepOutcome): FailingWorld {
-  const phases = outcome.kind === 'cancelled' ? [{ name: 'drain', startedAt: world.now }] : [];
+  const phases: readonly PhaseRecord[] = outcome.kind === 'cancelled' ? [{ name: 'drain', startedAt: world.now }] : [];
   return { ...world, state: applyReport(world.state, { stepId, generation, outcome, phases }, world.now) };
 }
 

@@ -3,8 +3,8 @@ import type { Amount } from '../../../../../api/rollout-settings.ts';
 import { currentOperation } from '../../../../../domain/state/cluster-state.ts';
 import { isStaying } from '../../../../../domain/state/machine.ts';
 import { resolveAmounts } from '../../../../../domain/state/resolve-amount.ts';
-import type { Wait } from '../../../../../domain/state/plan-parts.ts';
 import { outdatedControlPlanes, outdatedWorkers } from '../../../../../domain/rollout/rollout-turn.ts';
+import type { Wait } from '../../../../../domain/state/wait.ts';
 import { happen, runningSteps, settle, type Happening, type Look } from './happenings.ts';
 import { isAvailable, letterOf, worldOf, type World } from './world.ts';
 

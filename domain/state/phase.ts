@@ -1,0 +1,87 @@
+/**
+ * Name of a phase of a step. The journal stores these names, `--skip` refers to them, and the planner reads from them how far a step has
+ * got. They are therefore identifiers: a new one is added here, and none is reworded.
+ */
+export type PhaseName = FixedPhase | `${FixedPhase}${AttemptSuffix}` | `ClusterResourceSet ${string}` | `${string}: control plane stopped`;
+
+/** Distinguishes the phases of a repeated kubeadm run from those of its first attempt, which have no suffix. */
+export type AttemptSuffix = '' | ` (attempt ${number} of ${number})`;
+
+/** Phases in which a drain waits for Pods or volumes. A person may end these waits. */
+export const drainPhases = ['drain', 'volumes detached'] as const;
+
+export type DrainPhase = (typeof drainPhases)[number];
+
+export function isDrainPhase(name: string): name is DrainPhase {
+  return drainPhases.some((phase) => phase === name);
+}
+
+export type FixedPhase = Creating | Joining | Removing | Upgrading | Restarting | OfCluster | Retired;
+
+type Creating = 'infrastructure' | 'software' | 'SSH and containerd' | 'images' | 'add-on images';
+
+type Joining =
+  | 'kubeadm init'
+  | 'kubeadm init from the backup'
+  | 'kubeadm join'
+  | 'kubeadm join: preparation'
+  | 'kubeadm join: etcd member'
+  | 'kubeadm join: API server'
+  | 'etcd members healthy'
+  | 'etcd member lists'
+  | 'load balancer backend'
+  | 'kubelet credential'
+  | 'API server'
+  | 'Node ready'
+  | 'remove stale etcd member'
+  | 'Node of the failed join'
+  | 'reset after kubeadm failed'
+  | 'delete the machine after failed preKubeadmCommands';
+
+type Removing =
+  | 'evidence'
+  | 'still not Ready'
+  | 'cordon'
+  | DrainPhase
+  | 'preflight'
+  | 'etcd leader'
+  | 'API server stopped'
+  | 'etcd member'
+  | 'taint'
+  | 'out of service'
+  | 'Node'
+  | 'uncordon';
+
+type Upgrading =
+  | 'kubeadm configuration'
+  | 'kubeadm add-ons'
+  | 'kubeadm preflight'
+  | 'kubeadm upgrade'
+  | 'add-ons rolled out'
+  | 'minReadySeconds'
+  | 'find updates'
+  | 'install updates'
+  | 'reboot'
+  | 'Node back';
+
+type Restarting = 'look' | 'containerd and kubelet' | 'time to boot' | 'machine' | 'load balancer';
+
+type OfCluster =
+  | 'network, load balancer and keys'
+  | 'network add-on'
+  | 'backup'
+  | 'Nodes'
+  | 'node-problem-detector'
+  | 'let API servers decrypt with the new key'
+  | 'let API servers encrypt with the new key'
+  | 'Secrets rewritten'
+  | 'load balancer without backends'
+  | 'snapshot delivered'
+  | 'Nodes of lost Machines'
+  | "API server's new address"
+  | 'tombstone'
+  | 'machines, network and volumes'
+  | 'secrets';
+
+/** Phases that only steps of older versions have recorded. */
+type Retired = 'network' | 'certificates and keys' | 'bootstrap data';

@@ -1,0 +1,59 @@
+import type { ApprovalGate } from '../../api/approval-gates.ts';
+import type { Condition } from './conditions.ts';
+import type { MachineRole } from './machine.ts';
+import type { Owner } from './owner.ts';
+import type { DrainPhase } from './phase.ts';
+
+/**
+ * Work that cannot continue now. The planner, steps and remediations all report their waits in this form. Decisions read `cause` and the
+ * flags; `reasons` and `waitsFor` are only shown. Times are epoch milliseconds, workflow time.
+ */
+export type Wait = {
+  /** What waits: the name of a cluster, control plane, MachineDeployment or Machine, or the ID of an operation. */
+  readonly subject: string;
+  /** Role of `subject`, if it is a control plane or MachineDeployment. Records of older versions have none. */
+  readonly role?: MachineRole;
+  /** Undefined: no decision depends on why this work waits. */
+  readonly cause?: WaitCause;
+  /** Why the work cannot continue, one line each, for example "EtcdMemberHealthy: demo-cp-x2f9k: its member does not answer". */
+  readonly reasons: readonly string[];
+  /** What has to happen first, worded to complete the sentence "It waits for …". Undefined if `reasons` already say it. */
+  readonly waitsFor?: string;
+  /** True if the wait ends only after a person has acted. */
+  readonly person?: true;
+  /** True if no event reports the end of the wait, so that the cluster workflow has to poll. */
+  readonly recheck?: true;
+  /** All checks of a failed preflight. In the cluster state, each has the time since which it has given its current result. */
+  readonly checks?: readonly Condition[];
+  /** When the wait began. Undefined: not known, or not recorded yet. */
+  readonly since?: number;
+  /** When the wait ends by itself. Undefined: not at a known time. */
+  readonly until?: number;
+};
+
+export type WaitCause =
+  /** A rollout needs a person's approval. */
+  | { readonly type: 'gate'; readonly gate: ApprovalGate }
+  /** A pool's rollout comes after that of the control plane or the add-ons. */
+  | { readonly type: 'turn' }
+  /** Another operation goes first. */
+  | { readonly type: 'operation'; readonly id: string }
+  /** A drain waits for Pods or volumes. `limitMs` is the phase's time limit; 0: none. */
+  | { readonly type: 'drain'; readonly phase: DrainPhase; readonly limitMs: number };
+
+/** A wait as the cluster state keeps it. */
+export type DatedWait = Wait & { readonly since: number };
+
+/** Returns the cause of the wait if it has this type. */
+export function causeOf<Type extends WaitCause['type']>(
+  wait: Wait | undefined,
+  type: Type,
+): Extract<WaitCause, { type: Type }> | undefined {
+  const isOfType = (cause: WaitCause | undefined): cause is Extract<WaitCause, { type: Type }> => cause?.type === type;
+  return isOfType(wait?.cause) ? wait.cause : undefined;
+}
+
+/** True if the wait is about this owner. Compares the role too, because a KubeadmControlPlane and a MachineDeployment may have the same name. */
+export function concerns({ subject, role }: Pick<Wait, 'subject' | 'role'>, owner: Owner): boolean {
+  return subject === owner.name && (role === undefined || role === owner.role);
+}
