@@ -66,7 +66,7 @@ export default {
       'api-has-few-packages',
       'Reading and checking text needs no more.',
       { path: '^api/' },
-      packagesBut(['yaml', 'zod', 'ipaddr.js']),
+      packagesBut(['yaml', 'zod', 'ipaddr.js', '@marcbachmann/cel-js']),
     ),
     forbid(
       'domain-has-few-packages',

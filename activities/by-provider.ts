@@ -94,6 +94,7 @@ export function byProvider<Name extends string>(
       isReady: on(({ workload }, ...args) => workload.isReady(...args)),
       listNodes: on(({ workload }, ...args) => workload.listNodes(...args)),
       readNodes: on(({ workload }, ...args) => workload.readNodes(...args)),
+      readObjects: on(({ workload }, ...args) => workload.readObjects(...args)),
       hasNetworkAddon: on(({ workload }, ...args) => workload.hasNetworkAddon(...args)),
       hasKubeadmConfig: on(({ workload }, ...args) => workload.hasKubeadmConfig(...args)),
       listComponents: on(({ workload }, ...args) => workload.listComponents(...args)),

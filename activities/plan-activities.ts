@@ -1,3 +1,4 @@
+import type { ClusterCheck } from '../api/cluster-check.ts';
 import { defined } from '../api/defined.ts';
 import { readSealedText } from '../api/secrets/sealed-text.ts';
 import { mapSecretsAsync } from '../api/secrets/map-secrets.ts';
@@ -12,6 +13,8 @@ import type { FreeHosts } from '../domain/rollout/upgrade-way.ts';
 import { askFirstServing } from './etcd/ask-serving.ts';
 import { readCertificates } from './kubeadm/read-certificates.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
+import { runCheck } from './kubernetes/run-check.ts';
+import { cancellationSignal } from './progress.ts';
 import { checkImages } from './request-activities.ts';
 import type { Services } from './services.ts';
 import { createObserver } from './watch/observer.ts';
@@ -38,21 +41,28 @@ export function createPlanActivities({ clusters, provider, workload, members, bo
       return defined({ state: await clusters.find(request.name) });
     },
 
-    /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates and free hosts if asked for. */
+    /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates, free hosts and checks if asked for. */
     async observePlanFacts(
-      request: ClusterScope & { readonly machines: readonly Machine[]; readonly certificates?: boolean; readonly hosts?: HostRequests },
+      request: ClusterScope & {
+        readonly machines: readonly Machine[];
+        readonly certificates?: boolean;
+        readonly hosts?: HostRequests;
+        readonly checks?: readonly ClusterCheck[];
+      },
     ): Promise<PlanFacts> {
       const { cluster, machines, hosts } = request;
       const access = apiAccess(request);
-      const [nodes, infrastructure, etcd, components, certificates, freeHosts] = await Promise.all([
+      const [nodes, infrastructure, etcd, components, certificates, freeHosts, checks] = await Promise.all([
         observe((signal) => workload.listNodes(access, signal)),
         observe(async (signal) => (await provider.machines.list(cluster, signal)).map(({ machine, state }) => ({ name: machine, state }))),
         observe((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
         observe((signal) => workload.listComponents(access, signal)),
         request.certificates === true ? observe((signal) => readCertificates({ bootstrapper, cluster, machines, signal })) : undefined,
         hosts === undefined ? undefined : observe((signal) => countFreeHosts(cluster, hosts, signal)),
+        request.checks &&
+          Promise.all(request.checks.map((check) => runCheck({ workload, access, check, patienceMs, signal: cancellationSignal() }))),
       ]);
-      return { nodes, infrastructure, etcd, components, ...defined({ certificates, freeHosts }) };
+      return { nodes, infrastructure, etcd, components, ...defined({ certificates, freeHosts, checks }) };
     },
 
     /**

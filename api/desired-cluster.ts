@@ -4,6 +4,7 @@
  */
 import type { DesiredAutoscaler } from './autoscaler.ts';
 import type { BackupSchedule } from './backup-schedule.ts';
+import type { ClusterCheck } from './cluster-check.ts';
 import type { EncryptionAlgorithm } from './encryption-algorithms.ts';
 import type { KubeletSettings } from './kubelet-settings.ts';
 import type { LabelSelector } from './label-selector.ts';
@@ -345,4 +346,6 @@ export type DesiredCluster = {
   readonly remediation?: DesiredRemediation;
   /** Settings that differ from Cluster Autoscaler's defaults; undefined: none. */
   readonly autoscaler?: DesiredAutoscaler;
+  /** ClusterChecks, sorted by name; undefined if there are none. */
+  readonly checks?: readonly ClusterCheck[];
 };

@@ -27,3 +27,12 @@ const holds = ({ operator, values = [] }: Requirement, value: string | undefined
       return value === undefined || !values.includes(value);
   }
 };
+
+/** Writes a selector in the form of the API's labelSelector parameter, such as "app=web,tier in (a,b),!canary". */
+export const writeSelector = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string =>
+  [...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`), ...matchExpressions.map(writeRequirement)].join(',');
+
+const writeRequirement = ({ key, operator, values = [] }: Requirement): string => {
+  if (operator === 'Exists') return key;
+  return operator === 'DoesNotExist' ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(',')})`;
+};

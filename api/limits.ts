@@ -52,6 +52,8 @@ export const LIMITS = {
   parametersLength: 8192,
   /** Largest number of hosts that run the load balancer of a cluster's endpoint. */
   loadBalancerHosts: 10,
+  /** Largest length of the expression of a ClusterCheck, in characters. */
+  expressionLength: 2048,
 } as const;
 
 /**

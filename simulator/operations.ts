@@ -2,7 +2,7 @@ import { defined } from '../api/defined.ts';
 import { fixedAddresses, listSubnetCandidates, withoutOverlaps } from '../domain/network/allocation.ts';
 import { breakfixTaint } from '../domain/node/breakfix-taint.ts';
 import type { NodeTaint } from '../domain/node/node-update.ts';
-import { applyObject } from './rules/apply-objects.ts';
+import { applyObject, listObjects, storeObject } from './rules/apply-objects.ts';
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
 import { deletePod, evictPod } from './rules/evict.ts';
 import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
@@ -149,9 +149,11 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   taintBreakfix: onNode((node) => ({ ...node, taints: [...withoutTaint(node.taints), breakfixTaint] })),
   declareOutOfService: onNode((node) => ({ ...node, outOfService: true })),
   deleteNode: throughApi((cluster, { node }) => done({ ...cluster, nodes: cluster.nodes.filter(({ name }) => name !== node) })),
-  apply: throughApi((cluster, { objects, network }) =>
-    done(objects.reduce(applyObject, network === true ? withWorkloads(cluster, { networkAddon: true }) : cluster)),
-  ),
+  apply: throughApi((cluster, { objects, stored = [], network }) => {
+    const applied = objects.reduce(applyObject, network === true ? withWorkloads(cluster, { networkAddon: true }) : cluster);
+    return done(stored.reduce(storeObject, applied));
+  }),
+  listObjects: throughApi(listObjects),
   moveEndpoint: throughApi((cluster, { to, keys }) => done({ ...cluster, moved: { to, keys } })),
   listPods: throughApi((cluster, { node }) => answer(cluster, podsOn(cluster, node).map(observePod))),
   evictPod: throughApi(evictPod),

@@ -45,6 +45,15 @@ const workloadObject = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('Other'), namespace: z.string(), name, of: name }),
 ]);
 
+/** The fields of an applied Kubernetes object that the simulator stores for reading. They exclude the data of Secrets and ConfigMaps. */
+export const storedObject = z.object({
+  apiVersion: name,
+  kind: name,
+  metadata: z.looseObject({ name, namespace: z.string().exactOptional(), labels: labels.exactOptional() }),
+  spec: z.unknown().exactOptional(),
+  status: z.unknown().exactOptional(),
+});
+
 /**
  * Effect of an injected fault. fail: the call returns an error. hang: the call gets no answer. late: the call takes effect, but its answer
  * is delayed. With `after`, a call takes effect before it fails or hangs.
@@ -137,8 +146,14 @@ const requests = {
   taintBreakfix: z.object(node),
   declareOutOfService: z.object(node),
   deleteNode: z.object(node),
-  /** Applies Kubernetes objects. `network` is true if they contain a network add-on. */
-  apply: z.object({ cluster, objects: z.array(workloadObject).max(1000), network: z.literal(true).exactOptional() }),
+  /** Applies Kubernetes objects. `objects` take effect, `stored` are what listObjects returns. `network`: they contain a network add-on. */
+  apply: z.object({
+    cluster,
+    objects: z.array(workloadObject).max(1000),
+    stored: z.array(storedObject).max(1000).exactOptional(),
+    network: z.literal(true).exactOptional(),
+  }),
+  listObjects: z.object({ cluster, apiVersion: name, kind: name }),
   moveEndpoint: z.object({ cluster, to: name, keys: z.enum(['kept', 'own']) }),
   listPods: z.object(node),
   evictPod: z.object({ ...pod, graceSeconds }),
@@ -197,6 +212,7 @@ const requests = {
 export type Operation = keyof typeof requests;
 export type RequestOf<O extends Operation> = z.output<(typeof requests)[O]>;
 export type WorkloadObject = z.output<typeof workloadObject>;
+export type StoredObject = z.output<typeof storedObject>;
 
 /** Answer of an operation that waits for an event. */
 export type Waited<Result> = { readonly done: false; readonly waitingFor: string } | ({ readonly done: true } & Result);
@@ -242,6 +258,7 @@ type Answers = {
   listComponents: readonly ObservedComponent[];
   listAddonRollouts: readonly AddonRollout[];
   updateNode: boolean;
+  listObjects: readonly StoredObject[];
   listPods: readonly ListedPod[];
   evictPod: Eviction;
 };

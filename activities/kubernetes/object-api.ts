@@ -6,6 +6,11 @@ import {
   type RequestContext,
   type V1ObjectMeta,
 } from '@kubernetes/client-node';
+import { z } from 'zod';
+import type { ObjectQuery } from '../../api/cluster-check.ts';
+import { writeSelector } from '../../api/label-selector.ts';
+import { ifThere } from './errors.ts';
+import { PAGE_ITEMS, SECRETS_PER_PAGE } from './list-all.ts';
 
 /** An object, or a patch of one, exactly as it is sent to the API server. */
 export type PlainObject = {
@@ -30,8 +35,13 @@ const contentTypes: Readonly<Record<Sending, string>> = {
 
 export const fieldManager = 'slipway';
 
+const pageSchema = z.object({
+  metadata: z.object({ continue: z.string().default('') }).prefault({}),
+  items: z.array(z.looseObject({})).nullable(),
+});
+
 /**
- * Sends objects of any kind unchanged. The client library's own methods drop fields that its models do not know or name
+ * Sends and reads objects of any kind unchanged. The client library's own methods drop fields that its models do not know or name
  * differently: `from` of a NetworkPolicy, `default` and `x-kubernetes-…` of a CustomResourceDefinition, and every field
  * newer than the library. They also change the names of objects to lower case.
  */
@@ -51,6 +61,30 @@ export class ObjectApi extends KubernetesObjectApi {
     request.setQueryParam('dryRun', 'All');
     const { metadata } = await this.requestPromise<KubernetesObject>(request, 'any');
     return metadata?.resourceVersion === undefined;
+  }
+
+  /** Lists the objects that a query selects, and calls `onPage` with each page, so that a long list is never in memory at once. */
+  async readPages(
+    { apiVersion, kind, namespace, name, selector }: ObjectQuery,
+    onPage: (objects: readonly unknown[]) => void,
+  ): Promise<void> {
+    const resource = await ifThere(this.resource(apiVersion, kind));
+    if (resource === undefined) throw new UnknownKindError(apiVersion, kind);
+    if (namespace !== undefined && !resource.namespaced) throw new NotNamespacedError(`a ${kind} has no namespace`);
+    const path = [this.apiVersionPath(apiVersion), ...(namespace === undefined ? [] : ['namespaces', namespace]), resource.name].join('/');
+    let next = '';
+    do {
+      const request = this.configuration.baseServer.makeRequestContext(path, HttpMethod.GET);
+      request.setHeaderParam('Accept', 'application/json');
+      request.setQueryParam('limit', String(kind === 'Secret' || kind === 'ConfigMap' ? SECRETS_PER_PAGE : PAGE_ITEMS));
+      if (name !== undefined) request.setQueryParam('fieldSelector', `metadata.name=${name}`);
+      if (selector !== undefined) request.setQueryParam('labelSelector', writeSelector(selector));
+      if (next !== '') request.setQueryParam('continue', next);
+      const { items, metadata } = pageSchema.parse(await this.requestPromise(request, 'any'));
+      // The API server omits apiVersion and kind in the items of built-in kinds.
+      onPage((items ?? []).map((item) => ({ apiVersion, kind, ...item })));
+      next = metadata.continue;
+    } while (next !== '');
   }
 
   private async requestFor(object: PlainObject, how: Sending): Promise<RequestContext> {
@@ -84,4 +118,8 @@ export class UnknownKindError extends Error {
   constructor(apiVersion: string, kind: string) {
     super(`the API server does not know ${kind} of ${apiVersion}`);
   }
+}
+
+class NotNamespacedError extends Error {
+  override readonly name = 'NotNamespacedError';
 }

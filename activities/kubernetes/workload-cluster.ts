@@ -22,7 +22,7 @@ import { moveEndpoint } from './move-endpoint.ts';
 import { conditionsOf, observeNode } from './node-status.ts';
 import { openAnswer } from './open-answer.ts';
 import { readEvents } from './read-events.ts';
-import { listAll } from './list-all.ts';
+import { listAll, SECRETS_PER_PAGE } from './list-all.ts';
 import { nameOf } from './object-api.ts';
 import { approveServingRequests } from './serving-requests.ts';
 import { extendedResourcesOf, forgetConditions, stateOf, updateNode } from './update-node.ts';
@@ -77,6 +77,10 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
         capacity: extendedResourcesOf(node),
         conditions: conditionsOf(node),
       }));
+    },
+
+    async readObjects(access, query, { signal, onPage }) {
+      await (await clientsOf(access)).objects(signal).readPages(query, onPage);
     },
 
     async hasNetworkAddon(access, signal) {
@@ -203,9 +207,6 @@ async function* watchNode(
   }
 }
 
-/** Number of Secrets per page. Each may have a mebibyte, and an answer must stay below the limit of bounded-answers.ts. */
-const secretsPerPage = 20;
-
 /**
  * Re-encrypts all Secrets by sending each an empty patch. A retry is cheap, because the API server rewrites only Secrets that are still
  * encrypted with another key.
@@ -213,7 +214,7 @@ const secretsPerPage = 20;
 async function rewriteSecrets(core: Pick<CoreV1Api, 'listSecretForAllNamespaces' | 'patchNamespacedSecret'>): Promise<void> {
   // Lists all names first, because the token for the next page expires after five minutes.
   const found = await listAll(async (page) => {
-    const { items, metadata } = await core.listSecretForAllNamespaces({ ...page, limit: secretsPerPage });
+    const { items, metadata } = await core.listSecretForAllNamespaces({ ...page, limit: SECRETS_PER_PAGE });
     return { items: items.map((secret) => nameOf(secret.metadata)), metadata };
   });
   for (const secret of found) {

@@ -1,3 +1,4 @@
+import type { ObjectQuery } from '../../api/cluster-check.ts';
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import type { ChangedObject } from '../../domain/health/find-drift.ts';
 import type { MachineInfrastructure } from '../../api/desired-cluster.ts';
@@ -44,6 +45,15 @@ export interface WorkloadCluster {
   listNodes(access: ApiAccess, signal: AbortSignal): Promise<readonly ObservedNode[]>;
   /** Returns the labels, annotations, taints and conditions of all Nodes, including those that Slipway did not write. */
   readNodes(access: ApiAccess, signal: AbortSignal): Promise<readonly WatchedNode[]>;
+  /**
+   * Lists objects of any kind as the API server's JSON, and calls `onPage` with each page.
+   * @throws UnknownKindError, or NotNamespacedError if the query has a namespace and the kind has none
+   */
+  readObjects(
+    access: ApiAccess,
+    query: ObjectQuery,
+    options: { readonly signal: AbortSignal; readonly onPage: (objects: readonly unknown[]) => void },
+  ): Promise<void>;
   /** True if the network add-on that Slipway installs exists in the cluster. */
   hasNetworkAddon(access: ApiAccess, signal: AbortSignal): Promise<boolean>;
   /** True if the ConfigMaps that kubeadm reads when a Machine joins exist. */

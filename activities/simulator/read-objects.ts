@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import type { WorkloadObject } from '../../simulator/protocol.ts';
+import { storedObject, type StoredObject, type WorkloadObject } from '../../simulator/protocol.ts';
 
 const metadata = z.object({ name: z.string(), namespace: z.string().default('default') });
 const anyObject = z.object({ kind: z.string(), metadata: z.object({ name: z.string(), namespace: z.string().default('') }) });
@@ -61,4 +61,10 @@ export function readWorkloadObject(value: unknown): WorkloadObject | undefined {
 
 function podFacts(spec: z.output<typeof podSpec>) {
   return { emptyDir: spec.volumes.some((volume) => volume.emptyDir !== undefined), graceSeconds: spec.terminationGracePeriodSeconds };
+}
+
+/** Returns what the simulator stores of an applied object. Nothing of a CustomResourceDefinition, because its schema is large. */
+export function readStoredObject(value: unknown): readonly StoredObject[] {
+  const object = storedObject.safeParse(value).data;
+  return object === undefined || object.kind === 'CustomResourceDefinition' ? [] : [object];
 }

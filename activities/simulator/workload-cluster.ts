@@ -1,20 +1,32 @@
+import { selects } from '../../api/label-selector.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 import { longPoll, type SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
 import { makesNodesReady } from './pod-network.ts';
-import { readWorkloadObject } from './read-objects.ts';
+import { readStoredObject, readWorkloadObject } from './read-objects.ts';
 
 /** Accesses the simulated Kubernetes API. */
 export function createSimulatedWorkloadCluster({ send }: SimulatorClient): WorkloadCluster {
   const apply = async (access: ApiAccess, values: readonly unknown[], signal: AbortSignal): Promise<void> => {
     const objects = values.map(readWorkloadObject).filter((object) => object !== undefined);
     const network = values.some(makesNodesReady) ? { network: true as const } : {};
-    await send('apply', { cluster: access.clusterUid, objects, ...network }, signal);
+    await send('apply', { cluster: access.clusterUid, objects, stored: values.flatMap(readStoredObject), ...network }, signal);
   };
   return {
     isReady: ({ clusterUid }, signal) => send('apiReady', { cluster: clusterUid }, signal),
     listNodes: ({ clusterUid }, signal) => send('listNodes', { cluster: clusterUid }, signal),
     readNodes: ({ clusterUid }, signal) => send('readNodes', { cluster: clusterUid }, signal),
+    async readObjects({ clusterUid }, { apiVersion, kind, namespace, name, selector = {} }, { signal, onPage }) {
+      const objects = await send('listObjects', { cluster: clusterUid, apiVersion, kind }, signal);
+      onPage(
+        objects.filter(
+          ({ metadata }) =>
+            (namespace === undefined || namespace === (metadata.namespace ?? 'default')) &&
+            (name === undefined || name === metadata.name) &&
+            selects(selector, metadata.labels ?? {}),
+        ),
+      );
+    },
     hasNetworkAddon: ({ clusterUid }, signal) => send('hasNetworkAddon', { cluster: clusterUid }, signal),
     hasKubeadmConfig: ({ clusterUid }, signal) => send('hasKubeadmConfig', { cluster: clusterUid }, signal),
     listComponents: ({ clusterUid }, signal) => send('listComponents', { cluster: clusterUid }, signal),

@@ -59,6 +59,9 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
   { path: ['unhealthyInRange'], field: 'spec.remediation.triggerIf.unhealthyInRange', effect: 'record' },
 ];
 
+/** Fields of a kind that Slipway reads only when it needs them, such as a ClusterCheck. A change only needs to be stored. */
+export const RECORDED_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'record' }];
+
 /** Fields of a ClusterResourceSet. If one changes, Slipway applies the objects of all the cluster's sets again. */
 export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
 

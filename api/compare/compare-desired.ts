@@ -4,10 +4,12 @@ import {
   CONTROL_PLANE_FIELDS,
   DEPLOYMENT_FIELDS,
   HEALTH_CHECK_FIELDS,
+  RECORDED_FIELDS,
   RESOURCE_SET_FIELDS,
   type ChangeEffect,
   type Field,
 } from './change-effects.ts';
+import type { ClusterCheck } from '../cluster-check.ts';
 import type { DesiredCluster, DesiredMachineDeployment, ProvidedPki } from '../desired-cluster.ts';
 import { findDifferences, hideSecrets } from './find-differences.ts';
 import { defined } from '../defined.ts';
@@ -71,11 +73,21 @@ export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): 
     summarise: ({ strategy, resources }) => ({ strategy, resources: resources.map(({ kind, name }) => `${kind}/${name}`) }),
     effect: 'nodes',
   }),
+  ...compareNamed({
+    previous: previous.checks ?? [],
+    next: next.checks ?? [],
+    kind: 'ClusterCheck',
+    fields: RECORDED_FIELDS,
+    view: viewCheck,
+    summarise: viewCheck,
+    effect: 'record',
+  }),
 ];
 
 const viewCluster = ({
   machineDeployments: _deployments,
   resourceSets: _sets,
+  checks: _checks,
   controlPlane,
   pki,
   remediation,
@@ -168,6 +180,8 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
   after: writeSeconds(afterSeconds),
   ...defined({ taint }),
 });
+
+const viewCheck = ({ objects, expression, timeoutMs }: ClusterCheck) => ({ objects, expression, timeout: writeSeconds(timeoutMs / 1000) });
 
 /** Formats a MachineHealthCheck for a diff, with readable values such as "Ready=False for 5m" and "[3-5]". */
 const viewHealthCheck = ({ name: _name, owners, nodeConditions, maxUnhealthy, unhealthyRange, ...rest }: MachineHealthCheck) => ({

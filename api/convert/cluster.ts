@@ -1,4 +1,5 @@
 import { DEFAULT_BACKUP_SCHEDULE, inTimeZone, usualLimits, type BackupSchedule } from '../backup-schedule.ts';
+import { DEFAULT_CHECK_TIMEOUT_MS, type ClusterCheck } from '../cluster-check.ts';
 import { DEFAULT_NETWORK, DEFAULT_REPLICAS, DEFAULT_ROLLOUT } from '../defaults.ts';
 import { defined } from '../defined.ts';
 import type {
@@ -11,6 +12,7 @@ import type {
   Metadata,
 } from '../desired-cluster.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
+import type { Kind } from '../kinds.ts';
 import { findManifest } from '../read/find-manifest.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { usualReplicas } from '../usual-replicas.ts';
@@ -79,6 +81,16 @@ const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredClus
     ...(paused === true ? { paused } : {}),
   };
   return { backupSchedule };
+};
+
+const convertCheck = ({ metadata, spec }: Manifests['ClusterCheck']): ClusterCheck => {
+  const { apiVersion, kind, namespace, name, selector } = spec.objects;
+  return {
+    name: metadata.name,
+    objects: { apiVersion, kind, ...withoutEmpty({ namespace, name, selector: withoutEmpty(selector ?? {}) }) },
+    expression: spec.expression,
+    timeoutMs: parseDuration(spec.timeout ?? '') ?? DEFAULT_CHECK_TIMEOUT_MS,
+  };
 };
 
 /** Fields that the Machine templates of control planes and workers share. */
@@ -185,6 +197,12 @@ const convertTaints = ({ taints }: MachineManifest): { readonly taints?: readonl
     taints: taints?.map(({ key, value, effect, propagation }) => ({ key, ...withoutEmpty({ value }), effect, propagation })),
   });
 
+const sortedByName = <K extends Kind>(resources: readonly Resource[], kind: K): readonly Manifests[K][] =>
+  ofKind(resources, kind)
+    .map(({ name }) => name)
+    .toSorted()
+    .map((name) => findManifest(resources, kind, name));
+
 /** Converts checked documents to the cluster that they describe. MachineDeployments are sorted by name. */
 export const convertCluster = (resources: readonly Resource[]): DesiredCluster => {
   const cluster = findManifest(resources, 'Cluster');
@@ -203,5 +221,6 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertBackupSchedule(resources),
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
+    ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
   };
 };

@@ -16,6 +16,7 @@ import { openStackClusterSchema, openStackClusterV1Beta2 } from './openstack-clu
 import { openStackMachineTemplateSchema, openStackMachineTemplateV1Beta2 } from './openstack-machine.ts';
 import { clusterResourceSetSchema, configMapSchema, secretSchema } from './provided-objects.ts';
 import { clusterAutoscalerSchema } from './cluster-autoscaler.ts';
+import { clusterCheckSchema } from './cluster-check.ts';
 import { SAFEGUARDS, type SafeguardName } from '../safeguards.ts';
 import { integer, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
@@ -69,6 +70,7 @@ const schemas = {
   RemediationPolicy: { v1alpha1: remediationPolicySchema },
   ClusterAutoscaler: { v1alpha1: clusterAutoscalerSchema },
   ClusterSafeguards: { v1alpha1: clusterSafeguardsSchema },
+  ClusterCheck: { v1alpha1: clusterCheckSchema },
   SSHHostPool: { v1alpha1: sshHostPoolSchema },
 };
 

@@ -8,7 +8,7 @@ import type { Wrong } from './wrong.ts';
 const SINGLE = ['BackupSchedule', 'RemediationPolicy', 'ClusterAutoscaler', 'ClusterSafeguards'] as const;
 
 /** Kinds that belong to the cluster named in spec.clusterName. */
-const NAMING = ['MachineHealthCheck', ...SINGLE] as const;
+const NAMING = ['MachineHealthCheck', 'ClusterCheck', ...SINGLE] as const;
 
 /** Checks that each object that belongs to a cluster, such as a BackupSchedule, names the Cluster of the manifest. */
 export const checkClusterNameRules = (resources: readonly Resource[]): readonly ManifestProblem[] =>

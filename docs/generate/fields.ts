@@ -3,6 +3,7 @@ import {
   CONTROL_PLANE_FIELDS,
   DEPLOYMENT_FIELDS,
   HEALTH_CHECK_FIELDS,
+  RECORDED_FIELDS,
   type ChangeEffect,
   type Field,
 } from '../../api/compare/change-effects.ts';
@@ -54,6 +55,7 @@ export function printFields(): string {
           'RemediationPolicy',
           'ClusterAutoscaler',
           'ClusterSafeguards',
+          'ClusterCheck',
           'ClusterResourceSet',
           'ConfigMap',
           'Secret',
@@ -87,6 +89,7 @@ const limits: readonly (readonly [string, number])[] = [
   ['control-plane Machines', LIMITS.controlPlaneReplicas],
   ['Machines of a cluster', LIMITS.machines],
   ["characters of a file's content, and of a command", LIMITS.textLength],
+  ["characters of a ClusterCheck's expression", LIMITS.expressionLength],
   ['bytes of the annotations of an object', LIMITS.annotationBytes],
   ['bytes of a manifest', LIMITS.manifestBytes],
   ['bytes of the parsed cluster, as JSON', LIMITS.clusterBytes],
@@ -129,6 +132,7 @@ function fieldsOf(kind: Kind): readonly Field[] {
   if (kind === 'KubeadmControlPlane') return CONTROL_PLANE_FIELDS.filter((field) => field.kind === undefined);
   if (kind === 'MachineDeployment') return DEPLOYMENT_FIELDS.filter((field) => field.kind === undefined);
   if (kind === 'MachineHealthCheck') return HEALTH_CHECK_FIELDS;
+  if (kind === 'ClusterCheck') return RECORDED_FIELDS;
   if (kind === 'Cluster') return CLUSTER_FIELDS.filter((field) => field.kind === undefined);
   return [...CLUSTER_FIELDS, ...CONTROL_PLANE_FIELDS].filter((field) => field.kind === kind);
 }

@@ -37,6 +37,9 @@ export type ObservedCertificates = {
   readonly certificatesExpireAt: number;
 };
 
+/** Result of a ClusterCheck. It passes if `problems` is empty. A problem names objects, but never contains their values. */
+export type CheckResult = { readonly name: string; readonly problems: readonly string[] };
+
 /**
  * What the planner reads from the running cluster to select Machines or to change etcd's membership: Nodes, infrastructure, etcd members
  * and static Pods. A field that could not be read holds the reason.
@@ -50,6 +53,8 @@ export type PlanFacts = {
   readonly certificates?: Observed<readonly ObservedCertificates[]>;
   /** Number of free hosts. Undefined if the planner has not asked for it, because no decision depends on it. */
   readonly freeHosts?: Observed<FreeHosts>;
+  /** One result for each requested ClusterCheck. Undefined: none was requested. */
+  readonly checks?: readonly CheckResult[];
 };
 
 /**

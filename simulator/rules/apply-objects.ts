@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
-import type { WorkloadObject } from '../protocol.ts';
+import type { RequestOf, StoredObject, WorkloadObject } from '../protocol.ts';
+import { answer, refuse, type Outcome } from './outcome.ts';
 import { key, withWorkloads } from './pods.ts';
 import type { Controller, SimulatedCluster, SimulatedPod } from './state.ts';
 
@@ -31,4 +32,25 @@ export function applyObject(cluster: SimulatedCluster, object: WorkloadObject): 
 function barePod(object: Extract<WorkloadObject, { readonly replicas: number }>): SimulatedPod {
   const { namespace, name, labels, emptyDir, graceSeconds, node } = object;
   return { namespace, name, labels, owner: 'none', emptyDir, graceSeconds, ...defined({ node }) };
+}
+
+/** Stores an object for listObjects, in place of an earlier version of it. */
+export function storeObject(cluster: SimulatedCluster, object: StoredObject): SimulatedCluster {
+  const others = (cluster.workloads.stored ?? []).filter((other) => idOf(other) !== idOf(object));
+  return withWorkloads(cluster, { stored: [...others, object] });
+}
+
+function idOf({ apiVersion, kind, metadata }: StoredObject): string {
+  return [apiVersion, kind, metadata.namespace, metadata.name].join(' ');
+}
+
+/** Returns the stored objects of a kind. A custom kind is unknown until an object of it, or a CRD of its API group, is applied. */
+export function listObjects(cluster: SimulatedCluster, { apiVersion, kind }: RequestOf<'listObjects'>): Outcome<readonly StoredObject[]> {
+  const { stored = [], applied } = cluster.workloads;
+  const found = stored.filter((object) => object.apiVersion === apiVersion && object.kind === kind);
+  const [group = ''] = apiVersion.split('/');
+  const isBuiltIn = !group.includes('.') || group.endsWith('.k8s.io');
+  const isDefined = applied.some((id) => id.startsWith('CustomResourceDefinition/') && id.endsWith(`.${group}`));
+  if (found.length > 0 || isBuiltIn || isDefined) return answer(cluster, found);
+  return refuse(cluster, 'UnknownKindError', `the API server does not know ${kind} of ${apiVersion}`);
 }

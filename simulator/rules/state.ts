@@ -2,7 +2,7 @@ import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import type { NodeTaint } from '../../domain/node/node-update.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { NodeCondition } from '../../domain/state/observation.ts';
-import type { RequestOf } from '../protocol.ts';
+import type { RequestOf, StoredObject } from '../protocol.ts';
 
 /**
  * A simulated cluster as a plain JSON value. All times are simulated epoch milliseconds. The simulator computes the current state from the
@@ -206,6 +206,8 @@ export type Workloads = {
   readonly controllers: readonly Controller[];
   /** Keys of all Kubernetes objects that were applied, for example "Namespace//kube-flannel". */
   readonly applied: readonly string[];
+  /** Applied objects as they were last written. No controller updates their status. Undefined: none. */
+  readonly stored?: readonly StoredObject[];
   /**
    * True if a network add-on was applied. Undefined in states saved by older simulators, whose Nodes became Ready
    * without one.

@@ -4,12 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { TestWorkflowEnvironment } from '@temporalio/testing';
+import { MockActivityEnvironment, type TestWorkflowEnvironment } from '@temporalio/testing';
 import { WithStartWorkflowOperation } from '@temporalio/client';
 import type { WorkerOptions } from '@temporalio/worker';
 import { onTestFinished } from 'vitest';
 import { z } from 'zod';
 import type { AlertTaker } from '../../activities/alerts/take-alerts.ts';
+import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import type { ControlPlaneWatch } from '../../activities/watch/watch-control-planes.ts';
 import { createSimulatorClient, type SimulatorClient } from '../../activities/simulator/client.ts';
 import { defined } from '../../api/defined.ts';
@@ -39,6 +40,8 @@ export type SimulatedWorld = {
   readonly watch: ControlPlaneWatch;
   /** Runs health checks as a worker does, until `done`. */
   readonly lookUntil: (name: string, done: (state: ClusterState) => boolean) => Promise<ClusterState>;
+  /** Runs the planner's observation outside of a workflow. */
+  readonly observePlanFacts: ReturnType<typeof createPlanActivities>['observePlanFacts'];
   /** Receives alerts as from Alertmanager. */
   readonly takeAlerts: AlertTaker;
   /** Runs `work` with a worker for each task queue and the product's own activities. */
@@ -114,6 +117,7 @@ export async function createSimulatedWorld(
         // machine, where the checks take CPU time from the workflow under test.
         await delay(Math.min(200 + 4 * (Date.now() - startedAt), 1500));
       }),
+    observePlanFacts: (request) => new MockActivityEnvironment().run(activities.control.observePlanFacts, request),
     takeAlerts: activities.takeAlerts,
     withWorkers: async (work) => {
       const common = {

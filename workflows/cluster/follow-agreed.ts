@@ -74,7 +74,8 @@ async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | u
   const agreed = operation?.plan;
   if (operation === undefined || agreed === undefined || agreed.checked === true || allocation === undefined) return go;
   const facts = seen ?? (await observePlanFacts(factsRequest(inbox.current(), allocation)));
-  const unknown = Object.values(facts).flatMap((fact) => (fact.known ? [] : [fact.reason]));
+  const { checks: _checks, ...observed } = facts;
+  const unknown = Object.values(observed).flatMap((fact) => (fact.known ? [] : [fact.reason]));
   if (unknown.length > 0) return { action: 'lookAgain', reasons: unknown };
   const state = inbox.current();
   const now = currentOperation(state, id);

@@ -29,6 +29,7 @@ export function factsRequest(state: ClusterState, allocation: ClusterAllocation)
     allocation,
     machines,
     ...(certificates ? { certificates } : {}),
+    ...defined({ checks: desired.checks }),
     ...(hosts.length === 0 ? {} : { hosts: Object.fromEntries(hosts) }),
   };
 }
