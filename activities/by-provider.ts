@@ -120,6 +120,7 @@ export function byProvider<Name extends string>(
       taintBreakfix: on(({ maintenance }, ...args) => maintenance.taintBreakfix(...args)),
       taintOutOfService: on(({ maintenance }, ...args) => maintenance.taintOutOfService(...args)),
       listAttachedVolumes: on(({ maintenance }, ...args) => maintenance.listAttachedVolumes(...args)),
+      deleteClaim: on(({ maintenance }, ...args) => maintenance.deleteClaim(...args)),
       deleteNode: on(({ maintenance }, ...args) => maintenance.deleteNode(...args)),
     },
     close: async () => void (await Promise.all(all.map(({ close }) => close()))),

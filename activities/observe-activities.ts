@@ -4,6 +4,7 @@ import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
 import { OwnersEndpointError } from './hosts/errors.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
+import { dataPatienceMs, readData } from './kubernetes/read-data.ts';
 import { createObserver } from './watch/observer.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
 import type { BackendState, Endpoint } from './seams/endpoint.ts';
@@ -17,12 +18,13 @@ type ApiServer = Pick<BackendState, 'name' | 'state'>;
 /** Reads the status of machines, Nodes, API servers and static Pods for `slipway describe`. A failed read is reported as unknown. */
 export function createObserveActivities(deps: {
   readonly provider: { readonly machines: Pick<Machines, 'list'>; readonly endpoint: Pick<Endpoint, 'listBackends'> };
-  readonly workload: Pick<WorkloadCluster, 'isReady' | 'listNodes' | 'listComponents'>;
+  readonly workload: Pick<WorkloadCluster, 'isReady' | 'listNodes' | 'listComponents' | 'readObjects' | 'readNodes'>;
   readonly now: () => number;
 }) {
   const { provider, workload } = deps;
 
   const observe = createObserver({ now: deps.now, patienceMs });
+  const observeAll = createObserver({ now: deps.now, patienceMs: dataPatienceMs });
 
   /**
    * Lists the API servers with the health that the load balancer reports. If Slipway does not manage the endpoint, uses
@@ -41,11 +43,14 @@ export function createObserveActivities(deps: {
   };
 
   return {
-    async observeCluster(request: { cluster: { identity: ClusterIdentity; allocation: ClusterAllocation } }): Promise<ClusterObservation> {
+    async observeCluster(request: {
+      cluster: { identity: ClusterIdentity; allocation: ClusterAllocation };
+      data?: boolean;
+    }): Promise<ClusterObservation> {
       const { identity, allocation } = request.cluster;
       const scope = { cluster: identity, allocation };
       const access = apiAccess(scope);
-      const [apiServer, nodes, machines, backends] = await Promise.all([
+      const [apiServer, nodes, machines, backends, data] = await Promise.all([
         observe(async (signal) => {
           if (!(await workload.isReady(access, signal))) throw new Error(`no answer from ${access.server}`);
           return 'ready' as const;
@@ -59,8 +64,9 @@ export function createObserveActivities(deps: {
           })),
         ),
         observe((signal) => listApiServers(scope, signal)),
+        request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
       ]);
-      return { apiServer, nodes, machines, backends };
+      return { apiServer, nodes, machines, backends, ...defined({ data }) };
     },
   };
 }

@@ -13,6 +13,7 @@ import type { FreeHosts } from '../domain/rollout/upgrade-way.ts';
 import { askFirstServing } from './etcd/ask-serving.ts';
 import { readCertificates } from './kubeadm/read-certificates.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
+import { dataPatienceMs, readData } from './kubernetes/read-data.ts';
 import { runCheck } from './kubernetes/run-check.ts';
 import { cancellationSignal } from './progress.ts';
 import { checkImages } from './request-activities.ts';
@@ -27,6 +28,7 @@ const patienceMs = 8000;
 /** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
 export function createPlanActivities({ clusters, provider, workload, members, bootstrapper, secrets, box, now }: Services) {
   const observe = createObserver({ now, patienceMs });
+  const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
 
   const countFreeHosts = async (cluster: ClusterScope['cluster'], hosts: HostRequests, signal: AbortSignal): Promise<FreeHosts> => {
     const counts = Object.entries(hosts).map(
@@ -41,28 +43,30 @@ export function createPlanActivities({ clusters, provider, workload, members, bo
       return defined({ state: await clusters.find(request.name) });
     },
 
-    /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates, free hosts and checks if asked for. */
+    /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates, free hosts, data and checks if asked for. */
     async observePlanFacts(
       request: ClusterScope & {
         readonly machines: readonly Machine[];
         readonly certificates?: boolean;
+        readonly data?: boolean;
         readonly hosts?: HostRequests;
         readonly checks?: readonly ClusterCheck[];
       },
     ): Promise<PlanFacts> {
       const { cluster, machines, hosts } = request;
       const access = apiAccess(request);
-      const [nodes, infrastructure, etcd, components, certificates, freeHosts, checks] = await Promise.all([
+      const [nodes, infrastructure, etcd, components, certificates, freeHosts, data, checks] = await Promise.all([
         observe((signal) => workload.listNodes(access, signal)),
         observe(async (signal) => (await provider.machines.list(cluster, signal)).map(({ machine, state }) => ({ name: machine, state }))),
         observe((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
         observe((signal) => workload.listComponents(access, signal)),
         request.certificates === true ? observe((signal) => readCertificates({ bootstrapper, cluster, machines, signal })) : undefined,
         hosts === undefined ? undefined : observe((signal) => countFreeHosts(cluster, hosts, signal)),
+        request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
         request.checks &&
           Promise.all(request.checks.map((check) => runCheck({ workload, access, check, patienceMs, signal: cancellationSignal() }))),
       ]);
-      return { nodes, infrastructure, etcd, components, ...defined({ certificates, freeHosts, checks }) };
+      return { nodes, infrastructure, etcd, components, ...defined({ certificates, freeHosts, data, checks }) };
     },
 
     /**

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
+import { unexpectedClaims } from '../domain/data/machine-data.ts';
+import { type OrphanedClaim, findOrphaned } from '../domain/data/orphaned-claim.ts';
 import { decideRelease } from '../domain/drain/decide-release.ts';
 import { decideVolumeDetach } from '../domain/drain/decide-volume-detach.ts';
 import { judgeNode, type NodeStanding } from '../domain/drain/node-standing.ts';
@@ -7,6 +9,7 @@ import type { ClusterIdentity } from '../domain/state/identity.ts';
 import { drain, type DrainResult } from './kubernetes/drain.ts';
 import { machineOf, type MachineTask } from './infrastructure-activities.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
+import { shareReads, readBoundClaims } from './kubernetes/read-data.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from './progress.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
@@ -15,6 +18,8 @@ const pollMs = 1000;
 
 /** Activities that remove a Machine or a whole cluster. Each succeeds if its target is already gone. */
 export function createRemovalActivities({ maintenance, workload, provider, bootstrapper, runner, now }: Services) {
+  const readSharedData = shareReads(workload);
+
   const lookAtNode = async (task: MachineTask, signal: AbortSignal): Promise<NodeStanding> => {
     const { name } = task.machine;
     const node = (await workload.listNodes(apiAccess(task), signal)).find((found) => found.name === name);
@@ -115,10 +120,39 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
       }
     },
 
-    async deleteMachine(task: MachineTask & { readonly madeAgain?: true }): Promise<void> {
-      const { machine, madeAgain } = task;
+    /**
+     * Deletes a Machine's infrastructure. With `mayLose`, deletes nothing if the Machine holds the data of any other claim, and returns those
+     * claims: a volume may have been bound since the removal was planned.
+     */
+    async deleteMachine(
+      task: MachineTask & { readonly madeAgain?: true; readonly mayLose?: readonly string[] },
+    ): Promise<{ readonly holds?: readonly string[] }> {
+      const { machine, madeAgain, mayLose } = task;
+      const holds =
+        mayLose === undefined ? [] : unexpectedClaims(await readSharedData(apiAccess(task), cancellationSignal()), machine.name, mayLose);
+      if (holds.length > 0) return { holds };
       const isDiscarded = machine.ordered !== undefined && machine.deletion !== undefined ? (true as const) : undefined;
       await provider.machines.delete({ ...machineOf(task), ...defined({ madeAgain, isDiscarded }) }, cancellationSignal());
+      return {};
+    },
+
+    /** Returns those of the given claims whose volumes no Node can reach any more, once the Machine's Node is deleted. */
+    async findOrphanedClaims(task: MachineTask & { readonly claims: readonly string[] }): Promise<readonly OrphanedClaim[]> {
+      const [access, signal] = [apiAccess(task), cancellationSignal()];
+      const [nodes, found] = await Promise.all([
+        workload.readNodes(access, signal),
+        readBoundClaims({ workload, access, signal }, task.claims),
+      ]);
+      return found.flatMap((bound) => findOrphaned(bound, nodes) ?? []);
+    },
+
+    async renewClaims(task: MachineTask & { readonly claims: readonly OrphanedClaim[] }): Promise<void> {
+      const [access, signal] = [apiAccess(task), cancellationSignal()];
+      for (const claim of task.claims) {
+        reportProgress({ phase: 'renew claims', waitingFor: `PersistentVolumeClaim ${claim.namespace}/${claim.name} to be deleted` });
+        while (!(await maintenance.deleteClaim(access, claim, signal))) await sleep(pollMs / 4, undefined, { signal });
+        if (claim.successor !== undefined) await workload.deliver(access, { objects: [claim.successor], strategy: 'ApplyOnce' }, signal);
+      }
     },
 
     async taintBreakfix(task: MachineTask): Promise<void> {

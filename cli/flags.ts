@@ -10,6 +10,11 @@ import { isLiveTerminal } from './terminal.ts';
 /** The --reason flag, shared by all commands that change something or issue a credential. */
 export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;
 
+/** The flag with which a user agrees to lose data. --yes does not imply it. */
+export const dataLossFlag = ['--allow-data-loss', 'also delete Machines that hold data, with the volumes that the plan names'] as const;
+
+export type DataLossFlags = { readonly allowDataLoss?: true };
+
 export const ownerClusterFlag = [
   '--cluster <name>',
   'the cluster, if several have a control plane or MachineDeployment of that name',
@@ -24,7 +29,7 @@ export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonl
 /** Flags of `slipway create`. --yes skips the confirmation that is needed if the cluster already exists. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
 
-export type ConfirmedApplyFlags = CreateFlags & { readonly force?: true; readonly plan?: string };
+export type ConfirmedApplyFlags = CreateFlags & DataLossFlags & { readonly force?: true; readonly plan?: string };
 
 export function addFollowFlags(command: Command): Command {
   return command
@@ -38,6 +43,7 @@ export function addChangeFlags(command: Command): Command {
     .option(...ownerClusterFlag)
     .option('--dry-run', 'show the steps, and do nothing')
     .option('-y, --yes', 'do not ask before Machines are removed')
+    .option(...dataLossFlag)
     .option(...reasonFlag);
 }
 

@@ -153,6 +153,8 @@ const requests = {
     stored: z.array(storedObject).max(1000).exactOptional(),
     network: z.literal(true).exactOptional(),
   }),
+  /** Deletes a PersistentVolumeClaim, and releases its volume. */
+  deleteClaim: z.object({ cluster, namespace: name, name }),
   listObjects: z.object({ cluster, apiVersion: name, kind: name }),
   moveEndpoint: z.object({ cluster, to: name, keys: z.enum(['kept', 'own']) }),
   listPods: z.object(node),

@@ -13,6 +13,8 @@ import {
   type KubernetesVolume,
 } from '../../domain/autoscaler/read/read-claims.ts';
 import { readNode } from '../../domain/autoscaler/read/read-node.ts';
+import { locateData } from '../../domain/data/locate-data.ts';
+import { once } from '../../domain/state/once.ts';
 import { followObjects, type ObjectKeeper } from '../kubernetes/follow-objects.ts';
 
 /** Keeps the objects of one kind by their UIDs, reduced to the needed fields. */
@@ -62,9 +64,9 @@ export class ClusterObjects implements ObjectsSeen {
     metadata: { namespace, name, ...defined({ deletionTimestamp }) },
     ...defined({ spec }),
   }));
-  readonly #volumes = keepObjects(({ metadata: { name, labels }, spec }: KubernetesVolume): KubernetesVolume => ({
+  readonly #volumes = keepObjects(({ metadata: { name, labels }, spec, status }: KubernetesVolume): KubernetesVolume => ({
     metadata: { name, ...defined({ labels }) },
-    ...defined({ spec }),
+    ...defined({ spec, status }),
   }));
   readonly #storageClasses = keepObjects((storageClass: KubernetesStorageClass) => storageClass);
   /** Caches the replica counts of the cluster's Pod controllers, with one cache for each kind. */
@@ -131,16 +133,30 @@ export class ClusterObjects implements ObjectsSeen {
     const nodes = this.#nodes
       .all()
       .map((node): NodeFacts => ({ ...node, ...known(node.name), ...defined({ volumeLimits: limits.get(node.name) }) }));
+    const [rows, volumes, classes] = [this.#pods.rowsFor(nodes), this.#volumes.all(), this.#storageClasses.all()];
     return {
       nodes,
-      ...this.#pods.rowsFor(nodes),
+      ...rows,
+      data: locateData({ volumes, classes, nodes, nodesUsing: nodesUsing({ ...rows, nodes }) }),
       budgets: this.#budgets.all(),
       daemonSets: this.#daemonSets.all(),
-      claims: readClaims(this.#claims.all(), this.#volumes.all(), this.#storageClasses.all()),
+      claims: readClaims(this.#claims.all(), volumes, classes),
       namespaces: Object.fromEntries(this.#namespaces.all()),
       controllers: Object.fromEntries(this.#controllers.flatMap(({ replicas }) => replicas.all())),
     };
   }
+}
+
+/** Returns a lookup of the Nodes whose Pods use a claim. It indexes the Pods at its first call, because few clusters ever need it. */
+function nodesUsing(seen: Pick<SeenObjects, 'pods' | 'classes' | 'nodes'>): (claim: string) => readonly string[] {
+  const index = once(({ pods, classes, nodes }: typeof seen) => {
+    const uses = pods.flatMap(([, podClass, node]) => {
+      const { namespace, claims = [] } = classes[podClass] ?? {};
+      return claims.map((claim) => ({ claim: `${namespace}/${claim}`, node: nodes[node]?.name }));
+    });
+    return Map.groupBy(uses, ({ claim }) => claim);
+  });
+  return (claim) => (index(seen).get(claim) ?? []).flatMap(({ node = [] }) => node);
 }
 
 function readVolumeLimits({ metadata: { name }, spec: { drivers } }: NodeDrivers): readonly [node: string, limits: Resources] {

@@ -36,6 +36,13 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
     }
   };
 
+  const deletePod: NodeMaintenance['deletePod'] = async (access, pod, graceSeconds, signal) => {
+    const { core } = await clientsOf(access);
+    const { name, namespace, uid } = pod;
+    const body = { gracePeriodSeconds: graceSeconds, preconditions: { uid } };
+    await ifThere(core(signal).deleteNamespacedPod({ name, namespace, body }), goneOrChanged);
+  };
+
   return {
     cordon: (access, node, signal) => changeNode(access, node, signal, changeCordon(decideCordon)),
 
@@ -68,12 +75,7 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
       }
     },
 
-    async deletePod(access, pod, graceSeconds, signal) {
-      const { core } = await clientsOf(access);
-      const { name, namespace, uid } = pod;
-      const body = { gracePeriodSeconds: graceSeconds, preconditions: { uid } };
-      await ifThere(core(signal).deleteNamespacedPod({ name, namespace, body }), goneOrChanged);
-    },
+    deletePod,
 
     async taintOutOfService(access, node, signal) {
       await changeNode(access, node, signal, addTaint(outOfService));
@@ -93,6 +95,18 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
           return claim === undefined ? { name } : { name, claim: `${claim.namespace}/${claim.name}` };
         }),
       );
+    },
+
+    async deleteClaim(access, { namespace, name, uid, successor }, signal) {
+      const core = (await clientsOf(access)).core(signal);
+      // Lists the Pods first. If the old claim exists afterwards, none of them uses a new claim of the same name.
+      const pods = await listAll((page) => core.listNamespacedPod({ ...page, namespace }));
+      if ((await ifThere(core.readNamespacedPersistentVolumeClaim({ namespace, name })))?.metadata?.uid !== uid) return true;
+      await ifThere(core.deleteNamespacedPersistentVolumeClaim({ namespace, name, body: { preconditions: { uid } } }), goneOrChanged);
+      const isInTheWay = (pod: V1Pod): boolean =>
+        readPod(pod).claims?.includes(`${namespace}/${name}`) === true && (pod.spec?.nodeName !== undefined || successor === undefined);
+      for (const pod of pods.filter(isInTheWay)) await deletePod(access, readPod(pod), 0, signal);
+      return false;
     },
 
     async deleteNode(access, node, signal) {

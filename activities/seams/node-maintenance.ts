@@ -1,3 +1,4 @@
+import type { OrphanedClaim } from '../../domain/data/orphaned-claim.ts';
 import type { AttachedVolume } from '../../domain/drain/decide-volume-detach.ts';
 import type { DrainPod, EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import type { ApiAccess } from './workload-cluster.ts';
@@ -27,6 +28,11 @@ export interface NodeMaintenance {
    */
   taintOutOfService(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
   listAttachedVolumes(access: ApiAccess, node: string, signal: AbortSignal): Promise<readonly AttachedVolume[]>;
+  /**
+   * Deletes the claim with this UID, and the Pods that keep it from going. A claim without a successor also loses the Pods that wait for it.
+   * @returns true once the claim is gone
+   */
+  deleteClaim(access: ApiAccess, claim: OrphanedClaim, signal: AbortSignal): Promise<boolean>;
   /** Deletes the Node of a Machine that no longer runs, and releases the Leases that it held as a leader. */
   deleteNode(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
 }

@@ -25,8 +25,13 @@ export function createSimulatedNodeMaintenance({ send }: SimulatorClient): NodeM
     async taintOutOfService(access, node, signal) {
       await found(send('declareOutOfService', at(access, node), signal));
     },
-    // The simulator has no volumes.
+    // The simulator attaches no volumes.
     listAttachedVolumes: async () => [],
+    async deleteClaim(access, { namespace, name }, signal) {
+      await send('deleteClaim', { cluster: access.clusterUid, namespace, name }, signal);
+      return true;
+    },
+
     async deleteNode(access, node, signal) {
       await send('deleteNode', at(access, node), signal);
     },

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { checkAnnotationValue } from '../annotations.ts';
 import { EXTENDED_RESOURCES_ANNOTATION, readExtendedResources } from '../extended-resources.ts';
 import { apiVersionOf, type Kind, type Version } from '../kinds.ts';
 import { LIMITS, NAME_LENGTHS } from '../limits.ts';
@@ -30,7 +31,7 @@ const checkAnnotation =
   (key: string): Check<string> =>
   (value) =>
     key !== EXTENDED_RESOURCES_ANNOTATION || readExtendedResources({ [key]: value }) !== undefined
-      ? undefined
+      ? checkAnnotationValue(key)(value)
       : {
           message: 'is not a list of extended resources',
           expected:

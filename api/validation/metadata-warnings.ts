@@ -1,6 +1,14 @@
+import {
+  DELETION_PROTECTION_ANNOTATION,
+  ALLOW_DATA_LOSS_ANNOTATION,
+  UPGRADE_ANNOTATION,
+  isMachineAnnotation,
+  MACHINE_ANNOTATIONS,
+} from '../annotations.ts';
 import { APPROVE_BEFORE_ANNOTATION } from '../approval-gates.ts';
 import { GROUP_ANNOTATIONS } from '../autoscaler.ts';
 import { withArticle } from '../kinds.ts';
+import { selectNodeAnnotations } from '../node-labels.ts';
 import { CLUSTER_LABEL } from '../read/machine-owners.ts';
 import { textsAt, type Path } from '../read/manifest-document.ts';
 import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
@@ -15,29 +23,67 @@ const READ: readonly Resource['kind'][] = ['Cluster', 'KubeadmControlPlane', 'Ma
 
 const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 
-/** Slipway's own annotations of a Cluster. */
-const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION];
+/** Slipway's own annotations of a Cluster, and those of a KubeadmControlPlane or MachineDeployment. */
+const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION, DELETION_PROTECTION_ANNOTATION];
+const OF_OWNER = [ALLOW_DATA_LOSS_ANNOTATION, UPGRADE_ANNOTATION];
+
+/** Where the kinds that own Machines have the metadata of their Machines. */
+const TEMPLATES: Partial<Record<Resource['kind'], Path>> = {
+  KubeadmControlPlane: ['spec', 'machineTemplate', 'metadata'],
+  MachineDeployment: ['spec', 'template', 'metadata'],
+};
+
+const isOfClusterApi = (key: string): boolean => /(^|\.)cluster\.x-k8s\.io(\/|$)/.test(key);
 
 /** Returns a warning for an annotation that has no effect, so that a misspelt annotation is not silently ignored. */
 const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined => {
+  const known = kind === 'Cluster' ? OF_CLUSTER : OF_OWNER;
+  if (known.includes(key)) return undefined;
   if (kind === 'MachineDeployment' && Object.values(GROUP_ANNOTATIONS).some((prefix) => key.startsWith(prefix))) return undefined;
-  if (/(^|\.)cluster\.x-k8s\.io\//.test(key)) return notUsed("annotations for Cluster API's controllers have no effect");
-  if (!key.startsWith('slipway.dev/') || (kind === 'Cluster' && OF_CLUSTER.includes(key))) return undefined;
-  if (key === EXTENDED_RESOURCES_ANNOTATION) {
+  if (OF_OWNER.includes(key))
+    return notUsed('Slipway does not read this annotation on a Cluster', 'put it on a KubeadmControlPlane or MachineDeployment');
+  if (key === EXTENDED_RESOURCES_ANNOTATION || isTemplateAnnotation(key)) {
     return notUsed('Slipway reads this annotation only on a template of Machines', 'put it into the metadata of the template');
   }
+  return judgeOther(key, known);
+};
+
+/** `delete-machine` says which Machine goes first, so it means nothing on all Machines of a template. */
+const isTemplateAnnotation = (key: string): boolean => isMachineAnnotation(key) && key !== MACHINE_ANNOTATIONS.deleteFirst;
+
+/** Returns a warning for an annotation of a template of Machines that has no effect on the Machines or their Nodes. */
+const judgeOfTemplate = (key: string): Wrong | undefined => {
+  if (isTemplateAnnotation(key) || key === EXTENDED_RESOURCES_ANNOTATION || key in selectNodeAnnotations({ [key]: '' })) return undefined;
+  if (key === MACHINE_ANNOTATIONS.deleteFirst)
+    return notUsed('it would mark every Machine', `use slipway annotate machine/NAME ${key}=yes`);
+  if (key === UPGRADE_ANNOTATION)
+    return notUsed('Slipway does not read this annotation on a template', "put it into the object's own metadata");
+  return judgeOther(key, []);
+};
+
+const judgeOther = (key: string, known: readonly string[]): Wrong | undefined => {
+  if (isOfClusterApi(key)) return notUsed("annotations for Cluster API's controllers have no effect");
+  if (!key.startsWith('slipway.dev/')) return undefined;
   if (OF_CLUSTER.includes(key)) return notUsed('Slipway reads this annotation only on a Cluster', 'put it on the Cluster');
-  const expected = kind === 'Cluster' ? `use ${OF_CLUSTER.join(' or ')}` : 'leave it out';
-  return notUsed('Slipway knows no annotation with this name on this kind', expected);
+  return notUsed(
+    'Slipway knows no annotation with this name on this kind',
+    known.length === 0 ? 'leave it out' : `use ${known.join(' or ')}`,
+  );
 };
 
 /** Returns warnings for labels and annotations that have no effect. */
 export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warning[] => {
   if (READ.includes(kind)) {
-    return Object.keys(textsAt(document, ['metadata', 'annotations'])).flatMap((key) => {
-      const wrong = judgeAnnotation(kind, key);
-      return wrong === undefined ? [] : [{ path: ['metadata', 'annotations', key], wrong }];
-    });
+    const judge = (meta: Path, judgeKey: (key: string) => Wrong | undefined): readonly Warning[] =>
+      Object.keys(textsAt(document, [...meta, 'annotations'])).flatMap((key) => {
+        const wrong = judgeKey(key);
+        return wrong === undefined ? [] : [{ path: [...meta, 'annotations', key], wrong }];
+      });
+    const template = TEMPLATES[kind];
+    return [
+      ...judge(['metadata'], (key) => judgeAnnotation(kind, key)),
+      ...(template === undefined ? [] : judge(template, judgeOfTemplate)),
+    ];
   }
   const paths: readonly Path[] = [['metadata'], ['spec', 'template', 'metadata']].flatMap((meta) => [
     [...meta, 'labels'],

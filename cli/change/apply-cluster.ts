@@ -28,12 +28,12 @@ import { translateFailure } from '../temporal/failures.ts';
 import { requestMetadata, runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession, withDeadline } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
-import { requestPlan } from './change-after-plan.ts';
+import { requestPlan, agreeToLose } from './change-after-plan.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { followAnswer } from './send-command.ts';
 
 /** Safety fields of an apply request: the revision and plan that the user saw, and whether --force was given. */
-type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan'>;
+type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan' | 'mayLose'>;
 
 /** The cluster workflow's answer to an apply; undefined if the user declined the plan. */
 export type Applied = CommandAccepted | undefined;
@@ -57,8 +57,10 @@ export async function applyAfterPlan(
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
       throw otherPlan(desired.name, { wanted: flags.plan, now: plan.order?.hash });
     }
-    if (hasChanges(plan) || coming.length > 0 || changedPools.length > 0) {
-      writeStory(renderPlan(plan, colorsFor(process.stderr)));
+    const agreement = agreeToLose(plan, flags);
+    const changesCluster = hasChanges(plan) || agreement.mayLose !== undefined;
+    if (changesCluster || coming.length > 0 || changedPools.length > 0) {
+      writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
       if (coming.length > 0) {
         writeStory(`Hosts that are added to the inventory first: ${coming.map(({ described }) => described.name).join(', ')}`);
       }
@@ -70,7 +72,7 @@ export async function applyAfterPlan(
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,
         question: 'Apply these changes?',
-        what: hasChanges(plan) ? `cluster ${desired.name} would change` : 'the inventory would change',
+        what: changesCluster ? `cluster ${desired.name} would change` : 'the inventory would change',
       });
       if (!confirmed) {
         writeStory('nothing was changed');
@@ -82,7 +84,7 @@ export async function applyAfterPlan(
     const applied = await carryOut(session, {
       desired: sealed,
       flags,
-      changeRequest: { ...force, ...agreedTo(plan) },
+      changeRequest: { ...force, ...agreedTo(plan), ...agreement },
       drifted: hasDrifted(plan),
     });
     if (applied.result === 'unchanged' && hasDrifted(plan)) {

@@ -1,10 +1,11 @@
 import { defined } from '../../api/defined.ts';
+import type { Caller } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import type { FollowFlags } from '../flags.ts';
+import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderPlan } from '../render/plan.ts';
 import { explainRefusedPlan } from '../temporal/cluster-failures.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
@@ -12,7 +13,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { carryOut, type SentCommand } from './send-command.ts';
 
-export type ChangeFlags = FollowFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
+export type ChangeFlags = FollowFlags & DataLossFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 
 /**
  * Prints a command's plan, asks for confirmation if Machines would be removed or `alwaysAsks` is set, sends the command and shows the
@@ -33,15 +34,21 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
 ): Promise<void> {
   const { cluster, command, request, what, alwaysAsks, holdsToPlan } = change;
   const plan = await requestPlan(session, { cluster, command, request });
-  const text = renderPlan(plan, colorsFor(flags.dryRun === true ? process.stdout : process.stderr));
+  const text = renderPlan(plan, colorsFor(flags.dryRun === true ? process.stdout : process.stderr), flags);
   if (flags.dryRun === true) return writeData(text);
   writeStory(text);
-  const removes = plan.steps.some(({ kind }) => kind === 'RemoveMachine');
+  const agreement = agreeToLose(plan, flags);
+  const removes = plan.steps.some(({ kind }) => kind === 'RemoveMachine') || agreement.mayLose !== undefined;
   const { question = `Remove Machines of cluster ${cluster}?`, harm = 'removes Machines' } = alwaysAsks ?? {};
   const agreed = (!removes && alwaysAsks === undefined) || (await confirmOrRefuse({ yes: flags.yes, question, what: `${what} ${harm}` }));
   if (!agreed) return writeStory(`cluster ${cluster} was not changed`);
   const seen = defined({ seenRevision: plan.revision, plan: holdsToPlan === true ? plan.order : undefined });
-  await carryOut(session, { cluster, command, request: { ...request, ...seen } }, flags);
+  await carryOut(session, { cluster, command, request: { ...request, ...seen, ...agreement } }, flags);
+}
+
+/** Returns the claims that --allow-data-loss gives up: only those that the user has seen in the plan. */
+export function agreeToLose({ data = [] }: Pick<ClusterPlan, 'data'>, { allowDataLoss }: DataLossFlags): Pick<Caller, 'mayLose'> {
+  return allowDataLoss === true && data.length > 0 ? { mayLose: data.flatMap(({ claims }) => claims) } : {};
 }
 
 /**

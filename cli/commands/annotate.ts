@@ -11,22 +11,21 @@ import { withTemporal } from '../temporal/session.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Sets or removes an annotation that Slipway reads on a machine:\n' +
+      'Sets or removes an annotation that Slipway reads on a machine or a cluster:\n' +
         '  slipway annotate machine/NAME cluster.x-k8s.io/delete-machine=yes    a scale-down removes it first\n' +
-        '  slipway annotate machine/NAME cluster.x-k8s.io/delete-machine-       removes the annotation',
+        '  slipway annotate machine/NAME cluster.x-k8s.io/delete-machine-       removes the annotation\n' +
+        '  slipway annotate machine/NAME pre-drain.delete.hook.machine.cluster.x-k8s.io/db=me    holds its removal\n' +
+        '  slipway annotate cluster/NAME slipway.dev/deletion-protection=true   refuses slipway delete cluster',
     )
-    .argument('<machine...>', 'machine NAME or machine/NAME, then KEY=VALUE, or KEY- to remove it')
+    .argument('<machine...>', 'machine/NAME or cluster/NAME, then KEY=VALUE, or KEY- to remove it')
     .option('--cluster <name>', 'the cluster of the machine')
     .option(...reasonFlag)
     .action(async (args: readonly string[], flags: { readonly cluster?: string }) => {
-      const change = parseAnnotate(args);
+      const { cluster: named, ...change } = parseAnnotate(args);
       await withTemporal(async (session) => {
-        const { identity } = await findMachineCluster(session, { machine: change.machine, cluster: flags.cluster });
-        await carryOut(
-          session,
-          { cluster: identity.name, command: 'annotate', request: { ...change, ...currentCaller() } },
-          { detach: true },
-        );
+        const cluster =
+          named ?? (await findMachineCluster(session, { machine: change.machine ?? '', cluster: flags.cluster })).identity.name;
+        await carryOut(session, { cluster, command: 'annotate', request: { ...change, ...currentCaller() } }, { detach: true });
       });
     });
 }
@@ -35,21 +34,21 @@ export function register(command: Command): void {
  * Parses the arguments of `slipway annotate`.
  * @throws UsageError
  */
-export function parseAnnotate(args: readonly string[]): AnnotationChange {
+export function parseAnnotate(args: readonly string[]): AnnotationChange & { readonly cluster?: string } {
   const count = (args[0] ?? '').includes('/') ? 1 : 2;
-  const { name: machine } = parseOneResource(args.slice(0, count), ['machine']);
+  const { kind, name } = parseOneResource(args.slice(0, count), ['machine', 'cluster']);
   const changes = args.slice(count).map(parseChange);
   if (changes.length === 0) {
     throw new UsageError({
       what: 'no annotation was given',
-      next: [`slipway annotate machine/${machine} KEY=VALUE, or KEY- to remove it`],
+      next: [`slipway annotate ${kind}/${name} KEY=VALUE, or KEY- to remove it`],
     });
   }
   const keys = changes.map(({ key }) => key);
   const repeated = keys.find((key, index) => keys.indexOf(key) !== index);
   if (repeated !== undefined) throw new UsageError({ what: `annotation "${repeated}" is given twice` });
   return {
-    machine,
+    ...(kind === 'machine' ? { machine: name } : { cluster: name }),
     set: Object.fromEntries(changes.flatMap(({ key, value }) => (value === undefined ? [] : [[key, value]]))),
     remove: changes.flatMap(({ key, value }) => (value === undefined ? [key] : [])),
   };

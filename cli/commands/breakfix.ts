@@ -1,14 +1,16 @@
 import { Argument, type Command } from 'commander';
 import { breakfixEnds, type BreakfixEnd } from '../../domain/commands/breakfix.ts';
+import { describeClaims } from '../../domain/data/machine-data.ts';
 import { currentActor } from '../actor.ts';
 import { requireName } from '../arguments/resources.ts';
+import { requestPlan, agreeToLose } from '../change/change-after-plan.ts';
 import { carryOut } from '../change/send-command.ts';
-import { NotFoundError } from '../errors.ts';
-import { addFollowFlags, reasonArgument, type FollowFlags } from '../flags.ts';
+import { NotFoundError, ConflictError } from '../errors.ts';
+import { addFollowFlags, reasonArgument, type FollowFlags, type DataLossFlags, dataLossFlag } from '../flags.ts';
 import { findClusters } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 
-type BreakfixFlags = FollowFlags & { readonly reason: string; readonly cluster?: string };
+type BreakfixFlags = FollowFlags & DataLossFlags & { readonly reason: string; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -21,6 +23,7 @@ export function register(command: Command): void {
     .addArgument(new Argument('<how>', 'what to do with the machine').choices(breakfixEnds))
     .argument('<machine>', 'name of the machine')
     .requiredOption('--reason <text>', 'what you found; it is recorded in the history', reasonArgument)
+    .option(...dataLossFlag)
     .option('--cluster <name>', 'the cluster of the machine')
     .action(async (how: BreakfixEnd, name: string, { reason, cluster: of, ...flags }: BreakfixFlags) => {
       const machine = requireName(name.replace(/^machine\//, ''));
@@ -30,7 +33,20 @@ export function register(command: Command): void {
         if (cluster === undefined) {
           throw new NotFoundError({ what: `there is no Machine "${machine}" in breakfix`, next: ['slipway get breakfix'] });
         }
-        await carryOut(session, { cluster, command: 'breakfix', request: { machine, how, reason, actor: currentActor() } }, flags);
+        const sent = { cluster, command: 'breakfix', request: { machine, how, reason, actor: currentActor() } } as const;
+        const data = how === 'return' ? [] : ((await requestPlan(session, sent)).data ?? []).filter((held) => held.machine === machine);
+        const wanted = data.find(({ gone }) => gone !== true);
+        if (wanted !== undefined && flags.allowDataLoss !== true) throw holdsData(wanted, how);
+        await carryOut(session, { ...sent, request: { ...sent.request, ...agreeToLose({ data }, flags) } }, flags);
       });
     });
+}
+
+/** Refuses instead of waiting for the claims to go, because a Machine whose removal has begun can no longer return to service. */
+function holdsData({ machine, claims }: { readonly machine: string; readonly claims: readonly string[] }, how: BreakfixEnd): ConflictError {
+  return new ConflictError({
+    what: `Machine ${machine} holds the data of ${describeClaims(claims)}`,
+    unchanged: 'it stays in breakfix',
+    next: [`slipway breakfix ${how} ${machine} --reason TEXT --allow-data-loss   (deletes it with its data)`],
+  });
 }

@@ -1,17 +1,23 @@
 import type { Command } from 'commander';
+import { refuseProtected } from '../../domain/commands/delete.ts';
+import { existingMachines } from '../../domain/state/breakfix.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { currentCaller } from '../actor.ts';
 import { parseOneResource } from '../arguments/resources.ts';
+import { askBackups } from '../backup/request.ts';
 import { replaceMachine } from '../change/replace-machine.ts';
 import { followAnswer, sendCommand } from '../change/send-command.ts';
 import { askToConfirm } from '../confirm.ts';
-import { UsageError } from '../errors.ts';
-import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
+import { observeCluster } from '../describe/observe-cluster.ts';
+import { CliError, UsageError, onlyFor } from '../errors.ts';
+import { addFollowFlags, reasonFlag, type FollowFlags, type DataLossFlags, dataLossFlag } from '../flags.ts';
 import { forgetCluster } from '../kubeconfig/forget-cluster.ts';
+import { renderDeletion } from '../render/deletion.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { canAsk, writeStory } from '../terminal.ts';
 
-type DeleteFlags = FollowFlags & { readonly yes?: true; readonly cluster?: string };
+type DeleteFlags = FollowFlags & DataLossFlags & { readonly yes?: true; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -21,6 +27,7 @@ export function register(command: Command): void {
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME; machine NAME or machine/NAME')
     .option('-y, --yes', 'do not ask for confirmation')
+    .option(...dataLossFlag)
     .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of a machine')
     .action(async (args: readonly string[], flags: DeleteFlags) => {
@@ -29,8 +36,9 @@ export function register(command: Command): void {
       if (flags.yes !== true && !canAsk()) throw mustConfirm(name);
       await withTemporal(async (session) => {
         const state = await fetchCluster(session, name);
-        const question = `Delete cluster ${name} with its ${state.machines.length} Machines? It cannot be undone.`;
-        if (flags.yes !== true && !(await askToConfirm(question))) return writeStory(`cluster ${name} was not deleted`);
+        // A protected cluster gets no question, because the cluster workflow refuses its deletion.
+        const mustAsk = flags.yes !== true && refuseProtected(state) === undefined;
+        if (mustAsk && !(await confirmDeletion(session, state))) return writeStory(`cluster ${name} was not deleted`);
         const answer = await sendCommand(session, { cluster: name, command: 'delete', request: currentCaller() });
         writeStory(answer.message);
         // Removes the cluster from the user's kubeconfig as soon as the deletion is accepted. A deletion cannot be undone, and with
@@ -39,6 +47,16 @@ export function register(command: Command): void {
         return followAnswer(session, { cluster: name, answer }, flags);
       });
     });
+}
+
+async function confirmDeletion(session: TemporalSession, state: ClusterState): Promise<boolean> {
+  const { name: cluster, uid } = state.identity;
+  const [{ data }, backups] = await Promise.all([
+    observeCluster(session, state, { data: true }),
+    askBackups(session, 'observeBackups', { cluster, uid }).catch(onlyFor(CliError, ({ message }) => ({ problem: message }))),
+  ]);
+  writeStory(renderDeletion({ data, backups, now: Date.now() }));
+  return askToConfirm(`Delete cluster ${cluster} with its ${existingMachines(state).length} Machines? It cannot be undone.`);
 }
 
 function mustConfirm(name: string): UsageError {

@@ -1,5 +1,13 @@
 import { Option, type Command } from 'commander';
-import { addFollowFlags, clusterArgument, collectArgument, reasonFlag, type FollowFlags } from '../flags.ts';
+import {
+  addFollowFlags,
+  clusterArgument,
+  collectArgument,
+  reasonFlag,
+  type FollowFlags,
+  dataLossFlag,
+  type DataLossFlags,
+} from '../flags.ts';
 import type { AddFlags, ImportFlags } from '../hosts/add-hosts.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
 import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';
@@ -121,8 +129,9 @@ function registerUse(command: Command): void {
     )
     .argument(...host)
     .option('-y, --yes', 'do not ask for confirmation')
+    .option(...dataLossFlag)
     .option(...reasonFlag)
-    .action(async (name: string, flags: FollowFlags & { readonly yes?: true; readonly reason?: string }) =>
+    .action(async (name: string, flags: FollowFlags & DataLossFlags & { readonly yes?: true; readonly reason?: string }) =>
       (await import('../hosts/change-host.ts')).drainHost(name, flags),
     );
   command

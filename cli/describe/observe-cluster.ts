@@ -12,18 +12,22 @@ const OBSERVE_TIMEOUT_MS = 20_000;
  * Returns the observed state of a cluster. If the worker cannot observe it, returns "Unknown" instead of throwing, so
  * that the caller can still show the rest.
  */
-export async function observeCluster(session: TemporalSession, { identity, allocation }: ClusterState): Promise<ClusterObservation> {
+export async function observeCluster(
+  session: TemporalSession,
+  { identity, allocation }: ClusterState,
+  also: { readonly data?: true } = {},
+): Promise<ClusterObservation> {
   if (allocation === undefined) return unknownObservation('the cluster has no network yet', Date.now());
-  return fetchObservation(session, { identity, allocation }).catch(
+  return fetchObservation(session, { cluster: { identity, allocation }, ...also }).catch(
     onlyFor(CliError, ({ message }) => unknownObservation(message, Date.now())),
   );
 }
 
 export async function fetchObservation(
   session: TemporalSession,
-  cluster: ClusterAccessReference,
+  input: { readonly cluster: ClusterAccessReference; readonly data?: true },
   timeoutMs = OBSERVE_TIMEOUT_MS,
 ): Promise<ClusterObservation> {
-  const idPrefix = `${clusterWorkflowId(cluster.identity.name)}/observe`;
-  return runWorkflow(session, { type: 'observeCluster', idPrefix, input: { cluster }, timeoutMs });
+  const idPrefix = `${clusterWorkflowId(input.cluster.identity.name)}/observe`;
+  return runWorkflow(session, { type: 'observeCluster', idPrefix, input, timeoutMs });
 }

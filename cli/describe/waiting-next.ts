@@ -3,6 +3,7 @@ import { waitToCut } from '../../domain/commands/resume.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { draining, type Step } from '../../domain/state/step.ts';
 import { causeOf } from '../../domain/state/wait.ts';
+import { nextForHeld } from '../../domain/status/held-machines.ts';
 import { nextForLost, type NextCommand } from '../../domain/status/lost-next.ts';
 import type { ExplainedWait } from '../../domain/status/waiting.ts';
 import { findWaits } from '../../domain/status/waits.ts';
@@ -15,6 +16,7 @@ import { stepVerb } from '../render/step-label.ts';
 export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   return [
     ...nextForLost(progress),
+    ...nextForHeld(progress.state),
     ...[...hostWaits(progress), ...removalWaits(progress)].flatMap(({ subject, next }) => next.map((command) => ({ subject, command }))),
   ];
 }

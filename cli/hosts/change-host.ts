@@ -2,7 +2,7 @@ import { currentActor } from '../actor.ts';
 import { parseHost, requireName } from '../arguments/resources.ts';
 import { replaceMachine } from '../change/replace-machine.ts';
 import { ConflictError, NotFoundError } from '../errors.ts';
-import type { FollowFlags } from '../flags.ts';
+import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
@@ -47,7 +47,10 @@ async function removePool(name: string): Promise<void> {
  * Moves a Machine off an SSH host by replacing it on another host, and leaves the first host cordoned.
  * @throws ConflictError if the host is part of a load balancer
  */
-export async function drainHost(argument: string, flags: FollowFlags & { readonly yes?: true; readonly reason?: string }): Promise<void> {
+export async function drainHost(
+  argument: string,
+  flags: FollowFlags & DataLossFlags & { readonly yes?: true; readonly reason?: string },
+): Promise<void> {
   const name = parseHost(argument);
   const { reason = 'drained' } = flags;
   const cordon = async (session: TemporalSession): Promise<void> => {

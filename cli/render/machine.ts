@@ -10,10 +10,12 @@ import { indent } from './text.ts';
 export function renderMachine(shown: {
   readonly cluster: string;
   readonly described: MachineConditions;
+  /** Claims whose data is on the Machine. null: the volumes could not be read. */
+  readonly claims: readonly string[] | null;
   readonly work: readonly string[];
   readonly now: number;
 }): string {
-  const { cluster, described, work, now } = shown;
+  const { cluster, described, claims, work, now } = shown;
   const { machine, conditions } = described;
   const { deletion } = machine;
   const annotations = Object.entries(machine.annotations ?? {}).map(([key, value]) => printableLine(`${key}=${value}`, 400));
@@ -25,6 +27,7 @@ export function renderMachine(shown: {
     Phase: `${machine.phase} for ${formatAge(now - machine.phaseSince)}`,
     Deletion: deletion && `asked for by ${deletion.actor}${deletion.reason === undefined ? '' : ` (${printableLine(deletion.reason)})`}`,
     Work: work.map((line) => printableLine(line, 400)),
+    'Holds data': claims === null ? '<unknown>' : claims.length === 0 ? '<none>' : claims,
     Version: machine.version,
     'Failure domain': machine.failureDomain,
     Address: machine.address,

@@ -1,7 +1,9 @@
+import { describeClaims } from '../../domain/data/machine-data.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import type { ProjectedStep } from '../../domain/plan/project-step.ts';
 import { describeMembership } from '../../domain/quorum/membership.ts';
 import type { StepKind } from '../../domain/state/step.ts';
+import type { DataLossFlags } from '../flags.ts';
 import type { Colors } from '../terminal.ts';
 import { countEqualRows, type CountedRow } from './equal-rows.ts';
 import { asTyped } from './next.ts';
@@ -12,7 +14,11 @@ import { renderTree, type TreeNode } from './tree.ts';
  * Formats a plan: the changes, then each step with its reason and any effect on etcd's quorum. Identical steps are shown as a count unless
  * `wide` is set.
  */
-export function renderPlan(plan: ClusterPlan, colors: Colors, { wide = false }: { readonly wide?: boolean } = {}): string {
+export function renderPlan(
+  plan: ClusterPlan,
+  colors: Colors,
+  { wide = false, allowDataLoss }: { readonly wide?: boolean } & DataLossFlags = {},
+): string {
   const blocks: readonly (readonly Line[])[] = [
     [headline(plan)],
     (plan.drift ?? []).flatMap(({ subject, reasons, next }) => [
@@ -23,10 +29,24 @@ export function renderPlan(plan: ClusterPlan, colors: Colors, { wide = false }: 
     stepLines(plan.steps, wide),
     plan.order === undefined ? [] : [[segment(`  plan ${plan.order.hash}`, 'dim')]],
     (plan.waits ?? []).map(({ subject, reasons }) => [segment(`  ○ ${subject} first waits: ${reasons.join('; ')}`, 'dim')]),
-    (plan.gates ?? []).map((gate) => [segment(`  ○ ${gate}`, 'yellow')]),
+    [...(plan.gates ?? []), ...(plan.holds ?? [])].map((gate) => [segment(`  ○ ${gate}`, 'yellow')]),
+    dataLines(plan, allowDataLoss === true),
     plan.waiting.map(({ subject, reasons }) => [segment(`  ○ ${subject} waits: ${reasons.join('; ')}`, 'yellow')]),
   ];
   return paintLines(blocks.flat(), colors);
+}
+
+function dataLines({ data = [] }: ClusterPlan, isAgreed: boolean): readonly Line[] {
+  const lines = data.map(({ machine, claims, gone }): Line => {
+    const named = describeClaims(claims, claims.length);
+    if (isAgreed) return [segment(`  ! ${machine} is deleted with the data of ${named}`, 'red')];
+    const fate =
+      gone === true ? `is gone with the data of ${named}` : `holds the data of ${named}: its removal waits until that is moved or deleted`;
+    return [segment(`  ○ ${machine} ${fate}`, 'yellow')];
+  });
+  return lines.length === 0 || isAgreed
+    ? lines
+    : [...lines, [segment('    To give this data up and start with empty volumes: --allow-data-loss')]];
 }
 
 function headline({ cluster, action, reasons, steps, waiting, drift = [] }: ClusterPlan): Line {

@@ -33,7 +33,7 @@ async function describe(session: TemporalSession, name: string): Promise<string>
   const state = await fetchCluster(session, name);
   const { identity, allocation } = state;
   if (allocation === undefined) return `cluster ${name} has no network yet\n`;
-  const conditions = clusterConditions(state, await fetchObservation(session, { identity, allocation }, 60_000));
+  const conditions = clusterConditions(state, await fetchObservation(session, { cluster: { identity, allocation } }, 60_000));
   const lines = renderDescription({ name, conditions, show: 'all', grouping: false, now: Date.now() });
   return `${paintLines(lines, plain)}\n`;
 }

@@ -35,6 +35,8 @@ export type NodeFacts = {
    * "false".
    */
   readonly scaleDownDisabled?: true | string;
+  /** Claims whose data would be lost with the Node, and that no person has given up. Undefined: none. */
+  readonly holds?: readonly string[];
   /** Largest number of volumes on the Node, by CSI driver. */
   readonly volumeLimits?: Resources;
 };

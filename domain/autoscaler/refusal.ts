@@ -58,6 +58,7 @@ export type Stay =
   | Stop
   | { readonly code: 'NoGroup' | 'RollingOut' | 'ScaleDownDisabled' | 'ScaleDownOff' | 'Deleting' | 'NotStarted' }
   | { readonly code: 'Busy'; readonly message: string }
+  | { readonly code: 'HoldsData'; readonly claims: readonly string[] }
   /** The Node's annotation scale-down-disabled is neither "true" nor "false". `value` is its text. */
   | { readonly code: 'ScaleDownUnreadable'; readonly value: string }
   | { readonly code: 'MinSize'; readonly min: number }

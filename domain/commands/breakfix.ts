@@ -31,12 +31,12 @@ export function breakfix(state: ClusterState, request: BreakfixRequest, now: num
       `Machine ${name} was a control plane and is no longer an etcd member, so it cannot return to service. Resolve or retire it; another Machine has replaced it.`,
     );
   }
-  const { deletion: _before, returnsTo: _place, ...rest } = machine;
+  const { deletion: _before, returnsTo: _place, drained: _drained, ...rest } = machine;
   const why = `breakfix: ${how}${reason === undefined ? '' : `, ${reason}`}`;
   const back =
     how === 'return'
       ? { ...rest, phase: 'Running' as const, takenBack: true as const }
-      : { ...rest, phase: 'Deleting' as const, deletion: { actor, at: now, reason: why } };
+      : { ...rest, phase: 'Deleting' as const, drained: true as const, deletion: { actor, at: now, reason: why } };
   const left = tickets.filter((ticket) => ticket.machine !== machine);
   const known = {
     ...bump(others),

@@ -9,6 +9,8 @@ export type Caller = {
   readonly reason?: string;
   /** Revision of the cluster that the user saw. The command is refused if the cluster has another revision by now. */
   readonly seenRevision?: number;
+  /** Claims whose data the user agrees to lose in the command's operation (--allow-data-loss), each as "namespace/name". */
+  readonly mayLose?: readonly string[];
 };
 
 /** Type of the ApplicationFailure that refuses a command. The CLI derives its exit code from it. */

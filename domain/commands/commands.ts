@@ -1,4 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
+import { allowDataLoss } from './allow-data-loss.ts';
 import { annotate } from './annotate.ts';
 import { apply } from './apply.ts';
 import { approve } from './approve.ts';
@@ -56,7 +57,8 @@ export function decide<Name extends CommandName>(
   request: Requests[Name],
   now: number,
 ): Decision {
-  return commands[name](state, request, now);
+  const decision = commands[name](state, request, now);
+  return decision.action === 'accept' ? allowDataLoss(decision, request, now) : decision;
 }
 
 export const commandNames: readonly CommandName[] = Object.keys(table).filter(isCommand);

@@ -196,7 +196,9 @@ function endReplacement(state: ClusterState, remediation: Remediation, now: numb
     (each) => isSameOwner(each.owner, owner) && (each.phase === 'Replaced' || each.phase === 'SetAside') && (each.endedAt ?? 0) > decidedAt,
   );
   const successors = ready.filter(({ phaseSince }) => phaseSince > decidedAt).length;
-  const outcome = lastAction(remediation) === 'breakfix' ? 'SetAside' : successors > 0 ? 'Replaced' : 'Removed';
+  const isKept =
+    lastAction(remediation) === 'breakfix' || state.breakfix?.some(({ machine }) => machine.name === remediation.machine) === true;
+  const outcome = isKept ? 'SetAside' : successors > 0 ? 'Replaced' : 'Removed';
   if (missing <= 0 || (waiting > missing && successors > served.length)) return endRemediation(state, remediation, { outcome, now });
   // Calls the remediation off if a user has stopped the operation that would create the replacement Machine.
   const isMade = state.operations.some((operation) => isOpen(operation) && touchesOwner(operation.scope, owner));

@@ -31,7 +31,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
   // If the Machine is already being removed, attaches to that operation only if it is open, because a cancelled one removes nothing.
   if (operation !== undefined && isOpen(operation) && (machine.deletion !== undefined || machine.phase === 'Deleting')) {
     const message = `Machine ${name} is already being removed`;
-    return accept(confirmReplacement(state, name, actor), 'attached', { message });
+    return accept(confirmReplacement(state, name, actor), 'attached', { message, operation: operation.id });
   }
   const isBeside = operation?.phase === 'Blocked' && isReplaceableBeside(state, operation, machine);
   const conflict = isBeside ? undefined : mayChange(state, [owner]);

@@ -42,7 +42,10 @@ function scaleToSame(state: ClusterState, request: ScaleRequest, now: number): D
   const operation = operationOfOwner(state, owner) ?? currentChange(state);
   const reasons = operation === undefined ? [] : reasonsToResume(state, owner, operation);
   if (operation === undefined || reasons.length === 0) {
-    return accept(state, 'unchanged', { reasons: [`${describeOwner(owner)} has ${replicas} replicas already`] });
+    return accept(state, 'unchanged', {
+      reasons: [`${describeOwner(owner)} has ${replicas} replicas already`],
+      ...defined({ operation: operation?.id }),
+    });
   }
   const { changes = [], evidence, scope } = operation;
   const kept = keepAgreed(state);

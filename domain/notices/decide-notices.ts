@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { resultOf } from '../commands/command.ts';
 import { replace } from '../commands/replace.ts';
+import { describeClaims, splitClaim } from '../data/machine-data.ts';
 import { needsPerson } from '../remediation/decide-remediation.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeEnd } from '../state/expiring.ts';
@@ -33,7 +34,14 @@ export function decideNotices(previous: readonly ToldNotice[], now: readonly Not
 /** Returns a cluster's current notices: for waits that need a person, and for problems such as expiring certificates. */
 export function currentNotices(state: ClusterState, now: number): readonly Notice[] {
   const waits = findWaits({ state }, now).flatMap((wait) => noticeOfWait(wait, now));
-  return [...oneOfEach(waits), ...lostNotices(state, now), ...removalNotices(state), ...staleNotices(state), ...expiryNotices(state)];
+  return [
+    ...oneOfEach(waits),
+    ...lostNotices(state, now),
+    ...dataNotices(state),
+    ...removalNotices(state),
+    ...staleNotices(state),
+    ...expiryNotices(state),
+  ];
 }
 
 /** Returns when the next notice has to be sent (epoch milliseconds). The cluster workflow wakes up at that time. */
@@ -76,6 +84,23 @@ function lostNotices(state: ClusterState, now: number): readonly Notice[] {
  */
 function tellLostAt(state: ClusterState, { name, since }: { readonly name: string; readonly since: number }, now: number): number {
   return needsPerson(state, name, now) ? since : since + patienceMs;
+}
+
+/** Returns a notice for each Machine that was gone with its data when its removal started. The claims stay until a person deletes them. */
+function dataNotices({ steps }: ClusterState): readonly Notice[] {
+  return steps.flatMap(({ machine = '', data: { lost } = {}, startedAt: since }): readonly Notice[] => {
+    if (lost === undefined) return [];
+    const reasons = [
+      `Machine ${machine} no longer exists, and held the data of ${describeClaims(lost)}`,
+      'Pods that use these claims stay Pending until the claims are deleted',
+    ];
+    const byNamespace = Map.groupBy(lost.map(splitClaim), ({ namespace }) => namespace);
+    const next = [...byNamespace].map(
+      ([namespace, claims]) =>
+        `kubectl delete pvc --namespace ${namespace} ${claims.map(({ name }) => name).join(' ')}   (then delete the Pending Pods; a StatefulSet makes empty claims)`,
+    );
+    return [{ kind: 'DataLost', subject: machine, since, reasons, next }];
+  });
 }
 
 /** Returns a notice for each Machine whose removal has waited so long for Pods or volumes that a person has to decide. */

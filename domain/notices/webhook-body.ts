@@ -70,6 +70,8 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
       return 'the API server does not answer requests to list Nodes';
     case 'MachineLost':
       return `Machine ${subject} does not run`;
+    case 'DataLost':
+      return `data was lost with Machine ${subject}`;
     case 'Breakfix':
       return `Machine ${subject} is out of service and waits for a person to look at it`;
     case 'BackupStale':

@@ -11,6 +11,7 @@ import type { Step, StepKind } from '../state/step.ts';
 import { defined } from '../../api/defined.ts';
 import type { LanePlan, PlannedStep } from '../state/plan-parts.ts';
 import { planControlPlaneLane } from './control-plane-lane.ts';
+import { guardSteps } from './guard-steps.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
 import { waitingPlan, toStepPlan, type StepPlan } from './step-plan.ts';
@@ -115,7 +116,9 @@ export function planWhileBlocked(state: ClusterState, operation: Operation, fact
   const start = [...planRestarts(state, operation).start, ...(state.paused === undefined ? uncordons : [])];
   if (replacements === undefined && start.length > 0) return toStepPlan(state, operation, { start });
   if (replacements === undefined) return waitingPlan([], 'blocked until a person decides');
-  return toStepPlan(state, operation, { start: [...start, ...replacements.start], waiting: replacements.waiting, lanes: [replacements] });
+  const guarded = guardSteps(state, replacements.start, facts);
+  const lanes = [replacements, ...guarded.lanes];
+  return toStepPlan(state, operation, { start: [...start, ...guarded.start], waiting: lanes.flatMap(({ waiting }) => waiting), lanes });
 }
 
 const reason = 'it replaces a lost Machine, which does not wait for the Blocked operation';

@@ -26,6 +26,13 @@ export type ClusterPlan = {
   readonly waits?: readonly { readonly subject: string; readonly reasons: readonly string[] }[];
   /** Points at which a person will have to approve before the rollout continues. */
   readonly gates?: readonly string[];
+  /**
+   * Claims that no person has given up, on Machines that the plan removes. Each removal waits for its claims to go, unless the machine is
+   * already `gone`.
+   */
+  readonly data?: readonly { readonly machine: string; readonly claims: readonly string[]; readonly gone?: true }[];
+  /** Hooks and ClusterChecks that will hold steps of the plan, one line each. */
+  readonly holds?: readonly string[];
   /** Order of steps that `apply` must follow once the user has confirmed this plan. */
   readonly order?: PlanOrder;
   /** Problems of the cluster that do not depend on this change. Undefined: none. */

@@ -38,6 +38,10 @@ export function withWaits<Plan extends StepPlan>(plan: Plan, waits: readonly Wai
 const soonMs = 500;
 const settlingMs = 15_000;
 
+/** Data and hooks may hold a Machine for days, and each poll reads all volumes. After ten minutes the cluster workflow polls less often. */
+const lastingMs = 10 * 60_000;
+const seldomMs = 30_000;
+
 /**
  * Returns the polling interval in milliseconds while an operation waits for the cluster to become healthy. If no step is running, it is at
  * most 500 ms for the first 15 s after the reason for waiting has changed. Running steps need no fast polling, because
@@ -45,13 +49,18 @@ const settlingMs = 15_000;
  */
 export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan, 'recheckMs'>, now: number): number | undefined {
   if (recheckMs === undefined || runningSteps(state).length > 0) return recheckMs;
-  const lastChange = Math.max(0, ...(state.holdUps ?? []).map(({ since }) => since));
+  const { holdUps = [] } = state;
+  const lastChange = Math.max(0, ...holdUps.map(({ since }) => since));
+  if (holdUps.length > 0 && holdUps.every(({ cause }) => cause?.type === 'data' || cause?.type === 'hook')) {
+    return now - lastChange < lastingMs ? recheckMs : seldomMs;
+  }
   return now - lastChange < settlingMs ? Math.min(soonMs, recheckMs) : recheckMs;
 }
 
 /** Builds the record of why a control plane or MachineDeployment waits. A check whose result is unchanged keeps its timestamp. */
 function newHoldUp({ subject, role, cause, reasons, person, checks = [] }: Wait, before: readonly DatedWait[], now: number): DatedWait {
-  const earlier = before.find((known) => known.subject === subject && known.role === role)?.checks ?? [];
+  const own = before.filter((known) => known.subject === subject && known.role === role);
+  const earlier = own.flatMap((known) => known.checks ?? []);
   const dated = (check: Condition): Condition => ({
     ...check,
     since: earlier.find(({ type, status }) => type === check.type && status === check.status)?.since ?? now,

@@ -12,6 +12,7 @@ import { controlPlaneWait, readyToBootstrap, type LanePlan, type PlannedStep } f
 import { isRecovering } from '../state/recovery.ts';
 import { controlPlaneBootstraps, type StepKind } from '../state/step.ts';
 import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-lane.ts';
+import { guardSteps } from './guard-steps.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { toStepPlan, type StepPlan } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
@@ -51,8 +52,10 @@ const life: readonly Stage[] = [
 export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
   const lanes = life.flatMap(({ after, plan }) => (after === undefined || after(state) ? plan(state, operation, facts) : []));
   const withheld = withheldMachines(state, operation, { isBlind: facts === undefined });
-  const start = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
-  return toStepPlan(state, operation, { start: withoutLeaving(start), waiting: lanes.flatMap(({ waiting }) => waiting), lanes });
+  const wanted = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
+  const { start, lanes: held } = guardSteps(state, wanted, facts);
+  const all = [...lanes, ...held];
+  return toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
 }
 
 /**

@@ -1,9 +1,10 @@
 import { defined } from '../../api/defined.ts';
+import { dataAtStake, claimsOn } from '../data/machine-data.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isToGoFirst } from '../scale/machine-annotations.ts';
+import { isToGoFirst, hooksOf } from '../scale/machine-annotations.ts';
 import { controlPlanesOf, isMade, type Machine } from '../state/machine.ts';
-import type { Observed, ObservedNode } from '../state/observation.ts';
+import type { Observed, ObservedNode, HeldData } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
 import { machinesToRemediate } from '../remediation/signals.ts';
@@ -53,6 +54,10 @@ export type PlanFacts = {
   readonly certificates?: Observed<readonly ObservedCertificates[]>;
   /** Number of free hosts. Undefined if the planner has not asked for it, because no decision depends on it. */
   readonly freeHosts?: Observed<FreeHosts>;
+  /** Data on the cluster's Machines. Undefined: not requested. */
+  readonly data?: Observed<readonly HeldData[]>;
+  /** True in `slipway plan`, which also shows the steps that follow a wait for data, hooks or checks. */
+  readonly isPreview?: true;
   /** One result for each requested ClusterCheck. Undefined: none was requested. */
   readonly checks?: readonly CheckResult[];
 };
@@ -86,6 +91,8 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
       wayBack: kept.has(machine.name),
       sick: sick.has(machine.name),
       halfUpgraded: machine.upgrading !== undefined,
+      ...defined({ data: dataAtStake(claimsOn(state, machine, facts.data)) }),
+      ...(outdated.has(machine.name) && hooksOf(state, machine, 'pre-drain').length > 0 && { hooked: true }),
     })),
     etcd: facts.etcd,
     certificates: state.infrastructureReady ? 'True' : 'False',
@@ -125,7 +132,7 @@ function viewMachine(machine: Machine, facts: PlanFacts): ControlPlaneMachine {
  * True if the Machine's infrastructure was removed outside of Slipway. Its disk is lost with it, so the Machine cannot
  * come back.
  */
-function isGone(machine: Machine, { infrastructure }: PlanFacts): boolean {
+export function isGone(machine: Machine, { infrastructure }: PlanFacts): boolean {
   if (!isMade(machine) || !infrastructure.known) return false;
   return !infrastructure.value.some((found) => found.name === machine.name && found.state !== 'absent');
 }

@@ -7,6 +7,7 @@ import type { Operation } from '../state/operation.ts';
 import { beforePatch, machinesToPatch } from '../state/patch.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
+import { guardSteps } from './guard-steps.ts';
 import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
 
@@ -30,7 +31,13 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
   if (next === undefined) return finished('no host is left to patch');
   const isOnly = next.role === 'control-plane' && joinedControlPlanes(state.machines).length === 1;
   const reasons = ['one host at a time', ...(isOnly ? ['a reboot of the only control plane interrupts the API'] : [])];
-  return { action: 'start', start: [{ kind: 'PatchMachine', machine: next.name, reasons }], waiting: [], reasons: [] };
+  const {
+    start,
+    lanes: [lane],
+  } = guardSteps(state, [{ kind: 'PatchMachine', machine: next.name, reasons }], facts);
+  if (lane === undefined) return { action: 'start', start, waiting: [], reasons: [] };
+  if (lane.stuck !== undefined) return { action: 'stuck', start: [], waiting: [], reasons: lane.stuck };
+  return { ...waitingPlan(lane.waiting, 'a ClusterCheck does not pass'), recheckMs: recheckEveryMs };
 }
 
 function waitForControlPlane(state: ClusterState, next: Machine | undefined, facts: PlanFacts): Wait | undefined {

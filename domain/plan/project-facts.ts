@@ -22,6 +22,8 @@ export function projectFacts(facts: PlanFacts, states: { readonly before: Cluste
   const running = machines.filter(({ phase }) => phase === 'Running');
   const controlPlane = running.filter(({ role }) => role === 'control-plane');
   return {
+    isPreview: true,
+    ...defined({ data: facts.data }),
     nodes: withNew(facts.nodes, {
       keep: ({ name }) => !isGone(name),
       wanted: running,

@@ -4,7 +4,7 @@ import type { PlannedStep } from '../state/plan-parts.ts';
 import { measure, type Membership } from '../quorum/membership.ts';
 import { controlPlaneBootstraps, type StepKind } from '../state/step.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { decideUpgradeWay } from '../rollout/upgrade-way.ts';
+import { decideUpgradeWay, choiceOf } from '../rollout/upgrade-way.ts';
 import { findOwner } from '../state/owner.ts';
 
 /** Describes what a step would do, for the output of `plan` and for the order that a person confirms. */
@@ -22,7 +22,8 @@ export function projectStep(state: ClusterState, planned: PlannedStep): Omit<Pro
 
 /** Returns why a Machine on an SSH host is replaced instead of upgraded in place. Empty unless the step removes it for a new version. */
 function whyNotInPlace(state: ClusterState, { kind }: PlannedStep, machine: Machine | undefined): readonly string[] {
-  if (kind !== 'RemoveMachine' || machine?.infrastructure.ssh === undefined || !isStaying(machine)) return [];
+  if (kind !== 'RemoveMachine' || machine === undefined || !isStaying(machine)) return [];
+  if (machine.infrastructure.ssh === undefined && choiceOf(state, machine) !== 'in-place') return [];
   if (machine.version === (findOwner(state.desired, machine) ?? machine).version) return [];
   const { action, reasons } = decideUpgradeWay(state, machine);
   return action === 'replace' ? reasons.map((reason) => `not upgraded in place: ${reason}`) : [];

@@ -38,7 +38,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   const replaced = (): boolean => steps.some(({ from }) => from !== undefined);
   let seen = facts;
   let waits: ClusterPlan['waiting'] = [];
-  let current = withGatesOpen(recordUpgradeWays(state, facts.freeHosts));
+  let current = withGatesOpen(recordUpgradeWays(state, facts));
   for (let round = 1; round <= maximumRounds; round += 1) {
     let look = lookAhead(nameNewMachines(current), state, seen);
     if (look.plan.action === 'wait' && waits.length === 0) {

@@ -1,4 +1,5 @@
 import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import { dataAtStake, claimsOn } from '../data/machine-data.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine, workersOf } from '../state/machine.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -76,6 +77,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
       sick,
       nodes,
       seenAt: facts.nodes.at,
+      data: facts.data,
     });
     const held = addonsFirst(state, deployment);
     if ((remove.length > 0 || pool.start.length > 0) && held.length > 0) {
@@ -90,7 +92,11 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   );
   const selected = selectWorkerVictims(
     staying.map((machine) => ({
-      ...viewWorker(machine, { node: settled.find(({ name }) => name === machine.name), sick }),
+      ...viewWorker(machine, {
+        node: settled.find(({ name }) => name === machine.name),
+        sick,
+        data: dataAtStake(claimsOn(state, machine, facts.data)),
+      }),
       outdated: isByHand && outdated.has(machine.name),
     })),
     { count: excess, deletePolicy: deployment?.deletePolicy ?? 'Random' },

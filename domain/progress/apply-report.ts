@@ -64,10 +64,13 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
       return blockOperation(recorded, operation.id, outcome.evidence);
     }
     case 'cancelled': {
-      const { reasons, recovered } = outcome;
+      const { reasons, recovered, drained } = outcome;
       const evidence = reasons === undefined ? undefined : shorten(`postponed: ${reasons.join('; ')}`);
       // A Machine whose removal was postponed returns to service meanwhile, because it may be the only healthy Machine.
-      const left = reasons === undefined ? forgetIfTooFar(machines, step, report) : takeBack(machines, { names: [step.machine], now });
+      const returns = reasons !== undefined && drained !== true;
+      const stopped = returns ? takeBack(machines, { names: [step.machine], now }) : forgetIfTooFar(machines, step, report);
+      const left =
+        drained === true ? stopped.map((machine) => (machine.name === step.machine ? { ...machine, drained } : machine)) : stopped;
       const recorded = withStep({ ...state, machines: left }, { ...ended('Cancelled'), ...defined({ evidence }) });
       return recovered === true ? keepMachine(recorded, step.machine ?? '', now) : recorded;
     }

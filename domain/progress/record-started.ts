@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import { keepForData } from '../remediation/breakfix.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { advanceMachine } from './machine-phases.ts';
 import type { Operation } from '../state/operation.ts';
@@ -17,12 +18,15 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
   if (operation === undefined) return state;
   const id = plannedId(state.identity.name, planned);
   const machines =
-    planned.kind === 'RemoveMachine' ? rememberWhereFrom(state.machines, planned.machine) : recordUpgradeStarted(state.machines, planned);
+    planned.kind === 'RemoveMachine'
+      ? rememberWhereFrom(keepForData(state.machines, planned, now), planned.machine)
+      : recordUpgradeStarted(state.machines, planned);
   const earlier = state.steps.filter((step) => step.id === id || isPreparationOf(step, planned));
   const step: Step = {
     id,
     kind: planned.kind,
     ...defined({ machine: planned.machine, member: planned.member, brings: planned.brings, runsIn: planned.runsIn }),
+    ...defined({ data: planned.data, endsAfterDrain: planned.endsAfterDrain }),
     operation: operation.id,
     // Machines reject commands with an outdated generation number, so it must always increase. Records of earlier steps may be gone, so
     // later operations use at least the cluster state's version, which grows with every step.

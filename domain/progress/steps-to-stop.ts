@@ -1,3 +1,4 @@
+import { hooksOf } from '../scale/machine-annotations.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
@@ -18,11 +19,11 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
   const ofOwners = unfinishedOperations(state).flatMap((operation) => {
     const running = runningStepsOf(state, operation).filter(({ kind }) => kind !== 'DeleteCluster');
     if (operation.phase === 'Cancelling' || operation.phase === 'Undoing') return running;
-    if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step));
+    if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step) || hasNewHook(state, step));
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
     return running.filter((step) =>
-      [isOfBefore, isInVain, removesRecovered, hasOldLimit, upgradesInVain].some((holds) => holds(state, step)),
+      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain].some((holds) => holds(state, step)),
     );
   });
   return [
@@ -46,6 +47,12 @@ function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): bo
   if (drain === undefined) return false;
   const machine = state.machines.find((each) => each.name === name);
   return machine !== undefined && drain.limitMs !== limitOfPhase(deletionPolicy(state, machine), drain.phase);
+}
+
+/** True if a Machine has got a pre-terminate hook since its removal started. The planner then restarts the removal, to end after the drain. */
+function hasNewHook(state: ClusterState, { kind, machine: name, endsAfterDrain }: Step): boolean {
+  const machine = kind === 'RemoveMachine' && endsAfterDrain !== true ? state.machines.find((each) => each.name === name) : undefined;
+  return machine !== undefined && machine.deletion?.keep !== true && hooksOf(state, machine, 'pre-terminate').length > 0;
 }
 
 function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): boolean {

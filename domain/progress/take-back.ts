@@ -65,7 +65,7 @@ export function takeBack(
   { names, now }: { readonly names: readonly (string | undefined)[]; readonly now: number },
 ): readonly Machine[] {
   return machines.map((machine) => {
-    const { returnsTo, ...rest } = machine;
+    const { returnsTo, drained: _drained, ...rest } = machine;
     return returnsTo === undefined || !names.includes(machine.name)
       ? machine
       : { ...rest, phase: returnsTo, phaseSince: now, takenBack: true as const };

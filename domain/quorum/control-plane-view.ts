@@ -1,3 +1,4 @@
+import type { DataAtStake } from '../data/machine-data.ts';
 import type { Condition } from '../state/conditions.ts';
 import type { Machine } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';
@@ -41,6 +42,10 @@ export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | '
   readonly sick?: boolean;
   /** True if an upgrade in place has stopped after kubeadm started. */
   readonly halfUpgraded?: boolean;
+  /** What the Machine's removal would lose. Undefined: it holds no data. */
+  readonly data?: DataAtStake;
+  /** True if a pre-drain hook would hold the replacement of this outdated Machine. */
+  readonly hooked?: boolean;
   /** Health of the Machine's control-plane components and Node: one condition for each type in `componentConditions`. */
   readonly conditions: readonly Condition[];
 };

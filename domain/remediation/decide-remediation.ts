@@ -112,7 +112,7 @@ function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
   if (state.desired.remediation?.off === true) {
     return { reasons: ['the manifest turns remediation off'], waitsFor: 'a manifest that turns remediation on', person: true };
   }
-  if (isHeldBack(machine)) {
+  if (isHeldBack(state, machine)) {
     return {
       reasons: [`Machine ${machine.name} has an annotation that skips remediation`],
       waitsFor: `a person to remove the annotation from Machine ${machine.name}`,

@@ -51,7 +51,7 @@ function countSelected(state: ClusterState, check: MachineHealthCheck): Unhealth
 }
 
 function count(state: ClusterState, all: readonly Machine[]): Pick<UnhealthyLimit, 'count' | 'sick' | 'unhealthy'> {
-  const machines = all.filter((machine) => !isHeldBack(machine));
+  const machines = all.filter((machine) => !isHeldBack(state, machine));
   const signalled = machinesToRemediate(state);
   const isHealthy = (machine: Machine): boolean => machine.phase === 'Running' && isStaying(machine) && !signalled.has(machine.name);
   return {

@@ -6,6 +6,8 @@ export type PoolMachine = WorkerMachine & {
   readonly outdated: boolean;
   /** True if the Machine's Node has been Ready for minReadySeconds. False if that is not known. */
   readonly available: boolean;
+  /** True if data or a hook would hold the Machine's removal. A rollout replaces all other Machines first. */
+  readonly held?: boolean;
 };
 
 export type PoolGoal = {
@@ -62,10 +64,11 @@ function selectSurplus(fresh: readonly PoolMachine[], { replicas, deletePolicy }
     }));
 }
 
-/** Orders Machines for removal. Unavailable ones come first, because their removal does not reduce the number of available Machines. */
+/** Orders Machines for removal. Unavailable ones come first, because their removal does not reduce the number of available Machines. Held ones come last. */
 function inTurn(machines: readonly PoolMachine[], deletePolicy: DeletePolicy): readonly VictimDecision<PoolMachine>[] {
+  const rank = ({ held, available }: PoolMachine): number => (held === true ? 2 : 0) + Number(available);
   const ranked = selectWorkerVictims(machines, { count: machines.length, deletePolicy });
-  return ranked.toSorted((a, b) => Number(a.machine.available) - Number(b.machine.available));
+  return ranked.toSorted((a, b) => rank(a.machine) - rank(b.machine));
 }
 
 /**
@@ -91,7 +94,7 @@ function selectRemovals(outdated: readonly PoolMachine[], fresh: readonly PoolMa
   let spare = [...outdated, ...fresh].filter(({ available }) => available).length - floor;
   const removals: PoolRemoval[] = [];
   for (const { machine, reasons } of inTurn(outdated, goal.deletePolicy)) {
-    if (budget <= 0 || (machine.available && spare <= 0)) break;
+    if (budget <= 0 || (machine.available && spare <= 0)) continue;
     budget -= 1;
     if (machine.available) spare -= 1;
     removals.push({ machine: machine.name, reasons: ['it is outdated', ...reasons.filter((reason) => reason !== 'it is outdated')] });

@@ -1,5 +1,8 @@
 import { DEFAULT_ROLLOUT } from '../../api/defaults.ts';
 import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import { dataAtStake, claimsOn } from '../data/machine-data.ts';
+import type { PlanFacts } from '../plan/plan-facts.ts';
+import { hooksOf } from '../scale/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
@@ -34,6 +37,7 @@ type Pool = {
   readonly nodes: readonly ObservedNode[];
   /** Epoch milliseconds when the Nodes were read. */
   readonly seenAt: number;
+  readonly data: PlanFacts['data'];
 };
 
 /** Returns why no Machine of the pool may be replaced now, or undefined if it may. */
@@ -58,7 +62,7 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
   if (needsHostCount(state, { role: 'worker', name: owner })) {
     return { start: [], remove: [], waiting: [{ subject: owner, role: 'worker', reasons: [hostsNotCounted], recheck: true }] };
   }
-  const machines = pool.machines.map((machine) => viewMachine(machine, pool));
+  const machines = pool.machines.map((machine) => viewMachine(state, machine, pool));
   const upgrades = pool.machines.filter(({ name }) => pool.outdated.has(name)).flatMap((machine) => planUpgrade(state, machine) ?? []);
   const amounts = resolveAmounts(replicas, upgrades.length === 0 ? rollout : { ...rollout, maxSurge: 0 });
   const isProven = machines.some(({ outdated, available }) => !outdated && available);
@@ -67,7 +71,9 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
   if (gate !== undefined) return { start: [], remove: removeWhileHeld(machines, goal), waiting: [gate] };
   const decision = decideWorkerRollout(machines, goal);
   if (upgrades.length > 0) return upgradeInPlace(state, pool, { machines, upgrades, decision });
-  if (decision.action === 'wait') return { start: [], remove: [], ...waitFor(pool, decision.reasons) };
+  // The progress deadline does not apply while all that is left waits for a person.
+  const hasDeadline = !isProven || machines.some(({ outdated, held }) => outdated && held !== true);
+  if (decision.action === 'wait') return { start: [], remove: [], ...waitFor(pool, decision.reasons, hasDeadline) };
   const surge =
     decision.create === 0
       ? {}
@@ -83,6 +89,12 @@ type InPlace = { readonly machines: readonly PoolMachine[]; readonly upgrades: r
  */
 function upgradeInPlace(state: ClusterState, pool: Pool, { machines, upgrades, decision }: InPlace): ReturnType<typeof planPool> {
   const surplus = machines.length - pool.deployment.replicas;
+  // A surplus Machine without data goes even if it is up to date, so that those with data can stay and be upgraded.
+  const spare = machines.filter(({ data }) => data === undefined);
+  if (surplus > 0 && spare.length > 0 && machines.some(({ outdated, data }) => outdated && data !== undefined)) {
+    const { deletePolicy = 'Random' } = pool.deployment;
+    return { start: [], remove: selectWorkerVictims(spare, { count: surplus, deletePolicy }).map(toRemoval), waiting: [] };
+  }
   const remove = decision.remove.filter(({ machine }, index) => index < surplus || !upgrades.some((step) => step.machine === machine));
   const due = decision.remove.filter((removal) => !remove.includes(removal)).map(({ machine }) => machine);
   const begun = pool.machines.filter(({ upgrading }) => upgrading !== undefined).map(({ name }) => name);
@@ -108,10 +120,12 @@ function removeWhileHeld(machines: readonly PoolMachine[], { replicas, maxSurge,
   return [...useless, ...select(others, others.length - replicas - maxSurge)];
 }
 
-function viewMachine(machine: Machine, { nodes, outdated, deployment, seenAt, sick }: Pool): PoolMachine {
+function viewMachine(state: ClusterState, machine: Machine, { nodes, outdated, deployment, seenAt, sick, data }: Pool): PoolMachine {
   const node = nodes.find(({ name }) => name === machine.name);
+  const atStake = dataAtStake(claimsOn(state, machine, data));
   return {
-    ...viewWorker(machine, { node, sick }),
+    ...viewWorker(machine, { node, sick, data: atStake }),
+    ...((atStake === 'wanted' || hooksOf(state, machine, 'pre-drain').length > 0) && { held: true }),
     outdated: outdated.has(machine.name),
     available: isAvailable(machine, node, { pool: deployment, seenAt }),
   };
@@ -121,7 +135,11 @@ function viewMachine(machine: Machine, { nodes, outdated, deployment, seenAt, si
  * Returns what a pool's rollout waits for. Without progress within progressDeadlineSeconds the rollout is stuck: the remaining Machines
  * keep running, and the operation waits for a person.
  */
-function waitFor({ operation, deployment, machines, seenAt }: Pool, reasons: readonly string[]): Pick<LanePlan, 'waiting' | 'stuck'> {
+function waitFor(
+  { operation, deployment, machines, seenAt }: Pool,
+  reasons: readonly string[],
+  hasDeadline = true,
+): Pick<LanePlan, 'waiting' | 'stuck'> {
   const { name: subject, progressDeadlineSeconds = DEFAULT_ROLLOUT.progressDeadlineSeconds } = deployment;
   const decided = operation.decisions?.at(-1)?.at ?? 0;
   const lastProgress = Math.max(
@@ -129,6 +147,7 @@ function waitFor({ operation, deployment, machines, seenAt }: Pool, reasons: rea
     operation.startedAt,
     ...machines.map(({ phaseSince, upgradedAt = 0 }) => Math.max(phaseSince, upgradedAt)),
   );
-  if (seenAt - lastProgress <= progressDeadlineSeconds * 1000) return { waiting: [{ subject, role: 'worker', reasons, recheck: true }] };
+  if (!hasDeadline || seenAt - lastProgress <= progressDeadlineSeconds * 1000)
+    return { waiting: [{ subject, role: 'worker', reasons, recheck: true }] };
   return { waiting: [], stuck: [`${subject}: no progress for ${progressDeadlineSeconds} s (progressDeadlineSeconds)`, ...reasons] };
 }

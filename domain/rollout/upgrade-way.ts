@@ -1,7 +1,10 @@
+import { UPGRADE_ANNOTATION, upgradeChoice } from '../../api/annotations.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { dataAtStake, claimsOn } from '../data/machine-data.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
+import type { PlanFacts } from '../plan/plan-facts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasGeneratedName, type Machine, type MachineUpgrade } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';
@@ -34,6 +37,7 @@ export function decideUpgradeWay(state: ClusterState, machine: Machine): Upgrade
   const possible = decideKubeadmUpgrade(state, machine, version);
   if (possible.action === 'replace') return possible;
   if (why !== undefined) return { ...possible, reasons: [...possible.reasons, why] };
+  if (choiceOf(state, machine) === 'replace') return replace(`${UPGRADE_ANNOTATION} asks for replacement`);
   return replace(findObstacle(state, ownerOf(machine)) ?? 'a host is free for a new Machine');
 }
 
@@ -44,12 +48,20 @@ export function planUpgrade(state: ClusterState, machine: Machine): PlannedStep 
 }
 
 /** Returns why this Machine has to be upgraded in place instead of replaced. Undefined: nothing requires that. */
-function whyInPlace({ desired, rollouts }: ClusterState, machine: Machine): string | undefined {
+function whyInPlace(state: ClusterState, machine: Machine): string | undefined {
+  const { desired, rollouts } = state;
   if (whyIrreplaceable(desired, machine) !== undefined) {
     return hasGeneratedName(machine) ? "its address is the cluster's endpoint" : undefined;
   }
-  if (rollouts?.ways?.inPlace.includes(describeOwner(ownerOf(machine))) === true) return 'no host is free for a new Machine';
+  const [owner, choice] = [describeOwner(ownerOf(machine)), choiceOf(state, machine)];
+  const { inPlace = [], preferred = [] } = choice === 'replace' ? {} : (rollouts?.ways ?? {});
+  if (preferred.includes(owner)) return choice === 'in-place' ? `${UPGRADE_ANNOTATION} asks for it` : `Machines of ${owner} hold data`;
+  if (inPlace.includes(owner)) return 'no host is free for a new Machine';
   return machine.upgrading === undefined ? undefined : 'its upgrade has begun';
+}
+
+export function choiceOf({ desired }: ClusterState, machine: Pick<Machine, 'role' | 'owner'>): ReturnType<typeof upgradeChoice> {
+  return upgradeChoice(findOwner(desired, machine)?.metadata);
 }
 
 /**
@@ -97,17 +109,49 @@ export const hostsNotCounted = 'whether a host is free for a new Machine is not 
 
 /** True if free hosts still have to be counted to choose between replacing Machines and upgrading them in place. */
 export function needsHostCount(state: ClusterState, owner: Owner): boolean {
+  return state.rollouts?.ways === undefined && hasBothWays(state, owner);
+}
+
+/** True if the owner has outdated Machines, and could either replace them or upgrade all of them in place. */
+function hasBothWays(state: ClusterState, owner: Owner): boolean {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined || abilitiesOf(wanted.infrastructure).upgradesInPlace !== true) return false;
-  if (state.rollouts?.ways !== undefined || whyIrreplaceable(state.desired, owner) !== undefined) return false;
+  if (whyIrreplaceable(state.desired, owner) !== undefined) return false;
   return behindTemplate(state, wanted).size > 0 && findObstacle(state, owner) === undefined;
 }
 
+/** Records which control planes and MachineDeployments are upgraded in place: for lack of hosts, for their data, or by choice. */
+export function recordUpgradeWays(state: ClusterState, { freeHosts, data }: Pick<PlanFacts, 'freeHosts' | 'data'>): ClusterState {
+  // Waits until the volumes can be read, because a replacement that has begun would leave a host's data behind.
+  const counted = data?.known === false ? state : recordHostShortage(state, freeHosts);
+  const { ways } = counted.rollouts ?? {};
+  if (ways === undefined) return counted;
+  const { preferred = [] } = ways;
+  const more = ownersIn(state.desired)
+    .filter((owner) => !preferred.includes(describeOwner(owner)) && prefersInPlace(state, owner, data))
+    .map(describeOwner);
+  return more.length === 0
+    ? counted
+    : bump({ ...counted, rollouts: { ...counted.rollouts, ways: { ...ways, preferred: [...preferred, ...more] } } });
+}
+
+function prefersInPlace(state: ClusterState, owner: Owner, data: PlanFacts['data']): boolean {
+  const wanted = findDesired(state.desired, owner);
+  const choice = upgradeChoice(wanted?.metadata);
+  const holding =
+    choice === undefined
+      ? machinesOf(state.machines, owner).filter((machine) => dataAtStake(claimsOn(state, machine, data)) !== undefined)
+      : [];
+  if (wanted === undefined || (choice !== 'in-place' && holding.length === 0)) return false;
+  const behind = behindTemplate(state, wanted);
+  return (choice === 'in-place' || holding.some(({ name }) => behind.has(name))) && hasBothWays(state, owner);
+}
+
 /**
- * Records which control planes and MachineDeployments are upgraded in place. Decides only once per rollout, because the rollout itself
+ * Records which control planes and MachineDeployments have no free host for a replacement. Decides only once per rollout, because the rollout itself
  * takes and frees hosts, and a later decision could contradict the plan.
  */
-export function recordUpgradeWays(state: ClusterState, free: Observed<FreeHosts> | undefined): ClusterState {
+function recordHostShortage(state: ClusterState, free: Observed<FreeHosts> | undefined): ClusterState {
   if (free?.known !== true) return state;
   const owners = ownersIn(state.desired).filter((owner) => needsHostCount(state, owner));
   const counted = owners.flatMap((owner) => {

@@ -1,3 +1,4 @@
+import { rankByData } from '../data/machine-data.ts';
 import { hasJoined, isUntouched } from '../state/machine.ts';
 import { isOperational, memberOf, type ControlPlaneMachine, type ControlPlaneView } from '../quorum/control-plane-view.ts';
 import { isSound } from '../quorum/etcd-member.ts';
@@ -35,7 +36,7 @@ export function selectControlPlaneVictim(
   choice: { readonly candidates: readonly ControlPlaneMachine[]; readonly failureDomains: readonly string[] },
 ): VictimDecision<ControlPlaneMachine> | undefined {
   const { failureDomains } = choice;
-  const candidates = withoutLastWayBack(choice.candidates);
+  const candidates = withLeastAtStake(view, withoutLastWayBack(choice.candidates));
   const tier = tiers.find(({ holds }) => candidates.some((machine) => holds(machine, view)));
   if (tier === undefined) return undefined;
   const eligible = candidates.filter((machine) => tier.holds(machine, view));
@@ -54,6 +55,13 @@ export function selectControlPlaneVictim(
 function withoutLastWayBack(candidates: readonly ControlPlaneMachine[]): readonly ControlPlaneMachine[] {
   const [last, ...others] = candidates.filter(({ wayBack }) => wayBack === true);
   return last === undefined || others.length > 0 || candidates.length === 1 ? candidates : candidates.filter((machine) => machine !== last);
+}
+
+/** Leaves out Machines with data or hooks while there are others. A lost or marked Machine stays a candidate, whatever it holds. */
+function withLeastAtStake(view: ControlPlaneView, candidates: readonly ControlPlaneMachine[]): readonly ControlPlaneMachine[] {
+  const rank = (machine: ControlPlaneMachine): number => rankByData(machine.hooked === true ? { data: 'wanted' } : machine);
+  const least = Math.min(...candidates.map(rank));
+  return candidates.filter((machine) => rank(machine) === least || isMarked(machine) || isLost(machine, view));
 }
 
 /** Selects up to `count` Machines. Each selection takes the earlier ones into account. */

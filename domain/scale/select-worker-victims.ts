@@ -1,3 +1,4 @@
+import { type DataAtStake, rankByData } from '../data/machine-data.ts';
 import type { Machine } from '../state/machine.ts';
 import { byAge, compareNames, type VictimDecision } from './failure-domains.ts';
 
@@ -16,14 +17,18 @@ export type WorkerMachine = Pick<Machine, 'name' | 'uid' | 'phase' | 'createdAt'
   readonly nodeHealthy: 'True' | 'False' | 'Unknown';
   /** True if the Machine fails a health check, even if its Node is Ready. */
   readonly sick?: boolean;
+  /** What the Machine's removal would lose. Undefined: it holds no data. */
+  readonly data?: DataAtStake;
 };
 
 type Tier = { readonly reason: string; readonly holds: (machine: WorkerMachine) => boolean };
 
+const outdatedTier: Tier = { reason: 'it is outdated', holds: ({ outdated }) => outdated === true };
+
 /**
  * Order in which workers are selected for removal. It follows Cluster API (machineset_deletion_order.go): Machines in
  * Deleting, marked, unhealthy, then by deletePolicy. Outdated Machines come before up-to-date ones
- * (rollout_ondelete.go).
+ * (rollout_ondelete.go). Machines that hold data come after all others, unless they are in Deleting or marked.
  */
 const tiers: readonly Tier[] = [
   { reason: 'it is already being removed', holds: ({ phase, deletion }) => phase === 'Deleting' || deletion !== undefined },
@@ -32,13 +37,13 @@ const tiers: readonly Tier[] = [
   { reason: 'its Node is not Ready', holds: ({ nodeHealthy }) => nodeHealthy === 'False' },
   { reason: 'it fails a health check', holds: ({ sick }) => sick === true },
   { reason: 'the operation that created it was aborted', holds: ({ madeInVain }) => madeInVain === true },
-  { reason: 'it is outdated', holds: ({ outdated }) => outdated === true },
+  outdatedTier,
   { reason: '', holds: ({ takenBack }) => takenBack !== true },
   { reason: 'its removal was cancelled, but no other Machine can be removed', holds: () => true },
 ];
 
 /** Index of the first group in `tiers` whose Machines are ordered for removal by the MachineDeployment's deletePolicy. */
-const policyTier = tiers.findIndex(({ reason }) => reason === 'it is outdated');
+const policyTier = tiers.indexOf(outdatedTier);
 
 /**
  * Selects `count` Machines in the order of their removal. The policy Random sorts by UID, which is random itself, so
@@ -51,10 +56,11 @@ export function selectWorkerVictims<M extends WorkerMachine>(
   const { count, deletePolicy } = choice;
   const ranked = machines.map((machine) => ({
     machine,
+    data: isChosen(machine) ? 0 : rankByData(machine),
     tier: machine.takenBack === true ? tiers.length - 1 : tiers.findIndex(({ holds }) => holds(machine)),
   }));
   return ranked
-    .toSorted((a, b) => a.tier - b.tier || orders[deletePolicy](a.machine, b.machine))
+    .toSorted((a, b) => a.data - b.data || a.tier - b.tier || orders[deletePolicy](a.machine, b.machine))
     .slice(0, Math.max(0, count))
     .map(({ machine, tier }) => ({
       machine,
@@ -62,6 +68,10 @@ export function selectWorkerVictims<M extends WorkerMachine>(
         (reason) => reason !== '',
       ),
     }));
+}
+
+function isChosen({ phase, deletion, deleteFirst }: WorkerMachine): boolean {
+  return phase === 'Deleting' || deletion !== undefined || deleteFirst === true;
 }
 
 const orders: Readonly<Record<DeletePolicy, (a: WorkerMachine, b: WorkerMachine) => number>> = {

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { DEFAULT_ROLLOUT } from '../../api/defaults.ts';
 import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import type { DataAtStake } from '../data/machine-data.ts';
 import { isToGoFirst } from './machine-annotations.ts';
 import type { Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
@@ -13,7 +14,11 @@ import type { WorkerMachine } from './select-worker-victims.ts';
  */
 export function viewWorker(
   machine: Machine,
-  { node, sick }: { readonly node: ObservedNode | undefined; readonly sick: ReadonlySet<string> },
+  {
+    node,
+    sick,
+    data,
+  }: { readonly node: ObservedNode | undefined; readonly sick: ReadonlySet<string>; readonly data: DataAtStake | undefined },
 ): WorkerMachine {
   const { name, uid, phase, createdAt, takenBack, madeInVain } = machine;
   return {
@@ -24,7 +29,7 @@ export function viewWorker(
     nodeHealthy: node?.ready === 'True' ? 'True' : 'False',
     ...(sick.has(name) ? { sick: true } : {}),
     ...(isToGoFirst(machine) ? { deleteFirst: true } : {}),
-    ...defined({ takenBack, madeInVain }),
+    ...defined({ takenBack, madeInVain, data }),
   };
 }
 

@@ -48,8 +48,10 @@ export type Machine = SshReach & {
   readonly phase: MachinePhase;
   /** Set if a user or Slipway asked to remove exactly this Machine. Its owner then creates a replacement. */
   readonly deletion?: MachineDeletion;
-  /** Annotations that users set on the Machine. `machine-annotations.ts` lists those that Slipway acts on. */
+  /** Annotations that users set on the Machine. `api/annotations.ts` lists those that Slipway acts on. */
   readonly annotations?: Readonly<Record<string, string>>;
+  /** Keys of its template's annotations that a user has removed from this Machine, such as a hook that is done. */
+  readonly removedAnnotations?: readonly string[];
   /** Taints that a RemediationPolicy puts on the Machine's Node while one of the Node's conditions reports a problem. */
   readonly conditionTaints?: readonly Taint[];
   /** When the Machine was recorded (epoch milliseconds, workflow time). */
@@ -61,6 +63,8 @@ export type Machine = SshReach & {
    * finished.
    */
   readonly returnsTo?: 'Joined' | 'Running';
+  /** True if the removal of a Machine in Deleting has stopped after the drain. Only pre-terminate hooks hold it then. */
+  readonly drained?: true;
   /** True if the current operation stopped the Machine's removal and returned it to service. It is then the last choice for removal. */
   readonly takenBack?: true;
   /**

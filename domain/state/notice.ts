@@ -5,11 +5,12 @@ import type { Operation } from './operation.ts';
  * QuorumLost   etcd has no majority: only the return of its members or a restore helps
  * APISilent    the API server has not answered for five minutes, and etcd is not known to have lost its majority
  * MachineLost  the infrastructure of a Machine was stopped or removed outside of Slipway
+ * DataLost     a machine that no longer exists held the data of PersistentVolumeClaims
  * Breakfix     a Machine was taken out of service and waits for a person to examine it
  * BackupStale  the newest backup is older than the schedule allows
  * CertificatesExpire  certificates of the control plane, or their authorities, expire soon
  * RepairHeld   the remediation of unhealthy Machines has not begun for five minutes
- * HeldUp       a change waits for a person's approval, or a check has held a control plane for ten minutes
+ * HeldUp       a change waits for a person's approval, for data or for a hook, or a check has held a control plane for ten minutes
  * Draining     a removal without a time limit has waited for Pods or volumes for ten minutes
  * NotManaged   the cluster workflow has failed to do its own work for five minutes
  */
@@ -18,6 +19,7 @@ export type NoticeKind =
   | 'QuorumLost'
   | 'APISilent'
   | 'MachineLost'
+  | 'DataLost'
   | 'Breakfix'
   | 'BackupStale'
   | 'CertificatesExpire'

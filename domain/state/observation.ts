@@ -27,6 +27,15 @@ export type NodeCondition = {
   /** Epoch milliseconds since when the status has its current value. Undefined: not known. */ readonly changedAt?: number;
 };
 
+/** Bound PersistentVolumeClaims whose volumes can be reached only from these Nodes: usually one, or several that each have a replica. */
+export type HeldData = {
+  readonly nodes: readonly string[];
+  /** The claims, each as "namespace/name". */
+  readonly claims: readonly string[];
+  /** True if an annotation of their StorageClass allows the loss of these volumes. */
+  readonly scratch?: true;
+};
+
 export type ClusterObservation = {
   readonly apiServer: Observed<'ready'>;
   readonly nodes: Observed<readonly ObservedNode[]>;
@@ -39,6 +48,8 @@ export type ClusterObservation = {
     }[]
   >;
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
+  /** Data on the cluster's Machines. Undefined: not requested. */
+  readonly data?: Observed<readonly HeldData[]>;
 };
 
 /** Returns an observation of a cluster that could not be read: API server, Nodes, machines and backends are all unknown. */

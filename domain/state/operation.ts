@@ -111,6 +111,8 @@ export type Operation = {
   readonly withoutSpareHost?: readonly string[];
   /** Names of the Machines that a patch has not updated or skipped yet, in order. */
   readonly unpatched?: readonly string[];
+  /** Claims whose data a user has agreed to lose (--allow-data-loss). The agreement ends with the operation. */
+  readonly mayLose?: readonly string[];
   /** Name of the backup taken before the first control-plane Machine was replaced. */
   readonly snapshot?: string;
   /** When the operation began (epoch milliseconds, workflow time). */

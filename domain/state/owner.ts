@@ -51,6 +51,14 @@ export function findOwner(
   return machine.role === 'control-plane' ? desired.controlPlane : findDesired(desired, { role: 'worker', name: machine.owner });
 }
 
+/** Returns the specification of a Machine's owner, from before the current operation if the manifest no longer has that owner. */
+export function findOwnerOrPrevious(
+  { desired, previous = desired }: { readonly desired: DesiredCluster; readonly previous?: DesiredCluster },
+  machine: Pick<Machine, 'role' | 'owner'>,
+): DesiredControlPlane | DesiredMachineDeployment | undefined {
+  return findOwner(desired, machine) ?? findOwner(previous, machine);
+}
+
 export function ownersIn(desired: DesiredCluster): readonly Owner[] {
   return [ownerOfControlPlane(desired), ...desired.machineDeployments.map(({ name }): Owner => ({ role: 'worker', name }))];
 }

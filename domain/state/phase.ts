@@ -50,6 +50,8 @@ type Removing =
   | 'taint'
   | 'out of service'
   | 'Node'
+  | 'find claims'
+  | 'renew claims'
   | 'uncordon';
 
 type Upgrading =

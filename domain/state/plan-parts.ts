@@ -2,7 +2,7 @@ import type { ClusterState } from './cluster-state.ts';
 import type { Machine, MachineRole, MachineUpgrade } from './machine.ts';
 import type { Owner } from './owner.ts';
 import { once } from './once.ts';
-import { stepId, type Step, type StepKind } from './step.ts';
+import { stepId, type Step, type StepKind, type RemovalData } from './step.ts';
 import type { Wait } from './wait.ts';
 
 /** A step that can start now, with the reasons for it. */
@@ -17,6 +17,10 @@ export type PlannedStep = {
   readonly brings?: string;
   /** Target of an UpgradeMachine step. Undefined for other steps. */
   readonly upgrade?: MachineUpgrade;
+  /** Data on the Machine that a RemoveMachine step removes. Undefined: none. */
+  readonly data?: RemovalData;
+  /** True if a RemoveMachine step ends after the drain, because a pre-terminate hook holds the rest. */
+  readonly endsAfterDrain?: true;
   /** Set if the cluster workflow runs the step itself instead of starting a child workflow. */
   readonly runsIn?: 'cluster';
   readonly reasons: readonly string[];

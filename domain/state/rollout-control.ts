@@ -40,9 +40,9 @@ export type RolloutControl = {
   readonly approvals?: readonly RolloutApproval[];
   /**
    * The control planes and MachineDeployments that the given rollout upgrades in place, for example "machinedeployment/demo-md-0".
-   * Undefined until free hosts have been counted for that decision.
+   * `inPlace`: no host is free for them. `preferred`: they hold data, or the manifest asks for it. Undefined until free hosts are counted.
    */
-  readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[] };
+  readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[]; readonly preferred?: readonly string[] };
   /** Users' commands to pause, resume, approve or annotate: `count` is their number so far, `unsaved` lists those not yet in the journal. */
   readonly said?: { readonly count: number; readonly unsaved: readonly RolloutSaying[] };
 };

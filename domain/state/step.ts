@@ -68,6 +68,16 @@ export type PhaseRecord<Name extends string = PhaseName> = {
   readonly gaveUp?: readonly string[];
 };
 
+/** What a removal does with the claims whose data is on its Machine. Each claim is "namespace/name". */
+export type RemovalData = {
+  /** Claims that a person has agreed to lose. The removal deletes them, so that their Pods start elsewhere with new volumes. */
+  readonly givenUp?: readonly string[];
+  /** Claims for which the machine is kept in breakfix instead of being deleted. */
+  readonly kept?: readonly string[];
+  /** Claims whose data was lost with a machine that no longer exists. */
+  readonly lost?: readonly string[];
+};
+
 /** A phase that a person chose to skip. */
 export type SkippedPhase = { /** Workflow ID of the step. */ readonly step: string; readonly phase: string };
 
@@ -91,6 +101,7 @@ export type StepOutcome =
       readonly kind: 'cancelled';
       /** Why the step stopped itself before it changed anything. */ readonly reasons?: readonly string[];
       /** True if a removal stopped itself because the Machine's Node is Ready again. */ readonly recovered?: true;
+      /** True if a removal stopped itself after the drain, and the Node stays cordoned. */ readonly drained?: true;
     };
 
 export type Milestone =
@@ -110,6 +121,10 @@ export type Step = {
    * `cluster`: the step runs inside the cluster workflow. Undefined: it is a workflow of its own, with `id` as its ID.
    */
   readonly runsIn?: 'cluster';
+  /** Data on the Machine that a RemoveMachine step removes. Undefined: none. */
+  readonly data?: RemovalData;
+  /** True if a RemoveMachine step ends after the drain, because a pre-terminate hook holds the rest. */
+  readonly endsAfterDrain?: true;
   /** ID of the operation that the step belongs to. */
   readonly operation: string;
   /**

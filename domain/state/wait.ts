@@ -38,6 +38,12 @@ export type WaitCause =
   | { readonly type: 'turn' }
   /** Another operation goes first. */
   | { readonly type: 'operation'; readonly id: string }
+  /** The removal of these Machines would lose data that no person has given up. */
+  | { readonly type: 'data'; readonly machines: readonly string[] }
+  /** Hooks hold the removal of these Machines. */
+  | { readonly type: 'hook'; readonly machines: readonly string[] }
+  /** These Machines are not disrupted until the manifest's ClusterChecks pass. */
+  | { readonly type: 'check'; readonly machines: readonly string[] }
   /** A drain waits for Pods or volumes. `limitMs` is the phase's time limit; 0: none. */
   | { readonly type: 'drain'; readonly phase: DrainPhase; readonly limitMs: number };
 
@@ -51,6 +57,11 @@ export function causeOf<Type extends WaitCause['type']>(
 ): Extract<WaitCause, { type: Type }> | undefined {
   const isOfType = (cause: WaitCause | undefined): cause is Extract<WaitCause, { type: Type }> => cause?.type === type;
   return isOfType(wait?.cause) ? wait.cause : undefined;
+}
+
+/** Returns the names of the Machines that wait for data, hooks or checks. Empty for a wait with another cause. */
+export function heldMachines({ cause }: Wait): readonly string[] {
+  return cause !== undefined && 'machines' in cause ? cause.machines : [];
 }
 
 /** True if the wait is about this owner. Compares the role too, because a KubeadmControlPlane and a MachineDeployment may have the same name. */

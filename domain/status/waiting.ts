@@ -10,7 +10,7 @@ export const patienceMs = 5 * 60_000;
  * Paused      a person paused the cluster
  * QuorumLost  etcd has no majority
  * APISilent   the API server does not answer, although etcd may have its majority
- * HeldUp      a preflight check, a gate or a person holds a change of one owner
+ * HeldUp      a preflight check, a gate, data, a hook, a ClusterCheck or a person holds a change of one owner
  * RepairHeld  a Machine is unhealthy, and its remediation does not begin yet
  * Breakfix    a Machine was taken out of service for a person to examine
  * NotManaged  the cluster workflow cannot do its own work

@@ -13,7 +13,8 @@ import { operationOfOwner, runningStepsOf } from '../state/operations-of.ts';
 import { describeOwner, type Owner } from '../state/owner.ts';
 import { beforePatch, machinesToPatch, openPatch } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
-import { type DatedWait, causeOf } from '../state/wait.ts';
+import { type DatedWait, causeOf, heldMachines } from '../state/wait.ts';
+import { explainHeld } from './held-machines.ts';
 import { heldRemediations } from './held-remediations.ts';
 import { isMajorityLost, nextForLost, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
@@ -176,6 +177,7 @@ function holdUpWaits(seen: Seen, holdUp: DatedWait): readonly ExplainedWait[] {
     const next = [`slipway approve cluster/${state.identity.name} --gate ${gate} --reason TEXT`];
     return [{ ...wait, reasons: [`it needs a person's approval: ${gate}`], person: true, next, tellAt: since }];
   }
+  if (heldMachines(holdUp).length > 0) return [{ ...wait, ...explainHeld(state, holdUp, owner) }];
   if (pauseOf(state, owner) !== undefined) {
     return [{ ...wait, reasons, person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] }];
   }

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { RequestOf, StoredObject, WorkloadObject } from '../protocol.ts';
 import { answer, refuse, type Outcome } from './outcome.ts';
@@ -53,4 +54,18 @@ export function listObjects(cluster: SimulatedCluster, { apiVersion, kind }: Req
   const isDefined = applied.some((id) => id.startsWith('CustomResourceDefinition/') && id.endsWith(`.${group}`));
   if (found.length > 0 || isBuiltIn || isDefined) return answer(cluster, found);
   return refuse(cluster, 'UnknownKindError', `the API server does not know ${kind} of ${apiVersion}`);
+}
+
+const boundVolume = z.object({ claimRef: z.object({ namespace: z.string(), name: z.string() }) });
+
+/** Deletes a PersistentVolumeClaim. Its volume stays, in the phase Released. */
+export function deleteClaim(cluster: SimulatedCluster, { namespace, name }: RequestOf<'deleteClaim'>): SimulatedCluster {
+  const id = idOf({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { namespace, name } });
+  const stored = (cluster.workloads.stored ?? [])
+    .filter((object) => idOf(object) !== id)
+    .map((object) => {
+      const claim = object.kind === 'PersistentVolume' ? boundVolume.safeParse(object.spec).data?.claimRef : undefined;
+      return claim?.namespace === namespace && claim.name === name ? { ...object, status: { phase: 'Released' } } : object;
+    });
+  return withWorkloads(cluster, { stored });
 }

@@ -74,7 +74,7 @@ async function checkAtStart(inbox: ClusterInbox, id: string, seen: PlanFacts | u
   const agreed = operation?.plan;
   if (operation === undefined || agreed === undefined || agreed.checked === true || allocation === undefined) return go;
   const facts = seen ?? (await observePlanFacts(factsRequest(inbox.current(), allocation)));
-  const { checks: _checks, ...observed } = facts;
+  const { checks: _checks, isPreview: _isPreview, ...observed } = facts;
   const unknown = Object.values(observed).flatMap((fact) => (fact.known ? [] : [fact.reason]));
   if (unknown.length > 0) return { action: 'lookAgain', reasons: unknown };
   const state = inbox.current();

@@ -98,7 +98,7 @@ async function planWithFacts(
   const { machines } = inbox.current();
   const seen = await observePlanFacts(factsRequest(inbox.current(), allocation));
   const facts = withNewcomers(seen, machines, inbox.current().machines);
-  inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts.freeHosts));
+  inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts));
   // A command may have changed the cluster's state while Nodes and etcd were being read. The observations are still valid, so the planner
   // combines them with the newest state.
   return { plan: planSteps(inbox.current(), facts, awaited), facts };

@@ -1,5 +1,6 @@
 import { workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
+import { excludedPhases } from '../../domain/scale/machine-annotations.ts';
 import { deletionPolicy } from '../../domain/state/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
 import { addonImageSources } from '../../domain/rollout/control-plane-rollout.ts';
@@ -36,8 +37,11 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
   const id = plannedId(state.identity.name, planned);
   const step = state.steps.find((candidate) => candidate.id === id);
   if (step === undefined) return;
-  const skipped = (state.skipped ?? []).filter((skip) => skip.step === id).map(({ phase }) => phase);
   const drained = draining.includes(planned.kind) ? state.machines.find(({ name }) => name === planned.machine) : undefined;
+  const skipped = [
+    ...(state.skipped ?? []).filter((skip) => skip.step === id).map(({ phase }) => phase),
+    ...(drained === undefined ? [] : excludedPhases(state, drained)),
+  ];
   const imagesFrom = addonImageSources(state, planned.machine);
   const input: StepInput = {
     stepId: id,
@@ -50,7 +54,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     ...(drained === undefined ? {} : { limits: deletionPolicy(state, drained), staysIfReady: staysIfReady(state, drained.name) }),
     ...defined({ member: planned.member, expectedMembers: planned.expectedMembers }),
     ...(planned.kind === 'JoinControlPlane' && hasPrepared(state, planned.machine) ? { prepared: true } : {}),
-    ...defined({ recovery: state.recovery }),
+    ...defined({ recovery: state.recovery, data: planned.data, endsAfterDrain: planned.endsAfterDrain }),
     ...(stopped.includes(id) ? { again: true } : {}),
     ...(imagesFrom.length === 0 ? {} : { imagesFrom }),
     ...(skipped.length === 0 ? {} : { skipped }),

@@ -6,7 +6,7 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Notice } from '../../domain/state/notice.ts';
 import type { Recovery } from '../../domain/state/recovery.ts';
-import type { StepKind } from '../../domain/state/step.ts';
+import type { StepKind, RemovalData } from '../../domain/state/step.ts';
 import type { AnsweredUpdate } from './messages.ts';
 import { anyHost } from '../../domain/state/serving-host.ts';
 
@@ -17,7 +17,7 @@ import { anyHost } from '../../domain/state/serving-host.ts';
  * has its own task queues, so a worker never gets tasks of an older generation. Instead it restarts the workflows of that generation's
  * clusters from their recorded state (docs/adr/0014-taken-over-not-replayed.md).
  */
-export const workflowGeneration = 15;
+export const workflowGeneration = 16;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 
@@ -79,6 +79,10 @@ export type StepInput = {
   readonly limits?: DeletionPolicy;
   /** True if the Machine is removed only because its Node is not Ready. */
   readonly staysIfReady?: boolean;
+  /** Data on the Machine that a RemoveMachine step removes. Undefined: none. */
+  readonly data?: RemovalData;
+  /** True if a RemoveMachine step ends after the drain, because a pre-terminate hook holds the rest. */
+  readonly endsAfterDrain?: true;
   /** IDs of the etcd members when a removal was planned. If the list has changed since, the removal is refused. */
   readonly expectedMembers?: readonly string[];
   /**

@@ -28,6 +28,7 @@ export function factsRequest(state: ClusterState, allocation: ClusterAllocation)
     cluster,
     allocation,
     machines,
+    data: true,
     ...(certificates ? { certificates } : {}),
     ...defined({ checks: desired.checks }),
     ...(hosts.length === 0 ? {} : { hosts: Object.fromEntries(hosts) }),

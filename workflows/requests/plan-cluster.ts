@@ -1,17 +1,20 @@
 import { ActivityFailure, ApplicationFailure, proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import { defined } from '../../api/defined.ts';
 import type { Accepted, Decision } from '../../domain/commands/command.ts';
 import { decide } from '../../domain/commands/commands.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { findDrift, type Drift } from '../../domain/plan/find-drift.ts';
 import { nothingObserved, type PlanFacts } from '../../domain/plan/plan-facts.ts';
 import { orderOf } from '../../domain/plan/agreed-plan.ts';
+import { projectHolds } from '../../domain/plan/project-holds.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { versionsOnTheWay } from '../../domain/plan/project-step.ts';
 import { warnOfLimits } from '../../domain/remediation/warn-of-limits.ts';
 import { refusedReasons } from '../../domain/rollout/etcd-versions.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { type ClusterState, currentOperation } from '../../domain/state/cluster-state.ts';
 import { describeEnd } from '../../domain/state/expiring.ts';
+import { isOpen } from '../../domain/state/operation.ts';
 import { supportWarning } from '../../domain/version/support.ts';
 import { interactive } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
@@ -64,14 +67,14 @@ async function planDecision({ cluster, command }: PlanInput, before: ClusterStat
   const { state, answer } = decision;
   switch (answer.result) {
     case 'attached':
-      return { ...seen, action: 'attach', ...nothing };
+      return { ...seen, action: 'attach', ...nothing, ...(await holdsUnderWay(decision)) };
     case 'unchanged': {
       // Looks for drift although the manifest is unchanged, because the cluster may have changed since it was applied.
       const drift = command === 'apply' ? await lookForDrift(before) : [];
-      return { ...seen, action: 'unchanged', ...nothing, ...(drift.length === 0 ? {} : { drift }) };
+      return { ...seen, action: 'unchanged', ...nothing, ...(await holdsUnderWay(decision)), ...(drift.length === 0 ? {} : { drift }) };
     }
     case 'resumed':
-      return { ...seen, action: 'resume', changes: [], ...projectSteps(state, answer.operationId, await look(state)) };
+      return { ...seen, action: 'resume', changes: [], ...project(decision, await look(state)) };
     case 'started':
     case 'changed':
       // For `rollout undo`, checks that the images and files of the earlier revision still exist.
@@ -88,15 +91,29 @@ async function projectChange({
   answer,
 }: Accepted): Promise<
   Pick<ClusterPlan, 'action' | 'order' | 'refusal' | 'steps' | 'waiting'> &
-    Partial<Pick<ClusterPlan, 'reasons' | 'changes' | 'waits' | 'gates'>>
+    Partial<Pick<ClusterPlan, 'reasons' | 'changes' | 'waits' | 'gates' | 'data' | 'holds'>>
 > {
   const facts = await look(state);
   const against = refusedReasons(state, facts);
   if (against.length > 0) return { action: 'refuse', refusal: 'ChangeNotSupported', reasons: against, ...nothing };
-  const projected = projectSteps(state, answer.operationId, facts);
+  const projected = project({ state, answer }, facts);
   await requireImages(state, versionsOnTheWay(state.desired, projected.steps));
   // If the predicted steps stop at a wait, their order is incomplete. It is then left out, and the apply is not checked against it.
   return { ...projected, action: 'change', ...(projected.waiting.length > 0 ? {} : { order: orderOf(state.desired, projected.steps) }) };
+}
+
+function project({ state, answer: { operationId } }: Pick<Accepted, 'state' | 'answer'>, facts: PlanFacts) {
+  const projected = projectSteps(state, operationId, facts);
+  return { ...projected, ...projectHolds(state, operationId, projected, facts) };
+}
+
+/** Returns what holds the running operation that a repeated command refers to, so that the user can still agree to lose its data. */
+async function holdsUnderWay(decision: Accepted): Promise<Pick<ClusterPlan, 'data' | 'holds'>> {
+  const { state, answer } = decision;
+  const operation = currentOperation(state, answer.operationId);
+  if (state.phase !== 'Provisioned' || operation === undefined || !isOpen(operation)) return {};
+  const { data, holds } = project(decision, await look(state));
+  return defined({ data, holds });
 }
 
 /**

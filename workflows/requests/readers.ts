@@ -34,7 +34,7 @@ export async function answerReader({ type, input }: Read): Promise<unknown> {
 const withOwnAddresses = {
   async observeCluster(request: Parameters<typeof requests.observeCluster>[0]) {
     const { cluster } = await findCluster(request.cluster.identity.name);
-    return requests.observeCluster({ cluster });
+    return requests.observeCluster({ cluster, data: request.data === true });
   },
   async readMachineLogs(request: Parameters<typeof requests.readMachineLogs>[0]) {
     const { cluster, machines } = await findCluster(request.cluster.identity.name);

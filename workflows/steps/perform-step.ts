@@ -47,7 +47,7 @@ export type StepResult = Omit<Extract<StepOutcome, { kind: 'done' }>, 'kind'>;
 /**
  * Returned by a step that found that it must not run yet and has changed nothing. The cluster workflow plans it again.
  */
-export type PutOff = { readonly putOff: readonly string[]; readonly recovered?: true };
+export type PutOff = { readonly putOff: readonly string[]; readonly recovered?: true; readonly drained?: true };
 
 export type StepBody = (run: StepRun) => Promise<StepResult | PutOff | void>;
 
@@ -161,7 +161,7 @@ async function conclude(input: StepInput, body: () => ReturnType<StepBody>, prog
   try {
     const result = await body();
     return result !== undefined && 'putOff' in result
-      ? { kind: 'cancelled', reasons: result.putOff, ...defined({ recovered: result.recovered }) }
+      ? { kind: 'cancelled', reasons: result.putOff, ...defined({ recovered: result.recovered, drained: result.drained }) }
       : { kind: 'done', ...result };
   } catch (error) {
     if (isCancellation(error)) return { kind: 'cancelled' };

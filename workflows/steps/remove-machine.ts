@@ -1,4 +1,6 @@
+import { CancellationScope } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
+import { describeClaims, unexpectedClaims } from '../../domain/data/machine-data.ts';
 import { limitOfPhase } from '../../domain/state/deletion-policy.ts';
 import { viewMachines } from '../../domain/plan/plan-facts.ts';
 import { planRemoval } from '../../domain/scale/plan-removal.ts';
@@ -25,9 +27,11 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
     if (await hasRecovered(input, run)) return recovered;
     const isEmpty = await emptyNode(input, run);
     if (await hasRecovered(input, run)) return recovered;
+    if (input.endsAfterDrain === true) return { putOff: ['a pre-terminate hook holds the rest of the removal'], drained: true };
     // A removal planned without an etcd member list skips etcd, because the Machine is not a member: it never ran kubeadm, or it predates a
     // recovery.
-    if (task.machine.role === 'control-plane' && input.expectedMembers !== undefined) {
+    const isMember = task.machine.role === 'control-plane' && input.expectedMembers !== undefined;
+    if (isMember) {
       const holdUps = await preflightAgain(input, run);
       if (holdUps.length > 0) return { putOff: holdUps };
       await leaveControlPlane(input, run);
@@ -36,11 +40,33 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
       await run.phase('taint', ({ quick }) => quick.taintBreakfix(task));
       return defined({ journal });
     }
-    await run.phase('infrastructure', ({ quick }) => quick.deleteMachine(task));
+    const { holds } = await run.phase('infrastructure', ({ quick }) => quick.deleteMachine({ ...task, mayLose: mayLose(input) }));
+    // A control plane that has left etcd cannot return to service.
+    if (holds !== undefined) return { putOff: describeNewData(holds), ...(isMember && { drained: true as const }) };
     if (!isEmpty) await run.phase('out of service', ({ wait }) => wait.markOutOfService(task));
     await run.phase('Node', ({ quick }) => quick.deleteNode(task));
+    await renewClaims(input, run);
     return {};
   });
+}
+
+/** Returns the claims whose loss the planner has accepted. Any other claim on the Machine was bound since, and stops the removal. */
+function mayLose({ data: { givenUp = [], lost = [] } = {} }: StepInput): readonly string[] {
+  return [...givenUp, ...lost];
+}
+
+function describeNewData(claims: readonly string[]): readonly string[] {
+  return claims.length === 0 ? [] : [`it now holds the data of ${describeClaims(claims)}`];
+}
+
+/** Replaces the claims whose data was given up by empty ones, because their Pods would otherwise wait for ever for the deleted Node. */
+async function renewClaims(input: StepInput, run: StepRun): Promise<void> {
+  const { givenUp } = input.data ?? {};
+  if (givenUp === undefined) return;
+  const task = machineTask(input);
+  // The claims are read by an activity of their own, so that the history keeps their specifications while they are deleted.
+  const claims = await run.phase('find claims', ({ quick }) => quick.findOrphanedClaims({ ...task, claims: givenUp }));
+  await CancellationScope.nonCancellable(() => run.phase('renew claims', ({ wait }) => wait.renewClaims({ ...task, claims })));
 }
 
 /**
@@ -114,22 +140,25 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
 }
 
 /**
- * Checks again whether the control plane can spare this Machine, because the drain may have taken hours. Returns the reasons against the
+ * Checks again whether the control plane can spare this Machine and its disk, because the drain may have taken hours. Returns the reasons against the
  * removal; empty if there are none. If there are reasons, the cluster workflow replaces lost Machines first.
  */
 async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
-  const { view, machine } = await lookAtControlPlane(input, run);
+  const own = machineTask(input).machine;
+  const { view, machine, data } = await lookAtControlPlane(input, run, { data: own.deletion?.keep !== true });
   const next = machine === undefined ? undefined : planRemoval(view, machine);
-  return next?.stage === 'wait' ? next.reasons : [];
+  if (next?.stage === 'wait') return next.reasons;
+  // If the volumes cannot be read now, deleteMachine still checks them.
+  return data?.known === true ? describeNewData(unexpectedClaims(data.value, own.name, mayLose(input))) : [];
 }
 
 /** Observes the current health of all control-plane Machines, and picks out the one that this step works on. */
-export async function lookAtControlPlane(input: StepInput, run: StepRun) {
+export async function lookAtControlPlane(input: StepInput, run: StepRun, also: { readonly data?: boolean } = {}) {
   const { cluster, allocation, machine: own } = machineTask(input);
   const machines = input.machines.filter(({ role }) => role === 'control-plane');
-  const observed = await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines }));
+  const observed = await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines, ...also }));
   const view = viewMachines(machines, observed);
-  return { view, machine: view.machines.find(({ name }) => name === own.name) };
+  return { view, machine: view.machines.find(({ name }) => name === own.name), data: observed.data };
 }
 
 async function leaveControlPlane(input: StepInput, run: StepRun): Promise<void> {

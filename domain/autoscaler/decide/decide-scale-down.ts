@@ -137,6 +137,7 @@ function findEarlyStay(
   const { scaleDownDisabled } = node;
   if (scaleDownDisabled === true) return { code: 'ScaleDownDisabled' };
   if (scaleDownDisabled !== undefined) return { code: 'ScaleDownUnreadable', value: scaleDownDisabled };
+  if (node.holds !== undefined) return { code: 'HoldsData', claims: node.holds };
   if (standingOf(node, input) === 'starting') return { code: 'NotStarted' };
   if (group.target <= group.minSize) return { code: 'MinSize', min: group.minSize };
   const remembered = memory.unremovable[node.name];

@@ -1,3 +1,4 @@
+import { describeClaims } from '../../data/machine-data.ts';
 import { describeTimeLeft } from '../../state/time-left.ts';
 import type { DrainRule, LimitHit, NoScaleUp, Refusal, Skip, Stay } from '../refusal.ts';
 
@@ -86,6 +87,8 @@ export function explainStay(stay: Stay, now: number): string {
       return 'Machines of its group are being replaced';
     case 'Busy':
       return `its group waits: ${stay.message}`;
+    case 'HoldsData':
+      return `it holds the data of ${describeClaims(stay.claims)}`;
     case 'ScaleDownDisabled':
       return 'its annotation scale-down-disabled is "true"';
     case 'ScaleDownUnreadable':

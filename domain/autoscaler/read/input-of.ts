@@ -1,6 +1,8 @@
 import { whyNotScaled } from '../../commands/autoscale.ts';
+import { claimsOn } from '../../data/machine-data.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isStaying } from '../../state/machine.ts';
+import type { HeldData } from '../../state/observation.ts';
 import { groupsOfCluster, type Installation } from './groups-of-cluster.ts';
 import type { AutoscalerInput, NodeFacts } from '../input.ts';
 import { settingsOf } from './settings-of.ts';
@@ -9,7 +11,7 @@ import { settingsOf } from './settings-of.ts';
 export type SeenObjects = Pick<
   AutoscalerInput,
   'nodes' | 'classes' | 'pods' | 'budgets' | 'daemonSets' | 'claims' | 'namespaces' | 'controllers'
->;
+> & { /** Data on the Nodes. Undefined: none. */ readonly data?: readonly HeldData[] };
 
 export type ObjectsSeen = {
   /** @param known returns a Node's node group, and whether its Machine is being removed */
@@ -31,6 +33,20 @@ export function inputOf(
   const groups = new Set(nodeGroups.map(({ name }) => name));
   const machines = new Map(state.machines.filter(({ role }) => role === 'worker').map((machine) => [machine.name, machine]));
   const held = whyNotScaled(state);
+  const {
+    data = [],
+    nodes,
+    ...seen
+  } = objects.see((node) => {
+    const machine = machines.get(node);
+    if (machine === undefined) return {};
+    return { ...(groups.has(machine.owner) && { group: machine.owner }), ...(!isStaying(machine) && { deleting: true as const }) };
+  });
+  const withClaims = (node: NodeFacts): NodeFacts => {
+    const machine = machines.get(node.name);
+    const holds = machine === undefined ? [] : claimsOn(state, machine, { known: true, value: data, at: now }).wanted;
+    return holds.length === 0 ? node : { ...node, holds };
+  };
   return {
     memory,
     now,
@@ -38,10 +54,7 @@ export function inputOf(
     settings: settingsOf(state.desired),
     ...(held !== undefined && { held }),
     nodeGroups,
-    ...objects.see((node) => {
-      const machine = machines.get(node);
-      if (machine === undefined) return {};
-      return { ...(groups.has(machine.owner) && { group: machine.owner }), ...(!isStaying(machine) && { deleting: true as const }) };
-    }),
+    nodes: nodes.map(withClaims),
+    ...seen,
   };
 }

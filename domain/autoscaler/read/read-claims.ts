@@ -24,12 +24,15 @@ export type KubernetesVolume = {
     readonly storageClassName?: string;
     readonly accessModes?: readonly string[];
     readonly capacity?: Quantities;
-    readonly claimRef?: object;
+    readonly claimRef?: { readonly namespace?: string; readonly name?: string; readonly uid?: string };
     readonly nodeAffinity?: { readonly required?: KubernetesNodeSelector };
+    readonly local?: object;
+    readonly hostPath?: object;
   };
+  readonly status?: { readonly phase?: string };
 };
 export type KubernetesStorageClass = {
-  readonly metadata: { readonly name: string };
+  readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
   readonly provisioner?: string;
   readonly volumeBindingMode?: string;
   readonly allowedTopologies?: readonly {

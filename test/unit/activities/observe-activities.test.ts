@@ -24,6 +24,8 @@ async function observe(apiServer: { readonly healthy: boolean }): Promise<Cluste
     },
     workload: {
       isReady: async () => true,
+      readObjects: fail,
+      readNodes: fail,
       listNodes: async () => (nodes.known ? nodes.value : []),
       listComponents: async () => [
         { machine: controlPlane, type: 'EtcdPodHealthy', healthy: true, message: '' },

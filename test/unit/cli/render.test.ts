@@ -67,9 +67,11 @@ describe('describing a Machine in the CLI', () => {
       annotations: { 'cluster.x-k8s.io/delete-machine': 'yes' },
     });
     const described = machineConditions(machine, goodObservation(runningState()));
-    await expect(`${renderMachine({ cluster: 'demo', described, work: [], now: at(3600) })}\n`).toMatchFileSnapshot(golden('machine'));
+    await expect(
+      `${renderMachine({ cluster: 'demo', described, claims: ['shop/data-db-0'], work: [], now: at(3600) })}\n`,
+    ).toMatchFileSnapshot(golden('machine'));
     const work = ['remove: drain · waits for Pod default/web-1: PodDisruptionBudget web'];
-    expect(renderMachine({ cluster: 'demo', described, work, now: at(3600) })).toMatch(
+    expect(renderMachine({ cluster: 'demo', described, claims: null, work, now: at(3600) })).toMatch(
       /^Work: +remove: drain · waits for Pod default\/web-1: PodDisruptionBudget web$/m,
     );
   });

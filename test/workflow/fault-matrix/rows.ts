@@ -81,6 +81,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   taintBreakfix: { in: ['repairs'] },
   deleteMachine: everywhere,
   deleteNode: everywhere,
+  findOrphanedClaims: { in: ['workers'] },
+  renewClaims: { in: ['workers'] },
   deleteInfrastructure: everywhere,
 
   removeStaleEtcdMember: { in: ['repairs'] },

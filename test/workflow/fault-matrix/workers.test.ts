@@ -1,3 +1,5 @@
+import { localVolume, scratchClass } from '../../volumes.ts';
+import { namesOf } from '../cluster-fixture.ts';
 import { simulatedDesired } from '../simulated-world.ts';
 import { describeMatrix } from './describe-matrix.ts';
 
@@ -18,6 +20,8 @@ describeMatrix({
   drive: async (cluster) => {
     await cluster.create({ controlPlanes: 1, workers: 1 });
     await cluster.scale('worker', 2);
+    const volumes = namesOf((await cluster.look()).state, 'worker').flatMap((node) => localVolume(node, node, 'scratch'));
+    await cluster.simulate('apply', (uid) => ({ cluster: uid, objects: [], stored: [scratchClass, ...volumes] }));
     await cluster.deleteMachine('worker');
     await cluster.scale('worker', 1);
     await cluster.delete();

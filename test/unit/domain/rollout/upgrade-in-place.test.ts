@@ -80,7 +80,7 @@ function planOf(state: ClusterState, free = 0) {
 
 /** Starts the next steps as the cluster workflow does. */
 function pass(before: ClusterState, facts = factsOf(before)): ClusterState {
-  return onePass(recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts.freeHosts), later, facts).state;
+  return onePass(recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts), later, facts).state;
 }
 
 const end = (state: ClusterState, outcome: StepOutcome, phases: readonly (PhaseName | PhaseRecord)[] = []) =>

@@ -1,0 +1,100 @@
+import type { ObjectQuery } from '../../api/cluster-check.ts';
+import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
+import type { KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
+import { claimOnNodes, locateData } from '../../domain/data/locate-data.ts';
+import { splitClaim } from '../../domain/data/machine-data.ts';
+import type { BoundClaim } from '../../domain/data/orphaned-claim.ts';
+import type { HeldData } from '../../domain/state/observation.ts';
+import { raceAbort } from '../race-abort.ts';
+import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
+
+type Reader = Pick<WorkloadCluster, 'readObjects' | 'readNodes'>;
+
+/** Timeout in milliseconds for `readData` while a user or the planner waits. Thousands of volumes take several seconds. */
+export const dataPatienceMs = 15_000;
+
+type Reading = { readonly workload: Reader; readonly access: ApiAccess; readonly signal: AbortSignal };
+
+/** Lists objects, and returns what `keep` makes of each, so that no more than a page of whole objects is in memory. */
+async function list<T, Kept = T>({ workload, access, signal }: Reading, query: ObjectQuery, keep: (object: T) => readonly Kept[]) {
+  const kept: Kept[] = [];
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API server has validated the objects of this kind
+  const onPage = (objects: readonly unknown[]): void => void kept.push(...objects.flatMap((object) => keep(object as T)));
+  await workload.readObjects(access, query, { signal, onPage });
+  return kept;
+}
+
+const allVolumes = { apiVersion: 'v1', kind: 'PersistentVolume' };
+
+/** Reads which claims have their data on which Nodes. A cluster without such volumes costs one list. */
+export async function readData(workload: Reader, access: ApiAccess, signal: AbortSignal): Promise<readonly HeldData[]> {
+  const reading = { workload, access, signal };
+  const volumes = await list(reading, allVolumes, (volume: KubernetesVolume) =>
+    claimOnNodes(volume) === undefined ? [] : [{ ...volume, metadata: { name: volume.metadata.name } }],
+  );
+  if (volumes.length === 0) return [];
+  const [classes, nodes] = await Promise.all([
+    list(reading, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass' }, (storageClass: KubernetesStorageClass) => [storageClass]),
+    workload.readNodes(access, signal),
+  ]);
+  // Pods are read only in the namespaces of claims whose volumes do not say where their data is.
+  const namespaces = new Set<string>();
+  const noteNamespace = (claim: string): readonly string[] => {
+    namespaces.add(splitClaim(claim).namespace);
+    return [];
+  };
+  const located = locateData({ volumes, classes, nodes, nodesUsing: noteNamespace });
+  if (namespaces.size === 0) return located;
+  const uses = await Promise.all([...namespaces].map((namespace) => listUses(reading, namespace)));
+  const byClaim = Map.groupBy(uses.flat(), ({ claim }) => claim);
+  return locateData({ volumes, classes, nodes, nodesUsing: (claim) => (byClaim.get(claim) ?? []).map(({ node }) => node) });
+}
+
+/** Lists which claims the Pods of a namespace use on which Nodes. */
+function listUses(reading: Reading, namespace: string) {
+  return list(reading, { apiVersion: 'v1', kind: 'Pod', namespace }, ({ spec: { nodeName: node, volumes = [] } }: KubernetesPod) =>
+    volumes.flatMap(({ persistentVolumeClaim: used }) =>
+      node === undefined || used === undefined ? [] : [{ claim: `${namespace}/${used.claimName}`, node }],
+    ),
+  );
+}
+
+/** Reads the given claims with their volumes. Leaves out a claim that is gone or has no volume. */
+export async function readBoundClaims(reading: Reading, claims: readonly string[]): Promise<readonly BoundClaim[]> {
+  const bound: BoundClaim[] = [];
+  for (const each of claims) {
+    const query = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', ...splitClaim(each) };
+    const [claim] = await list(reading, query, (found: BoundClaim['claim']) => [found]);
+    const name = claim?.spec.volumeName;
+    const [volume] = name === undefined ? [] : await list(reading, { ...allVolumes, name }, (found: KubernetesVolume) => [found]);
+    if (claim !== undefined && volume !== undefined) bound.push({ claim, volume });
+  }
+  return bound;
+}
+
+/** Timeout of a read that several removals share. It ends before their activities do. */
+const sharedReadMs = 50_000;
+
+/**
+ * Returns a `readData` for removals that run side by side. Callers that arrive during a read share the next one, so each gets an answer
+ * that is newer than its call, and forty removals cause two reads.
+ */
+export function shareReads(workload: Reader): (access: ApiAccess, signal: AbortSignal) => Promise<readonly HeldData[]> {
+  const reads = new Map<string, { readonly answer: Promise<readonly HeldData[]>; hasBegun: boolean }>();
+  return (access, signal) => {
+    const before = reads.get(access.clusterUid);
+    if (before?.hasBegun === false) return raceAbort(signal, before.answer);
+    const read = async (): Promise<readonly HeldData[]> => {
+      await Promise.allSettled([before?.answer]);
+      next.hasBegun = true;
+      try {
+        return await readData(workload, access, AbortSignal.timeout(sharedReadMs));
+      } finally {
+        if (reads.get(access.clusterUid) === next) reads.delete(access.clusterUid);
+      }
+    };
+    const next = { answer: read(), hasBegun: false };
+    reads.set(access.clusterUid, next);
+    return raceAbort(signal, next.answer);
+  };
+}

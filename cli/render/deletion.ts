@@ -1,0 +1,29 @@
+import type { BackupFacts } from '../../domain/backup/backup-health.ts';
+import { claimsOf, describeClaims } from '../../domain/data/machine-data.ts';
+import type { ClusterObservation } from '../../domain/state/observation.ts';
+import { formatAge } from './age.ts';
+import { printableLine } from './printable.ts';
+
+type Deletion = {
+  readonly data: ClusterObservation['data'];
+  readonly backups: Pick<BackupFacts, 'newest' | 'problem'>;
+  readonly now: number;
+};
+
+/** Returns what the deletion of a cluster loses: the volumes on its Machines, and whatever is newer than its newest backup. */
+export function renderDeletion({ data, backups, now }: Deletion): string {
+  return [describeVolumes(data), describeBackups(backups, now)].map((line) => printableLine(line, 4000)).join('\n');
+}
+
+function describeVolumes(data: Deletion['data']): string {
+  if (data?.known !== true) return `Its volumes could not be read${data === undefined ? '' : `: ${data.reason}`}`;
+  const claims = claimsOf(data.value);
+  return claims.length === 0
+    ? 'Its Machines hold no volumes.'
+    : `Its Machines hold the data of ${describeClaims(claims, 30)}. Backups do not contain volumes.`;
+}
+
+function describeBackups({ newest, problem }: Deletion['backups'], now: number): string {
+  if (problem !== undefined) return `Its backups could not be read: ${problem}`;
+  return newest === undefined ? 'It has no backup.' : `Its newest backup, ${newest.id}, is ${formatAge(now - newest.createdAt)} old.`;
+}

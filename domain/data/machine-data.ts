@@ -1,0 +1,95 @@
+import { allowsDataLoss } from '../../api/annotations.ts';
+import { annotationsOf } from '../scale/machine-annotations.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { isStaying, type Machine } from '../state/machine.ts';
+import type { HeldData, Observed } from '../state/observation.ts';
+import { once } from '../state/once.ts';
+import { isOpen, type Operation } from '../state/operation.ts';
+import { findOwnerOrPrevious } from '../state/owner.ts';
+
+const byNode = once((data: readonly HeldData[]) =>
+  Map.groupBy(
+    data.flatMap((held) => held.nodes.map((node) => ({ node, held }))),
+    ({ node }) => node,
+  ),
+);
+
+/**
+ * Returns the data that is lost with a Node.
+ * @param isLeaving true for another Node whose replica does not count, because that Node is removed too
+ */
+export function dataOn(data: readonly HeldData[], node: string, isLeaving: (other: string) => boolean = () => false): readonly HeldData[] {
+  const reached = byNode(data).get(node) ?? [];
+  return reached.map(({ held }) => held).filter(({ nodes }) => nodes.every((other) => other === node || isLeaving(other)));
+}
+
+export function claimsOf(data: readonly HeldData[]): readonly string[] {
+  return [...new Set(data.flatMap(({ claims }) => claims))].toSorted();
+}
+
+/** Returns the claims whose data is lost with a Node, except those in `mayLose`. */
+export function unexpectedClaims(data: readonly HeldData[], node: string, mayLose: readonly string[]): readonly string[] {
+  return claimsOf(dataOn(data, node)).filter((claim) => !mayLose.includes(claim));
+}
+
+/** The claims whose data is lost with a Machine. A person has agreed to lose those in `givenUp`, but not those in `wanted`. */
+export type MachineClaims = { readonly wanted: readonly string[]; readonly givenUp: readonly string[] };
+
+const none: MachineClaims = { wanted: [], givenUp: [] };
+
+const agreedClaims = once((operations: readonly Operation[]) => new Set(operations.filter(isOpen).flatMap(({ mayLose = [] }) => mayLose)));
+
+const leavingMachines = once(
+  (machines: readonly Machine[]) => new Set(machines.filter((each) => !isStaying(each)).map(({ name }) => name)),
+);
+
+/**
+ * Returns the claims whose data is lost with a Machine; none if the data was not read.
+ * @param removed names of further Machines that are about to be removed
+ */
+export function claimsOn(
+  state: ClusterState,
+  machine: Machine,
+  data: Observed<readonly HeldData[]> | undefined,
+  removed: ReadonlySet<string> = new Set(),
+): MachineClaims {
+  const held =
+    data?.known === true
+      ? dataOn(data.value, machine.name, (other) => removed.has(other) || leavingMachines(state.machines).has(other))
+      : [];
+  if (held.length === 0) return none;
+  const all = claimsOf(held);
+  if (mayLoseAll(state, machine)) return { wanted: [], givenUp: all };
+  const scratch = new Set(claimsOf(held.filter((each) => each.scratch === true)));
+  const isGivenUp = (claim: string): boolean => scratch.has(claim) || agreedClaims(state.operations).has(claim);
+  return { wanted: all.filter((claim) => !isGivenUp(claim)), givenUp: all.filter(isGivenUp) };
+}
+
+/** True if an annotation allows the loss of all data on the Machine. The Machine's own annotation takes precedence over its pool's. */
+function mayLoseAll(state: ClusterState, machine: Machine): boolean {
+  return allowsDataLoss({ ...findOwnerOrPrevious(state, machine)?.metadata?.annotations, ...annotationsOf(state, machine) });
+}
+
+/** What the removal of a Machine would lose: data that a person has given up, or data that is still wanted. */
+export type DataAtStake = 'givenUp' | 'wanted';
+
+/** Returns what the removal of a Machine would lose. Undefined: it holds no data. */
+export function dataAtStake({ wanted, givenUp }: MachineClaims): DataAtStake | undefined {
+  return wanted.length > 0 ? 'wanted' : givenUp.length > 0 ? 'givenUp' : undefined;
+}
+
+/** Ranks Machines for removal: those without data first, those with wanted data last. */
+export function rankByData({ data }: { readonly data?: DataAtStake }): number {
+  return data === undefined ? 0 : data === 'givenUp' ? 1 : 2;
+}
+
+/** Names the first claims and counts the others, for example "claims shop/data-db-0, shop/data-db-1". */
+export function describeClaims(claims: readonly string[], most = 10): string {
+  const more = claims.length > most ? ` and ${claims.length - most} more` : '';
+  return `${claims.length === 1 ? 'claim' : 'claims'} ${claims.slice(0, most).join(', ')}${more}`;
+}
+
+export function splitClaim(claim: string): { readonly namespace: string; readonly name: string } {
+  const [namespace = '', name = ''] = claim.split('/');
+  return { namespace, name };
+}

@@ -1,0 +1,122 @@
+import type { ClusterCheck } from '../../api/cluster-check.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { claimsOn, describeClaims } from '../data/machine-data.ts';
+import { hooksOf, nextHook } from '../scale/machine-annotations.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { isMade, isStaying, isUntouched, type Machine } from '../state/machine.ts';
+import type { PlannedStep } from '../state/plan-parts.ts';
+import { remediationOf } from '../state/remediation.ts';
+import type { RemovalData } from '../state/step.ts';
+import { isGone, type PlanFacts, type CheckResult } from './plan-facts.ts';
+
+/**
+ * Whether a step that drains a Machine may start.
+ * `go`: it may; `step` has what it needs to know about data and hooks.
+ * `observe`: the decision needs facts from the running cluster.
+ * `wait`: `cause` holds it. `unseen`: the volumes could not be read. `turn`: another Machine goes first.
+ */
+export type Disruption = { readonly reasons: readonly string[] } & (
+  | { readonly action: 'go'; readonly step: PlannedStep }
+  | { readonly action: 'observe' }
+  | { readonly action: 'wait'; readonly cause: 'data' | 'hook' | 'check' | 'unseen' | 'turn' }
+);
+
+export type DisruptionFacts = {
+  readonly machine: Machine;
+  readonly facts: PlanFacts | undefined;
+  /** Names of the Machines that other steps drain now, or start to drain in the same pass. */
+  readonly disrupted: ReadonlySet<string>;
+};
+
+/**
+ * Decides whether a Machine may be removed, upgraded in place or patched now. Every such step is decided here before it cordons, whichever
+ * operation wants it. The control plane's lane has already checked etcd's quorum.
+ */
+export function decideDisruption(state: ClusterState, step: PlannedStep, seen: DisruptionFacts): Disruption {
+  const { machine, facts } = seen;
+  const isRemoval = step.kind === 'RemoveMachine';
+  if (isRemoval && isUntouched(machine)) return (isMade(machine) ? forHooks(state, machine) : undefined) ?? go(step);
+  if (facts === undefined) return { action: 'observe', reasons: ["the cluster's volumes and checks must be read first"] };
+  if (!isRemoval) return forChecks(state, seen) ?? go(step);
+  const data = decideData(state, { ...seen, facts });
+  if (data.action === 'wait') return data;
+  return forHooks(state, machine) ?? forChecks(state, seen) ?? go(withData(state, machine, step, data.data));
+}
+
+function go(step: PlannedStep): Disruption {
+  return { action: 'go', step, reasons: step.reasons };
+}
+
+type DataDecision = { readonly action: 'go'; readonly data: RemovalData } | Extract<Disruption, { action: 'wait' }>;
+
+/** Decides what a removal does with the data on its Machine. Data that no person has given up is never deleted. */
+export function decideData(
+  state: ClusterState,
+  { machine, facts, disrupted }: DisruptionFacts & { readonly facts: PlanFacts },
+): DataDecision {
+  if (facts.data?.known === false) {
+    return { action: 'wait', cause: 'unseen', reasons: [`whether ${machine.name} holds data could not be checked: ${facts.data.reason}`] };
+  }
+  const { wanted, givenUp } = claimsOn(state, machine, facts.data, disrupted);
+  const isKeptAnyway = machine.deletion?.keep === true;
+  if (isGone(machine, facts)) return { action: 'go', data: withoutEmpty({ givenUp: isKeptAnyway ? [] : givenUp, lost: wanted }) };
+  if (wanted.length === 0 && !isKeptAnyway) return { action: 'go', data: withoutEmpty({ givenUp }) };
+  if (isKeptAnyway || mustMakeWay(state, machine)) return { action: 'go', data: withoutEmpty({ kept: [...wanted, ...givenUp] }) };
+  return { action: 'wait', cause: 'data', reasons: [`${machine.name} holds the data of ${describeClaims(wanted)}`] };
+}
+
+/** True if the cluster cannot become healthy while the Machine is part of it, so that its removal must not wait for a person. */
+function mustMakeWay(state: ClusterState, { name, drained }: Machine): boolean {
+  // A Machine that a user retires from breakfix is drained, and would otherwise return there.
+  if (drained === true) return false;
+  return remediationOf(state, name)?.phase === 'Replacing' || state.recovery?.lost.includes(name) === true;
+}
+
+function withData(state: ClusterState, machine: Machine, step: PlannedStep, data: RemovalData): PlannedStep {
+  const isKept = data.kept !== undefined || machine.deletion?.keep === true;
+  const endsAfterDrain = !isKept && hooksOf(state, machine, 'pre-terminate').length > 0;
+  return {
+    ...step,
+    ...withoutEmpty({ data }),
+    ...(endsAfterDrain && { endsAfterDrain }),
+    reasons: [...step.reasons, ...describeData(data)],
+  };
+}
+
+export function describeData({ givenUp, kept, lost }: RemovalData): readonly string[] {
+  return [
+    ...(givenUp === undefined ? [] : [`the data of ${describeClaims(givenUp)} is given up`]),
+    ...(kept === undefined ? [] : [`the machine is kept, because it holds the data of ${describeClaims(kept)}`]),
+    ...(lost === undefined ? [] : [`the data of ${describeClaims(lost)} was lost with the machine`]),
+  ];
+}
+
+function forHooks(state: ClusterState, machine: Machine): Disruption | undefined {
+  const keys = hooksOf(state, machine, nextHook(machine));
+  return keys.length === 0 ? undefined : { action: 'wait', cause: 'hook', reasons: [`${machine.name} has the hook ${keys.join(', ')}`] };
+}
+
+/**
+ * Holds a Machine that a rollout, patch or scale-down has chosen until all ClusterChecks pass. Such Machines go one at a time, because a
+ * check cannot see the effect of a drain that has only begun. A Machine that a user or a remediation removes by name may be the reason why
+ * a check fails, so it does not wait.
+ */
+function forChecks({ desired }: ClusterState, { machine, facts, disrupted }: DisruptionFacts): Disruption | undefined {
+  if (desired.checks === undefined || !isStaying(machine) || machine.upgrading !== undefined) return undefined;
+  const [other] = disrupted;
+  if (other !== undefined)
+    return { action: 'wait', cause: 'turn', reasons: [`${other} goes first: ClusterChecks allow one Machine at a time`] };
+  const reasons = failingChecks(desired, facts).map(({ name, problems }) => `ClusterCheck ${name}: ${problems.join('; ')}`);
+  return reasons.length === 0 ? undefined : { action: 'wait', cause: 'check', reasons };
+}
+
+/** Returns the checks that do not pass. A check that was added while the cluster was being read has no result, and does not pass. */
+export function failingChecks({ checks = [] }: DesiredCluster, facts: PlanFacts | undefined): readonly (ClusterCheck & CheckResult)[] {
+  return checks
+    .map((check) => ({
+      ...check,
+      problems: facts?.checks?.find(({ name }) => name === check.name)?.problems ?? ['it has not been run yet'],
+    }))
+    .filter(({ problems }) => problems.length > 0);
+}

@@ -1,0 +1,72 @@
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { writeSeconds } from '../../api/validation/durations.ts';
+import { claimsOn } from '../data/machine-data.ts';
+import { behindTemplate } from '../rollout/rollout-turn.ts';
+import { planUpgrade } from '../rollout/upgrade-way.ts';
+import { hooksOf } from '../scale/machine-annotations.ts';
+import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { isStaying, type Machine } from '../state/machine.ts';
+import { findDesired, ownerOf, ownersIn } from '../state/owner.ts';
+import { includesOwner } from '../state/scope.ts';
+import { draining } from '../state/step.ts';
+import type { ClusterPlan } from './cluster-plan.ts';
+import { failingChecks } from './decide-disruption.ts';
+import { isGone, type PlanFacts } from './plan-facts.ts';
+
+type Projected = Pick<ClusterPlan, 'steps' | 'waiting'>;
+
+/** Predicts where data, hooks and checks will hold an operation's steps. */
+export function projectHolds(
+  state: ClusterState,
+  operation: string,
+  projected: Projected,
+  facts: PlanFacts,
+): Pick<ClusterPlan, 'data' | 'holds'> {
+  const leaving = machinesToRemove(state, operation, projected);
+  const removed = new Set(leaving.map(({ name }) => name));
+  const data = leaving.flatMap((machine) => {
+    const { wanted: claims } = claimsOn(state, machine, facts.data, removed);
+    const isKept = machine.deletion?.keep === true;
+    return claims.length === 0 || isKept ? [] : [{ machine: machine.name, claims, ...(isGone(machine, facts) && { gone: true as const }) }];
+  });
+  const isChecked = projected.steps.some(
+    ({ kind, machine }) => draining.includes(kind) && !state.machines.some((each) => each.name === machine && !isStaying(each)),
+  );
+  return withoutEmpty({ data, holds: [...describeHooks(state, leaving), ...(isChecked ? describeChecks(state, facts) : [])] });
+}
+
+/** Returns the existing Machines that the operation removes, including those whose steps cannot be predicted yet. */
+function machinesToRemove(state: ClusterState, id: string, { steps, waiting }: Projected): readonly Machine[] {
+  const { scope, verb } = currentOperation(state, id) ?? {};
+  const planned = new Set(steps.flatMap(({ kind, machine = [] }) => (kind === 'RemoveMachine' ? machine : [])));
+  const outdated = new Set(
+    ownersIn(state.desired).flatMap((owner) => {
+      const wanted = waiting.length > 0 && verb !== 'scale' && includesOwner(scope, owner) ? findDesired(state.desired, owner) : undefined;
+      return wanted === undefined ? [] : [...behindTemplate(state, wanted).keys()];
+    }),
+  );
+  return state.machines.filter((machine) => {
+    if (planned.has(machine.name)) return true;
+    if (outdated.has(machine.name)) return planUpgrade(state, machine) === undefined;
+    return !isStaying(machine) && (includesOwner(scope, ownerOf(machine)) || scope?.some((part) => part.machine === machine.name) === true);
+  });
+}
+
+function describeHooks(state: ClusterState, leaving: readonly Machine[]): readonly string[] {
+  const hooked = leaving.flatMap((machine) =>
+    [...hooksOf(state, machine, 'pre-drain'), ...hooksOf(state, machine, 'pre-terminate')].map((key) => ({ key, machine })),
+  );
+  return [...Map.groupBy(hooked, ({ key }) => key)].map(([key, [first, ...others]]) => {
+    const which = others.length === 0 ? first?.machine.name : `each of ${others.length + 1} Machines`;
+    return `the removal of ${which} waits until its hook is removed: slipway annotate machine/${others.length === 0 ? which : 'NAME'} ${key}-`;
+  });
+}
+
+function describeChecks({ desired }: ClusterState, facts: PlanFacts): readonly string[] {
+  const failing = failingChecks(desired, facts);
+  return (desired.checks ?? []).map(({ name, timeoutMs }) => {
+    const problems = failing.find((check) => check.name === name)?.problems;
+    const now = problems === undefined ? 'it passes now' : `it does not pass now: ${problems.join('; ')}`;
+    return `each Machine waits up to ${writeSeconds(timeoutMs / 1000)} for ClusterCheck ${name}; ${now}`;
+  });
+}
