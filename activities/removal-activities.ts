@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
 import { unexpectedClaims } from '../domain/data/machine-data.ts';
 import { type OrphanedClaim, findOrphaned } from '../domain/data/orphaned-claim.ts';
+import type { DrainRule } from '../api/drain-rule.ts';
 import { decideRelease } from '../domain/drain/decide-release.ts';
 import { decideVolumeDetach } from '../domain/drain/decide-volume-detach.ts';
 import { judgeNode, type NodeStanding } from '../domain/drain/node-standing.ts';
@@ -40,7 +41,9 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
     },
 
     /** @throws DrainImpossibleError if a retry would not help */
-    async drainNode(task: MachineTask & { readonly drainTimeoutMs?: number }): Promise<DrainResult> {
+    async drainNode(
+      task: MachineTask & { readonly drainTimeoutMs?: number; readonly drainRules?: readonly DrainRule[] },
+    ): Promise<DrainResult> {
       const signal = cancellationSignal();
       const access = apiAccess(task);
       const node = task.machine.name;
@@ -48,6 +51,7 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
         maintenance,
         access,
         node,
+        rules: task.drainRules ?? [],
         signal,
         lookAtNode: () => lookAtNode(task, signal),
         elapsedMs: () => now() - activityStartedAt(),

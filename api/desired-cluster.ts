@@ -5,6 +5,7 @@
 import type { DesiredAutoscaler } from './autoscaler.ts';
 import type { BackupSchedule } from './backup-schedule.ts';
 import type { ClusterCheck } from './cluster-check.ts';
+import type { DrainRule } from './drain-rule.ts';
 import type { EncryptionAlgorithm } from './encryption-algorithms.ts';
 import type { KubeletSettings } from './kubelet-settings.ts';
 import type { LabelSelector } from './label-selector.ts';
@@ -348,4 +349,6 @@ export type DesiredCluster = {
   readonly autoscaler?: DesiredAutoscaler;
   /** ClusterChecks, sorted by name; undefined if there are none. */
   readonly checks?: readonly ClusterCheck[];
+  /** MachineDrainRules, sorted by name; undefined if there are none. */
+  readonly drainRules?: readonly DrainRule[];
 };

@@ -31,6 +31,7 @@ export const KINDS = {
   MachineDeployment: { group: GROUPS.core, versions: SERVED },
   KubeadmConfigTemplate: { group: GROUPS.bootstrap, versions: SERVED },
   MachineHealthCheck: { group: GROUPS.core, versions: SERVED },
+  MachineDrainRule: { group: GROUPS.core, versions: SERVED },
   ClusterResourceSet: { group: GROUPS.addons, versions: SERVED },
   ConfigMap: { group: GROUPS.kubernetes, versions: KUBERNETES },
   Secret: { group: GROUPS.kubernetes, versions: KUBERNETES },

@@ -35,6 +35,8 @@ export const LIMITS = {
   resources: 100,
   /** Cluster API's limit on the conditions of a MachineHealthCheck. */
   conditions: 100,
+  /** Cluster API's limit on the entries of `machines` and of `pods` in a MachineDrainRule. */
+  drainSelectors: 32,
   /** Largest number of rules in a RemediationPolicy, which has one rule for each health signal. */
   remediationRules: 100,
   /** Largest number of hosts in an SSHHostPool. */

@@ -200,8 +200,8 @@ function observe({ name, uid, role, owner, version, address, sshPort, failureDom
 }
 
 /** Returns a Pod as the API shows it. `deletingSince` is in simulated time; server.ts converts it to real time. */
-function observePod({ namespace, name, owner, emptyDir, terminatingSince }: SimulatedPod) {
-  return { namespace, name, owner, emptyDir, ...defined({ deletingSince: terminatingSince }) };
+function observePod({ namespace, name, labels, owner, emptyDir, terminatingSince }: SimulatedPod) {
+  return { namespace, name, labels, owner, emptyDir, ...defined({ deletingSince: terminatingSince }) };
 }
 
 /** Says why the Node is not Ready, as a watch of the real API would. */

@@ -231,7 +231,7 @@ export type Eviction = {
 
 type Snapshot = { readonly revision: number; readonly values: Readonly<Record<string, string>> };
 type ListedMachine = Omit<RequestOf<'ensureMachine'>, 'cluster' | 'uid' | 'times'> & { machineUid: string; state: 'running' | 'stopped' };
-type ListedPod = Pick<DrainPod, 'namespace' | 'name' | 'emptyDir' | 'deletingSince'> & { readonly owner: string };
+type ListedPod = Pick<DrainPod, 'namespace' | 'name' | 'labels' | 'emptyDir' | 'deletingSince'> & { readonly owner: string };
 
 /** Types of the simulator's answers, by operation. The compiler checks the simulator's handlers and the workers' calls against them. */
 type Answers = {

@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
-import { decideDrain, decidePod, nameOf, type PodDecision } from '../../domain/drain/decide-drain.ts';
+import type { DrainRule } from '../../api/drain-rule.ts';
+import { decideDrain, decidePods, nameOf, type PodDecision } from '../../domain/drain/decide-drain.ts';
 import type { EvictionAnswer } from '../../domain/drain/drain-pod.ts';
+import { needsNamespaces } from '../../domain/drain/drain-rules.ts';
 import type { NodeStanding } from '../../domain/drain/node-standing.ts';
 import type { Progress } from '../progress.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
@@ -32,17 +34,20 @@ export async function drain(request: {
   readonly maintenance: NodeMaintenance;
   readonly access: ApiAccess;
   readonly node: string;
+  /** The MachineDrainRules that select the Node's Machine. */
+  readonly rules: readonly DrainRule[];
   readonly signal: AbortSignal;
   readonly lookAtNode: () => Promise<NodeStanding>;
   readonly elapsedMs: () => number;
   readonly timeoutMs?: number;
   readonly onProgress: (progress: Omit<Progress, 'phase'>) => void;
 }): Promise<DrainResult> {
-  const { maintenance, access, node, signal, timeoutMs } = request;
+  const { maintenance, access, node, rules, signal, timeoutMs } = request;
   for (;;) {
     const standing = await request.lookAtNode();
     const pods = await maintenance.listPods(access, node, signal);
-    const decisions = pods.map((pod) => decidePod(pod, standing));
+    const namespaces = needsNamespaces(rules) ? await maintenance.listNamespaces(access, signal) : undefined;
+    const decisions = decidePods(pods, standing, { rules, ...defined({ namespaces }) });
     const graceSeconds = standing === 'answers' ? undefined : unreachableGraceSeconds;
     const answers = new Map<string, EvictionAnswer>();
     // Evicts one Pod after the other, because a budget that allows one disruption refuses the second of two parallel requests.

@@ -57,6 +57,12 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
       return pods.map(readPod);
     },
 
+    async listNamespaces(access, signal) {
+      const { core } = await clientsOf(access);
+      const namespaces = await listAll((page) => core(signal).listNamespace(page));
+      return new Map(namespaces.map(({ metadata }) => [metadata?.name ?? '', metadata?.labels ?? {}]));
+    },
+
     async evict(access, pod, signal, graceSeconds) {
       const { core } = await clientsOf(access);
       const { name, namespace, uid } = pod;
@@ -168,12 +174,15 @@ function readPod({ metadata, spec, status }: V1Pod): DrainPod {
   const controller = metadata?.ownerReferences?.find((owner) => owner.controller === true);
   const deleting = metadata?.deletionTimestamp;
   const claims =
-    spec?.volumes?.flatMap(({ persistentVolumeClaim }) =>
-      persistentVolumeClaim === undefined ? [] : `${metadata?.namespace}/${persistentVolumeClaim.claimName}`,
-    ) ?? [];
+    spec?.volumes?.flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
+      // Kubernetes names the claim of an ephemeral volume after the Pod and the volume.
+      const claim = ephemeral === undefined ? persistentVolumeClaim?.claimName : `${metadata?.name}-${name}`;
+      return claim === undefined ? [] : `${metadata?.namespace}/${claim}`;
+    }) ?? [];
   return {
     ...nameOf(metadata),
     uid: metadata?.uid ?? '',
+    ...defined({ labels: metadata?.labels }),
     ...(controller === undefined ? {} : { controller: { kind: controller.kind, name: controller.name } }),
     mirror: metadata?.annotations?.['kubernetes.io/config.mirror'] !== undefined,
     emptyDir: spec?.volumes?.some((volume) => volume.emptyDir !== undefined) ?? false,

@@ -16,6 +16,8 @@ export interface NodeMaintenance {
    */
   uncordon(access: ApiAccess, node: string, signal: AbortSignal): Promise<boolean>;
   listPods(access: ApiAccess, node: string, signal: AbortSignal): Promise<readonly DrainPod[]>;
+  /** Returns the labels of all Namespaces by name. */
+  listNamespaces(access: ApiAccess, signal: AbortSignal): Promise<ReadonlyMap<string, Readonly<Record<string, string>>>>;
   /** Requests the eviction of the Pod with this UID. `graceSeconds` replaces the Pod's own termination grace period. */
   evict(access: ApiAccess, pod: DrainPod, signal: AbortSignal, graceSeconds?: number): Promise<EvictionAnswer>;
   /** Deletes the Pod with this UID, with this termination grace period in seconds. */

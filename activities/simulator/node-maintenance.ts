@@ -12,6 +12,10 @@ export function createSimulatedNodeMaintenance({ send }: SimulatorClient): NodeM
     cordon: (access, node, signal) => found(send('cordonNode', { ...at(access, node), unschedulable: true, marked: true }, signal)),
     uncordon: (access, node, signal) => found(send('cordonNode', { ...at(access, node), unschedulable: false, marked: true }, signal)),
     listPods: async (access, node, signal) => (await send('listPods', at(access, node), signal)).map(toDrainPod),
+    async listNamespaces({ clusterUid }, signal) {
+      const namespaces = await send('listObjects', { cluster: clusterUid, apiVersion: 'v1', kind: 'Namespace' }, signal);
+      return new Map(namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
+    },
     async evict(access, { namespace, name }, signal, graceSeconds) {
       const request = { cluster: access.clusterUid, namespace, name, ...defined({ graceSeconds }) };
       return toEvictionAnswer(await send('evictPod', request, signal));
@@ -47,7 +51,7 @@ function found(call: Promise<unknown>): Promise<boolean> {
 }
 
 /** Uses the name as UID, because simulated Pods never reuse a name. */
-function toDrainPod({ namespace, name, owner, emptyDir, deletingSince }: AnswerOf<'listPods'>[number]): DrainPod {
+function toDrainPod({ namespace, name, labels, owner, emptyDir, deletingSince }: AnswerOf<'listPods'>[number]): DrainPod {
   return {
     namespace,
     name,
@@ -56,7 +60,7 @@ function toDrainPod({ namespace, name, owner, emptyDir, deletingSince }: AnswerO
     mirror: owner === 'StaticPod',
     emptyDir,
     phase: 'Running',
-    ...defined({ deletingSince }),
+    ...defined({ labels, deletingSince }),
   };
 }
 

@@ -11,6 +11,7 @@ import {
 } from './change-effects.ts';
 import type { ClusterCheck } from '../cluster-check.ts';
 import type { DesiredCluster, DesiredMachineDeployment, ProvidedPki } from '../desired-cluster.ts';
+import type { DrainRule } from '../drain-rule.ts';
 import { findDifferences, hideSecrets } from './find-differences.ts';
 import { defined } from '../defined.ts';
 import { BUILT_IN_RULES, type DesiredRemediation, type MachineHealthCheck, type RemediationRule } from '../remediation.ts';
@@ -82,12 +83,22 @@ export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): 
     summarise: viewCheck,
     effect: 'record',
   }),
+  ...compareNamed({
+    previous: previous.drainRules ?? [],
+    next: next.drainRules ?? [],
+    kind: 'MachineDrainRule',
+    fields: RECORDED_FIELDS,
+    view: viewDrainRule,
+    summarise: viewDrainRule,
+    effect: 'record',
+  }),
 ];
 
 const viewCluster = ({
   machineDeployments: _deployments,
   resourceSets: _sets,
   checks: _checks,
+  drainRules: _rules,
   controlPlane,
   pki,
   remediation,
@@ -182,6 +193,11 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
 });
 
 const viewCheck = ({ objects, expression, timeoutMs }: ClusterCheck) => ({ objects, expression, timeout: writeSeconds(timeoutMs / 1000) });
+
+const viewDrainRule = ({ name: _name, behavior, order, ...selectors }: DrainRule) => ({
+  drain: defined({ behavior, order }),
+  ...selectors,
+});
 
 /** Formats a MachineHealthCheck for a diff, with readable values such as "Ready=False for 5m" and "[3-5]". */
 const viewHealthCheck = ({ name: _name, owners, nodeConditions, maxUnhealthy, unhealthyRange, ...rest }: MachineHealthCheck) => ({

@@ -11,6 +11,7 @@ import type {
   MachineTaint,
   Metadata,
 } from '../desired-cluster.ts';
+import type { DrainRule } from '../drain-rule.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
 import type { Kind } from '../kinds.ts';
 import { findManifest } from '../read/find-manifest.ts';
@@ -92,6 +93,12 @@ const convertCheck = ({ metadata, spec }: Manifests['ClusterCheck']): ClusterChe
     timeoutMs: parseDuration(spec.timeout ?? '') ?? DEFAULT_CHECK_TIMEOUT_MS,
   };
 };
+
+const convertDrainRule = ({ metadata, spec: { drain, machines, pods } }: Manifests['MachineDrainRule']): DrainRule => ({
+  name: metadata.name,
+  behavior: drain.behavior,
+  ...defined({ order: unless(0, drain.order), machines, pods }),
+});
 
 /** Fields that the Machine templates of control planes and workers share. */
 type MachineManifest = Pick<
@@ -222,5 +229,6 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
     ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
+    ...withoutEmpty({ drainRules: sortedByName(resources, 'MachineDrainRule').map(convertDrainRule) }),
   };
 };

@@ -9,7 +9,7 @@ import { AUTHORITY_DAYS } from '../defaults.ts';
 import { numberAt } from '../read/manifest-document.ts';
 import { CA_VALIDITY } from '../validation/certificate-rules.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
-import { labelsOfCluster } from '../read/machine-owners.ts';
+import { labelsOfCluster } from '../machine-labels.ts';
 import type { Manifests } from '../schema/manifests.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
 import { findManifest } from '../read/find-manifest.ts';

@@ -2,7 +2,7 @@ import { stringify } from 'yaml';
 import { defined } from '../defined.ts';
 import { KEEP_LABEL } from '../delivered-objects.ts';
 import { apiVersionOf } from '../kinds.ts';
-import { CLUSTER_LABEL } from '../read/machine-owners.ts';
+import { CLUSTER_LABEL } from '../machine-labels.ts';
 import { POOL_KEY, TENANT_LABEL, tenantGroup } from '../tenant.ts';
 
 export type TenantRequest = {

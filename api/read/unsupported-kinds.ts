@@ -25,7 +25,6 @@ const INSTEAD: Readonly<Record<string, string>> = {
   OpenStackMachine: 'use an OpenStackMachineTemplate',
   OpenStackClusterIdentity: 'name a Secret with clouds.yaml in the identityRef of the OpenStackCluster',
   KubeadmConfig: 'use a KubeadmConfigTemplate, or the kubeadmConfigSpec of the KubeadmControlPlane',
-  MachineDrainRule: 'leave it out',
   ClusterResourceSetBinding: 'leave it out',
   HelmChartProxy: 'leave it out, and install the chart into the created cluster with helm',
   SealedSecret: 'write a plain Secret: only a controller in a cluster can decrypt this one',

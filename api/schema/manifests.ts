@@ -11,6 +11,7 @@ import {
   machineDeploymentSchema,
   machineDeploymentV1Beta2,
 } from './machine-deployment.ts';
+import { machineDrainRuleSchema } from './machine-drain-rule.ts';
 import { machineHealthCheckSchema, machineHealthCheckV1Beta2 } from './machine-health-check.ts';
 import { openStackClusterSchema, openStackClusterV1Beta2 } from './openstack-cluster.ts';
 import { openStackMachineTemplateSchema, openStackMachineTemplateV1Beta2 } from './openstack-machine.ts';
@@ -63,6 +64,7 @@ const schemas = {
   MachineDeployment: { v1beta1: machineDeploymentSchema, v1beta2: machineDeploymentV1Beta2 },
   KubeadmConfigTemplate: { v1beta1: kubeadmConfigTemplateSchema, v1beta2: kubeadmConfigTemplateV1Beta2 },
   MachineHealthCheck: { v1beta1: machineHealthCheckSchema, v1beta2: machineHealthCheckV1Beta2 },
+  MachineDrainRule: { v1beta1: machineDrainRuleSchema('v1beta1'), v1beta2: machineDrainRuleSchema('v1beta2') },
   ClusterResourceSet: { v1beta1: clusterResourceSetSchema, v1beta2: clusterResourceSetSchema },
   ConfigMap: { v1: configMapSchema },
   Secret: { v1: secretSchema },

@@ -1,5 +1,5 @@
 import { INFRASTRUCTURE_CLUSTERS } from '../kinds.ts';
-import { CLUSTER_LABEL, DEPLOYMENT_LABEL } from '../read/machine-owners.ts';
+import { CLUSTER_LABEL, DEPLOYMENT_LABEL } from '../machine-labels.ts';
 import { problemAt, textAt, textsAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { readNodeGroup } from '../node-group.ts';

@@ -9,7 +9,7 @@ import { APPROVE_BEFORE_ANNOTATION } from '../approval-gates.ts';
 import { GROUP_ANNOTATIONS } from '../autoscaler.ts';
 import { withArticle } from '../kinds.ts';
 import { selectNodeAnnotations } from '../node-labels.ts';
-import { CLUSTER_LABEL } from '../read/machine-owners.ts';
+import { CLUSTER_LABEL } from '../machine-labels.ts';
 import { textsAt, type Path } from '../read/manifest-document.ts';
 import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
 import type { Resource } from '../read/read-resources.ts';

@@ -1,5 +1,6 @@
 import { selects } from '../label-selector.ts';
-import { CLUSTER_LABEL, CONTROL_PLANE_LABEL, DEPLOYMENT_LABEL, listMachineOwners } from '../read/machine-owners.ts';
+import { CLUSTER_LABEL, CONTROL_PLANE_LABEL, DEPLOYMENT_LABEL } from '../machine-labels.ts';
+import { listMachineOwners } from '../read/machine-owners.ts';
 import { mapAt, problemAt, textAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';

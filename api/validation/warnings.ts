@@ -1,4 +1,5 @@
 import { MACHINE_ARGUMENTS } from '../convert/bootstrap.ts';
+import { selectsMachine } from '../drain-rule.ts';
 import { selects } from '../label-selector.ts';
 import {
   argumentsAt,
@@ -22,7 +23,8 @@ import { findOpenStackWarnings } from './openstack-rules.ts';
 import { findMissingPrograms } from './remediation-rules.ts';
 import { notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
-import { labelsOfCluster } from '../read/machine-owners.ts';
+import { labelsOfCluster } from '../machine-labels.ts';
+import { listMachineOwners } from '../read/machine-owners.ts';
 import { isUnset } from '../schema/fields.ts';
 
 /** Returns whether the user has set a field. The number 0 and any non-empty map count as set. */
@@ -46,6 +48,7 @@ const findUnusedAmounts = (document: ManifestDocument): readonly Warning[] =>
 /** Returns warnings for valid settings that have no effect or are unwise. */
 export const findWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...findUnselected(resources),
+  ...findUnusedDrainRules(resources),
   ...findFixedControlPlanes(resources),
   ...findMissingPrograms(resources),
   ...findOpenStackWarnings(resources),
@@ -68,6 +71,16 @@ const findUnselected = (resources: readonly Resource[]): readonly ManifestProble
         notUsed("the selector does not match the Cluster's labels", 'add them to the Cluster, or leave the set out'),
       ),
     );
+};
+
+/** Returns warnings for MachineDrainRules that select no Machine of this Cluster. */
+const findUnusedDrainRules = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const cluster = labelsOfCluster(findResource(resources, 'Cluster')?.manifest?.metadata ?? { name: '' });
+  const owners = listMachineOwners(resources);
+  const wrong = notUsed('the rule selects no Machine', 'add its labels to a template of Machines or to the Cluster, or leave the rule out');
+  return ofKind(resources, 'MachineDrainRule')
+    .filter(({ manifest }) => !owners.some(({ labels }) => selectsMachine(manifest?.spec.machines, { machine: labels, cluster })))
+    .map(({ document }) => problemAt(document, ['spec', 'machines'], wrong));
 };
 
 const WITHOUT_EFFECT = {

@@ -52,6 +52,7 @@ export function printFields(): string {
       ...(
         [
           'MachineHealthCheck',
+          'MachineDrainRule',
           'RemediationPolicy',
           'ClusterAutoscaler',
           'ClusterSafeguards',
@@ -132,7 +133,7 @@ function fieldsOf(kind: Kind): readonly Field[] {
   if (kind === 'KubeadmControlPlane') return CONTROL_PLANE_FIELDS.filter((field) => field.kind === undefined);
   if (kind === 'MachineDeployment') return DEPLOYMENT_FIELDS.filter((field) => field.kind === undefined);
   if (kind === 'MachineHealthCheck') return HEALTH_CHECK_FIELDS;
-  if (kind === 'ClusterCheck') return RECORDED_FIELDS;
+  if (kind === 'ClusterCheck' || kind === 'MachineDrainRule') return RECORDED_FIELDS;
   if (kind === 'Cluster') return CLUSTER_FIELDS.filter((field) => field.kind === undefined);
   return [...CLUSTER_FIELDS, ...CONTROL_PLANE_FIELDS].filter((field) => field.kind === kind);
 }

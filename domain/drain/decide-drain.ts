@@ -1,33 +1,56 @@
 import type { DrainPod, EvictionAnswer } from './drain-pod.ts';
+import { findTreatment, type DrainPolicy, type Treatment } from './drain-rules.ts';
 import type { NodeStanding } from './node-standing.ts';
 
 /**
  * What a drain does with a Pod:
  * evict    request an eviction from the API server, which respects PodDisruptionBudgets
  * delete   delete the Pod without regard to budgets, because its Node is lost and the Pod no longer serves
- * leave    do nothing: the Pod belongs to a DaemonSet, is static, or has ended
+ * leave    do nothing: the Pod belongs to a DaemonSet, is static, has ended, or is skipped by a label or rule
  * wait     the Pod is being deleted already
+ * complete wait until the Pod ends by itself
+ * later    do nothing until the Pods of a lower order are gone
  */
 export type PodDecision = {
   readonly pod: DrainPod;
-  readonly action: 'evict' | 'delete' | 'leave' | 'wait';
+  readonly action: 'evict' | 'delete' | 'leave' | 'wait' | 'complete' | 'later';
   readonly reasons: readonly string[];
 };
 
+/** Decides what one round of a drain does with each Pod of a Node. Only the remaining Pods of the lowest order are evicted. */
+export function decidePods(pods: readonly DrainPod[], node: NodeStanding, policy: DrainPolicy): readonly PodDecision[] {
+  const ordered = pods.map((pod) => {
+    const treatment = findTreatment(pod, policy);
+    return { decision: decidePod(pod, node, treatment), order: treatment.order ?? 0 };
+  });
+  const lowest = Math.min(...ordered.filter(({ decision }) => decision.action !== 'leave').map(({ order }) => order));
+  return ordered.map(({ decision, order }) =>
+    decision.action === 'evict' && order > lowest
+      ? { pod: decision.pod, action: 'later', reasons: [`its drain order is ${order}`] }
+      : decision,
+  );
+}
+
 /**
  * Decides what a drain does with a Pod. A DaemonSet would create its Pod again at once, even on a cordoned Node
- * (Cluster API drain filters). Finished Pods do not hold up a drain.
+ * (Cluster API drain filters). Finished Pods do not hold up a drain. No label or rule overrides either.
  */
-export function decidePod(pod: DrainPod, node: NodeStanding): PodDecision {
+export function decidePod(pod: DrainPod, node: NodeStanding, { behavior, source }: Treatment = { behavior: 'Drain' }): PodDecision {
   if (pod.mirror) return { pod, action: 'leave', reasons: ['it is a static Pod'] };
   if (pod.controller?.kind === 'DaemonSet') {
     return { pod, action: 'leave', reasons: [`DaemonSet ${pod.controller.name} would make it again`] };
   }
   if (pod.phase === 'Succeeded' || pod.phase === 'Failed') return { pod, action: 'leave', reasons: ['it has ended'] };
+  if (behavior === 'Skip') return { pod, action: 'leave', reasons: [`${source} skips it`] };
   if (pod.deletingSince !== undefined) {
     return node === 'answers'
       ? { pod, action: 'wait', reasons: ['it is ending'] }
       : { pod, action: 'leave', reasons: ['it is being deleted, and its Node does not answer'] };
+  }
+  if (behavior === 'WaitCompleted') {
+    return node === 'lost'
+      ? { pod, action: 'leave', reasons: ['it cannot complete, because its Node does not answer'] }
+      : { pod, action: 'complete', reasons: [`${source} forbids its eviction`] };
   }
   if (node === 'lost') return { pod, action: 'delete', reasons: ['its Node does not answer'] };
   return { pod, action: 'evict', reasons: lossesOf(pod) };
@@ -60,11 +83,14 @@ export type DrainRound = {
  * up if several budgets select a Pod, because Kubernetes can never evict such a Pod (error 500).
  */
 export function decideDrain({ decisions, answers, elapsedMs, timeoutMs = 0 }: DrainRound): DrainProgress {
-  const left = decisions.filter(({ action }) => action === 'evict' || action === 'wait');
+  const left = [
+    ...decisions.filter(({ action }) => action === 'evict' || action === 'wait' || action === 'complete'),
+    ...decisions.filter(({ action }) => action === 'later'),
+  ];
   if (left.length === 0) return { action: 'done', reasons: decisions.filter(({ action }) => action === 'leave').map(describeDecision) };
   const hopeless = left.flatMap(({ pod }) => describeHopeless(pod, answers.get(pod.uid)));
   if (hopeless.length > 0) return { action: 'giveUp', reasons: hopeless };
-  const holdups = left.map(({ pod }) => describeHoldup(pod, answers.get(pod.uid)));
+  const holdups = left.map((decision) => describeHoldup(decision, answers.get(decision.pod.uid)));
   if (timeoutMs > 0 && elapsedMs >= timeoutMs) return { action: 'timeout', reasons: holdups };
   return { action: 'again', waitingFor: summarise(holdups) };
 }
@@ -73,7 +99,9 @@ function describeHopeless(pod: DrainPod, answer: EvictionAnswer | undefined): re
   return answer?.kind === 'several' ? [`${nameOf(pod)}: ${answer.message}`] : [];
 }
 
-function describeHoldup(pod: DrainPod, answer: EvictionAnswer | undefined): string {
+function describeHoldup({ pod, action, reasons }: PodDecision, answer: EvictionAnswer | undefined): string {
+  if (action === 'complete') return `${nameOf(pod)} to complete: ${reasons.join('; ')}`;
+  if (action === 'later') return `${nameOf(pod)} is evicted later: ${reasons.join('; ')}`;
   switch (answer?.kind) {
     case 'refused':
       return `${nameOf(pod)}: PodDisruptionBudget ${answer.budgets.join(', ')} allows no disruption now`;

@@ -4,6 +4,8 @@ export type DrainPod = {
   readonly name: string;
   /** UID of the Pod. It distinguishes the Pod from a later one with the same name. */
   readonly uid: string;
+  /** Undefined: none. */
+  readonly labels?: Readonly<Record<string, string>>;
   /** Controller of the Pod, for example DaemonSet kube-proxy. Undefined: nothing would create the Pod again. */
   readonly controller?: { readonly kind: string; readonly name: string };
   /** True for the API object of a static Pod. Deleting it does not stop the Pod. */

@@ -1,13 +1,15 @@
 import { expect, test } from 'vitest';
 import { createSimulatedWorkloadCluster } from '../../activities/simulator/workload-cluster.ts';
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
+import type { DrainRule } from '../../api/drain-rule.ts';
 import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
 import { factsRequest } from '../../workflows/contracts/facts-request.ts';
+import { namesOf, operationOf, poolOf } from './cluster-fixture.ts';
 import { simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
 import { unlessItHangs } from './simulator-calls.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startSimulation } = useClusters();
+const { startSimulation, send, untilEnded } = useClusters();
 
 /** Applies Kubernetes objects to a simulated cluster, as a user would with kubectl. */
 const applyObjects = ({ client }: SimulatedWorld, clusterUid: string, ...objects: readonly DeliveredObject[]) =>
@@ -36,4 +38,54 @@ test("the planner's facts report a check as passed only once its objects can be 
   expect(await observe()).toEqual([{ name: 'longhorn', problems: [] }]);
   await world.power(identity.uid, state.machines[0]?.name ?? '', false);
   expect(await observe()).toEqual([{ name: 'longhorn', problems: [expect.stringContaining('the API server does not answer')] }]);
+});
+
+const pod = (name: string, nodeName: string, labels: object = {}, namespace = 'default') => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name, namespace, labels: { app: name, ...labels } },
+  spec: { nodeName, terminationGracePeriodSeconds: 1 },
+});
+
+const budget = (app: string, spec: object) => ({
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name: app },
+  spec: { selector: { matchLabels: { app } }, ...spec },
+});
+
+test('a removal skips, awaits and orders Pods as their labels and the MachineDrainRules say', async () => {
+  await using world = await startSimulation();
+  const name = 'sim-rules';
+  const desired = simulatedDesired(name, 1, 1);
+  const before = await world.create(desired);
+  const drainRules: readonly DrainRule[] = [
+    { name: 'a', behavior: 'Skip', machines: [{ selector: { matchLabels: { 'cluster.x-k8s.io/control-plane': '' } } }] },
+    { name: 'b', behavior: 'Skip', pods: [{ selector: { matchLabels: { app: 'agent' } } }] },
+    { name: 'c', behavior: 'Drain', order: 1, pods: [{ namespaceSelector: { matchLabels: { tier: 'storage' } } }] },
+  ];
+  const changed = await world.create({ ...desired, drainRules });
+  expect(changed.machines).toEqual(before.machines);
+
+  const [{ uid: cluster }, [node = '']] = [before.identity, namesOf(before, 'worker')];
+  await applyObjects(
+    world,
+    cluster,
+    { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'longhorn', labels: { tier: 'storage' } } },
+    pod('engine', node, {}, 'longhorn'),
+    pod('web', node),
+    pod('job', node, { 'cluster.x-k8s.io/drain': 'wait-completed' }),
+    pod('agent', node),
+    budget('agent', { minAvailable: 1 }),
+  );
+  const running = async () =>
+    (await world.client.send('listPods', { cluster, node }, unlessItHangs()))
+      .filter(({ owner }) => owner === 'none')
+      .map((each) => each.name);
+  const { operationId } = await send(name, 'scale', { owner: poolOf(name), replicas: 0 });
+  await expect.poll(running).toEqual(['engine', 'job', 'agent']);
+
+  await world.call('deletePod', { cluster, namespace: 'default', name: 'job' });
+  const after = await untilEnded(name, operationId);
+  expect([operationOf(after).phase, namesOf(after, 'worker')]).toEqual(['Succeeded', []]);
 });

@@ -1,6 +1,7 @@
 import { workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import { excludedPhases } from '../../domain/scale/machine-annotations.ts';
+import { drainRulesOf } from '../../domain/drain/drain-rules.ts';
 import { deletionPolicy } from '../../domain/state/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';
 import { addonImageSources } from '../../domain/rollout/control-plane-rollout.ts';
@@ -52,6 +53,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     machines: machinesFor(state.machines, planned),
     ...defined({ allocation: state.allocation, machine: planned.machine }),
     ...(drained === undefined ? {} : { limits: deletionPolicy(state, drained), staysIfReady: staysIfReady(state, drained.name) }),
+    ...(drained === undefined || state.desired.drainRules === undefined ? {} : { drainRules: drainRulesOf(state, drained) }),
     ...defined({ member: planned.member, expectedMembers: planned.expectedMembers }),
     ...(planned.kind === 'JoinControlPlane' && hasPrepared(state, planned.machine) ? { prepared: true } : {}),
     ...defined({ recovery: state.recovery, data: planned.data, endsAfterDrain: planned.endsAfterDrain }),

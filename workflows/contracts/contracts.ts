@@ -1,4 +1,5 @@
 import type { DeletionPolicy, DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DrainRule } from '../../api/drain-rule.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { GroupChange } from '../../domain/commands/autoscale.ts';
@@ -77,6 +78,8 @@ export type StepInput = {
   readonly member?: string;
   /** Time limits for Pods and volumes during a removal, from the settings of the Machine's owner. */
   readonly limits?: DeletionPolicy;
+  /** The MachineDrainRules that select the Machine. Undefined: none. */
+  readonly drainRules?: readonly DrainRule[];
   /** True if the Machine is removed only because its Node is not Ready. */
   readonly staysIfReady?: boolean;
   /** Data on the Machine that a RemoveMachine step removes. Undefined: none. */

@@ -93,7 +93,7 @@ export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean
   const { exists } = await run.phase('cordon', ({ quick }) => quick.cordonNode(task));
   if (!exists) return true;
   const drained = await waitAndReport(run, { phase: 'drain', input }, ({ patient }, drainTimeoutMs) =>
-    patient.drainNode({ ...task, drainTimeoutMs }),
+    patient.drainNode({ ...task, drainTimeoutMs, ...defined({ drainRules: input.drainRules }) }),
   );
   if (drained?.outcome === 'timeout') run.gaveUp(drained.left);
   const detached = await waitAndReport(run, { phase: 'volumes detached', input }, ({ patient }, volumeDetachTimeoutMs) =>

@@ -69,3 +69,16 @@ test('tainting a Node fails if every patch meets a conflict, instead of leaving 
   const { access, maintenance } = await serveNode([], Infinity);
   await expect(maintenance.taintOutOfService(access, 'a', signal)).rejects.toMatchObject({ code: 409 });
 });
+
+test('a listed Pod has its labels and all its claims, so that a drain can skip it and does not wait for its volumes', async () => {
+  const metadata = { namespace: 'shop', name: 'db-0', labels: { 'cluster.x-k8s.io/drain': 'skip' } };
+  const volumes = [
+    { name: 'data', persistentVolumeClaim: { claimName: 'data-db-0' } },
+    { name: 'scratch', ephemeral: {} },
+    { name: 'config', configMap: {} },
+  ];
+  const { access, maintenance } = await serve(async () => [200, { items: [{ metadata, spec: { volumes } }] }]);
+  expect(await maintenance.listPods(access, 'a', signal)).toMatchObject([
+    { labels: metadata.labels, claims: ['shop/data-db-0', 'shop/db-0-scratch'] },
+  ]);
+});
