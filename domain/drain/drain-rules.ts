@@ -1,5 +1,6 @@
 import { selectsMachine, selectsPod, type DrainRule } from '../../api/drain-rule.ts';
 import { labelsOfCluster, labelsOfMachines } from '../../api/machine-labels.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { findOwner, ownerOf } from '../state/owner.ts';
@@ -32,6 +33,11 @@ export function drainRulesOf(
     cluster: labelsOfCluster({ name: desired.name, labels: desired.metadata.labels }),
   };
   return (desired.drainRules ?? []).filter(({ machines }) => selectsMachine(machines, labels));
+}
+
+/** Returns a hash by which the cluster workflow notices that a waiting drain has outdated rules. Undefined: there are no rules. */
+export function hashRules(rules: readonly DrainRule[] = []): string | undefined {
+  return rules.length === 0 ? undefined : canonicalHash(rules);
 }
 
 export function needsNamespaces(rules: readonly DrainRule[]): boolean {

@@ -1,4 +1,5 @@
 import { hooksOf } from '../scale/machine-annotations.ts';
+import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
@@ -39,14 +40,17 @@ function isPatchWanted(state: ClusterState, { machine }: Step): boolean {
 }
 
 /**
- * True if a Machine's removal waits for Pods or volumes with a timeout that the manifest has changed since. The planner then restarts the
- * removal with the new timeout.
+ * True if a Machine's removal waits for Pods or volumes with a timeout or MachineDrainRules that the manifest has changed since. The planner
+ * then restarts the removal with the new ones.
  */
 function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): boolean {
   const drain = causeOf(longWait, 'drain');
   if (drain === undefined) return false;
   const machine = state.machines.find((each) => each.name === name);
-  return machine !== undefined && drain.limitMs !== limitOfPhase(deletionPolicy(state, machine), drain.phase);
+  if (machine === undefined) return false;
+  return (
+    drain.limitMs !== limitOfPhase(deletionPolicy(state, machine), drain.phase) || drain.rules !== hashRules(drainRulesOf(state, machine))
+  );
 }
 
 /** True if a Machine has got a pre-terminate hook since its removal started. The planner then restarts the removal, to end after the drain. */

@@ -44,8 +44,8 @@ export type WaitCause =
   | { readonly type: 'hook'; readonly machines: readonly string[] }
   /** These Machines are not disrupted until the manifest's ClusterChecks pass. */
   | { readonly type: 'check'; readonly machines: readonly string[] }
-  /** A drain waits for Pods or volumes. `limitMs` is the phase's time limit; 0: none. */
-  | { readonly type: 'drain'; readonly phase: DrainPhase; readonly limitMs: number };
+  /** A drain waits for Pods or volumes. `limitMs` is the phase's time limit; 0: none. `rules` is the hash of its MachineDrainRules. */
+  | { readonly type: 'drain'; readonly phase: DrainPhase; readonly limitMs: number; readonly rules?: string };
 
 /** A wait as the cluster state keeps it. */
 export type DatedWait = Wait & { readonly since: number };

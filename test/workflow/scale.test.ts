@@ -1,6 +1,7 @@
 import { Context } from '@temporalio/activity';
 import { ApplicationFailure } from '@temporalio/common';
 import { describe, expect, test } from 'vitest';
+import type { DrainRule } from '../../api/drain-rule.ts';
 import { DrainImpossibleError } from '../../activities/kubernetes/errors.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Owner } from '../../domain/state/owner.ts';
@@ -277,6 +278,30 @@ test('a stuck drain causes a notification, and ends by --skip or by a drain time
   await apply({ ...desired, machineDeployments });
   const ended = await until(name, isAtRest('apply'));
   expect([namesOf(ended, 'worker').length, ended.notices, world.told.length]).toEqual([1, undefined, 2]);
+});
+
+test('a drain that has waited long starts again with a changed MachineDrainRule', async () => {
+  const name = 'ruled';
+  const asked: string[] = [];
+  const drainNode = async (task: { readonly drainTimeoutMs: number; readonly drainRules?: readonly DrainRule[] }) => {
+    const behavior = task.drainRules?.[0]?.behavior ?? '';
+    asked.push(behavior);
+    if (behavior === 'Skip') return { outcome: 'drained', left: [] };
+    if (task.drainTimeoutMs > 0) return { outcome: 'timeout', left: ['Pod shop/job to complete'] };
+    for (;;) {
+      Context.current().heartbeat();
+      await Context.current().sleep(50);
+    }
+  };
+  await using world = await startWithCluster(name, 1, 2, { world: createFakeWorld({ host: { drainNode } }) });
+  const { desired } = world.created;
+  const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, replicas: 1 }));
+  await apply({ ...desired, machineDeployments, drainRules: [{ name: 'jobs', behavior: 'WaitCompleted' }] });
+  await expect.poll(() => asked.length).toBe(3);
+
+  await apply({ ...desired, machineDeployments, drainRules: [{ name: 'jobs', behavior: 'Skip' }] });
+  await until(name, (state) => namesOf(state, 'worker').length === 1);
+  expect(asked).toEqual(['WaitCompleted', 'WaitCompleted', 'WaitCompleted', 'Skip']);
 });
 
 test('an outage of the API server does not start the timeout of a drain again', async () => {

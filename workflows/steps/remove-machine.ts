@@ -1,6 +1,7 @@
 import { CancellationScope } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import { describeClaims, unexpectedClaims } from '../../domain/data/machine-data.ts';
+import { hashRules } from '../../domain/drain/drain-rules.ts';
 import { limitOfPhase } from '../../domain/state/deletion-policy.ts';
 import { viewMachines } from '../../domain/plan/plan-facts.ts';
 import { planRemoval } from '../../domain/scale/plan-removal.ts';
@@ -117,7 +118,7 @@ const reportAfterMs = [60_000, 10 * 60_000] as const;
  */
 async function waitAndReport<Result extends { readonly outcome?: string; readonly left: readonly string[] }>(
   run: StepRun,
-  { phase, input: { limits = {}, machine: subject = '' } }: { readonly phase: DrainPhase; readonly input: StepInput },
+  { phase, input: { limits = {}, drainRules, machine: subject = '' } }: { readonly phase: DrainPhase; readonly input: StepInput },
   wait: (activities: StepActivities, timeoutMs: number) => Promise<Result>,
 ): Promise<Result | undefined> {
   const [since, limitMs] = [Date.now(), limitOfPhase(limits, phase)];
@@ -128,7 +129,7 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
       if (waited.outcome !== 'timeout') return waited;
       waitedMs = afterMs;
       const person = limitMs === 0 && afterMs === reportAfterMs[1] ? ({ person: true } as const) : {};
-      const cause = { type: 'drain', phase, limitMs } as const;
+      const cause = { type: 'drain', phase, limitMs, ...defined({ rules: hashRules(drainRules) }) } as const;
       await run.reached({ kind: 'waiting', wait: { subject, cause, reasons: waited.left, since, ...person } });
     }
     // After an outage of the API server, the time that has already passed counts towards the user's timeout.
