@@ -115,6 +115,8 @@ export function byProvider<Name extends string>(
       cordon: on(({ maintenance }, ...args) => maintenance.cordon(...args)),
       uncordon: on(({ maintenance }, ...args) => maintenance.uncordon(...args)),
       listPods: on(({ maintenance }, ...args) => maintenance.listPods(...args)),
+      listPodsOfNamespace: on(({ maintenance }, ...args) => maintenance.listPodsOfNamespace(...args)),
+      listBudgets: on(({ maintenance }, ...args) => maintenance.listBudgets(...args)),
       listNamespaces: on(({ maintenance }, ...args) => maintenance.listNamespaces(...args)),
       evict: on(({ maintenance }, ...args) => maintenance.evict(...args)),
       deletePod: on(({ maintenance }, ...args) => maintenance.deletePod(...args)),

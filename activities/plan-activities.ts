@@ -4,6 +4,7 @@ import { readSealedText } from '../api/secrets/sealed-text.ts';
 import { mapSecretsAsync } from '../api/secrets/map-secrets.ts';
 import type { DesiredCluster, SecretValue } from '../api/desired-cluster.ts';
 import type { ClusterState } from '../domain/state/cluster-state.ts';
+import type { PlannedDrain } from '../domain/drain/blocking-budgets.ts';
 import type { Drift } from '../domain/plan/find-drift.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { findNodeDrift } from '../domain/node/node-drift.ts';
@@ -14,6 +15,7 @@ import { askFirstServing } from './etcd/ask-serving.ts';
 import { readCertificates } from './kubeadm/read-certificates.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { dataPatienceMs, readData } from './kubernetes/read-data.ts';
+import { findBlockingBudgets } from './kubernetes/budgets.ts';
 import { runCheck } from './kubernetes/run-check.ts';
 import { cancellationSignal } from './progress.ts';
 import { checkImages } from './request-activities.ts';
@@ -26,7 +28,7 @@ import type { ClusterScope } from './seams/cluster-scope.ts';
 const patienceMs = 8000;
 
 /** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
-export function createPlanActivities({ clusters, provider, workload, members, bootstrapper, secrets, box, now }: Services) {
+export function createPlanActivities({ clusters, provider, workload, maintenance, members, bootstrapper, secrets, box, now }: Services) {
   const observe = createObserver({ now, patienceMs });
   const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
 
@@ -78,6 +80,13 @@ export function createPlanActivities({ clusters, provider, workload, members, bo
     ): Promise<readonly Drift[]> {
       const nodes = await observe((signal) => workload.readNodes(apiAccess(request), signal));
       return nodes.known ? findNodeDrift(request.desired, request.machines, nodes.value) : [];
+    },
+
+    /** Returns warnings of PodDisruptionBudgets that would hold up these drains for ever. Empty if the API does not answer. */
+    async findBlockingBudgets(request: ClusterScope & { readonly drains: readonly PlannedDrain[] }): Promise<readonly string[]> {
+      const { drains } = request;
+      const found = await observe((signal) => findBlockingBudgets({ maintenance, workload, access: apiAccess(request), drains, signal }));
+      return found.known ? found.value : [];
     },
 
     /** Returns a manifest's specification with its secrets replaced by references, as a real apply would, but stores nothing. */

@@ -4,7 +4,7 @@ import { breakfixTaint } from '../domain/node/breakfix-taint.ts';
 import type { NodeTaint } from '../domain/node/node-update.ts';
 import { applyObject, listObjects, storeObject, deleteClaim } from './rules/apply-objects.ts';
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
-import { deletePod, evictPod } from './rules/evict.ts';
+import { deletePod, evictPod, listBudgets } from './rules/evict.ts';
 import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
 import { etcdVersionOf, isConnected, isHealthy, memberOf } from './rules/members.ts';
 import { claimPorts, releaseOtherPorts } from './rules/new-cluster.ts';
@@ -157,6 +157,10 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   listObjects: throughApi(listObjects),
   moveEndpoint: throughApi((cluster, { to, keys }) => done({ ...cluster, moved: { to, keys } })),
   listPods: throughApi((cluster, { node }) => answer(cluster, podsOn(cluster, node).map(observePod))),
+  listPodsOfNamespace: throughApi((cluster, { namespace }) =>
+    answer(cluster, cluster.workloads.pods.filter((pod) => pod.namespace === namespace).map(observePod)),
+  ),
+  listBudgets: readApi(listBudgets),
   evictPod: throughApi(evictPod),
   deletePod: throughApi((cluster, request) => done(deletePod(cluster, request))),
 
@@ -200,8 +204,8 @@ function observe({ name, uid, role, owner, version, address, sshPort, failureDom
 }
 
 /** Returns a Pod as the API shows it. `deletingSince` is in simulated time; server.ts converts it to real time. */
-function observePod({ namespace, name, labels, owner, emptyDir, terminatingSince }: SimulatedPod) {
-  return { namespace, name, labels, owner, emptyDir, ...defined({ deletingSince: terminatingSince }) };
+function observePod({ namespace, name, node, labels, owner, emptyDir, terminatingSince }: SimulatedPod) {
+  return { namespace, name, labels, owner, emptyDir, ...defined({ node, deletingSince: terminatingSince }) };
 }
 
 /** Says why the Node is not Ready, as a watch of the real API would. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Budget } from '../domain/drain/blocking-budgets.ts';
 import type { DrainPod } from '../domain/drain/drain-pod.ts';
 import type { WatchedNode } from '../domain/health/judge-nodes.ts';
 import type { SystemUpdates } from '../domain/hosts/update-scripts.ts';
@@ -158,6 +159,8 @@ const requests = {
   listObjects: z.object({ cluster, apiVersion: name, kind: name }),
   moveEndpoint: z.object({ cluster, to: name, keys: z.enum(['kept', 'own']) }),
   listPods: z.object(node),
+  listPodsOfNamespace: z.object({ cluster, namespace: name }),
+  listBudgets: z.object({ cluster }),
   evictPod: z.object({ ...pod, graceSeconds }),
   deletePod: z.object({ ...pod, graceSeconds }),
 
@@ -231,7 +234,7 @@ export type Eviction = {
 
 type Snapshot = { readonly revision: number; readonly values: Readonly<Record<string, string>> };
 type ListedMachine = Omit<RequestOf<'ensureMachine'>, 'cluster' | 'uid' | 'times'> & { machineUid: string; state: 'running' | 'stopped' };
-type ListedPod = Pick<DrainPod, 'namespace' | 'name' | 'labels' | 'emptyDir' | 'deletingSince'> & { readonly owner: string };
+type ListedPod = Pick<DrainPod, 'namespace' | 'name' | 'node' | 'labels' | 'emptyDir' | 'deletingSince'> & { readonly owner: string };
 
 /** Types of the simulator's answers, by operation. The compiler checks the simulator's handlers and the workers' calls against them. */
 type Answers = {
@@ -262,6 +265,8 @@ type Answers = {
   updateNode: boolean;
   listObjects: readonly StoredObject[];
   listPods: readonly ListedPod[];
+  listPodsOfNamespace: readonly ListedPod[];
+  listBudgets: readonly Budget[];
   evictPod: Eviction;
 };
 export type AnswerOf<O extends Operation> = O extends keyof Answers ? Answers[O] : unknown;

@@ -9,6 +9,7 @@ import type { ApiClients, createApiClients } from './api-client.ts';
 import { goneOrChanged, ifThere, statusOf } from './errors.ts';
 import { readEvictionRefusal } from './eviction-answer.ts';
 import { listAll } from './list-all.ts';
+import { listBudgets } from './budgets.ts';
 import { nameOf } from './object-api.ts';
 
 const outOfService = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' };
@@ -55,6 +56,18 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
       const { core } = await clientsOf(access);
       const pods = await listAll((page) => core(signal).listPodForAllNamespaces({ ...page, fieldSelector: `spec.nodeName=${node}` }));
       return pods.map(readPod);
+    },
+
+    async listPodsOfNamespace(access, namespace, signal) {
+      const { core } = await clientsOf(access);
+      return listAll(async (page) => {
+        const { items, metadata } = await core(signal).listNamespacedPod({ ...page, namespace });
+        return { items: items.map(readPod), metadata };
+      });
+    },
+
+    async listBudgets(access, signal) {
+      return listBudgets((await clientsOf(access)).objects(signal));
     },
 
     async listNamespaces(access, signal) {
@@ -182,7 +195,7 @@ function readPod({ metadata, spec, status }: V1Pod): DrainPod {
   return {
     ...nameOf(metadata),
     uid: metadata?.uid ?? '',
-    ...defined({ labels: metadata?.labels }),
+    ...defined({ node: spec?.nodeName, labels: metadata?.labels }),
     ...(controller === undefined ? {} : { controller: { kind: controller.kind, name: controller.name } }),
     mirror: metadata?.annotations?.['kubernetes.io/config.mirror'] !== undefined,
     emptyDir: spec?.volumes?.some((volume) => volume.emptyDir !== undefined) ?? false,

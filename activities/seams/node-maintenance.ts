@@ -1,4 +1,5 @@
 import type { OrphanedClaim } from '../../domain/data/orphaned-claim.ts';
+import type { Budget } from '../../domain/drain/blocking-budgets.ts';
 import type { AttachedVolume } from '../../domain/drain/decide-volume-detach.ts';
 import type { DrainPod, EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import type { ApiAccess } from './workload-cluster.ts';
@@ -16,6 +17,9 @@ export interface NodeMaintenance {
    */
   uncordon(access: ApiAccess, node: string, signal: AbortSignal): Promise<boolean>;
   listPods(access: ApiAccess, node: string, signal: AbortSignal): Promise<readonly DrainPod[]>;
+  listPodsOfNamespace(access: ApiAccess, namespace: string, signal: AbortSignal): Promise<readonly DrainPod[]>;
+  /** Returns the PodDisruptionBudgets of all namespaces. */
+  listBudgets(access: ApiAccess, signal: AbortSignal): Promise<readonly Budget[]>;
   /** Returns the labels of all Namespaces by name. */
   listNamespaces(access: ApiAccess, signal: AbortSignal): Promise<ReadonlyMap<string, Readonly<Record<string, string>>>>;
   /** Requests the eviction of the Pod with this UID. `graceSeconds` replaces the Pod's own termination grace period. */

@@ -12,6 +12,9 @@ export function createSimulatedNodeMaintenance({ send }: SimulatorClient): NodeM
     cordon: (access, node, signal) => found(send('cordonNode', { ...at(access, node), unschedulable: true, marked: true }, signal)),
     uncordon: (access, node, signal) => found(send('cordonNode', { ...at(access, node), unschedulable: false, marked: true }, signal)),
     listPods: async (access, node, signal) => (await send('listPods', at(access, node), signal)).map(toDrainPod),
+    listPodsOfNamespace: async ({ clusterUid }, namespace, signal) =>
+      (await send('listPodsOfNamespace', { cluster: clusterUid, namespace }, signal)).map(toDrainPod),
+    listBudgets: ({ clusterUid }, signal) => send('listBudgets', { cluster: clusterUid }, signal),
     async listNamespaces({ clusterUid }, signal) {
       const namespaces = await send('listObjects', { cluster: clusterUid, apiVersion: 'v1', kind: 'Namespace' }, signal);
       return new Map(namespaces.map(({ metadata }) => [metadata.name, metadata.labels ?? {}]));
@@ -51,7 +54,7 @@ function found(call: Promise<unknown>): Promise<boolean> {
 }
 
 /** Uses the name as UID, because simulated Pods never reuse a name. */
-function toDrainPod({ namespace, name, labels, owner, emptyDir, deletingSince }: AnswerOf<'listPods'>[number]): DrainPod {
+function toDrainPod({ namespace, name, node, labels, owner, emptyDir, deletingSince }: AnswerOf<'listPods'>[number]): DrainPod {
   return {
     namespace,
     name,
@@ -60,7 +63,7 @@ function toDrainPod({ namespace, name, labels, owner, emptyDir, deletingSince }:
     mirror: owner === 'StaticPod',
     emptyDir,
     phase: 'Running',
-    ...defined({ labels, deletingSince }),
+    ...defined({ node, labels, deletingSince }),
   };
 }
 

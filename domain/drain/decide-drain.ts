@@ -1,3 +1,4 @@
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { DrainPod, EvictionAnswer } from './drain-pod.ts';
 import { findTreatment, type DrainPolicy, type Treatment } from './drain-rules.ts';
 import type { NodeStanding } from './node-standing.ts';
@@ -16,6 +17,11 @@ export type PodDecision = {
   readonly action: 'evict' | 'delete' | 'leave' | 'wait' | 'complete' | 'later';
   readonly reasons: readonly string[];
 };
+
+/** False if the cluster has a single Node. Its Pods have nowhere to go, and a PodDisruptionBudget would hold the drain for ever. */
+export function drainsForUpgrade({ controlPlane, machineDeployments }: DesiredCluster): boolean {
+  return controlPlane.replicas > 1 || machineDeployments.some(({ replicas }) => replicas > 0);
+}
 
 /** Decides what one round of a drain does with each Pod of a Node. Only the remaining Pods of the lowest order are evicted. */
 export function decidePods(pods: readonly DrainPod[], node: NodeStanding, policy: DrainPolicy): readonly PodDecision[] {

@@ -4,6 +4,8 @@ export type DrainPod = {
   readonly name: string;
   /** UID of the Pod. It distinguishes the Pod from a later one with the same name. */
   readonly uid: string;
+  /** Name of the Pod's Node. Undefined: it is not scheduled yet. */
+  readonly node?: string;
   /** Undefined: none. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Controller of the Pod, for example DaemonSet kube-proxy. Undefined: nothing would create the Pod again. */

@@ -35,7 +35,7 @@ export type ClusterPlan = {
   readonly holds?: readonly string[];
   /** Order of steps that `apply` must follow once the user has confirmed this plan. */
   readonly order?: PlanOrder;
-  /** Problems of the cluster that do not depend on this change. Undefined: none. */
+  /** Problems of the cluster that do not prevent this change. Undefined: none. */
   readonly warnings?: readonly string[];
   /** Machines that were stopped or removed outside of Slipway. Reported if the manifest asks for no change. */
   readonly drift?: readonly Drift[];

@@ -1,3 +1,4 @@
+import type { Budget } from '../../domain/drain/blocking-budgets.ts';
 import type { Eviction, RequestOf } from '../protocol.ts';
 import type { Outcome } from './outcome.ts';
 import { isHealthyPod, withWorkloads } from './pods.ts';
@@ -39,6 +40,14 @@ export function deletePod(cluster: SimulatedCluster, name: EndOfPod): SimulatedC
   return endPod(cluster, withGrace(pod, name));
 }
 
+export function listBudgets(cluster: SimulatedCluster): readonly Budget[] {
+  return cluster.workloads.budgets.map((budget) => ({
+    ...budget,
+    selector: { matchLabels: budget.selector },
+    expectedPods: count(cluster, budget).expected,
+  }));
+}
+
 function withGrace(pod: SimulatedPod, { graceSeconds }: EndOfPod): SimulatedPod {
   return graceSeconds === undefined ? pod : { ...pod, graceSeconds };
 }
@@ -65,7 +74,7 @@ function isSubset(selector: Labels, labels: Labels): boolean {
  * Counts healthy and needed Pods like the disruption controller, which uses the replicas that controllers want and not
  * the existing Pods.
  */
-function count(cluster: SimulatedCluster, budget: DisruptionBudget): { readonly healthy: number; readonly needed: number } {
+function count(cluster: SimulatedCluster, budget: DisruptionBudget): Readonly<Record<'healthy' | 'expected' | 'needed', number>> {
   const { pods, controllers } = cluster.workloads;
   const healthy = pods.filter((pod) => covers(budget, pod) && isHealthyPod(cluster, pod)).length;
   const owned = controllers.filter(
@@ -73,5 +82,5 @@ function count(cluster: SimulatedCluster, budget: DisruptionBudget): { readonly 
   );
   const bare = pods.filter((pod) => covers(budget, pod) && pod.controller === undefined).length;
   const expected = owned.reduce((sum, { replicas }) => sum + replicas, bare);
-  return { healthy, needed: Math.max(0, budget.minAvailable ?? expected - (budget.maxUnavailable ?? 1)) };
+  return { healthy, expected, needed: Math.max(0, budget.minAvailable ?? expected - (budget.maxUnavailable ?? 1)) };
 }

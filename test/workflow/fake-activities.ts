@@ -255,6 +255,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       return world.recorded.state === undefined ? {} : { state: world.recorded.state };
     },
     findNodeDrift: async () => [],
+    findBlockingBudgets: async () => [],
     previewManifest: async ({ desired }) => {
       await act('previewManifest');
       return desired;

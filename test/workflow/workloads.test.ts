@@ -9,7 +9,7 @@ import { simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
 import { unlessItHangs } from './simulator-calls.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startSimulation, send, untilEnded } = useClusters();
+const { ask, startSimulation, send, untilEnded } = useClusters();
 
 /** Applies Kubernetes objects to a simulated cluster, as a user would with kubectl. */
 const applyObjects = ({ client }: SimulatedWorld, clusterUid: string, ...objects: readonly DeliveredObject[]) =>
@@ -88,4 +88,26 @@ test('a removal skips, awaits and orders Pods as their labels and the MachineDra
   await world.call('deletePod', { cluster, namespace: 'default', name: 'job' });
   const after = await untilEnded(name, operationId);
   expect([operationOf(after).phase, namesOf(after, 'worker')]).toEqual(['Succeeded', []]);
+});
+
+test('a plan warns of a budget that never allows an eviction, but only if it drains a Pod of that budget', async () => {
+  await using world = await startSimulation();
+  const name = 'sim-budget';
+  const state = await world.create(simulatedDesired(name, 1, 2));
+  const [guarded = '', free = ''] = namesOf(state, 'worker');
+  await applyObjects(world, state.identity.uid, pod('db', guarded), budget('db', { minAvailable: 1 }), pod('web', free));
+  const replace = async (machine: string) =>
+    (await ask('planCluster', { cluster: name, command: 'replace', request: { machine, actor: 'tester' } })).warnings;
+
+  expect(await replace(guarded)).toEqual([
+    expect.stringContaining(`default/db can never allow an eviction: minAvailable is 1 of 1 Pod. The drain of Machine ${guarded} would`),
+  ]);
+  expect(await replace(free)).toBeUndefined();
+
+  // The fault stays unused unless the budgets are read.
+  const fault = { id: 'once', operation: 'listBudgets', effect: { kind: 'fail' }, times: 1 } as const;
+  await world.call('control/addFault', { cluster: state.identity.uid, ...fault });
+  await ask('planCluster', { cluster: name, command: 'scale', request: { owner: poolOf(name), replicas: 3, actor: 'tester' } });
+  expect(await world.read(state.identity.uid)).toMatchObject({ faults: [fault] });
+  expect(await replace(guarded)).toBeUndefined();
 });

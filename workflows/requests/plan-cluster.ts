@@ -3,6 +3,7 @@ import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
 import type { Accepted, Decision } from '../../domain/commands/command.ts';
 import { decide } from '../../domain/commands/commands.ts';
+import { plannedDrains } from '../../domain/drain/blocking-budgets.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { findDrift, type Drift } from '../../domain/plan/find-drift.ts';
 import { nothingObserved, type PlanFacts } from '../../domain/plan/plan-facts.ts';
@@ -20,7 +21,7 @@ import { interactive } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 
-const { lookUpCluster, previewManifest, observePlanFacts, findNodeDrift } =
+const { lookUpCluster, previewManifest, observePlanFacts, findNodeDrift, findBlockingBudgets } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
 
 /** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
@@ -39,6 +40,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),
+    ...(decision.action === 'accept' ? await lookForBudgets(decision.state, plan) : []),
   ];
   return warnings.length === 0 ? plan : { ...plan, warnings };
 }
@@ -144,6 +146,12 @@ async function lookForDrift(state: ClusterState): Promise<readonly Drift[]> {
   if (allocation === undefined) return [];
   const [facts, ofNodes] = await Promise.all([look(state), findNodeDrift({ cluster, allocation, desired, machines })]);
   return [...findDrift(state, facts), ...ofNodes];
+}
+
+async function lookForBudgets(state: ClusterState, { steps }: ClusterPlan): Promise<readonly string[]> {
+  const { identity: cluster, allocation } = state;
+  const drains = plannedDrains(state, steps);
+  return allocation === undefined || drains.length === 0 ? [] : findBlockingBudgets({ cluster, allocation, drains });
 }
 
 async function look(state: ClusterState): Promise<PlanFacts> {

@@ -1,4 +1,5 @@
 import { ApplicationFailure, CancellationScope, CancelledFailure, isCancellation, sleep } from '@temporalio/workflow';
+import { drainsForUpgrade } from '../../domain/drain/decide-drain.ts';
 import { upgradePartNames } from '../../domain/kubeadm/upgrade-scripts.ts';
 import { preflight } from '../../domain/quorum/preflight.ts';
 import type { MachineUpgrade } from '../../domain/state/machine.ts';
@@ -37,9 +38,7 @@ async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgra
   const task = machineTask(input);
   const { desired, generation: step } = input;
   await run.phase('software', ({ delivery }) => delivery.stageSoftware({ ...task, version }));
-  // The Pods of a cluster's only Node have nowhere to go, and a PodDisruptionBudget would hold the drain for ever.
-  const hasOtherNodes = desired.controlPlane.replicas > 1 || desired.machineDeployments.some(({ replicas }) => replicas > 0);
-  if (hasOtherNodes) await emptyNode(input, run);
+  if (drainsForUpgrade(desired)) await emptyNode(input, run);
   const holdUps = task.machine.role === 'control-plane' ? await preflightAgain(input, run) : [];
   if (holdUps.length > 0) return holdUps;
   await repeatKubeadm(input, run, ({ generation, suffix }) =>

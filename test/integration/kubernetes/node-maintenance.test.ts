@@ -82,3 +82,17 @@ test('a listed Pod has its labels and all its claims, so that a drain can skip i
     { labels: metadata.labels, claims: ['shop/data-db-0', 'shop/db-0-scratch'] },
   ]);
 });
+
+test('a listed PodDisruptionBudget has expected Pods only once its controller has counted them', async () => {
+  const spec = { selector: { matchExpressions: [{ key: 'app', operator: 'Exists' }] }, minAvailable: '50%' };
+  const items = [
+    { metadata: { namespace: 'shop', name: 'old' }, spec, status: { observedGeneration: 1, expectedPods: 3 } },
+    { metadata: { namespace: 'shop', name: 'new' }, spec: { maxUnavailable: 1 }, status: { expectedPods: 0 } },
+  ];
+  const resources = [{ name: 'poddisruptionbudgets', kind: 'PodDisruptionBudget', namespaced: true }];
+  const { access, maintenance } = await serve(async ({ url }) => [200, url === '/apis/policy/v1' ? { resources } : { items }]);
+  expect(await maintenance.listBudgets(access, signal)).toEqual([
+    { namespace: 'shop', name: 'old', ...spec, expectedPods: 3 },
+    { namespace: 'shop', name: 'new', maxUnavailable: 1 },
+  ]);
+});

@@ -130,6 +130,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   lookUpCluster: asked,
   previewManifest: asked,
   findNodeDrift: asked,
+  findBlockingBudgets: asked,
   describeInstallation: asked,
   issueKubeconfig: asked,
   issueMachineAccess: asked,
