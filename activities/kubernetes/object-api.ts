@@ -4,6 +4,7 @@ import {
   PatchStrategy,
   type KubernetesObject,
   type RequestContext,
+  type ResponseContext,
   type V1ObjectMeta,
 } from '@kubernetes/client-node';
 import { z } from 'zod';
@@ -34,6 +35,9 @@ const contentTypes: Readonly<Record<Sending, string>> = {
 };
 
 export const fieldManager = 'slipway';
+
+/** Response type for which ObjectApi skips the client's models. Even for the type 'any', they drop `continue` from a list's metadata. */
+const rawJson = 'raw JSON';
 
 const pageSchema = z.object({
   metadata: z.object({ continue: z.string().default('') }).prefault({}),
@@ -80,11 +84,17 @@ export class ObjectApi extends KubernetesObjectApi {
       if (name !== undefined) request.setQueryParam('fieldSelector', `metadata.name=${name}`);
       if (selector !== undefined) request.setQueryParam('labelSelector', writeSelector(selector));
       if (next !== '') request.setQueryParam('continue', next);
-      const { items, metadata } = pageSchema.parse(await this.requestPromise(request, 'any'));
+      const { items, metadata } = pageSchema.parse(await this.requestPromise(request, rawJson));
       // The API server omits apiVersion and kind in the items of built-in kinds.
       onPage((items ?? []).map((item) => ({ apiVersion, kind, ...item })));
       next = metadata.continue;
     } while (next !== '');
+  }
+
+  protected override async processResponse<T extends KubernetesObject>(response: ResponseContext, type?: string): Promise<T> {
+    if (type !== rawJson || response.httpStatusCode !== 200) return super.processResponse(response, type);
+    const answer: T = JSON.parse(await response.body.text());
+    return answer;
   }
 
   private async requestFor(object: PlainObject, how: Sending): Promise<RequestContext> {

@@ -8,7 +8,8 @@ import { startApiServer } from './api-server.ts';
 const { signal } = new AbortController();
 const volumes = { apiVersion: 'longhorn.io/v1beta2', kind: 'Volume' };
 const volume = (name: string, robustness: string) => ({ metadata: { namespace: 'storage', name }, status: { robustness } });
-const page = (items: readonly object[], next?: string) => JSON.stringify({ metadata: { continue: next }, items });
+const page = (items: readonly object[], next?: string) =>
+  JSON.stringify({ ...volumes, kind: 'VolumeList', metadata: { continue: next }, items });
 
 /** Starts an API server that knows the kinds in `resources`, and passes all requests for lists to `list`. */
 async function serve(list: (response: ServerResponse, url: URL) => void) {
