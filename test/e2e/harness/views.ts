@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Installation } from './installation.ts';
+import { untilTrue } from './until.ts';
 
 /** The part of the output of `-o json` that the tests read. Its keys are a stable interface. */
 const operationSchema = z.object({
@@ -52,4 +53,15 @@ export async function getOperation(installation: Installation, operation: string
 /** Removes the warning about missing backups from the output of `slipway describe`. */
 export function withoutBackups(tree: string): string {
   return tree.replace(/^.*BackupsHealthy: False +NoBackup.*$/m, '');
+}
+
+const waitsSchema = z.object({ waits: z.array(z.object({ why: z.array(z.string()) })) });
+
+/** Polls `slipway describe cluster` until a wait gives this reason. */
+export async function untilWaitsFor(installation: Installation, cluster: string, reason: string): Promise<void> {
+  const isWaiting = async (): Promise<boolean> => {
+    const { waits } = waitsSchema.parse(JSON.parse(await installation.succeed(['describe', 'cluster', cluster, '-o', 'json'])));
+    return waits.some(({ why }) => why.some((line) => line.includes(reason)));
+  };
+  await untilTrue(`a wait that says "${reason}"`, isWaiting, { everyMs: 3_000 });
 }

@@ -3,20 +3,21 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { versions } from '../../../node-image/versions.mjs';
+import { readInside } from './docker.ts';
 import type { Installation } from './installation.ts';
 import type { Kubectl } from './kubectl.ts';
 import { until } from './until.ts';
 
 /** Every Machine's image contains this image, so that nothing is pulled. */
-const template = (app: string) => ({
+const template = (app: string, container: object) => ({
   metadata: { labels: { app } },
   spec: {
     terminationGracePeriodSeconds: 1,
-    containers: [{ name: 'probe', image: `slipway.dev/probe:${versions.probe}`, imagePullPolicy: 'IfNotPresent' }],
+    containers: [{ name: 'probe', image: `slipway.dev/probe:${versions.probe}`, imagePullPolicy: 'IfNotPresent', ...container }],
   },
 });
 
-const one = (app: string) => ({ replicas: 1, selector: { matchLabels: { app } }, template: template(app) });
+const one = (app: string, container = {}) => ({ replicas: 1, selector: { matchLabels: { app } }, template: template(app, container) });
 
 /**
  * Creates a Deployment "guarded", whose PodDisruptionBudget allows no eviction, and a StatefulSet "stateful", with one
@@ -33,9 +34,62 @@ export async function applyWorkload(installation: Installation, kubectl: Kubectl
     },
     { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'stateful' }, spec: { serviceName: 'stateful', ...one('stateful') } },
   ];
+  await applyObjects(installation, kubectl, objects);
+}
+
+/** Applies Kubernetes objects with kubectl. */
+export async function applyObjects(installation: Installation, kubectl: Kubectl, objects: readonly object[]): Promise<void> {
   const file = join(installation.home.root, 'workload.yaml');
   await writeFile(file, objects.map((object) => stringify(object)).join('---\n'));
   await kubectl('apply', '-f', file);
+}
+
+/** A StatefulSet "db" with one replica, whose claim default/data-db-0 waits for a `local` volume. */
+export const database = [
+  {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'local' },
+    provisioner: 'kubernetes.io/no-provisioner',
+    volumeBindingMode: 'WaitForFirstConsumer',
+  },
+  {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'db' },
+    spec: {
+      ...one('db', { volumeMounts: [{ name: 'data', mountPath: '/data' }] }),
+      serviceName: 'db',
+      volumeClaimTemplates: [
+        {
+          metadata: { name: 'data' },
+          spec: { storageClassName: 'local', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
+        },
+      ],
+    },
+  },
+];
+
+/**
+ * Makes a folder with the file "rows" in a Machine's container, and returns a `local` PersistentVolume for it.
+ * @param container name of the container, if the Machine runs on a test host
+ */
+export async function makeLocalVolume(machine: string, container = machine): Promise<object> {
+  await readInside(container, `mkdir -p /var/db && echo ${machine} > /var/db/rows`);
+  const hostname = { key: 'kubernetes.io/hostname', operator: 'In', values: [machine] };
+  return {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name: machine },
+    spec: {
+      storageClassName: 'local',
+      capacity: { storage: '1Mi' },
+      accessModes: ['ReadWriteOnce'],
+      persistentVolumeReclaimPolicy: 'Retain',
+      local: { path: '/var/db' },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [hostname] }] } },
+    },
+  };
 }
 
 const podSchema = z.object({
