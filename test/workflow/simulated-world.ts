@@ -11,9 +11,11 @@ import { onTestFinished } from 'vitest';
 import { z } from 'zod';
 import type { AlertTaker } from '../../activities/alerts/take-alerts.ts';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import { createSimulatedWorkloadCluster } from '../../activities/simulator/workload-cluster.ts';
 import type { ControlPlaneWatch } from '../../activities/watch/watch-control-planes.ts';
 import { createSimulatorClient, type SimulatorClient } from '../../activities/simulator/client.ts';
 import { defined } from '../../api/defined.ts';
+import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import { parseManifest } from '../../api/read/parse-manifest.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
@@ -185,3 +187,7 @@ export function twoPools(name: string, controlPlanes = 1, others = 1): DesiredCl
   ]);
   return { ...desired, machineDeployments };
 }
+
+/** Applies Kubernetes objects to a simulated cluster, as a user would with kubectl. */
+export const applyObjects = ({ client }: SimulatedWorld, clusterUid: string, ...objects: readonly DeliveredObject[]) =>
+  createSimulatedWorkloadCluster(client).apply({ clusterUid, server: '' }, objects, unlessItHangs());

@@ -1,19 +1,13 @@
 import { expect, test } from 'vitest';
-import { createSimulatedWorkloadCluster } from '../../activities/simulator/workload-cluster.ts';
-import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import type { DrainRule } from '../../api/drain-rule.ts';
 import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
 import { factsRequest } from '../../workflows/contracts/facts-request.ts';
 import { namesOf, operationOf, poolOf } from './cluster-fixture.ts';
-import { simulatedDesired, type SimulatedWorld } from './simulated-world.ts';
+import { applyObjects, simulatedDesired } from './simulated-world.ts';
 import { unlessItHangs } from './simulator-calls.ts';
 import { useClusters } from './use-clusters.ts';
 
 const { ask, startSimulation, send, untilEnded } = useClusters();
-
-/** Applies Kubernetes objects to a simulated cluster, as a user would with kubectl. */
-const applyObjects = ({ client }: SimulatedWorld, clusterUid: string, ...objects: readonly DeliveredObject[]) =>
-  createSimulatedWorkloadCluster(client).apply({ clusterUid, server: '' }, objects, unlessItHangs());
 
 const volume = (name: string, robustness: string, labels = { tier: 'db' }) => ({
   apiVersion: 'longhorn.io/v1beta2',
