@@ -67,7 +67,7 @@ const judgeOther = (key: string, known: readonly string[]): Wrong | undefined =>
   if (OF_CLUSTER.includes(key)) return notUsed('Slipway reads this annotation only on a Cluster', 'put it on the Cluster');
   return notUsed(
     'Slipway knows no annotation with this name on this kind',
-    known.length === 0 ? 'leave it out' : `use ${known.join(' or ')}`,
+    known.length === 0 ? 'leave it out' : `leave it out, or use one of ${known.join(', ')}`,
   );
 };
 

@@ -6,7 +6,7 @@ import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.t
 import { carryOut, sendCommand } from '../change/send-command.ts';
 import { findWaits } from '../describe/find-waits.ts';
 import { UsageError, adviseOnConflict } from '../errors.ts';
-import { addFollowFlags, reasonFlag } from '../flags.ts';
+import { addFollowFlags, reasonFlag, dataLossFlag } from '../flags.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
@@ -26,6 +26,7 @@ export function register(command: Command): void {
     .option('--abort', "restore the cluster's specification from before the operation")
     .option('--dry-run', 'with --abort: show the steps, and do nothing')
     .option('-y, --yes', 'with --abort: do not ask before Machines are removed')
+    .option(...dataLossFlag)
     .option(...reasonFlag)
     .action(async (args: readonly string[], flags: ResumeFlags) => {
       const asked = parseOneResource(args, ['cluster', 'operation']);

@@ -60,7 +60,7 @@ async function expectUntouched(): Promise<void> {
 async function takeBack(): Promise<void> {
   await slipway('cancel', (await getCluster(installed(), cluster)).operation?.id ?? '');
   await untilPhase('Cancelled');
-  await slipway('resume', 'cluster', cluster, '--abort');
+  await slipway('resume', 'cluster', cluster, '--abort', '--yes');
 }
 
 /** Gives the database's claim a volume on this Machine. */

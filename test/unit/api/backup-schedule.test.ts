@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { toTemporalCron } from '../../../api/cron-times.ts';
 import { checkCron } from '../../../api/validation/cron.ts';
+import { changesBetween } from './support/changes.ts';
 import { clusterOf, problemsIn } from './support/parse-good.ts';
 import { setSpec, writeManifest } from './support/small-manifest.ts';
 
@@ -67,11 +67,11 @@ describe('BackupSchedule', () => {
 
   test('adding, changing or removing a BackupSchedule replaces no Machine', () => {
     const [none, some, other] = [clusterOf(), clusterOf(schedule({})), clusterOf(schedule({ keep: { last: 9 } }))];
-    expect(compareDesired(some, other)).toEqual([
+    expect(changesBetween(some, other)).toEqual([
       { field: 'BackupSchedule(Cluster/demo).spec.keep.last', from: 4, to: 9, effect: 'record' },
     ]);
     for (const [before, after] of [[none, some] as const, [some, none] as const]) {
-      expect(compareDesired(before, after).map(({ effect }) => effect)).toEqual(['record']);
+      expect(changesBetween(before, after).map(({ effect }) => effect)).toEqual(['record']);
     }
   });
 

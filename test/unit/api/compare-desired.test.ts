@@ -3,6 +3,7 @@ import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { defined } from '../../../api/defined.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { mapSecrets } from '../../../api/secrets/map-secrets.ts';
+import { changesBetween } from './support/changes.ts';
 import { FULL, replaceOnce } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 
@@ -13,7 +14,6 @@ const CONFIG = `${CONTROL_PLANE}.kubeadmConfigSpec`;
 const KUBEADM = `${CONFIG}.clusterConfiguration`;
 const NETWORK = 'Cluster/full.spec.clusterNetwork';
 const DEPLOYMENT = 'MachineDeployment/full-md';
-const object: unknown = { kind: expect.any(String), name: expect.any(String) };
 
 describe('comparing two specifications of a cluster', () => {
   test('comparing equal cluster specifications finds no change, whatever the order of their keys', () => {
@@ -116,7 +116,7 @@ describe('comparing two specifications of a cluster', () => {
       'rollout',
     ],
   ])('a change of %s is reported with its field, old value, new value and effect', ([, find, replace, field, from, to, effect]) => {
-    expect(compareDesired(cluster, parseGood(replaceOnce(FULL, find, replace)).cluster)).toEqual([{ object, field, from, to, effect }]);
+    expect(changesBetween(cluster, parseGood(replaceOnce(FULL, find, replace)).cluster)).toEqual([{ field, from, to, effect }]);
   });
 
   test('comparing two cluster specifications names a secret that has changed without showing it', () => {
@@ -138,8 +138,8 @@ describe('comparing two specifications of a cluster', () => {
     const two: DesiredCluster = { ...cluster, machineDeployments: [{ ...first, name: 'a' }, first] };
     expect(compareDesired(two, { ...two, machineDeployments: two.machineDeployments.toReversed() })).toEqual([]);
     const size = { replicas: 4, version: 'v1.33.13' };
-    expect(compareDesired(cluster, two)).toEqual([{ object, field: 'MachineDeployment/a', from: undefined, to: size, effect: 'machines' }]);
-    expect(compareDesired(two, cluster)).toEqual([{ object, field: 'MachineDeployment/a', from: size, to: undefined, effect: 'machines' }]);
+    expect(changesBetween(cluster, two)).toEqual([{ field: 'MachineDeployment/a', from: undefined, to: size, effect: 'machines' }]);
+    expect(changesBetween(two, cluster)).toEqual([{ field: 'MachineDeployment/a', from: size, to: undefined, effect: 'machines' }]);
   });
 
   test("a change of a template names the owner that refers to it as the change's object", () => {
@@ -152,7 +152,13 @@ describe('comparing two specifications of a cluster', () => {
   test('renaming the control plane object is reported as a change of an immutable field', () => {
     const changes = compareDesired(cluster, { ...cluster, controlPlane: { ...cluster.controlPlane, name: 'other' } });
     expect(changes).toEqual([
-      { object, field: 'Cluster/full.spec.controlPlaneRef.name', from: 'full-cp', to: 'other', effect: 'immutable' },
+      {
+        object: { kind: 'Cluster', name: 'full' },
+        field: 'Cluster/full.spec.controlPlaneRef.name',
+        from: 'full-cp',
+        to: 'other',
+        effect: 'immutable',
+      },
     ]);
   });
 
@@ -160,14 +166,12 @@ describe('comparing two specifications of a cluster', () => {
     const labels = { ...cluster.metadata.labels, constructor: 'x' };
     const next: DesiredCluster = { ...cluster, metadata: { ...cluster.metadata, labels } };
     const field = 'Cluster/full.metadata.labels.constructor';
-    expect(compareDesired(cluster, next)).toEqual([{ object, field, from: undefined, to: 'x', effect: 'record' }]);
+    expect(changesBetween(cluster, next)).toEqual([{ field, from: undefined, to: 'x', effect: 'record' }]);
   });
 
   test('a changed field that has no display name is reported by its internal name', () => {
     const newer = { ...cluster, paused: true };
-    expect(compareDesired(cluster, newer)).toEqual([
-      { object, field: 'Cluster/full.paused', from: undefined, to: true, effect: 'rollout' },
-    ]);
+    expect(changesBetween(cluster, newer)).toEqual([{ field: 'Cluster/full.paused', from: undefined, to: true, effect: 'rollout' }]);
   });
 
   test('comparing two cluster specifications finds a change of any single field', () => {

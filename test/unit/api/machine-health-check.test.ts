@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import type { HealthCheckedOwner } from '../../../api/remediation.ts';
+import { changesBetween } from './support/changes.ts';
 import { clusterOf, parseGood, problemsIn } from './support/parse-good.ts';
 import { bare, set, writeManifest } from './support/small-manifest.ts';
 import { toV1Beta2 } from './support/to-v1beta2.ts';
@@ -124,11 +124,11 @@ describe('MachineHealthCheck', () => {
       check('spec.selector', { matchLabels: { 'cluster.x-k8s.io/control-plane': '' } }),
     );
     const owners = ['KubeadmControlPlane/demo-cp', 'MachineDeployment/demo-md'];
-    expect(compareDesired(none, some)).toEqual([
+    expect(changesBetween(none, some)).toEqual([
       { field: 'MachineHealthCheck/demo-check', from: undefined, to: { owners, unhealthyNodeConditions: [] }, effect: 'record' },
     ]);
-    expect(compareDesired(some, none)).toMatchObject([{ field: 'MachineHealthCheck/demo-check', to: undefined, effect: 'record' }]);
-    expect(compareDesired(some, other)).toEqual([
+    expect(changesBetween(some, none)).toMatchObject([{ field: 'MachineHealthCheck/demo-check', to: undefined, effect: 'record' }]);
+    expect(changesBetween(some, other)).toEqual([
       { field: 'MachineHealthCheck/demo-check.spec.selector', from: owners, to: owners.slice(0, 1), effect: 'record' },
       {
         field: 'MachineHealthCheck/demo-check.spec.remediation.triggerIf.unhealthyInRange',

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare/compare-desired.ts';
+import { changesBetween } from './support/changes.ts';
 import { parseGood, problemsIn } from './support/parse-good.ts';
 import { setSpec, writeManifest } from './support/small-manifest.ts';
 
@@ -41,7 +41,7 @@ describe('node-problem-detector in a RemediationPolicy', () => {
   });
 
   test('adding node-problem-detector changes existing Machines in place', () => {
-    expect(compareDesired(parseGood(policy(undefined)).cluster, parseGood(policy({})).cluster)).toEqual([
+    expect(changesBetween(parseGood(policy(undefined)).cluster, parseGood(policy({})).cluster)).toEqual([
       { field: 'RemediationPolicy(Cluster/demo).spec.nodeProblemDetector', from: undefined, to: { monitors: [] }, effect: 'nodes' },
     ]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { generateRemediationPolicy } from '../../../api/generate/remediation-policy.ts';
 import { BUILT_IN_RULES } from '../../../api/remediation.ts';
+import { changesBetween } from './support/changes.ts';
 import { clusterOf, parseGood, problemsIn } from './support/parse-good.ts';
 import { setSpec, writeManifest } from './support/small-manifest.ts';
 
@@ -142,11 +142,11 @@ describe('RemediationPolicy', () => {
       ],
     });
     const field = 'RemediationPolicy(Cluster/demo).spec';
-    expect(compareDesired(WITHOUT, changed)).toEqual([
+    expect(changesBetween(WITHOUT, changed)).toEqual([
       { field: `${field}.remediation`, from: 'on', to: 'off', effect: 'record' },
       { field: `${field}.rules[Own=True]`, from: undefined, to: { action: 'breakfix', after: '0s' }, effect: 'record' },
       { field: `${field}.rules[Ready=Unknown].after`, from: '10s', to: '1m', effect: 'record' },
     ]);
-    expect(compareDesired(changed, WITHOUT).map(({ effect }) => effect)).toEqual(['record', 'record', 'record']);
+    expect(changesBetween(changed, WITHOUT).map(({ effect }) => effect)).toEqual(['record', 'record', 'record']);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { approvalGates } from '../../../api/approval-gates.ts';
-import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { parseDateTime } from '../../../api/validation/dates.ts';
+import { changesBetween } from './support/changes.ts';
 import { adviceOf, clusterOf, parseGood } from './support/parse-good.ts';
 import { set, writeManifest, type Setting } from './support/small-manifest.ts';
 import { toV1Beta2, writeV1Beta2 } from './support/to-v1beta2.ts';
@@ -177,22 +177,30 @@ describe('approval gates', () => {
     ]);
   });
 
+  test.for([
+    ['Cluster', 'slipway.dev/deletion-protection', 'yes', '"true" or "false"'],
+    ['MachineDeployment', 'slipway.dev/allow-data-loss', 'True', '"true" or "false"'],
+    ['KubeadmControlPlane', 'slipway.dev/upgrade', 'inplace', '"in-place" or "replace"'],
+  ] as const)('a %s whose annotation %s has the value %j is refused', ([kind, key, value, known]) => {
+    expect(adviceOf(annotate(kind, key, value))).toEqual([`metadata.annotations[${key}]: Slipway does not know this value; use ${known}`]);
+  });
+
   test('warns of an unknown slipway.dev annotation, and of one on the wrong kind', () => {
     expect(warningsOf(annotate('Cluster', 'slipway.dev/approve', 'x'))).toEqual([
-      `metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; use ${GATES} or slipway.dev/network-addon`,
+      `metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out, or use one of ${GATES}, slipway.dev/network-addon, slipway.dev/deletion-protection`,
     ]);
     expect(warningsOf(annotate('MachineDeployment', GATES, 'after-canary'))).toEqual([
       `metadata.annotations[${GATES}]: Slipway reads this annotation only on a Cluster; put it on the Cluster`,
     ]);
     expect(warningsOf(annotate('KubeadmControlPlane', 'slipway.dev/approve', 'x'))).toEqual([
-      'metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out',
+      'metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out, or use one of slipway.dev/allow-data-loss, slipway.dev/upgrade',
     ]);
   });
 });
 
-const change = (...settings: readonly Setting[]) => compareDesired(clusterOf(), clusterOf(...settings));
+const change = (...settings: readonly Setting[]) => changesBetween(clusterOf(), clusterOf(...settings));
 const joiningWith = (value: unknown) => parseGood(writeV1Beta2(ofControlPlane('kubeadmConfigSpec.joinConfiguration', value))).cluster;
-const effectsOfJoin = (value: unknown) => compareDesired(clusterOf(), joiningWith(value)).map(({ effect }) => effect);
+const effectsOfJoin = (value: unknown) => changesBetween(clusterOf(), joiningWith(value)).map(({ effect }) => effect);
 const control = (field: string) => `KubeadmControlPlane/demo-cp.spec.${field}`;
 
 describe('a change of rollout settings', () => {
@@ -220,7 +228,7 @@ describe('a change of rollout settings', () => {
     const cluster = clusterOf();
     const infrastructure = { ...cluster.controlPlane.infrastructure, inMemory: {} };
     const simulated = { ...cluster, controlPlane: { ...cluster.controlPlane, infrastructure } };
-    expect(compareDesired(cluster, simulated)).toContainEqual({
+    expect(changesBetween(cluster, simulated)).toContainEqual({
       field: 'DevCluster(Cluster/demo).spec.backend',
       from: 'docker',
       to: 'inMemory',

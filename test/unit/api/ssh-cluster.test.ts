@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { providerOf } from '../../../api/provider-name.ts';
+import { changesBetween } from './support/changes.ts';
 import { clusterOf, parseGood, problemsOf } from './support/parse-good.ts';
 import { bare, set, writeManifest, type Setting } from './support/small-manifest.ts';
 import { toV1Beta2 } from './support/to-v1beta2.ts';
@@ -139,7 +139,7 @@ describe('a manifest that mixes Docker and SSH kinds is refused', () => {
 });
 
 const effects = (before: readonly Setting[], after: readonly Setting[]) =>
-  compareDesired(read(...before), read(...after)).map(({ field, effect }) => [field, effect]);
+  changesBetween(read(...before), read(...after)).map(({ field, effect }) => [field, effect]);
 
 describe('the effect of a change to a cluster of SSH hosts', () => {
   test.for<readonly [string, readonly Setting[], readonly Setting[], readonly (readonly [string, string])[]]>([
@@ -169,7 +169,7 @@ describe('the effect of a change to a cluster of SSH hosts', () => {
   });
 
   test('a cluster cannot move from containers to hosts', () => {
-    const changes = compareDesired(clusterOf(), read(alone));
+    const changes = changesBetween(clusterOf(), read(alone));
     expect(changes.filter(({ effect }) => effect === 'immutable')).toEqual([
       { field: 'Cluster/demo.spec.infrastructureRef.kind', from: 'DevCluster', to: 'SSHCluster', effect: 'immutable' },
     ]);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { approvalGates } from '../../../api/approval-gates.ts';
-import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { decideClusterVersions } from '../../../domain/version/decide-cluster-versions.ts';
 import { knownReleases, newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { machine } from '../domain/support/clusters.ts';
+import { changesBetween } from './support/changes.ts';
 import { parseGood } from './support/parse-good.ts';
 import { readExample } from './support/edit-manifest.ts';
 
@@ -13,7 +13,7 @@ const upgraded = parseGood(text.replaceAll(releaseBefore, newestRelease)).cluste
 
 test('the upgrade example changes only the versions, by one minor version, to known releases', () => {
   const version = { from: releaseBefore, to: newestRelease, effect: 'rollout' };
-  expect(compareDesired(cluster, upgraded)).toEqual([
+  expect(changesBetween(cluster, upgraded)).toEqual([
     { field: 'KubeadmControlPlane/upgrade-cp.spec.version', ...version },
     { field: 'MachineDeployment/upgrade-md-0.spec.template.spec.version', ...version },
   ]);

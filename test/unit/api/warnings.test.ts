@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { generateManifest } from '../../../api/generate/manifest.ts';
 import { FULL, replaceOnce } from './support/edit-manifest.ts';
 import { parseGood } from './support/parse-good.ts';
 
@@ -76,5 +78,38 @@ describe('values that have no effect or are unwise cause a warning', () => {
 
   test('the label cluster.x-k8s.io/cluster-name in a manifest causes no warning', () => {
     expect(warningsOf(INFRA, `${INFRA}  labels: {cluster.x-k8s.io/cluster-name: full}\n`)).toEqual([]);
+  });
+});
+
+describe('annotations of a template of Machines', () => {
+  const warningsFor = (key: string): readonly string[] => {
+    const documents = parseAllDocuments(
+      generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 }),
+    );
+    documents.find((each) => each.get('kind') === 'MachineDeployment')?.setIn(['spec', 'template', 'metadata', 'annotations', key], 'true');
+    return parseGood(documents.map(String).join('---\n')).warnings;
+  };
+
+  test.for([
+    'pre-drain.delete.hook.machine.cluster.x-k8s.io/db',
+    'pre-terminate.delete.hook.machine.cluster.x-k8s.io/db',
+    'machine.cluster.x-k8s.io/exclude-node-draining',
+    'machine.cluster.x-k8s.io/exclude-wait-for-node-volume-detach',
+    'cluster.x-k8s.io/skip-remediation',
+    'node.cluster.x-k8s.io/team',
+    'slipway.dev/allow-data-loss',
+    'example.com/team',
+  ])('%s causes no warning', (key) => {
+    expect(warningsFor(key)).toEqual([]);
+  });
+
+  test.for([
+    'cluster.x-k8s.io/paused',
+    'cluster.x-k8s.io/remediate-machine',
+    'cluster.x-k8s.io/delete-machine',
+    'pre-drain.hook.machine.cluster.x-k8s.io/misspelt',
+    'slipway.dev/upgrade-in-place',
+  ])('%s has no effect, and causes a warning', (key) => {
+    expect(warningsFor(key)).toEqual([expect.stringContaining(`spec.template.metadata.annotations[${key}]`)]);
   });
 });

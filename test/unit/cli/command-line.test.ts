@@ -49,7 +49,7 @@ describe('usage errors', () => {
     [['get', 'clusters', '-v', '-q'], "option '-v, --verbose' cannot be used with option '-q, --quiet'"],
     [['completion', 'tcsh'], 'Allowed choices are bash, zsh, fish'],
     [['annotate', 'machine/demo-md-0-x'], 'no annotation was given'],
-    [['annotate', 'cluster/demo', 'a=b'], '"cluster"'],
+    [['annotate', 'operation/demo', 'a=b'], '"operation"'],
     [['annotate', 'machine', 'demo-md-0-x', 'yes'], '"yes" is not an annotation: use KEY=VALUE, or KEY- to remove it'],
     [['annotate', 'machine/demo-md-0-x', 'a=b', 'a-'], 'annotation "a" is given twice'],
     [['describe', 'cluster', 'demo', '--cluster', 'demo'], '--cluster applies only to a machine'],

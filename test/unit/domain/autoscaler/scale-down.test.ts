@@ -37,6 +37,7 @@ describe('the autoscaler keeps a Node', () => {
       { nodes: [node('n-1', { scaleDownDisabled: true }), node('n-2')] },
       { code: 'ScaleDownDisabled' },
     ],
+    ['it holds data', { nodes: [node('n-1', { holds: ['shop/db'] }), node('n-2')] }, { code: 'HoldsData', claims: ['shop/db'] }],
     [
       'its annotation scale-down-disabled has an invalid value',
       { nodes: [node('n-1', { scaleDownDisabled: 'yes' }), node('n-2')] },

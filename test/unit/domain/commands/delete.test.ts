@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { type Annotations, DELETION_PROTECTION_ANNOTATION } from '../../../../api/annotations.ts';
+import { annotate } from '../../../../domain/commands/annotate.ts';
 import { deleteCluster } from '../../../../domain/commands/delete.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
@@ -17,4 +19,12 @@ test.each<[string, ClusterState, string, string]>([
   ['follows a create that was undone', inPhase(acceptedCluster(), 'Undone'), 'attached', 'demo-create-1'],
 ])('a delete %s', (_rule, state, result, operationId) => {
   expect(deleteCluster(state, { actor }, now)).toMatchObject({ answer: { result, operationId } });
+});
+
+test('a protected cluster is not deleted until a user removes the annotation', () => {
+  const change = (state: ClusterState, set: Annotations, remove: readonly string[] = []) =>
+    accepted(annotate(state, { set, remove, actor: 'ada' }, now));
+  const guarded = change(acceptedCluster(), { [DELETION_PROTECTION_ANNOTATION]: 'true' });
+  expect(deleteCluster(guarded, { actor: 'ada' }, now)).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
+  expect(deleteCluster(change(guarded, {}, [DELETION_PROTECTION_ANNOTATION]), { actor: 'ada' }, now).action).toBe('accept');
 });

@@ -94,7 +94,7 @@ describe('removal of the old control plane', () => {
     planSteps(state, facts).start.reduce((before, step) => recordStarted(before, step, recoveredAt), state);
 
   test('in a recovery, lost control planes are removed side by side once the restored one serves, without checks of etcd', () => {
-    const removals = planSteps(withNew).start.filter(({ kind }) => kind === 'RemoveMachine');
+    const removals = planSteps(withNew, facts).start.filter(({ kind }) => kind === 'RemoveMachine');
     expect(removals.map(({ machine: name }) => name)).toEqual(['cp-1', 'cp-2', 'cp-3']);
     for (const removal of removals) expect(removal).not.toHaveProperty('expectedMembers');
     expect(planLostMachines(stopped(recovering(running(3, 0))))).toEqual([]);
