@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
-import { unexpectedClaims } from '../domain/data/machine-data.ts';
+import { unexpectedClaims } from '../domain/state/machine-data.ts';
 import { type OrphanedClaim, findOrphaned } from '../domain/data/orphaned-claim.ts';
 import type { DrainRule } from '../api/drain-rule.ts';
 import { decideRelease } from '../domain/drain/decide-release.ts';

@@ -2,7 +2,7 @@ import type { ObjectQuery } from '../../api/cluster-check.ts';
 import type { KubernetesPod } from '../../domain/autoscaler/read/kubernetes-pod.ts';
 import type { KubernetesStorageClass, KubernetesVolume } from '../../domain/autoscaler/read/read-claims.ts';
 import { claimOnNodes, locateData } from '../../domain/data/locate-data.ts';
-import { splitClaim } from '../../domain/data/machine-data.ts';
+import { splitClaim } from '../../domain/state/machine-data.ts';
 import type { BoundClaim } from '../../domain/data/orphaned-claim.ts';
 import type { HeldData } from '../../domain/state/observation.ts';
 import { raceAbort } from '../race-abort.ts';

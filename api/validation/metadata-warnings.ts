@@ -40,8 +40,9 @@ const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined
   const known = kind === 'Cluster' ? OF_CLUSTER : OF_OWNER;
   if (known.includes(key)) return undefined;
   if (kind === 'MachineDeployment' && Object.values(GROUP_ANNOTATIONS).some((prefix) => key.startsWith(prefix))) return undefined;
-  if (OF_OWNER.includes(key))
+  if (OF_OWNER.includes(key)) {
     return notUsed('Slipway does not read this annotation on a Cluster', 'put it on a KubeadmControlPlane or MachineDeployment');
+  }
   if (key === EXTENDED_RESOURCES_ANNOTATION || isTemplateAnnotation(key)) {
     return notUsed('Slipway reads this annotation only on a template of Machines', 'put it into the metadata of the template');
   }
@@ -54,10 +55,12 @@ const isTemplateAnnotation = (key: string): boolean => isMachineAnnotation(key) 
 /** Returns a warning for an annotation of a template of Machines that has no effect on the Machines or their Nodes. */
 const judgeOfTemplate = (key: string): Wrong | undefined => {
   if (isTemplateAnnotation(key) || key === EXTENDED_RESOURCES_ANNOTATION || key in selectNodeAnnotations({ [key]: '' })) return undefined;
-  if (key === MACHINE_ANNOTATIONS.deleteFirst)
+  if (key === MACHINE_ANNOTATIONS.deleteFirst) {
     return notUsed('it would mark every Machine', `use slipway annotate machine/NAME ${key}=yes`);
-  if (key === UPGRADE_ANNOTATION)
+  }
+  if (key === UPGRADE_ANNOTATION) {
     return notUsed('Slipway does not read this annotation on a template', "put it into the object's own metadata");
+  }
   return judgeOther(key, []);
 };
 

@@ -1,6 +1,6 @@
 import { Argument, type Command } from 'commander';
 import { breakfixEnds, type BreakfixEnd } from '../../domain/commands/breakfix.ts';
-import { describeClaims } from '../../domain/data/machine-data.ts';
+import { describeClaims } from '../../domain/state/machine-data.ts';
 import { currentActor } from '../actor.ts';
 import { requireName } from '../arguments/resources.ts';
 import { requestPlan, agreeToLose } from '../change/change-after-plan.ts';

@@ -1,5 +1,5 @@
-import { claimsOf, dataOn } from '../../domain/data/machine-data.ts';
-import { annotationsOf } from '../../domain/scale/machine-annotations.ts';
+import { claimsOf, dataOn } from '../../domain/state/machine-data.ts';
+import { annotationsOf } from '../../domain/state/machine-annotations.ts';
 import { heldMachines } from '../../domain/state/wait.ts';
 import { describeMachineConditions } from '../../domain/status/machine-conditions.ts';
 import { NotFoundError } from '../errors.ts';

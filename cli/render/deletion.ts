@@ -1,5 +1,5 @@
 import type { BackupFacts } from '../../domain/backup/backup-health.ts';
-import { claimsOf, describeClaims } from '../../domain/data/machine-data.ts';
+import { claimsOf, describeClaims } from '../../domain/state/machine-data.ts';
 import type { ClusterObservation } from '../../domain/state/observation.ts';
 import { formatAge } from './age.ts';
 import { printableLine } from './printable.ts';

@@ -1,4 +1,4 @@
-import { describeClaims } from '../../domain/data/machine-data.ts';
+import { describeClaims } from '../../domain/state/machine-data.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import type { ProjectedStep } from '../../domain/plan/project-step.ts';
 import { describeMembership } from '../../domain/quorum/membership.ts';

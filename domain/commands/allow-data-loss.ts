@@ -1,5 +1,5 @@
 import { defined } from '../../api/defined.ts';
-import { describeClaims } from '../data/machine-data.ts';
+import { describeClaims } from '../state/machine-data.ts';
 import { recordRolloutControl } from '../rollout/hold-rollout.ts';
 import { currentOperation } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';

@@ -12,7 +12,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { checkLabelKey } from '../../api/validation/labels.ts';
 import { recordRolloutControl } from '../rollout/hold-rollout.ts';
-import { withAnnotations, annotationsOf, templateAnnotations } from '../scale/machine-annotations.ts';
+import { withAnnotations, annotationsOf, templateAnnotations } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { accept, refuse, type Caller, type Decision } from './command.ts';

@@ -8,7 +8,7 @@ import { machinesOf, isSameOwner, describeOwner, findDesired, type Owner } from 
 import { includesOwner, touchesOwner } from '../state/scope.ts';
 import { refuse, type Decision } from './command.ts';
 import { scale } from './scale.ts';
-import { letGoFirst } from '../scale/machine-annotations.ts';
+import { letGoFirst } from '../state/machine-annotations.ts';
 
 /** A change of one MachineDeployment's replicas that the autoscaler wants. */
 export type GroupChange = {

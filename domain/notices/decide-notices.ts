@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { resultOf } from '../commands/command.ts';
 import { replace } from '../commands/replace.ts';
-import { describeClaims, splitClaim } from '../data/machine-data.ts';
+import { describeClaims, splitClaim } from '../state/machine-data.ts';
 import { needsPerson } from '../remediation/decide-remediation.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeEnd } from '../state/expiring.ts';

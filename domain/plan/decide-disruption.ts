@@ -1,8 +1,8 @@
 import type { ClusterCheck } from '../../api/cluster-check.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
-import { claimsOn, describeClaims } from '../data/machine-data.ts';
-import { hooksOf, nextHook } from '../scale/machine-annotations.ts';
+import { claimsOn, describeClaims } from '../state/machine-data.ts';
+import { hooksOf, nextHook } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isMade, isStaying, isUntouched, type Machine } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
@@ -105,8 +105,9 @@ function forHooks(state: ClusterState, machine: Machine): Disruption | undefined
 function forChecks({ desired }: ClusterState, { machine, facts, disrupted }: DisruptionFacts): Disruption | undefined {
   if (desired.checks === undefined || !isStaying(machine) || machine.upgrading !== undefined) return undefined;
   const [other] = disrupted;
-  if (other !== undefined)
+  if (other !== undefined) {
     return { action: 'wait', cause: 'turn', reasons: [`${other} goes first: ClusterChecks allow one Machine at a time`] };
+  }
   const reasons = failingChecks(desired, facts).map(({ name, problems }) => `ClusterCheck ${name}: ${problems.join('; ')}`);
   return reasons.length === 0 ? undefined : { action: 'wait', cause: 'check', reasons };
 }

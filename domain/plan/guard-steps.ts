@@ -1,5 +1,5 @@
 import { writeSeconds } from '../../api/validation/durations.ts';
-import { claimsOn, describeClaims } from '../data/machine-data.ts';
+import { claimsOn, describeClaims } from '../state/machine-data.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { Machine } from '../state/machine.ts';

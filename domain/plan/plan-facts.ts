@@ -1,10 +1,10 @@
 import { defined } from '../../api/defined.ts';
-import { dataAtStake, claimsOn } from '../data/machine-data.ts';
+import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isToGoFirst, hooksOf } from '../scale/machine-annotations.ts';
+import { isToGoFirst, hooksOf } from '../state/machine-annotations.ts';
 import { controlPlanesOf, isMade, type Machine } from '../state/machine.ts';
-import type { Observed, ObservedNode, HeldData } from '../state/observation.ts';
+import type { Observed, ObservedNode, ObservedData } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
 import { machinesToRemediate } from '../remediation/signals.ts';
@@ -55,7 +55,7 @@ export type PlanFacts = {
   /** Number of free hosts. Undefined if the planner has not asked for it, because no decision depends on it. */
   readonly freeHosts?: Observed<FreeHosts>;
   /** Data on the cluster's Machines. Undefined: not requested. */
-  readonly data?: Observed<readonly HeldData[]>;
+  readonly data?: ObservedData;
   /** True in `slipway plan`, which also shows the steps that follow a wait for data, hooks or checks. */
   readonly isPreview?: true;
   /** One result for each requested ClusterCheck. Undefined: none was requested. */

@@ -1,9 +1,9 @@
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { writeSeconds } from '../../api/validation/durations.ts';
-import { claimsOn } from '../data/machine-data.ts';
+import { claimsOn } from '../state/machine-data.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
-import { hooksOf } from '../scale/machine-annotations.ts';
+import { hooksOf } from '../state/machine-annotations.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { findDesired, ownerOf, ownersIn } from '../state/owner.ts';

@@ -1,5 +1,5 @@
 import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
-import { dataAtStake, claimsOn } from '../data/machine-data.ts';
+import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine, workersOf } from '../state/machine.ts';
 import type { PlanFacts } from './plan-facts.ts';

@@ -1,4 +1,4 @@
-import { hooksOf } from '../scale/machine-annotations.ts';
+import { hooksOf } from '../state/machine-annotations.ts';
 import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

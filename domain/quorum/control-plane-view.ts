@@ -1,4 +1,4 @@
-import type { DataAtStake } from '../data/machine-data.ts';
+import type { DataAtStake } from '../state/machine-data.ts';
 import type { Condition } from '../state/conditions.ts';
 import type { Machine } from '../state/machine.ts';
 import type { Observed } from '../state/observation.ts';

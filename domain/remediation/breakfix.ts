@@ -1,4 +1,4 @@
-import { describeClaims } from '../data/machine-data.ts';
+import { describeClaims } from '../state/machine-data.ts';
 import type { BreakfixTicket } from '../state/breakfix.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';

@@ -1,6 +1,6 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
-import { isHeldBack } from '../scale/machine-annotations.ts';
+import { isHeldBack } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';

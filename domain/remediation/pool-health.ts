@@ -1,6 +1,6 @@
 import type { MachineHealthCheck } from '../../api/remediation.ts';
 import { amountOf } from '../state/resolve-amount.ts';
-import { isHeldBack } from '../scale/machine-annotations.ts';
+import { isHeldBack } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, isSameOwner, machinesOf, ownerOf, type Owner } from '../state/owner.ts';

@@ -1,11 +1,10 @@
 import { DEFAULT_ROLLOUT } from '../../api/defaults.ts';
 import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
-import { dataAtStake, claimsOn } from '../data/machine-data.ts';
-import type { PlanFacts } from '../plan/plan-facts.ts';
-import { hooksOf } from '../scale/machine-annotations.ts';
+import { dataAtStake, claimsOn } from '../state/machine-data.ts';
+import { hooksOf } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import type { ObservedNode } from '../state/observation.ts';
+import type { ObservedNode, ObservedData } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
 import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
@@ -37,7 +36,7 @@ type Pool = {
   readonly nodes: readonly ObservedNode[];
   /** Epoch milliseconds when the Nodes were read. */
   readonly seenAt: number;
-  readonly data: PlanFacts['data'];
+  readonly data: ObservedData | undefined;
 };
 
 /** Returns why no Machine of the pool may be replaced now, or undefined if it may. */
@@ -147,7 +146,8 @@ function waitFor(
     operation.startedAt,
     ...machines.map(({ phaseSince, upgradedAt = 0 }) => Math.max(phaseSince, upgradedAt)),
   );
-  if (!hasDeadline || seenAt - lastProgress <= progressDeadlineSeconds * 1000)
+  if (!hasDeadline || seenAt - lastProgress <= progressDeadlineSeconds * 1000) {
     return { waiting: [{ subject, role: 'worker', reasons, recheck: true }] };
+  }
   return { waiting: [], stuck: [`${subject}: no progress for ${progressDeadlineSeconds} s (progressDeadlineSeconds)`, ...reasons] };
 }

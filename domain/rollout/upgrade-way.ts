@@ -2,12 +2,11 @@ import { UPGRADE_ANNOTATION, upgradeChoice } from '../../api/annotations.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
-import { dataAtStake, claimsOn } from '../data/machine-data.ts';
+import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
-import type { PlanFacts } from '../plan/plan-facts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasGeneratedName, type Machine, type MachineUpgrade } from '../state/machine.ts';
-import type { Observed } from '../state/observation.ts';
+import type { Observed, ObservedData } from '../state/observation.ts';
 import { lastChange } from '../state/operations-of.ts';
 import { machinesOf, describeOwner, findDesired, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
@@ -121,7 +120,10 @@ function hasBothWays(state: ClusterState, owner: Owner): boolean {
 }
 
 /** Records which control planes and MachineDeployments are upgraded in place: for lack of hosts, for their data, or by choice. */
-export function recordUpgradeWays(state: ClusterState, { freeHosts, data }: Pick<PlanFacts, 'freeHosts' | 'data'>): ClusterState {
+export function recordUpgradeWays(
+  state: ClusterState,
+  { freeHosts, data }: { readonly freeHosts?: Observed<FreeHosts>; readonly data?: ObservedData },
+): ClusterState {
   // Waits until the volumes can be read, because a replacement that has begun would leave a host's data behind.
   const counted = data?.known === false ? state : recordHostShortage(state, freeHosts);
   const { ways } = counted.rollouts ?? {};
@@ -135,7 +137,7 @@ export function recordUpgradeWays(state: ClusterState, { freeHosts, data }: Pick
     : bump({ ...counted, rollouts: { ...counted.rollouts, ways: { ...ways, preferred: [...preferred, ...more] } } });
 }
 
-function prefersInPlace(state: ClusterState, owner: Owner, data: PlanFacts['data']): boolean {
+function prefersInPlace(state: ClusterState, owner: Owner, data: ObservedData | undefined): boolean {
   const wanted = findDesired(state.desired, owner);
   const choice = upgradeChoice(wanted?.metadata);
   const holding =

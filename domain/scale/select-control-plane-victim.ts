@@ -1,4 +1,4 @@
-import { rankByData } from '../data/machine-data.ts';
+import { rankByData } from '../state/machine-data.ts';
 import { hasJoined, isUntouched } from '../state/machine.ts';
 import { isOperational, memberOf, type ControlPlaneMachine, type ControlPlaneView } from '../quorum/control-plane-view.ts';
 import { isSound } from '../quorum/etcd-member.ts';
@@ -59,9 +59,12 @@ function withoutLastWayBack(candidates: readonly ControlPlaneMachine[]): readonl
 
 /** Leaves out Machines with data or hooks while there are others. A lost or marked Machine stays a candidate, whatever it holds. */
 function withLeastAtStake(view: ControlPlaneView, candidates: readonly ControlPlaneMachine[]): readonly ControlPlaneMachine[] {
-  const rank = (machine: ControlPlaneMachine): number => rankByData(machine.hooked === true ? { data: 'wanted' } : machine);
-  const least = Math.min(...candidates.map(rank));
-  return candidates.filter((machine) => rank(machine) === least || isMarked(machine) || isLost(machine, view));
+  const least = Math.min(...candidates.map(rankByHolds));
+  return candidates.filter((machine) => rankByHolds(machine) === least || isMarked(machine) || isLost(machine, view));
+}
+
+function rankByHolds(machine: ControlPlaneMachine): number {
+  return rankByData(machine.hooked === true ? { data: 'wanted' } : machine);
 }
 
 /** Selects up to `count` Machines. Each selection takes the earlier ones into account. */

@@ -1,4 +1,4 @@
-import { type DataAtStake, rankByData } from '../data/machine-data.ts';
+import { type DataAtStake, rankByData } from '../state/machine-data.ts';
 import type { Machine } from '../state/machine.ts';
 import { byAge, compareNames, type VictimDecision } from './failure-domains.ts';
 

@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
 import { DEFAULT_ROLLOUT } from '../../api/defaults.ts';
 import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
-import type { DataAtStake } from '../data/machine-data.ts';
-import { isToGoFirst } from './machine-annotations.ts';
+import type { DataAtStake } from '../state/machine-data.ts';
+import { isToGoFirst } from '../state/machine-annotations.ts';
 import type { Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
 import type { WorkerMachine } from './select-worker-victims.ts';

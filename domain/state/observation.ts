@@ -36,6 +36,8 @@ export type HeldData = {
   readonly scratch?: true;
 };
 
+export type ObservedData = Observed<readonly HeldData[]>;
+
 export type ClusterObservation = {
   readonly apiServer: Observed<'ready'>;
   readonly nodes: Observed<readonly ObservedNode[]>;
@@ -49,7 +51,7 @@ export type ClusterObservation = {
   >;
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
   /** Data on the cluster's Machines. Undefined: not requested. */
-  readonly data?: Observed<readonly HeldData[]>;
+  readonly data?: ObservedData;
 };
 
 /** Returns an observation of a cluster that could not be read: API server, Nodes, machines and backends are all unknown. */

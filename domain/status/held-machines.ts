@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import type { Owner } from '../state/owner.ts';
-import { hooksOf, nextHook } from '../scale/machine-annotations.ts';
+import { hooksOf, nextHook } from '../state/machine-annotations.ts';
 import { heldMachines, type DatedWait } from '../state/wait.ts';
 import type { NextCommand } from './lost-next.ts';
 import { patienceMs, type ExplainedWait } from './waiting.ts';

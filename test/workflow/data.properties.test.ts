@@ -1,5 +1,5 @@
 import { WorkflowUpdateFailedError } from '@temporalio/client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';

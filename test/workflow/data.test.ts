@@ -43,6 +43,13 @@ test('a rollout replaces the other Machines, waits before it cordons the one wit
   expect(await claimsIn(world, uid)).toEqual([expect.objectContaining({ spec: { storageClassName: 'local' } })]);
 });
 
+const budget = (minAvailable: number) => ({
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name: 'web' },
+  spec: { minAvailable, selector: { matchLabels: { app: 'web' } } },
+});
+
 test('a volume that is bound while its Machine is being drained returns the Machine to service, until the claim is deleted', async () => {
   await using world = await startSimulation();
   const created = await world.create(simulatedDesired('late', 1, 1));
@@ -53,12 +60,6 @@ test('a volume that is bound while its Machine is being drained returns the Mach
     metadata: { name: 'web', labels: { app: 'web' } },
     spec: { nodeName: holder, terminationGracePeriodSeconds: 0 },
   };
-  const budget = (minAvailable: number) => ({
-    apiVersion: 'policy/v1',
-    kind: 'PodDisruptionBudget',
-    metadata: { name: 'web' },
-    spec: { minAvailable, selector: { matchLabels: { app: 'web' } } },
-  });
   await applyObjects(world, uid, pod, budget(1));
   const { operationId } = await send('late', 'scale', { owner: poolOf('late'), replicas: 0 });
   await expect.poll(() => cordonedNodes(world, uid)).toEqual([holder]);

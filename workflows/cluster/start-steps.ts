@@ -1,6 +1,6 @@
 import { workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import { excludedPhases } from '../../domain/scale/machine-annotations.ts';
+import { excludedPhases } from '../../domain/state/machine-annotations.ts';
 import { drainRulesOf } from '../../domain/drain/drain-rules.ts';
 import { deletionPolicy } from '../../domain/state/deletion-policy.ts';
 import { isOneActivity } from '../../domain/plan/one-activity.ts';

@@ -1,6 +1,6 @@
 import { CancellationScope } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import { describeClaims, unexpectedClaims } from '../../domain/data/machine-data.ts';
+import { describeClaims, unexpectedClaims } from '../../domain/state/machine-data.ts';
 import { hashRules } from '../../domain/drain/drain-rules.ts';
 import { limitOfPhase } from '../../domain/state/deletion-policy.ts';
 import { viewMachines } from '../../domain/plan/plan-facts.ts';

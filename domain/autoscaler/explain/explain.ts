@@ -1,4 +1,4 @@
-import { describeClaims } from '../../data/machine-data.ts';
+import { describeClaims } from '../../state/machine-data.ts';
 import { describeTimeLeft } from '../../state/time-left.ts';
 import type { DrainRule, LimitHit, NoScaleUp, Refusal, Skip, Stay } from '../refusal.ts';
 

@@ -1,5 +1,5 @@
 import { whyNotScaled } from '../../commands/autoscale.ts';
-import { claimsOn } from '../../data/machine-data.ts';
+import { claimsOn } from '../../state/machine-data.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isStaying } from '../../state/machine.ts';
 import type { HeldData } from '../../state/observation.ts';

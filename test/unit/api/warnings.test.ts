@@ -81,15 +81,15 @@ describe('values that have no effect or are unwise cause a warning', () => {
   });
 });
 
-describe('annotations of a template of Machines', () => {
-  const warningsFor = (key: string): readonly string[] => {
-    const documents = parseAllDocuments(
-      generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 }),
-    );
-    documents.find((each) => each.get('kind') === 'MachineDeployment')?.setIn(['spec', 'template', 'metadata', 'annotations', key], 'true');
-    return parseGood(documents.map(String).join('---\n')).warnings;
-  };
+const warningsFor = (key: string): readonly string[] => {
+  const documents = parseAllDocuments(
+    generateManifest({ name: 'demo', kubernetesVersion: 'v1.34.4', controlPlaneMachineCount: 1, workerMachineCount: 1 }),
+  );
+  documents.find((each) => each.get('kind') === 'MachineDeployment')?.setIn(['spec', 'template', 'metadata', 'annotations', key], 'true');
+  return parseGood(documents.map(String).join('---\n')).warnings;
+};
 
+describe('annotations of a template of Machines', () => {
   test.for([
     'pre-drain.delete.hook.machine.cluster.x-k8s.io/db',
     'pre-terminate.delete.hook.machine.cluster.x-k8s.io/db',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { annotate, type AnnotationChange } from '../../../../domain/commands/annotate.ts';
-import { isToGoFirst } from '../../../../domain/scale/machine-annotations.ts';
+import { isToGoFirst } from '../../../../domain/state/machine-annotations.ts';
 import { journalOf } from '../../../../domain/journal/journal.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, clusterWith, machine, now } from '../support/clusters.ts';

@@ -21,9 +21,10 @@ test.each<[string, ClusterState, string, string]>([
   expect(deleteCluster(state, { actor }, now)).toMatchObject({ answer: { result, operationId } });
 });
 
+const change = (state: ClusterState, set: Annotations, remove: readonly string[] = []) =>
+  accepted(annotate(state, { set, remove, actor: 'ada' }, now));
+
 test('a protected cluster is not deleted until a user removes the annotation', () => {
-  const change = (state: ClusterState, set: Annotations, remove: readonly string[] = []) =>
-    accepted(annotate(state, { set, remove, actor: 'ada' }, now));
   const guarded = change(acceptedCluster(), { [DELETION_PROTECTION_ANNOTATION]: 'true' });
   expect(deleteCluster(guarded, { actor: 'ada' }, now)).toMatchObject({ action: 'refuse', refusal: 'Conflict' });
   expect(deleteCluster(change(guarded, {}, [DELETION_PROTECTION_ANNOTATION]), { actor: 'ada' }, now).action).toBe('accept');

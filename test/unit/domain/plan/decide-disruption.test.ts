@@ -44,10 +44,11 @@ const removes = (state: ClusterState, ...data: readonly HeldData[]) =>
     .flatMap((step) => /^RemoveMachine (.*)/.exec(step)?.[1] ?? [])
     .toSorted();
 
+const withoutPool = (state: ClusterState) => accepted(applying(state, { ...state.desired, machineDeployments: [] }));
+
 describe('the removal of Machines that hold data', () => {
   const allowed = { [ALLOW_DATA_LOSS_ANNOTATION]: 'true' };
   const replicated = { nodes: ['w-1', 'w-2'], claims: ['shop/db'] };
-  const withoutPool = (state: ClusterState) => accepted(applying(state, { ...state.desired, machineDeployments: [] }));
 
   test.each<readonly [string, ClusterState, readonly HeldData[], readonly string[]]>([
     ['a scale-down takes the Machine without data', scaled(two, pool, 1), [on('w-1')], ['w-2']],
@@ -169,8 +170,9 @@ function onHosts(state: ClusterState): ClusterState {
   };
 }
 
+const names = (state: ClusterState) => ({ ...state, machines: state.machines.map((each) => ({ ...each, name: `${each.owner}-bbbbb` })) });
+
 describe('the way of an upgrade if a host is free', () => {
-  const names = (state: ClusterState) => ({ ...state, machines: state.machines.map((each) => ({ ...each, name: `${each.owner}-bbbbb` })) });
   const freeHosts = {
     known: true,
     value: { 'kubeadmcontrolplane/demo-control-plane': 1, 'machinedeployment/demo-md-0': 1 },

@@ -1,8 +1,8 @@
 import { type Annotations, isMachineAnnotation, MACHINE_ANNOTATIONS, type Hook, HOOK_PREFIXES } from '../../api/annotations.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
-import { type Machine, isUntouched } from '../state/machine.ts';
-import { findOwnerOrPrevious } from '../state/owner.ts';
-import type { DrainPhase } from '../state/phase.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { type Machine, isUntouched } from './machine.ts';
+import { findOwnerOrPrevious } from './owner.ts';
+import type { DrainPhase } from './phase.ts';
 
 type Specified = Pick<ClusterState, 'desired' | 'previous'>;
 

@@ -1,11 +1,11 @@
 import { allowsDataLoss } from '../../api/annotations.ts';
-import { annotationsOf } from '../scale/machine-annotations.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
-import { isStaying, type Machine } from '../state/machine.ts';
-import type { HeldData, Observed } from '../state/observation.ts';
-import { once } from '../state/once.ts';
-import { isOpen, type Operation } from '../state/operation.ts';
-import { findOwnerOrPrevious } from '../state/owner.ts';
+import { annotationsOf } from './machine-annotations.ts';
+import type { ClusterState } from './cluster-state.ts';
+import { isStaying, type Machine } from './machine.ts';
+import type { HeldData, ObservedData } from './observation.ts';
+import { once } from './once.ts';
+import { isOpen, type Operation } from './operation.ts';
+import { findOwnerOrPrevious } from './owner.ts';
 
 const byNode = once((data: readonly HeldData[]) =>
   Map.groupBy(
@@ -50,7 +50,7 @@ const leavingMachines = once(
 export function claimsOn(
   state: ClusterState,
   machine: Machine,
-  data: Observed<readonly HeldData[]> | undefined,
+  data: ObservedData | undefined,
   removed: ReadonlySet<string> = new Set(),
 ): MachineClaims {
   const held =
