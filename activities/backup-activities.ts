@@ -5,10 +5,12 @@ import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { backupKeyOf, toListed } from './backup/backup-catalog.ts';
 import { collectContents } from './backup/collect-contents.ts';
+import { collectPools } from './backup/collect-pools.ts';
 import { NoSnapshotMemberError } from './backup/errors.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from './backup/object-header.ts';
 import { packBackup, type PackedBackup, type PartSource } from './backup/pack-backup.ts';
 import { askServing } from './etcd/ask-serving.ts';
+import type { Inventory } from './hosts/inventory.ts';
 import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
 import type { SnapshotPart, TakenSnapshot } from './seams/etcd-snapshots.ts';
 import type { Services } from './services.ts';
@@ -18,10 +20,19 @@ export type SnapshotTask = { readonly cluster: ClusterIdentity; readonly machine
 export type UploadTask = SnapshotTask & { readonly taken: TakenSnapshot; readonly createdAt: number; readonly origin: BackupOrigin };
 
 /** Steps of a backup that need the Machines. Each is idempotent. */
-export function createBackupActivities({ members, snapshots, destination, keys, records, secrets }: Services, workerVersion: string) {
+export function createBackupActivities(deps: Services & { readonly inventory: Inventory }, workerVersion: string) {
+  const { members, snapshots, destination, keys, records, secrets } = deps;
   const pack = async (task: UploadTask): Promise<PackedBackup> => {
     const { id, createdAt, taken, origin } = task;
-    const contents = await collectContents({ records, secrets, uid: task.cluster.uid, id, createdAt, taken });
+    const contents = await collectContents({
+      records,
+      secrets,
+      poolsOf: (record) => collectPools(deps, record),
+      uid: task.cluster.uid,
+      id,
+      createdAt,
+      taken,
+    });
     const { manifest } = contents;
     const { formatVersion, cluster, kubernetesVersion, etcd } = manifest;
     const header = { formatVersion, id, origin, cluster, createdAt, kubernetesVersion, etcd, writtenBy: workerVersion };

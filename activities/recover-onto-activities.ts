@@ -7,6 +7,7 @@ import { pendingRecovery, type RecoveryKeys } from '../domain/state/recovery.ts'
 import type { CheckedSource } from '../domain/recovery/checked-backup.ts';
 import { atVersions } from '../domain/recovery/recovered-cluster.ts';
 import { renameCluster } from '../domain/recovery/rename-cluster.ts';
+import type { Inventory } from './hosts/inventory.ts';
 import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';
 import { checkImages } from './request-activities.ts';
 import { replaceReferences } from './seed-activities.ts';
@@ -44,7 +45,7 @@ type SeededCluster = {
 };
 
 /** Checks and stores what a new cluster needs to start from another cluster's backup. */
-export function createRecoverOntoActivities(deps: Services & SeedDeps) {
+export function createRecoverOntoActivities(deps: Services & SeedDeps & { readonly inventory: Inventory }) {
   const { catalog, clusters, records, secrets, provider, installation, host } = deps;
 
   /**
@@ -89,7 +90,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps) {
 
     /**
      * Copies the manifest's secrets from a backup to a new cluster. Copies the certificate authorities only if `keys` is 'kept', and never
-     * copies SSH keys.
+     * copies SSH keys. Adds the pools that the store lacks, without their orders and hosts, which stay the other cluster's.
      * @throws the errors of openBackup, RecordConflictError if the name has been taken meanwhile
      */
     async seedNewCluster(request: NewSeedRequest): Promise<SeededCluster> {
@@ -110,6 +111,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps) {
       const texts = { interned: pick(interned, wanted), delivered: pick(delivered, wanted) };
       const references = await secrets.restore(uid, { ...texts, ...(keys === 'kept' ? { pki, secretsKeys } : { secretsKeys: usedKeys }) });
       const desired = renameCluster(replaceReferences(before, references, `backup ${id} of cluster ${of.name}`), name);
+      for (const { pool } of read.secrets.pools ?? []) await deps.inventory.pools.add(pool);
       const { backupSchedule, patchSchedule } = read.manifest.sayings ?? {};
       return { desired, placement: { installation, uid, host }, ...defined({ backupSchedule, patchSchedule }) };
     },

@@ -42,7 +42,7 @@ export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, r
   return read;
 }
 
-export function checkedBackup({ manifest }: ReadBackup): CheckedBackup {
+export function checkedBackup({ manifest, secrets: { pools } }: ReadBackup): CheckedBackup {
   const { id, createdAt, kubernetesVersion, desired, etcd, cluster, machines } = manifest;
   const beforeAddons = machines.every(({ phase }) => phase !== 'Running');
   return {
@@ -52,6 +52,7 @@ export function checkedBackup({ manifest }: ReadBackup): CheckedBackup {
     desired,
     ...(beforeAddons ? { beforeAddons } : {}),
     cluster: { name: cluster.name, uid: cluster.uid },
+    ...defined({ pools: pools?.map(({ pool }) => pool.name) }),
     etcdRevision: etcd.revision,
     bytes: etcd.bytes,
   };

@@ -8,6 +8,7 @@ import { sayingsOf } from '../domain/state/standing.ts';
 import { BackupDamagedError } from './backup/errors.ts';
 import { readBackup, type ReadBackup } from './backup/read-backup.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
+import { restorePools, type RestoreDeps } from './provisioner/restore-pools.ts';
 import type { Services } from './services.ts';
 import type { ClusterRecord } from './store/cluster-record.ts';
 import { ClusterDeletedError, RecordConflictError } from './store/errors.ts';
@@ -15,8 +16,9 @@ import { ClusterDeletedError, RecordConflictError } from './store/errors.ts';
 /** Identifies the backup to restore from. `uid` is the cluster UID that was read from the backup when it was verified. */
 export type SeedRequest = { readonly name: string; readonly uid: string; readonly id: string };
 
-/** Restores a cluster's record and secrets from a backup if the store or the cluster's workflow lost them. */
-export function createSeedActivities({ host, catalog, keys, records, secrets, provider }: Services) {
+/** Restores a cluster's record, secrets and pools from a backup if the store or the cluster's workflow lost them. */
+export function createSeedActivities(deps: Services & RestoreDeps) {
+  const { host, catalog, keys, records, secrets, provider } = deps;
   const findRecord = async ({ name, uid }: SeedRequest): Promise<ClusterRecord | undefined> => {
     const live = await records.findByName(name);
     if (live !== undefined && live.identity.uid !== uid) {
@@ -36,7 +38,7 @@ export function createSeedActivities({ host, catalog, keys, records, secrets, pr
     /**
      * Writes a lost cluster's secrets from its backup to the store, then the record that refers to them. Keeps what the store already has,
      * so that an interrupted run can be repeated.
-     * @throws the errors of openBackup, RecordConflictError, ClusterDeletedError, AllocationError
+     * @throws the errors of openBackup, RecordConflictError, ClusterDeletedError, AllocationError, NotProvisionedError
      */
     async seedCluster(request: SeedRequest): Promise<LostCluster> {
       const signal = cancellationSignal();
@@ -55,6 +57,14 @@ export function createSeedActivities({ host, catalog, keys, records, secrets, pr
         await records.saveRevision(uid, revision, { ...content, desired: refer(content.desired) });
       }
       const { identity, allocation = { ...read.manifest.allocation, host }, machines, createdAt } = record;
+      reportProgress({ phase: "looking for the cluster's machines" });
+      await restorePools(deps, {
+        cluster: identity,
+        pools: read.secrets.pools ?? [],
+        machines,
+        loadBalancer: allocation.loadBalancer,
+        signal,
+      });
       const found = await provider.machines.list(identity, signal);
       await provider.addresses.restoreClaims(
         {

@@ -119,10 +119,11 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createRecoveryRequestActivities(services),
     ...createRecoverOntoActivities({
       ...services,
+      inventory: hosts.inventory,
       seeds: createClusterSeeds(store),
       isUnderWay: ({ workflowId, runId }) => isRunning(client.workflow, workflowId, runId),
     }),
-    ...createSeedActivities(services),
+    ...createSeedActivities({ ...services, ...hosts, store }),
     ...createBackupRequestActivities(services, etcdTools),
     ...createBackupScheduleActivities(services),
     ...createRequestActivities({
@@ -193,7 +194,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createKubernetesActivities(services),
     ...createSecretsKeyActivities(services),
     ...createRecoveryActivities(services),
-    ...createBackupActivities(services, workerVersion),
+    ...createBackupActivities({ ...services, ...hosts }, workerVersion),
   };
   const watch = composeWatch({
     client,

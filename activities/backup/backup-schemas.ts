@@ -1,10 +1,12 @@
 import { z } from 'zod';
+import { checkObjectName } from '../../api/validation/names.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import {
   BACKUP_FORMAT_VERSION,
   BACKUP_PARTS,
   type BackupHeader,
   type BackupManifest,
+  type BackupPool,
   type BackupSecrets,
 } from '../../domain/backup/backup-manifest.ts';
 import { revisionSchema } from '../store/cluster-revisions.ts';
@@ -77,6 +79,20 @@ export function isBackupManifest(value: unknown): value is BackupManifest {
 
 const texts = z.record(z.string(), z.string());
 
+const objectName = z.string().refine((name) => checkObjectName(name) === undefined);
+
+/** Checks the outer fields of a pool, and the names that become store keys. The rest was checked before the store took it. */
+const poolEnvelope = z.looseObject({
+  pool: z.looseObject({ name: objectName, provisioner: z.looseObject({ command: z.string() }) }),
+  installation: z.string(),
+  orders: z.array(
+    z.looseObject({
+      order: z.looseObject({ id: z.string() }),
+      entry: z.looseObject({ host: z.looseObject({ name: objectName }), privateKey: z.string() }).exactOptional(),
+    }),
+  ),
+});
+
 export const secretsSchema: z.ZodType<BackupSecrets> = z.object({
   pki: pkiSchema,
   ssh: sshKeySchema,
@@ -84,6 +100,7 @@ export const secretsSchema: z.ZodType<BackupSecrets> = z.object({
   secretsKeys: z.record(z.string().regex(/^(seed|[1-9]\d*)$/), z.string()).exactOptional(),
   interned: texts,
   delivered: texts,
+  pools: z.array(z.custom<BackupPool>((value) => poolEnvelope.safeParse(value).success)).exactOptional(),
 });
 
 export const revisionsSchema = z.array(revisionSchema);

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { BackupManifest, BackupPart, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
+import type { BackupManifest, BackupPart, BackupPool, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import { BACKUP_FORMAT_VERSION } from '../../domain/backup/backup-manifest.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -7,6 +7,7 @@ import { sayingsOf } from '../../domain/state/standing.ts';
 import { oldestVersion } from '../../domain/version/oldest-version.ts';
 import { ClusterNotFoundError } from '../request-errors.ts';
 import type { TakenSnapshot } from '../seams/etcd-snapshots.ts';
+import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 
@@ -15,7 +16,7 @@ type HeldSecrets = Pick<ClusterSecrets, 'loadPki' | 'loadSshKey' | 'listReferenc
 export type BackupContents = { readonly manifest: BackupManifest; readonly revisions: Buffer; readonly secrets: Buffer };
 
 /**
- * Collects a cluster's record, revisions and secrets for its backup, and builds the backup's manifest, which also lists the etcd snapshot
+ * Collects a cluster's record, revisions, secrets and pools for its backup, and builds the backup's manifest, which also lists the etcd snapshot
  * and the control plane's files.
  */
 export async function collectContents(request: {
@@ -26,6 +27,7 @@ export async function collectContents(request: {
   readonly taken: TakenSnapshot;
   readonly records: Pick<ClusterRecords, 'load' | 'listRevisions'>;
   readonly secrets: HeldSecrets;
+  readonly poolsOf: (record: ClusterRecord) => Promise<readonly BackupPool[]>;
 }): Promise<BackupContents> {
   const { uid, id, createdAt, taken } = request;
   const record = await request.records.load(uid);
@@ -33,7 +35,8 @@ export async function collectContents(request: {
     throw new ClusterNotFoundError(`the store has no complete record of cluster ${uid}. No backup was taken.`);
   }
   const revisions = Buffer.from(JSON.stringify(await request.records.listRevisions(uid)));
-  const secrets = Buffer.from(JSON.stringify(await collectSecrets(uid, record.machines, request.secrets)));
+  const [held, pools] = await Promise.all([collectSecrets(uid, record.machines, request.secrets), request.poolsOf(record)]);
+  const secrets = Buffer.from(JSON.stringify({ ...held, ...(pools.length === 0 ? {} : { pools }) } satisfies BackupSecrets));
   const { identity: cluster, desired, allocation, machines, revision, version: recordVersion, createdAt: clusterCreatedAt } = record;
   const sayings = sayingsOf(record.standing ?? {});
   const parts: readonly BackupPart[] = [

@@ -6,7 +6,8 @@ import { writeSeconds } from '../../api/validation/durations.ts';
 import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import { removalOf } from '../../domain/hosts/host-state.ts';
-import { findSpec, type Order, type PoolState, type PoolUse, type Setback } from '../../domain/hosts/order.ts';
+import { findSpec, isOrderOf, removalOrder } from '../../domain/hosts/order.ts';
+import type { ListedMachine, Order, PoolState, PoolUse, Setback } from '../../domain/hosts/order.ts';
 import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Inventory } from '../hosts/inventory.ts';
@@ -19,6 +20,7 @@ import { ProvisionerError } from './errors.ts';
 export type PoolContext = {
   readonly inventory: Inventory;
   readonly records: Pick<ClusterRecords, 'load' | 'isDeleted'>;
+  /** Value of the tag slipway-installation. */
   readonly installation: string;
   readonly pool: ProvisionedPool;
   readonly state: PoolState;
@@ -29,9 +31,11 @@ export type PoolContext = {
 };
 
 /** Runs one task of a pool, such as creating or deleting a machine. If the provisioner fails, records the error and rethrows it. */
-export async function carryOut(task: PoolTask, context: PoolContext): Promise<void> {
-  const { pools } = context.inventory;
-  const { name } = context.pool;
+export async function carryOut(task: PoolTask, ofPool: PoolContext): Promise<void> {
+  const { pools } = ofPool.inventory;
+  const { name } = ofPool.pool;
+  const { uid } = ('order' in task ? task.order : task.use).cluster;
+  const context = { ...ofPool, ...defined({ installation: (await pools.findUse(name, uid))?.installation }) };
   if ('order' in task) {
     const { order } = task;
     if (task.action === 'retire') return retire(order, context);
@@ -59,7 +63,10 @@ export async function compareWithCloud(context: PoolContext): Promise<void> {
   const { inventory, pool, state, signal, now } = context;
   const at = now();
   try {
-    const { machines } = await callProvisioner(pool, { kind: 'ListRequest', ...about(context, {}) }, signal);
+    const machines: ListedMachine[] = (await callProvisioner(pool, { kind: 'ListRequest', ...about(context, {}) }, signal)).machines;
+    for (const { cluster, installation = context.installation } of state.uses) {
+      if (installation !== context.installation) machines.push(...(await listOfCluster(pool, { cluster, installation }, signal)));
+    }
     // Reads the pool's ordered machines again, because they may have changed during the provisioner's listing. A machine that appears in
     // either read counts as ordered.
     const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
@@ -77,6 +84,19 @@ export async function compareWithCloud(context: PoolContext): Promise<void> {
   }
 }
 
+/**
+ * Lists the machines of one cluster. Also checks their names, because a provisioner may ignore the cluster's tag in a ListRequest, and
+ * callers delete machines that have no order. @throws ProvisionerError
+ */
+export async function listOfCluster(
+  pool: ProvisionedPool,
+  { cluster, installation }: { readonly cluster: ClusterIdentity; readonly installation: string },
+  signal: AbortSignal,
+): Promise<readonly ListedMachine[]> {
+  const { machines } = await callProvisioner(pool, { kind: 'ListRequest', ...about({ installation, pool }, { cluster }) }, signal);
+  return machines.filter(({ order }) => isOrderOf(cluster, order)).map((machine) => ({ ...machine, cluster }));
+}
+
 async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Promise<void> {
   const { inventory, pool, signal } = context;
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
@@ -92,12 +112,16 @@ async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolCo
     pool.name,
     answer.kind === 'Refusal'
       ? { ...before, cluster, setback: refusedSetback(answer, setback, context) }
-      : { cluster, prepared: answer, preparedFor: canonicalHash(request.parameters) },
+      : { cluster, ...defined({ installation: before.installation }), prepared: answer, preparedFor: canonicalHash(request.parameters) },
   );
 }
 
-async function cleanUp({ cluster, prepared }: PoolUse, context: PoolContext): Promise<void> {
+async function cleanUp({ cluster, prepared, installation }: PoolUse, context: PoolContext): Promise<void> {
   const { inventory, pool, signal } = context;
+  // First removes machines of a recovered cluster that have no order, because no later ListRequest has their tags.
+  const left = installation === undefined ? [] : await listOfCluster(pool, { cluster, installation }, signal);
+  const removals = [...new Set(left.map(({ order }) => order))].map(removalOrder);
+  if (removals.length > 0) return inventory.pools.ensureOrders(pool.name, cluster, removals);
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context), shared: prepared?.shared ?? {} };
   await callProvisioner(pool, { kind: 'CleanUpRequest', ...request }, signal);
   await inventory.pools.removeUse(pool.name, cluster.uid);
@@ -208,7 +232,10 @@ function refusedSetback({ reason, message }: ProvisionerRefusal, before: Setback
 }
 
 /** Returns the pool's parameters and Slipway's tags for a request to the provisioner. */
-function about({ installation, pool }: PoolContext, { cluster, order }: { readonly cluster?: ClusterIdentity; readonly order?: Order }) {
+function about(
+  { installation, pool }: Pick<PoolContext, 'installation' | 'pool'>,
+  { cluster, order }: { readonly cluster?: ClusterIdentity; readonly order?: Order },
+) {
   const tags = { 'slipway-installation': installation, 'slipway-pool': pool.name };
   return {
     parameters: pool.provisioner.parameters,

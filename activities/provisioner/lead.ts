@@ -2,16 +2,18 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Store } from '../seams/store.ts';
 
-const prefix = 'provisioning/lease/';
 const released = 'released';
 const beat = (): Uint8Array => Buffer.from(randomUUID());
+
+/** `prefix` is the beginning of the lease's store keys. The default is the lease for calling provisioners. */
+type Lease = { readonly store: Store; readonly signal: AbortSignal; readonly leaseMs: number; readonly prefix?: string };
 
 /**
  * Runs `work` in only one worker at a time, using a lease in the store that the holder keeps renewing. Another worker takes over after it
  * has seen no renewal for `leaseMs`, so clocks need not agree. `work` is aborted before the lease expires. Returns when `work` has ended.
  */
 export async function lead(
-  { store, signal, leaseMs }: { readonly store: Store; readonly signal: AbortSignal; readonly leaseMs: number },
+  { store, signal, leaseMs, prefix = 'provisioning/lease/' }: Lease,
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
   const lastTerm = async (): Promise<number> => Math.max(0, ...(await store.list(prefix)).map((key) => Number(key.slice(prefix.length))));

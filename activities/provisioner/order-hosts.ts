@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { HostRequest } from '../../domain/hosts/choose-hosts.ts';
 import { decideSupply } from '../../domain/hosts/decide-orders.ts';
-import { findSpec, isLasting } from '../../domain/hosts/order.ts';
+import { findSpec, isLasting, removalOrder } from '../../domain/hosts/order.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { NoHostError } from '../hosts/errors.ts';
 import type { Inventory } from '../hosts/inventory.ts';
@@ -46,13 +46,13 @@ export async function discardHost(inventory: Inventory, name: string, reason: st
  * there is no such orphan.
  */
 export async function removeUnknown(inventory: Inventory, id: string): Promise<string | undefined> {
-  const pool = (await inventory.pools.list()).find(({ listing }) => listing?.unknown.some(({ order }) => order === id) === true);
-  if (pool === undefined || pool.orders.some((order) => order.id === id)) return pool?.name;
-  const nobody = { installation: '', name: '', uid: 'none' };
-  const isAdded = await inventory.pools.addOrders(pool, nobody, [
-    { id, phase: 'leaving', spec: { hash: '', role: 'worker', parameters: {} } },
-  ]);
-  return isAdded ? pool.name : removeUnknown(inventory, id);
+  for (const { name, listing } of await inventory.pools.list()) {
+    const machine = listing?.unknown.find(({ order }) => order === id);
+    if (machine === undefined) continue;
+    await inventory.pools.ensureOrders(name, machine.cluster ?? { installation: '', name: '', uid: 'none' }, [removalOrder(id)]);
+    return name;
+  }
+  return undefined;
 }
 
 /**

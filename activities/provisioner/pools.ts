@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
-import type { Order, OrderSpec, PoolListing, PoolState, PoolUse } from '../../domain/hosts/order.ts';
+import { orderPrefix } from '../../domain/hosts/order.ts';
+import type { NewStoredOrder, Order, OrderSpec, PoolListing, PoolState, PoolUse } from '../../domain/hosts/order.ts';
 import { nameSuffix } from '../../domain/plan/name-machines.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
@@ -27,7 +28,7 @@ const envelope = z.object({ schemaVersion: z.literal(1), value: z.looseObject({}
 
 /**
  * Stores provisioned host pools under `pools/NAME/`, with their machine orders and the clusters that use them. Any worker may add orders
- * and clusters, but only the holder of the provisioning lease changes or removes them.
+ * and clusters, but only the holder of the provisioning lease changes or removes them. A recovery writes those of its own cluster.
  */
 export function createPools({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
   const encode = (key: string, value: object): Uint8Array => {
@@ -54,6 +55,24 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
     await Promise.all((await store.list(prefix)).map((key) => store.delete(key)));
   };
   const listKeys = (): Promise<readonly string[]> => store.list('pools/');
+
+  /** Stores machine orders under the lowest unused numbers. Returns false if another worker takes one of these numbers first. */
+  const addOrders = async (
+    { name: pool, orders }: Pick<PoolState, 'name' | 'orders'>,
+    cluster: ClusterIdentity,
+    wanted: readonly NewStoredOrder[],
+  ): Promise<boolean> => {
+    const taken = new Set(orders.map(({ slot }) => slot));
+    let slot = 0;
+    for (const each of wanted) {
+      while (taken.has(slot)) slot += 1;
+      taken.add(slot);
+      const id = `${orderPrefix(cluster)}${nameSuffix(randomUUID())}${nameSuffix(randomUUID())}`;
+      const order: Order = { id, phase: 'ordered', ...each, pool, slot, cluster, orderedAt: now() };
+      if (!(await create(orderKey(order), order))) return false;
+    }
+    return true;
+  };
 
   return {
     /** Lists the store keys of all host pools. The list changes whenever a pool is added or a machine is ordered. */
@@ -83,25 +102,21 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
       if (!dryRun) await put(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
       return true;
     },
+    /** Stores a pool, unless the store has one of this name. */
+    async add(pool: ProvisionedPool): Promise<void> {
+      await create(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
+    },
     remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
     saveListing: (pool: string, listing: PoolListing): Promise<void> => put(`pools/${pool}/listing.json`, listing),
 
-    /** Stores machine orders under the lowest unused numbers. Returns false if another worker takes one of these numbers first. */
-    async addOrders(
-      { name: pool, orders }: PoolState,
-      cluster: ClusterIdentity,
-      wanted: readonly (Pick<Order, 'spec'> & Partial<Pick<Order, 'id' | 'phase'>>)[],
-    ): Promise<boolean> {
-      const taken = new Set(orders.map(({ slot }) => slot));
-      let slot = 0;
-      for (const each of wanted) {
-        while (taken.has(slot)) slot += 1;
-        taken.add(slot);
-        const id = `${cluster.name.replaceAll('.', '-')}-${nameSuffix(randomUUID())}${nameSuffix(randomUUID())}`;
-        const order: Order = { id, phase: 'ordered', ...each, pool, slot, cluster, orderedAt: now() };
-        if (!(await create(orderKey(order), order))) return false;
+    addOrders,
+    /** Stores those of the orders whose IDs the pool does not have yet. */
+    async ensureOrders(name: string, cluster: ClusterIdentity, wanted: readonly NewStoredOrder[]): Promise<void> {
+      for (;;) {
+        const orders = await getAll<Order>(await listKeys(), `pools/${name}/orders/`);
+        const missing = wanted.filter(({ id }) => !orders.some((order) => order.id === id));
+        if (await addOrders({ name, orders }, cluster, missing)) return;
       }
-      return true;
     },
     saveOrder: (order: Order): Promise<void> => put(orderKey(order), order),
     removeOrder: (order: Order): Promise<void> => store.delete(orderKey(order)),

@@ -85,7 +85,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
         input: { name, uid: backup.cluster.uid, backup: restorable, changes, ...currentCaller() },
         ...request,
         idPrefix: `${clusterWorkflowId(name)}/recover`,
-        unchanged: 'no machine was touched',
+        unchanged: backup.pools === undefined ? 'no machine was touched' : 'no machine was made',
         next: ['run the same command again: it continues where it was interrupted'],
       }).catch((error: unknown) => {
         throw adviseNewCluster(name, error);

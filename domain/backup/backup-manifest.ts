@@ -1,4 +1,7 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
+import type { HostEntry } from '../hosts/host.ts';
+import type { Order, PoolUse } from '../hosts/order.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { Machine } from '../state/machine.ts';
@@ -62,7 +65,7 @@ export type BackupPart = {
 
 /**
  * - revisions.json: all specifications that were accepted (ClusterRevision[])
- * - secrets.json: certificates, SSH keys and the secrets of the manifest (BackupSecrets)
+ * - secrets.json: certificates, SSH keys, the secrets of the manifest and provisioners' pools (BackupSecrets)
  * - control-plane-files.tar: /etc/kubernetes and the manifest's files, from the Machine that made the snapshot
  * - etcd-snapshot.db: etcd's snapshot; the last and largest file
  */
@@ -117,6 +120,19 @@ export type BackupSecrets = {
   readonly interned: Readonly<Record<string, string>>;
   /** Secrets that ClusterResourceSets deliver, by reference. */
   readonly delivered: Readonly<Record<string, string>>;
+  /** Undefined if the cluster has no provisioner, or if the Slipway release that made the backup did not store pools. */
+  readonly pools?: readonly BackupPool[];
 };
+
+/** A provisioner's pool with its credentials, and what the provisioner has made for the backed-up cluster. */
+export type BackupPool = Pick<PoolUse, 'prepared'> & {
+  readonly pool: ProvisionedPool;
+  /** Value of the tag slipway-installation on the cluster's machines. */
+  readonly installation: string;
+  readonly orders: readonly BackupOrder[];
+};
+
+/** An order, and its host with the SSH key that logs in there. `entry` is undefined unless the order was ready. */
+export type BackupOrder = { readonly order: Order; readonly entry?: HostEntry & { readonly privateKey: string } };
 
 type KeyPair = { readonly certificatePem: string; readonly privateKeyPem: string };

@@ -167,7 +167,7 @@ function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now 
   if (!isPrepared(use, pool) && orders.some(({ phase }) => phase === 'ordered')) {
     return isDue(use.setback, pool, now) ? task('prepare', 'an order waits for it') : [];
   }
-  const isShort = orders.filter(({ phase }) => phase !== 'leaving').length < pool.minMachines;
+  const isShort = use.isRestoring !== true && orders.filter(({ phase }) => phase !== 'leaving').length < pool.minMachines;
   return isShort && pool.orders.length < pool.maxMachines ? task('orderSpare', 'the cluster has fewer than minMachines') : [];
 }
 

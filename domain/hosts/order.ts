@@ -57,9 +57,19 @@ export type Order = {
   readonly setback?: Setback;
 };
 
+/** The fields that a caller gives for a new order. Without `id` and `phase`, the order gets a random ID and the phase `ordered`. */
+export type NewStoredOrder = Pick<Order, 'spec'> & Partial<Pick<Order, 'id' | 'phase' | 'machine'>>;
+
 /** Records that a cluster uses a provisioner, from its first ordered machine until the provisioner has cleaned up after the cluster. */
 export type PoolUse = {
   readonly cluster: ClusterIdentity;
+  /**
+   * Value of the tag slipway-installation for this cluster; undefined: the ID of this store. A recovered cluster keeps the value of the lost
+   * installation, because the provisioner finds its machines and its network by that tag.
+   */
+  readonly installation?: string;
+  /** Set until a recovery has restored all orders of the cluster. */
+  readonly isRestoring?: true;
   readonly prepared?: ProvisionerAnswer<'PrepareRequest'>;
   /** Hash of the parameters that the pool had when the provisioner answered the PrepareRequest. */
   readonly preparedFor?: string;
@@ -68,10 +78,13 @@ export type PoolUse = {
   readonly setback?: Setback;
 };
 
+/** A machine that a provisioner lists. `cluster` is set if the machine has the tags of a cluster that was recovered from another installation. */
+export type ListedMachine = ProvisionerAnswer<'ListRequest'>['machines'][number] & { readonly cluster?: ClusterIdentity };
+
 /** The provisioner's latest answer to a ListRequest. `unknown`: machines that it lists although Slipway has no order for them. */
 export type PoolListing = {
   readonly at: number;
-  readonly unknown: ProvisionerAnswer<'ListRequest'>['machines'];
+  readonly unknown: readonly ListedMachine[];
   /** IDs of ready orders whose machine the provisioner did not list. */
   readonly missing: readonly string[];
   readonly failure?: string;
@@ -110,6 +123,21 @@ export function withSpec<Request extends Need>(
   pools: readonly PoolState[],
 ): Request {
   return { ...request, ...defined({ spec: findSpec(request, cluster, pools)?.spec.hash }) };
+}
+
+/** Returns the beginning of the IDs of a cluster's orders. Random letters and digits follow it. */
+export function orderPrefix({ name }: Pick<ClusterIdentity, 'name'>): string {
+  return `${name.replaceAll('.', '-')}-`;
+}
+
+/** True if an order's ID was made from this cluster's name. "prod-eu-x7k2p9b4cd" is not an order of the cluster "prod". */
+export function isOrderOf(cluster: Pick<ClusterIdentity, 'name'>, id: string): boolean {
+  return id.slice(0, id.lastIndexOf('-') + 1) === orderPrefix(cluster);
+}
+
+/** Returns an order that only makes the provisioner delete the machine with this ID. */
+export function removalOrder(id: string): NewStoredOrder {
+  return { id, phase: 'leaving', spec: { hash: '', role: 'worker', parameters: {} } };
 }
 
 /** True if an order to a provisioner is still in progress: its host is neither ready nor being removed. */

@@ -54,7 +54,7 @@ export function atVersion(desired: DesiredCluster, version: string): DesiredClus
 
 /** Returns the warnings about data loss for the recovery of a cluster that has no workflow. They are based on the backup alone. */
 export function lossesOfLost(
-  backup: Restorable & { readonly cluster: { readonly name: string; readonly uid: string } },
+  backup: Restorable & { readonly cluster: { readonly name: string; readonly uid: string }; readonly pools?: readonly string[] },
 ): readonly string[] {
   const { controlPlane, machineDeployments } = backup.desired;
   const workers = machineDeployments.reduce((sum, { replicas }) => sum + replicas, 0);
@@ -62,6 +62,10 @@ export function lossesOfLost(
     `this installation does not manage cluster ${backup.cluster.name} yet, and takes it over from the backup (UID ${backup.cluster.uid}); make sure that no other installation still manages it`,
     lostWrites(backup),
     `the remaining control-plane Machines are stopped; the cluster gets ${controlPlane.replicas} new ones, and ${workers} workers, including those from the backup that still run`,
+    ...(backup.pools ?? []).map(
+      (pool) =>
+        `if the store has lost the cluster's machines in pool ${pool}: those of control planes and of Machines that the backup lacks are wiped and used again, and those made after the backup are deleted with their disks`,
+    ),
   ];
 }
 

@@ -3,6 +3,8 @@ import type { Restorable } from './accept-recovery.ts';
 /** Metadata and cluster specification of a backup that was read completely and found intact. */
 export type CheckedBackup = Restorable & {
   readonly cluster: { readonly name: string; readonly uid: string };
+  /** Names of the provisioners' pools in the backup; undefined if it has none. */
+  readonly pools?: readonly string[];
   readonly etcdRevision: number;
   /** Size of the etcd snapshot in bytes. */
   readonly bytes: number;

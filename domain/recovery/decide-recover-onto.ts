@@ -65,6 +65,9 @@ function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest):
       ? `${other} answers at ${source.endpoint}, and is not touched`
       : `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}; Slipway cannot see whether it runs elsewhere`,
     `a backup contains no volumes; the PersistentVolumes of ${name} still point to those of ${other}`,
+    ...(backup.pools ?? []).map(
+      (pool) => `pool ${pool} makes new machines; those of ${other} stay, and your provider still charges for them`,
+    ),
     ...(allowClone ? [`the workloads of ${name} use the same external systems (DNS, load balancers, databases, mail)`] : []),
     ...(source.standing === 'unknown' || allowClone
       ? []

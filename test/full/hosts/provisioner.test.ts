@@ -1,72 +1,19 @@
-import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { z } from 'zod';
-import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
-import { versions } from '../../../node-image/versions.mjs';
-import { docker } from '../../e2e/harness/docker.ts';
 import { kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
 import { note } from '../../e2e/harness/note.ts';
-import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 import { untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { containers, createProvisioner, useContainerCloud } from './container-cloud.ts';
 
 const installed = useInstallation('provisioner');
-const network = `provisioner-${randomBytes(3).toString('hex')}`;
-const image = `slipway/base:${versions.debian}`;
+useContainerCloud();
 const seldom = { everyMs: 2_000, timeoutMs: 300_000 };
 const group = 'cluster.x-k8s.io/cluster-api-autoscaler-node-group';
-
-const containers = async (): Promise<readonly string[]> =>
-  (await docker.listContainers({ all: true, filters: { label: [`test-cloud=${network}`] } })).map(({ Names }) => Names[0]?.slice(1) ?? '');
-
-beforeAll(async () => void (await docker.createNetwork({ Name: network, Labels: { [ownerLabel]: describeOwner() } })));
-afterAll(async () => {
-  await Promise.all((await containers()).map((name) => docker.getContainer(name).remove({ force: true, v: true })));
-  await docker.getNetwork(network).remove();
-});
-
-/** Wraps examples/provisioners/containers.sh so that it records every CreateRequest and has no quota for the flavor "scarce". */
-async function createProvisioner(folder: string) {
-  const limits = await createEngineLimits(docker)({ image, labels: {}, signal: AbortSignal.timeout(60_000) });
-  const boot = await readFile(new URL('host-entrypoint.sh', import.meta.url), 'utf8');
-  const [entrypoint, command] = [join(folder, 'entrypoint'), join(folder, 'cloud')];
-  await writeFile(entrypoint, boot.replace('rm -f /etc/ssh/ssh_host_*', ''), { mode: 0o755 });
-  const example = fileURLToPath(new URL('../../../examples/provisioners/containers.sh', import.meta.url));
-  const refusal = { apiVersion: 'provisioner.slipway.dev/v1alpha1', kind: 'Refusal', reason: 'QuotaExceeded', message: '8 of 8 GPUs' };
-  const script = `#!/bin/bash
-request=$(cat)
-[[ $TOKEN = canary-of-the-cloud ]] || exit 9
-[[ $request != *CreateRequest* ]] || echo "$request" >>'${folder}/requests'
-[[ $request != *scarce* ]] || exec echo '${JSON.stringify(refusal)}'
-exec '${example}' "$@" <<<"$request"`;
-  await writeFile(command, script, { mode: 0o755 });
-  const options = [
-    ['network', network],
-    ['label', `test-cloud=${network}`, `${ownerLabel}=${describeOwner()}`],
-    ['cap-add', 'ALL'],
-    ['cap-drop', ...limits.missingCapabilities],
-    ['security-opt', 'seccomp=unconfined', 'apparmor=unconfined', 'label=disable', 'systempaths=unconfined'],
-    ['cgroupns', 'private'],
-    ['device-cgroup-rule', 'a *:* rwm'],
-    ['device', ...(limits.kernelLog ? ['/dev/kmsg'] : [])],
-    ['tmpfs', '/run', '/tmp'],
-    ['volume', '/var', `${entrypoint}:/entrypoint:ro`, ...(limits.kernelModules ? ['/lib/modules:/lib/modules:ro'] : [])],
-    ['env', 'container=docker', 'OWNER_KEY='],
-    ['entrypoint', '/entrypoint'],
-  ];
-  return {
-    command,
-    args: options.flatMap(([name, ...values]) => values.map((value) => `--${name}=${value}`)),
-    env: [{ name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'cloud', key: 'token' } } }],
-    parameters: { image, cpu: 2, memory: '4Gi', zone: 'north', labels: { disk: 'ssd' } },
-    idleTimeout: '5s',
-  };
-}
 
 /** Adds a provisioner and two empty node groups to a generated manifest. The autoscaler prefers the group with the flavor "scarce". */
 function withProvisioner(generated: string, cluster: string, provisioner: object): string {
@@ -92,6 +39,7 @@ function withProvisioner(generated: string, cluster: string, provisioner: object
 }
 
 const hostList = z.object({ items: z.array(z.object({ name: z.string(), hostKey: z.string(), machine: z.string().nullable() })) });
+const untilGone = (machine: string) => untilTrue(`${machine} to go`, async () => !(await containers()).includes(machine), seldom);
 
 test('all machines of a cluster are created on demand by a provisioner, and none is left after the cluster is deleted', async () => {
   const installation = installed();
@@ -133,7 +81,6 @@ test('all machines of a cluster are created on demand by a provisioner, and none
     note(`the Pod runs on ${node}`);
     return { node, machine: (await hosts()).find(({ machine }) => machine === node)?.name ?? '' };
   };
-  const untilGone = (machine: string) => untilTrue(`${machine} to go`, async () => !(await containers()).includes(machine), seldom);
   const grown = await untilMoved();
   expect(grown.node).toContain('-md-0-');
   expect(await succeed(['autoscaler', 'status', `cluster/${cluster}`])).toContain('quota exceeded: 8 of 8 GPUs');

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { loseInstallation } from '../../e2e/harness/lose-installation.ts';
 import { note } from '../../e2e/harness/note.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
@@ -48,12 +49,12 @@ async function writeManifest(cluster: string): Promise<string> {
   return path;
 }
 
-test("a manifest with Cluster API's OpenStack kinds creates a cluster behind a floating IP, and deleting it leaves nothing in the cloud", async () => {
-  const installation = installed();
-  const cluster = installation.clusterName('os');
-  await installation.succeed(['apply', '-f', await writeManifest(cluster), '--yes']);
+test("a manifest with Cluster API's OpenStack kinds creates a cluster behind a floating IP, a new installation recovers it on the same servers, and deleting it leaves nothing in the cloud", async () => {
+  const first = installed();
+  const cluster = first.clusterName('os');
+  await first.succeed(['apply', '-f', await writeManifest(cluster), '--yes']);
   note('the cluster is made');
-  const kubectl = await kubectlFor(installation, cluster);
+  const kubectl = await kubectlFor(first, cluster);
   expect((await getNodes(kubectl)).map(isReady)).toEqual([true, true]);
   const servers = await listResources(cloud, 'servers');
   expect(servers.map(({ flavor }) => flavor.original_name).toSorted()).toEqual(['large', 'small', 'small', 'small']);
@@ -66,6 +67,13 @@ test("a manifest with Cluster API's OpenStack kinds creates a cluster behind a f
 
   const worker = servers.find(({ flavor }) => flavor.original_name === 'large')?.name ?? '';
   const before = await listEverything(cloud);
+  await first.succeed(['backup', 'create', cluster]);
+  const { installation, key } = await loseInstallation(first);
+  await installation.succeed(['recover', `cluster/${cluster}`, '--key', key, '--yes']);
+  expect((await getNodes(kubectl)).map(isReady)).toEqual([true, true]);
+  expect(await listEverything(cloud)).toEqual(before);
+  note('a new installation has recovered the cluster');
+
   await installation.succeed(['scale', `md/${cluster}-md-0`, '--replicas', '0', '--yes']);
   const listGone = async () => {
     const now = await listEverything(cloud);

@@ -1,0 +1,142 @@
+import { isDeepStrictEqual } from 'node:util';
+import { defined } from '../../api/defined.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
+import type { BackupOrder, BackupPool } from '../../domain/backup/backup-manifest.ts';
+import type { HostEntry } from '../../domain/hosts/host.ts';
+import { removalOrder, type NewStoredOrder } from '../../domain/hosts/order.ts';
+import { decideFate, hasLostMachine, nodeNameScript, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
+import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { Machine } from '../../domain/state/machine.ts';
+import { claimLoadBalancer } from '../hosts/claim-load-balancer.ts';
+import { cleanHost } from '../hosts/clean-host.ts';
+import { hostTarget } from '../hosts/host-target.ts';
+import type { HostDeps } from '../hosts/inventory.ts';
+import type { Store } from '../seams/store.ts';
+import { SshError } from '../ssh/errors.ts';
+import { listOfCluster } from './carry-out.ts';
+import { NotProvisionedError, ProvisionerError } from './errors.ts';
+import { lead } from './lead.ts';
+import { discardHost } from './order-hosts.ts';
+
+export type RestoreDeps = HostDeps & { readonly store: Store };
+type Context = HostDeps & { readonly cluster: ClusterIdentity; readonly signal: AbortSignal };
+type Request = Pick<Context, 'cluster' | 'signal'> & {
+  readonly pools: readonly BackupPool[];
+  readonly machines: readonly Machine[];
+  readonly loadBalancer: ClusterAllocation['loadBalancer'];
+};
+
+const leaseMs = 15_000;
+const checkTimeoutMs = 15_000;
+
+/**
+ * Restores a lost cluster's pools, orders and hosts from its backup, as far as the provisioners still list its machines. Skips a pool in
+ * which the store already knows the cluster, because the store is newer than the backup. Continues an interrupted run.
+ * @throws NotProvisionedError, and the errors of claimLoadBalancer, before any machine is changed
+ */
+export async function restorePools({ store, ...deps }: RestoreDeps, request: Request): Promise<void> {
+  const { cluster, pools, signal } = request;
+  if (pools.length === 0) return;
+  // Holds a lease, because a second `slipway recover` could otherwise clean a host that the first has just given to a new Machine.
+  const prefix = `provisioning/restore/${cluster.uid}/`;
+  await lead({ store, signal, leaseMs, prefix }, (led) => restore({ ...deps, cluster, signal: led }, request));
+}
+
+async function restore(context: Context, { pools, machines, loadBalancer }: Request): Promise<void> {
+  const { inventory, cluster, signal } = context;
+  const lost: { readonly saved: BackupPool; readonly listed: ReadonlySet<string> }[] = [];
+  for (const saved of pools) {
+    const use = await inventory.pools.findUse(saved.pool.name, cluster.uid);
+    if (use === undefined || use.isRestoring === true) lost.push({ saved, listed: await findMachines(context, saved) });
+  }
+  if (lost.length === 0) return;
+  // Claims a load balancer's hosts that no provisioner made, so that a missing one stops the recovery before a control plane is cleaned.
+  const ordered = new Set(pools.flatMap(({ orders }) => orders.map(({ order }) => order.id)));
+  await claimLoadBalancer(inventory, cluster, loadBalancer?.hosts.filter((name) => !ordered.has(name)) ?? []);
+
+  const restored = lost.map(async ({ saved: { pool, installation, prepared, orders }, listed }) => {
+    // Leaves out `preparedFor`, so that the provisioner prepares again before the next machine. The network may be gone.
+    const use = { cluster, installation, ...defined({ prepared }) };
+    await inventory.pools.add(pool);
+    await inventory.pools.saveUse(pool.name, { ...use, isRestoring: true });
+    const states = await inventory.pools.list();
+    const stored = new Set(states.flatMap((state) => state.orders.map(({ id }) => id)));
+    const left = orders.filter(({ order }) => !stored.has(order.id)).map((each) => withCurrentHash(each, machines, states));
+    const known = await settleAll(left.map((each) => restoreHost(context, each, listed.has(each.order.id))));
+    // Removes machines that were ordered after the backup, because their SSH keys were lost with the store.
+    const newer = [...listed].filter((id) => !ordered.has(id)).map(removalOrder);
+    return { pool, use, known, newer };
+  });
+  // Stores the orders after all hosts are clean, and marks them as wanted. Otherwise a pool would remove the first clean hosts as idle.
+  for (const { pool, use, known, newer } of await settleAll(restored)) {
+    signal.throwIfAborted();
+    for (const spec of new Map(known.map((order) => [order.spec.hash, order.spec])).values()) {
+      await inventory.pools.noteWanted(pool.name, cluster.uid, spec);
+    }
+    await inventory.pools.ensureOrders(pool.name, cluster, [...known, ...newer]);
+    await inventory.pools.saveUse(pool.name, use);
+  }
+}
+
+/** Waits for all work even after a failure, so that none continues without the lease. */
+async function settleAll<T>(work: readonly Promise<T>[]): Promise<readonly T[]> {
+  await Promise.allSettled(work);
+  return Promise.all(work);
+}
+
+/** Returns the order IDs of the cluster's machines in a pool. Uses the store's pool if there is one, because it has newer credentials. */
+async function findMachines({ inventory, cluster, signal }: Context, saved: BackupPool): Promise<ReadonlySet<string>> {
+  const list = async (pool: ProvisionedPool): Promise<ReadonlySet<string> | ProvisionerError> => {
+    try {
+      return new Set((await listOfCluster(pool, { cluster, installation: saved.installation }, signal)).map(({ order }) => order));
+    } catch (error) {
+      if (error instanceof ProvisionerError) return error;
+      throw error;
+    }
+  };
+  const pool = (await inventory.pools.load(saved.pool.name)) ?? saved.pool;
+  const refuse = (what: string): NotProvisionedError =>
+    new NotProvisionedError(
+      `${what}. No machine of cluster ${cluster.name} was changed. Correct the program, or the pool with slipway host import -f FILE, and recover again.`,
+    );
+  const listed = await list(pool);
+  if (listed instanceof ProvisionerError) throw refuse(listed.message);
+  // A pool of the same name may belong to another cloud or project. If the backup's pool fails, its credentials have probably expired.
+  const before = listed.size > 0 || isDeepStrictEqual(pool, saved.pool) ? listed : await list(saved.pool);
+  if (before instanceof ProvisionerError || before.size === listed.size) return listed;
+  throw refuse(`pool ${pool.name} of this installation finds none of the machines that the backup's pool finds (${before.size})`);
+}
+
+/** Puts an ordered machine back into the inventory, unless it has to go. Returns its order for the store. */
+async function restoreHost(context: Context, saved: BackupOrder, isListed: boolean): Promise<NewStoredOrder> {
+  const { inventory, runner, signal } = context;
+  const { id, spec, machine } = saved.order;
+  const { action } = decideFate(saved, isListed);
+  if (action === 'delete' || saved.entry === undefined) return removalOrder(id);
+  const { host, claim, privateKey } = saved.entry;
+  await inventory.save(host, privateKey);
+  const isCleaned = action === 'clean' || (action === 'check' && (await runsOtherThanClaimed(context, saved.entry)));
+  const failure = isCleaned ? await cleanHost(runner, host, signal) : undefined;
+  if (failure !== undefined) await discardHost(inventory, id, failure);
+  // An old control plane that could not be cleaned keeps its claim, so that the recovery stops and removes it before new members join.
+  if (claim !== undefined && (!isCleaned || (failure !== undefined && claim.made?.role === 'control-plane'))) {
+    await inventory.claim(id, claim);
+    if (claim.made !== undefined) await inventory.noteMade(id, claim, claim.made);
+  } else if (claim !== undefined) {
+    // An interrupted run may have restored the claim.
+    await inventory.release(id, claim);
+  }
+  return { id, spec, phase: 'ready', ...defined({ machine }) };
+}
+
+/** True if the host runs another Machine than its claim names, or none. False if it does not answer, because it may only be off. */
+async function runsOtherThanClaimed({ runner, signal }: Context, { host, claim }: HostEntry): Promise<boolean> {
+  try {
+    const { stdout } = await runner.run(hostTarget(host), nodeNameScript, { signal, timeoutMs: checkTimeoutMs });
+    return hasLostMachine(stdout, claim?.machine);
+  } catch (error) {
+    if (error instanceof SshError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,56 @@
+import type { BackupOrder } from '../backup/backup-manifest.ts';
+import { findSpec, type PoolState } from '../hosts/order.ts';
+import type { Machine } from '../state/machine.ts';
+
+/**
+ * What the recovery of a lost cluster does with a machine that a provisioner made for it:
+ *   keep    the machine keeps its claim
+ *   check   the machine keeps its claim, unless it no longer runs the Machine that the backup names
+ *   clean   the machine is cleaned, and a new Machine can claim it
+ *   delete  the provisioner removes the machine, or what is left of it
+ */
+export type OrderFate = 'keep' | 'check' | 'clean' | 'delete';
+
+/** Decides the fate of an order from a backup. `isListed` is true if the provisioner still lists its machine. */
+export function decideFate(
+  { order, entry }: BackupOrder,
+  isListed: boolean,
+): { readonly action: OrderFate; readonly reasons: readonly string[] } {
+  if (order.phase !== 'ready' || entry === undefined) return fate('delete', 'it was not a host when the backup was taken');
+  const { claim } = entry;
+  if (claim !== undefined && claim.cluster.uid !== order.cluster.uid) return fate('delete', 'its removal had begun');
+  // The cluster's allocation names the load balancer's hosts, so even a deleted one must be in the inventory.
+  if (claim !== undefined && claim.machine === undefined) return fate('keep', 'it is part of the load balancer');
+  if (!isListed) return fate('delete', 'it was deleted after the backup');
+  if (claim?.made === undefined) return fate('clean', 'a Machine may have used it after the backup');
+  if (claim.made.role === 'worker') return fate('check', 'a rollout may have given it to another Machine');
+  return fate('clean', 'the recovery replaces all control-plane Machines');
+}
+
+function fate(action: OrderFate, reason: string) {
+  return { action, reasons: [reason] };
+}
+
+/**
+ * Returns the order with the hash that its Machine would request today, so that the Machine's replacement gets the same host. The stored
+ * hash is outdated if the pool's parameters have changed since the order, and such a change replaces no machine.
+ */
+export function withCurrentHash(saved: BackupOrder, machines: readonly Machine[], pools: readonly PoolState[]): BackupOrder {
+  const { order, entry } = saved;
+  const machine = machines.find(({ name }) => name === entry?.claim?.machine);
+  if (entry?.host.ordered === undefined || machine?.infrastructure.ssh === undefined) return saved;
+  const hash = findSpec({ ...machine, requirements: machine.infrastructure.ssh }, order.cluster, pools)?.spec.hash ?? order.spec.hash;
+  const host = { ...entry.host, ordered: { ...entry.host.ordered, spec: hash } };
+  return { order: { ...order, spec: { ...order.spec, hash } }, entry: { ...entry, host } };
+}
+
+/** Prints "node=NAME" for the Node that a host runs, "node=" if the host runs none, and nothing if the name is unknown. */
+export const nodeNameScript = `flags=/var/lib/kubelet/kubeadm-flags.env
+[ -e $flags ] || [ -e /etc/kubernetes/kubelet.conf ] || { echo node=; exit; }
+sed -n 's/.*--hostname-override=\\([^ "]*\\).*/node=\\1/p' $flags`;
+
+/** True if the output of `nodeNameScript` proves that the host no longer runs this Machine. */
+export function hasLostMachine(output: string, machine: string | undefined): boolean {
+  const node = /^node=(.*)$/m.exec(output)?.[1];
+  return node !== undefined && node !== machine;
+}
