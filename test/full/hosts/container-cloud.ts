@@ -24,7 +24,7 @@ export function useContainerCloud(): void {
   });
 }
 
-/** Wraps examples/provisioners/containers.sh so that it records every CreateRequest and has no quota for a request that contains "scarce". */
+/** Wraps examples/provisioners/containers.sh so that it records every CreateRequest and refuses one that contains "scarce". */
 export async function createProvisioner(folder: string) {
   const limits = await createEngineLimits(docker)({ image, labels: {}, signal: AbortSignal.timeout(60_000) });
   const boot = await readFile(new URL('host-entrypoint.sh', import.meta.url), 'utf8');
@@ -36,7 +36,7 @@ export async function createProvisioner(folder: string) {
 request=$(cat)
 [[ $TOKEN = canary-of-the-cloud ]] || exit 9
 [[ $request != *CreateRequest* ]] || echo "$request" >>'${folder}/requests'
-[[ $request != *scarce* ]] || exec echo '${JSON.stringify(refusal)}'
+[[ $request != *CreateRequest*scarce* ]] || exec echo '${JSON.stringify(refusal)}'
 exec '${example}' "$@" <<<"$request"`;
   await writeFile(command, script, { mode: 0o755 });
   const options = [
