@@ -63,6 +63,7 @@ export function byProvider<Name extends string>(
       writeBootstrapData: on(({ bootstrapper }, ...args) => bootstrapper.writeBootstrapData(...args)),
       writeFile: on(({ bootstrapper }, ...args) => bootstrapper.writeFile(...args)),
       readSize: on(({ bootstrapper }, ...args) => bootstrapper.readSize(...args)),
+      readEncryption: on(({ bootstrapper }, ...args) => bootstrapper.readEncryption(...args)),
       loadEncryption: on(({ bootstrapper }, ...args) => bootstrapper.loadEncryption(...args)),
       stopApiServer: on(({ bootstrapper }, ...args) => bootstrapper.stopApiServer(...args)),
       stopControlPlane: on(({ bootstrapper }, ...args) => bootstrapper.stopControlPlane(...args)),
@@ -81,6 +82,7 @@ export function byProvider<Name extends string>(
     members: {
       list: on(({ members }, ...args) => members.list(...args)),
       observe: on(({ members }, ...args) => members.observe(...args)),
+      countEncrypted: on(({ members }, ...args) => members.countEncrypted(...args)),
       moveLeader: on(({ members }, ...args) => members.moveLeader(...args)),
       remove: on(({ members }, ...args) => members.remove(...args)),
     },

@@ -11,6 +11,7 @@ import { findNodeDrift } from '../domain/node/node-drift.ts';
 import type { PlanFacts } from '../domain/plan/plan-facts.ts';
 import type { HostRequests } from '../domain/hosts/choose-hosts.ts';
 import type { FreeHosts } from '../domain/rollout/upgrade-way.ts';
+import { createEncryptionCheck } from './check-encryption.ts';
 import { askFirstServing } from './etcd/ask-serving.ts';
 import { readCertificates } from './kubeadm/read-certificates.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
@@ -88,6 +89,8 @@ export function createPlanActivities({ clusters, provider, workload, maintenance
       const found = await observe((signal) => findBlockingBudgets({ maintenance, workload, access: apiAccess(request), drains, signal }));
       return found.known ? found.value : [];
     },
+
+    checkEncryptionChange: createEncryptionCheck({ bootstrapper, members, secrets, box, now }),
 
     /** Returns a manifest's specification with its secrets replaced by references, as a real apply would, but stores nothing. */
     async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {

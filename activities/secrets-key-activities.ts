@@ -1,4 +1,5 @@
-import { keyBefore, renderEncryptionConfig } from '../domain/kubeadm/encryption-config.ts';
+import { renderEncryptionConfig, writingKey } from '../domain/kubeadm/encryption-config.ts';
+import { encryptionConfigPath } from '../domain/kubeadm/paths.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
@@ -15,19 +16,28 @@ type KeyRequest = ClusterScope & {
   readonly use: 'read' | 'write';
 };
 
+type Deps = Pick<Services, 'bootstrapper'> & {
+  readonly workload: Pick<Services['workload'], 'rewriteSecrets'>;
+  readonly secrets: Pick<Services['secrets'], 'ensureSecretsKeys'>;
+};
+
 /** Changes the key with which running API servers encrypt Secrets. */
-export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: Services) {
+export function createSecretsKeyActivities({ bootstrapper, workload, secrets }: Deps) {
   return {
     /** Gives an encryption key for Secrets to the API servers of these Machines, and waits until all have loaded it. */
     async loadSecretsKey({ cluster, machines, apiServerPort, key, use }: KeyRequest): Promise<void> {
       const keys = await secrets.ensureSecretsKeys(cluster.uid, key);
-      const config = renderEncryptionConfig(keys, use === 'write' ? key : keyBefore(keys, key));
       const signal = cancellationSignal();
       reportProgress({ phase: `key ${key}`, waitingFor: 'the API servers to reload their encryption keys, which they do once a minute' });
       await untilAllEnded(
-        machines.map((machine) => {
+        machines.map(async (machine) => {
+          const target = sshTarget({ cluster, machine });
+          // Until all API servers can read with the new key, each keeps the key that it writes with. The store cannot tell which that is,
+          // because it also has keys of failed rotations, which some API servers never got.
+          const writing =
+            use === 'write' ? key : writingKey((await bootstrapper.readEncryption(target, encryptionConfigPath, signal)) ?? '');
           const server = `https://${machine.address}:${apiServerPort}`;
-          return bootstrapper.loadEncryption(sshTarget({ cluster, machine }), { config, server }, signal);
+          await bootstrapper.loadEncryption(target, { config: renderEncryptionConfig(keys, writing), server }, signal);
         }),
       );
     },

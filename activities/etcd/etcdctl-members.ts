@@ -4,6 +4,7 @@ import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
+import { countEncryptedScript, readCount } from './count-encrypted.ts';
 import { etcdctl as etcdctlOfMachine } from './etcdctl.ts';
 import { parseAlarms, parseAnswering, parseLeader, parseMembers, parseVersions, type ListedMember } from './etcdctl-output.ts';
 
@@ -55,6 +56,12 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
         const version = versions.get(member.id);
         return { ...member, leader: member.id === leader, ...defined({ version }), ...(raised.length === 0 ? {} : { alarms: raised }) };
       });
+    },
+
+    async countEncrypted(via, { folders, prefixes }, signal) {
+      const { exitCode, stdout, stderr } = await runner.run(via, countEncryptedScript(folders), { signal, timeoutMs: 40_000 });
+      if (exitCode === 0) return prefixes.map((prefix) => readCount(stdout, prefix));
+      throw new EtcdctlError(`etcdctl get on Machine ${via.machine} failed: ${lastLines(scrub(stderr), 5)}`);
     },
 
     async moveLeader(via, memberId, signal) {

@@ -2,6 +2,7 @@ import { createHash, randomUUID, X509Certificate } from 'node:crypto';
 import { findUpdatesScript, installUpdatesScript, noSourcesExitCode, readUpdates } from '../../domain/hosts/update-scripts.ts';
 import { keysLoadedWithinSeconds, waitForKeysScript } from '../../domain/kubeadm/encryption-config.ts';
 import { bootstrapFolder, encryptionConfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
+import { quote } from '../../domain/kubeadm/quote.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
 import { upgradeScript } from '../../domain/kubeadm/upgrade-scripts.ts';
@@ -58,6 +59,13 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       const [cores = 0, kibibytes = 0] = result.stdout.split('\n').map(Number);
       if (cores > 0 && kibibytes > 0) return { cpu: cores * 1000, memory: kibibytes * 1024 };
       throw new CommandFailedError({ target, what: 'reading its cores and memory', result, next: 'kubeadm was not started.' });
+    },
+    async readEncryption(target, path, signal) {
+      const result = await read(target, `cat ${quote(path)}`, signal);
+      if (result.exitCode === 0) return result.stdout;
+      // Leaves the output out of the error, because it may contain keys.
+      const next = 'The file was not changed. Restore it from another control plane, then retry.';
+      throw new CommandFailedError({ target, what: `reading ${path}`, result: { ...result, stdout: '' }, next });
     },
     async loadEncryption(target, { config, server }, signal) {
       // Appends a random YAML comment, because the API server reports a reload of its EncryptionConfiguration only if the file changed.

@@ -18,7 +18,10 @@ import type { createSupportActivities } from '../support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
 
 type Activities = Pick<ReturnType<typeof createRequestActivities>, 'describeInstallation' | 'admitCluster' | 'readMachineLogs'> &
-  Pick<ReturnType<typeof createPlanActivities>, 'observePlanFacts' | 'findNodeDrift' | 'findBlockingBudgets' | 'previewManifest'> &
+  Pick<
+    ReturnType<typeof createPlanActivities>,
+    'observePlanFacts' | 'findNodeDrift' | 'findBlockingBudgets' | 'checkEncryptionChange' | 'previewManifest'
+  > &
   Pick<ReturnType<typeof createRecoverOntoActivities>, 'checkSource'> &
   ReturnType<typeof createObserveActivities> &
   ReturnType<typeof createAdoptActivities> &
@@ -154,6 +157,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     observePlanFacts: async (request) => on(await hostAt(request.cluster, request.allocation), 'observePlanFacts', request),
     findNodeDrift: async (request) => on(await hostAt(request.cluster, request.allocation), 'findNodeDrift', request),
     findBlockingBudgets: async (request) => on(await hostAt(request.cluster, request.allocation), 'findBlockingBudgets', request),
+    checkEncryptionChange: async (request) => on(await hostAt(request.cluster, request.allocation), 'checkEncryptionChange', request),
     observeCluster: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'observeCluster', request),
     readMachineLogs: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'readMachineLogs', request),
   };

@@ -32,6 +32,8 @@ export interface Bootstrapper {
   writeFile(target: SshTarget, file: RemoteFile, signal: AbortSignal): Promise<void>;
   /** Returns the cores and the memory that the Machine's kernel reports; undefined if the Machine is simulated. */
   readSize(target: SshTarget, signal: AbortSignal): Promise<HostSize | undefined>;
+  /** Returns the EncryptionConfiguration at this path of the Machine, with its keys; undefined if the Machine is simulated. */
+  readEncryption(target: SshTarget, path: string, signal: AbortSignal): Promise<string | undefined>;
   /**
    * Replaces the EncryptionConfiguration on the Machine, and resolves when its API server, at the URL `server`, has loaded the new file.
    */

@@ -27,6 +27,7 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
       await send('writeFiles', { ...at(target), paths: [path] }, signal);
     },
     readSize: async () => undefined,
+    readEncryption: async () => undefined,
     async loadEncryption(target, _request, signal) {
       await send('writeFiles', { ...at(target), paths: [encryptionConfigPath] }, signal);
     },

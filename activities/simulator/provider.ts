@@ -108,6 +108,8 @@ function createSimulatedEtcdMembers({ send }: SimulatorClient): EtcdMembers {
       const members = await send('listMembers', at(via), signal);
       return members.map(({ alarms, ...member }) => (alarms.length === 0 ? member : { ...member, alarms }));
     },
+    // The simulated etcd stores no Kubernetes objects.
+    countEncrypted: async (_via, { prefixes }) => prefixes.map(() => 0),
     async moveLeader(via, memberId, signal) {
       await send('moveLeader', { ...at(via), memberId }, signal);
     },

@@ -6,6 +6,7 @@ import { findObstacle } from '../rollout/upgrade-way.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { ownerOfControlPlane, type Owner, kindOf } from '../state/owner.ts';
 import { mayChange, touches } from './change-cluster.ts';
+import { checkStorage } from './check-storage.ts';
 import { refuse, type Refusal } from './command.ts';
 import { checkEncryption } from './settle-safeguards.ts';
 
@@ -22,7 +23,7 @@ export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal 
 export function mayReach(state: ClusterState, changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
   const against = noWayBackInPlace(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
-  const unreadable = checkEncryption(desired, state);
+  const unreadable = checkEncryption(desired, state) ?? checkStorage(state, desired);
   if (unreadable !== undefined) return refuse('ChangeNotSupported', unreadable);
   const owner = ownerOfControlPlane(desired);
   const why = whyIrreplaceable(desired, owner);

@@ -1,6 +1,7 @@
 import type { DesiredCluster, DesiredControlPlane } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { SAFEGUARD_NAMES, type SafeguardName, type Safeguards } from '../../api/safeguards.ts';
+import { rewriteCommand } from '../kubeadm/storage-arguments.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
@@ -58,7 +59,11 @@ export function checkEncryption(desired: DesiredCluster, state?: ClusterState): 
     return secretsKey === undefined ? undefined : `${field}.secretsKey needs secretsEncryption: true`;
   }
   if (hasOwnEncryption(desired.controlPlane)) {
-    return `the API server's argument encryption-provider-config would replace the keys of ${field}.secretsEncryption. Leave the argument out`;
+    const way =
+      state !== undefined && hasOwnEncryption(state.desired.controlPlane)
+        ? `To change to Slipway's keys, make identity the first provider of your file and apply without secretsEncryption, rewrite the Secrets (${rewriteCommand('secrets')}), apply without the argument and with secretsKey: 0, and then with secretsKey: 1`
+        : 'Leave the argument out';
+    return `the API server's argument encryption-provider-config would replace the keys of ${field}.secretsEncryption. ${way}`;
   }
   if (state === undefined || secretsKey === before) return undefined;
   if (before === undefined) {
@@ -76,5 +81,7 @@ function isReadyForKey(state: ClusterState, desired: DesiredCluster): boolean {
   const { phase, machines, previous = desired, holdUps = [] } = state;
   const mayAbort = unfinishedOperations(state).length > 0 || holdUps.length > 0;
   if (phase !== 'Provisioned' || (mayAbort && previous.controlPlane.secretsKey === undefined)) return false;
+  // A new control plane writes with the manifest's key at once, before the others have loaded it.
+  if (desired.controlPlane.replicas > state.desired.controlPlane.replicas) return false;
   return machines.every((machine) => machine.role === 'worker' || machine.template === templateHash(desired, machine));
 }

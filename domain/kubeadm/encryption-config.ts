@@ -1,3 +1,4 @@
+import { providersOf, readEncryptionRules } from './encryption-providers.ts';
 import { encryptionConfigPath } from './paths.ts';
 import { quote } from './quote.ts';
 import { renderDocuments } from './render-documents.ts';
@@ -18,10 +19,10 @@ export function renderEncryptionConfig(keys: SecretsKeys, writing: number): stri
   ]);
 }
 
-/** Returns the number of the key that keeps encrypting Secrets until all API servers have loaded the key `next`; 0 if there is none. */
-export function keyBefore(keys: SecretsKeys, next: number): number {
-  const numbers = Object.keys(keys).map(Number);
-  return Math.max(0, ...numbers.filter((number) => number !== next));
+/** Returns the number of the key that a file of `renderEncryptionConfig` writes with; 0 for none, and for any other text. */
+export function writingKey(config: string): number {
+  const [first] = providersOf(readEncryptionRules(config) ?? new Map(), 'secrets');
+  return Number(/^secretbox:v1:key-(\d+)$/.exec(first?.prefix ?? '')?.[1] ?? 0);
 }
 
 /** Seconds to wait for an API server to load its keys. It reads the file once a minute. */

@@ -256,6 +256,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     },
     findNodeDrift: async () => [],
     findBlockingBudgets: async () => [],
+    checkEncryptionChange: async () => [],
     previewManifest: async ({ desired }) => {
       await act('previewManifest');
       return desired;

@@ -1,7 +1,8 @@
 import { ActivityFailure, ApplicationFailure, proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
-import type { Accepted, Decision } from '../../domain/commands/command.ts';
+import { changesOwnEncryption } from '../../domain/commands/check-storage.ts';
+import { refuse, type Accepted, type Decision } from '../../domain/commands/command.ts';
 import { decide } from '../../domain/commands/commands.ts';
 import { plannedDrains } from '../../domain/drain/blocking-budgets.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
@@ -17,12 +18,13 @@ import { type ClusterState, currentOperation } from '../../domain/state/cluster-
 import { describeEnd } from '../../domain/state/expiring.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { supportWarning } from '../../domain/version/support.ts';
-import { interactive } from '../contracts/activity-options.ts';
+import { interactive, once } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 
 const { lookUpCluster, previewManifest, observePlanFacts, findNodeDrift, findBlockingBudgets } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
+const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
 /** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
 export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
@@ -31,7 +33,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
   if (state === undefined && input.command !== 'apply') {
     return { cluster, action: 'refuse', refusal: 'NotFound', reasons: [`there is no cluster ${cluster}`], ...nothing };
   }
-  const decision = await decideAsAsked(input, state);
+  const decision = await refuseUnreadable(input, state, await decideAsAsked(input, state));
   const plan = await planDecision(input, state, decision);
   const { desired } = decision.action === 'accept' ? decision.state : { desired: state?.desired };
   const isNew = state === undefined && input.command === 'apply';
@@ -56,6 +58,18 @@ async function decideAsAsked(input: PlanInput, state: ClusterState | undefined):
   const desired = await previewManifest({ desired: input.request.desired, ...(state === undefined ? {} : { uid: state.identity.uid }) });
   const placement = { installation: '', uid: '', host: '' };
   return decide('apply', state, { ...input.request, desired, placement, actor, onFailure: 'block' }, now);
+}
+
+/** Refuses a change of the manifest's own EncryptionConfiguration after which stored objects could not be read. */
+async function refuseUnreadable(input: PlanInput, state: ClusterState | undefined, decision: Decision): Promise<Decision> {
+  // A recovery needs no check, because it restores the objects together with their EncryptionConfiguration.
+  if (decision.action === 'refuse' || input.command === 'recover' || state?.allocation === undefined) return decision;
+  if (!changesOwnEncryption(state, decision.state.desired)) return decision;
+  const { identity: cluster, allocation, machines, desired } = state;
+  // Takes an apply's file from the request, because the store does not have its secrets yet.
+  const { controlPlane: after } = input.command === 'apply' ? input.request.desired : decision.state.desired;
+  const reasons = await checkEncryptionChange({ cluster, allocation, machines, before: desired.controlPlane, after });
+  return reasons.length === 0 ? decision : refuse('ChangeNotSupported', ...reasons);
 }
 
 async function planDecision({ cluster, command }: PlanInput, before: ClusterState | undefined, decision: Decision): Promise<ClusterPlan> {

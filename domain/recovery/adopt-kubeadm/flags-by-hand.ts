@@ -1,4 +1,5 @@
 import { isMap } from '../../../api/read/manifest-document.ts';
+import { storageArguments } from '../../kubeadm/storage-arguments.ts';
 import { partOf } from './endpoint.ts';
 import { examined, type Flags, type KubeadmCluster, type KubeadmHost } from './facts.ts';
 
@@ -40,14 +41,29 @@ export function flagsByHand({ configuration }: Pick<KubeadmCluster, 'configurati
 }
 
 function strangers(flags: Flags, component: string, configuration: KubeadmCluster['configuration']): readonly string[] {
-  const known = [...(ofKubeadm[component] ?? '').split(/\s+/), ...argumentNames(places[component]?.(configuration)['extraArgs'])];
+  const own = readArguments(places[component]?.(configuration)['extraArgs']).map(([name]) => name);
+  const known = [...(ofKubeadm[component] ?? '').split(/\s+/), ...own];
   return Object.keys(flags).filter((flag) => !known.includes(flag));
 }
 
-/** Returns the flag names in kubeadm's `extraArgs`, which is a map up to v1beta3 and a list in later versions. */
-function argumentNames(args: unknown): readonly string[] {
-  if (Array.isArray(args)) {
-    return args.flatMap((entry: unknown) => (isMap(entry) && typeof entry['name'] === 'string' ? [entry['name']] : []));
-  }
-  return isMap(args) ? Object.keys(args) : [];
+/**
+ * Returns the API servers' flags for etcd and encryption that kubeadm's configuration lacks or has with another value. A new control plane
+ * could not read what is stored.
+ */
+export function storageFlagsByHand({ configuration }: Pick<KubeadmCluster, 'configuration'>, hosts: readonly KubeadmHost[]) {
+  const known = readArguments(partOf(configuration, 'apiServer')['extraArgs']);
+  return examined(hosts).flatMap(({ name: host, controlPlane }) =>
+    storageArguments.flatMap((flag) => {
+      const value = controlPlane?.flags['kube-apiserver']?.[flag];
+      return value === undefined || known.some(([name, own]) => name === flag && own === value)
+        ? []
+        : [{ host, flag: `--${flag}=${value}` }];
+    }),
+  );
+}
+
+/** Returns the names and values in kubeadm's `extraArgs`, which is a map up to v1beta3 and a list in later versions. */
+function readArguments(args: unknown): readonly (readonly [name: unknown, value: unknown])[] {
+  if (Array.isArray(args)) return args.filter(isMap).map(({ name, value }) => [name, value]);
+  return isMap(args) ? Object.entries(args) : [];
 }

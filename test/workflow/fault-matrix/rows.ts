@@ -131,6 +131,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   previewManifest: asked,
   findNodeDrift: asked,
   findBlockingBudgets: asked,
+  checkEncryptionChange: asked,
   describeInstallation: asked,
   issueKubeconfig: asked,
   issueMachineAccess: asked,

@@ -7,7 +7,8 @@ import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.
 import { planInPlace } from '../../../../domain/rollout/control-plane-rollout.ts';
 import { templateHash } from '../../../../domain/rollout/machine-template.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { accepted, acceptedCluster, desired, now } from '../support/clusters.ts';
+import { accepted, desired, now } from '../support/clusters.ts';
+import { atRest } from '../support/at-rest.ts';
 import { finish, running, settle } from '../support/lifecycle.ts';
 import { applying } from '../support/commands.ts';
 
@@ -16,12 +17,6 @@ type Choice = Partial<DesiredControlPlane>;
 const choosing = (choice: Choice = {}): DesiredCluster => ({ ...desired(), controlPlane: { ...desired().controlPlane, ...choice } });
 const changesOf = (state: ClusterState, choice: Choice) =>
   compareDesired(state.desired, accepted(applying(state, choosing(choice))).desired).map(describeChange);
-
-function atRest(specification: DesiredCluster): ClusterState {
-  const state = acceptedCluster();
-  const machines = state.machines.map((machine) => ({ ...machine, template: templateHash(specification, machine) ?? '' }));
-  return finish({ ...state, desired: specification, machines });
-}
 
 const older = atRest(desired());
 const newer = atRest(settleSafeguards(desired()));
@@ -87,6 +82,12 @@ describe('the encryption of Secrets', () => {
     ],
   ])('the encryption of Secrets refuses %s', ([, state, choice, reason]) => {
     expect(applying(state, choosing(choice))).toMatchObject({ action: 'refuse', reasons: [expect.stringMatching(reason)] });
+  });
+
+  test('the key for Secrets does not change in an apply that adds control planes, which would write with it at once', () => {
+    expect(applying(newer, choosing({ replicas: 5, secretsKey: 2 }))).toMatchObject({
+      reasons: [expect.stringMatching(/cannot change while/)],
+    });
   });
 
   test('Slipway adds no key for the encryption of Secrets if a new cluster brings its own encryption-provider-config', () => {

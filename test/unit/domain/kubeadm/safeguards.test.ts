@@ -4,7 +4,7 @@ import type { ExtraArgs } from '../../../../api/desired-cluster.ts';
 import type { KubeletSettings } from '../../../../api/kubelet-settings.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
 import { guardApiServer } from '../../../../domain/kubeadm/api-server-safeguards.ts';
-import { keyBefore, renderEncryptionConfig } from '../../../../domain/kubeadm/encryption-config.ts';
+import { renderEncryptionConfig, writingKey } from '../../../../domain/kubeadm/encryption-config.ts';
 import { kubeletSettings, renderDropIn } from '../../../../domain/kubeadm/kubelet-drop-in.ts';
 import { desired } from '../support/clusters.ts';
 
@@ -75,5 +75,5 @@ test("the API server's EncryptionConfiguration encrypts with the chosen key and 
   const providers = (writing: number): unknown => parse(renderEncryptionConfig(keys, writing));
   expect(providers(2)).toMatchObject({ resources: [{ providers: [{ secretbox: { keys: [two, one] } }, { identity: {} }] }] });
   expect(providers(0)).toMatchObject({ resources: [{ providers: [{ identity: {} }, { secretbox: { keys: [one, two] } }] }] });
-  expect([keyBefore(keys, 2), keyBefore({ 1: 'one' }, 1)]).toEqual([1, 0]);
+  expect([0, 1, 2].map((writing) => writingKey(renderEncryptionConfig(keys, writing)))).toEqual([0, 1, 2]);
 });

@@ -1,0 +1,62 @@
+import type { DesiredControlPlane, ExtraArgs, SecretValue } from '../../api/desired-cluster.ts';
+
+/** Arguments of the API server that decide where it finds stored objects, and whether it can decrypt them. */
+export const storageArguments = ['encryption-provider-config', 'etcd-prefix', 'etcd-servers-overrides'] as const;
+
+const valuesOf = (args: ExtraArgs, name: (typeof storageArguments)[number]): readonly string[] => [args[name] ?? []].flat();
+
+/** Returns the folder of etcd's keys that has all objects, without a final slash, for example "/registry". */
+export function etcdPrefix(args: ExtraArgs): string {
+  return asFolder(valuesOf(args, 'etcd-prefix').at(-1) ?? '/registry');
+}
+
+/** Returns the servers of resources that are stored in another etcd, by group and resource, for example "/events". */
+export function etcdOverrides(args: ExtraArgs): ReadonlyMap<string, readonly string[]> {
+  const overrides = valuesOf(args, 'etcd-servers-overrides').flatMap((value) => value.split(',').filter((part) => part !== ''));
+  return new Map(overrides.map((override) => override.split('#')).map(([resource = '', servers = '']) => [resource, servers.split(';')]));
+}
+
+/** The file that a manifest's own argument encryption-provider-config names. */
+export type EncryptionFile = {
+  /** Path on the Machine. If no volume has the file, the argument's value. */
+  readonly path: string;
+  readonly isMounted: boolean;
+  /** The content, in the parts that `files` of the manifest write and append. Empty if the file gets onto Machines in another way. */
+  readonly parts: readonly SecretValue[];
+};
+
+/** Folders that kubeadm mounts into the API server's Pod, under the same path. */
+const kubeadmMounts = [
+  '/etc/kubernetes/pki',
+  '/etc/ssl/certs',
+  '/etc/pki/ca-trust',
+  '/etc/pki/tls/certs',
+  '/etc/ca-certificates',
+  '/usr/share/ca-certificates',
+  '/usr/local/share/ca-certificates',
+].map((path) => ({ hostPath: path, mountPath: path }));
+
+/** Returns the control plane's own EncryptionConfiguration; undefined if it has no argument encryption-provider-config. */
+export function findEncryptionFile({ clusterConfiguration: { apiServer }, bootstrap }: DesiredControlPlane): EncryptionFile | undefined {
+  const inPod = asFolder(valuesOf(apiServer.extraArgs, 'encryption-provider-config').at(-1) ?? '');
+  if (inPod === '') return undefined;
+  const [volume] = [...apiServer.extraVolumes, ...kubeadmMounts]
+    .map(({ hostPath, mountPath }) => ({ from: asFolder(hostPath), to: asFolder(mountPath) }))
+    .filter(({ to }) => `${inPod}/`.startsWith(`${to}/`))
+    .toSorted((a, b) => b.to.length - a.to.length);
+  const path = volume === undefined ? inPod : volume.from + inPod.slice(volume.to.length);
+  const files = bootstrap.files.filter((file) => file.path === path);
+  const first = files.findLastIndex(({ append }) => !append);
+  // Text that is only appended counts as the whole file, because a new Machine has none before.
+  return { path, isMounted: volume !== undefined, parts: files.slice(Math.max(0, first)).map(({ content }) => content) };
+}
+
+/** Returns the command with which a user stores all objects of a resource again, with the provider that writes now. */
+export function rewriteCommand(resource: string): string {
+  return `kubectl get ${resource.startsWith('*') ? 'RESOURCE' : resource} --all-namespaces -o json | kubectl replace -f -`;
+}
+
+/** Returns the path with one slash before each part and none at its end. */
+function asFolder(path: string): string {
+  return `/${path}/`.replaceAll(/\/+/g, '/').slice(0, -1);
+}
