@@ -123,3 +123,11 @@ metadata:
 spec:
   template:
     spec: {}
+---
+apiVersion: slipway.dev/v1alpha1
+kind: BackupSchedule
+metadata:
+  name: hosts
+spec:
+  clusterName: hosts
+  schedule: "*/10 * * * *"

@@ -110,3 +110,11 @@ metadata:
 spec:
   template:
     spec: {}
+---
+apiVersion: slipway.dev/v1alpha1
+kind: BackupSchedule
+metadata:
+  name: openstack
+spec:
+  clusterName: openstack
+  schedule: "*/10 * * * *"

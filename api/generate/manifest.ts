@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { DEFAULT_BACKUP_SCHEDULE } from '../backup-schedule.ts';
 import { defined } from '../defined.ts';
 import { DEFAULT_NETWORK } from '../defaults.ts';
 import { FORMS, HOSTS, type ClusterKind, type Fields } from './generated-forms.ts';
@@ -131,8 +132,17 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
         },
       },
     }),
+    ...(options.infrastructure === 'ssh' ? [makeSchedule(name, namespace)] : []),
   ];
 };
+
+/** Returns a BackupSchedule with the defaults written out, so that users see what they can change. */
+const makeSchedule = (name: string, namespace: string): Fields => ({
+  apiVersion: apiVersionOf('BackupSchedule'),
+  kind: 'BackupSchedule',
+  metadata: { name, namespace },
+  spec: { clusterName: name, schedule: DEFAULT_BACKUP_SCHEDULE.cron, keep: DEFAULT_BACKUP_SCHEDULE.keep },
+});
 
 /** Inserts options as values, not as text, so that a name cannot add YAML of its own. */
 const printDocument = (fields: Fields): string =>

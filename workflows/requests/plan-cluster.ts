@@ -1,6 +1,7 @@
 import { ActivityFailure, ApplicationFailure, proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
+import { warnOfNoSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { changesOwnEncryption } from '../../domain/commands/check-storage.ts';
 import { refuse, type Accepted, type Decision } from '../../domain/commands/command.ts';
 import { decide } from '../../domain/commands/commands.ts';
@@ -43,6 +44,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),
     ...(decision.action === 'accept' ? await lookForBudgets(decision.state, plan) : []),
+    ...(input.command === 'apply' && decision.action === 'accept' ? warnOfNoSchedule(decision.state) : []),
   ];
   return warnings.length === 0 ? plan : { ...plan, warnings };
 }

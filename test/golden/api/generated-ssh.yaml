@@ -100,3 +100,16 @@ spec:
         kind: SSHMachineTemplate
         name: demo-md-0
       version: v1.34.4
+---
+apiVersion: slipway.dev/v1alpha1
+kind: BackupSchedule
+metadata:
+  name: demo
+  namespace: default
+spec:
+  clusterName: demo
+  keep:
+    daily: 7
+    hourly: 24
+    last: 4
+  schedule: "*/10 * * * *"

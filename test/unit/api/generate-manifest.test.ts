@@ -1,5 +1,6 @@
 import { assert, integer, property, record, stringMatching, constantFrom } from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { DEFAULT_BACKUP_SCHEDULE } from '../../../api/backup-schedule.ts';
 import { generateManifest, InvalidGenerateOptionsError, type GenerateOptions } from '../../../api/generate/manifest.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseGood } from './support/parse-good.ts';
@@ -27,6 +28,12 @@ describe('generateManifest', () => {
     expect(cluster.endpoint).toEqual({ host: '192.0.2.10', port: 6443 });
     expect(warnings).toEqual([]);
     expect(parseGood(generateManifest({ ...options, apiVersion: 'v1beta1' }))).toEqual({ cluster, warnings });
+  });
+
+  test('a manifest for SSH hosts has a BackupSchedule, and one for Docker has none', () => {
+    const options = { ...DEMO, namespace: 'team-a', infrastructure: 'ssh', controlPlaneEndpoint: { host: '192.0.2.10' } } as const;
+    expect(parseGood(generateManifest(options)).cluster.backupSchedule).toEqual({ name: DEMO.name, ...DEFAULT_BACKUP_SCHEDULE });
+    expect(parseGood(generateManifest(DEMO)).cluster.backupSchedule).toBeUndefined();
   });
 
   test('a generated manifest has all objects in the requested namespace', () => {
