@@ -1,12 +1,7 @@
 import type { DesiredControlPlane, SecretValue } from '../api/desired-cluster.ts';
+import { readEncryptionRules, type EncryptionRules } from '../api/read/encryption-rules.ts';
 import { readSealedText } from '../api/secrets/sealed-text.ts';
-import {
-  compareEncryption,
-  describeStillStored,
-  foldersOf,
-  readEncryptionRules,
-  type EncryptionRules,
-} from '../domain/kubeadm/encryption-providers.ts';
+import { compareEncryption, describeStillStored, foldersOf } from '../domain/kubeadm/encryption-providers.ts';
 import { etcdPrefix, findEncryptionFile, type EncryptionFile } from '../domain/kubeadm/storage-arguments.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { askFirstServing, askServing } from './etcd/ask-serving.ts';

@@ -25,7 +25,7 @@ const hasSameFile = (a: DesiredCluster, b: DesiredCluster): boolean =>
   findDifferences(findEncryptionFile(a.controlPlane), findEncryptionFile(b.controlPlane)).length === 0;
 
 /** Resources that may move to another etcd without their objects, because these expire or are renewed anyway. */
-const shortLived = new Set(['/events', 'events.k8s.io/events', 'coordination.k8s.io/leases']);
+const shortLived: ReadonlySet<string> = new Set(['/events', 'events.k8s.io/events', 'coordination.k8s.io/leases']);
 
 function checkEtcd(before: ExtraArgs, after: ExtraArgs): string | undefined {
   const [from, to] = [etcdPrefix(before), etcdPrefix(after)];

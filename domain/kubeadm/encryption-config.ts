@@ -1,4 +1,4 @@
-import { providersOf, readEncryptionRules } from './encryption-providers.ts';
+import { providersOf, readEncryptionRules } from '../../api/read/encryption-rules.ts';
 import { encryptionConfigPath } from './paths.ts';
 import { quote } from './quote.ts';
 import { renderDocuments } from './render-documents.ts';
