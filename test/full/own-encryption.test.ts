@@ -7,7 +7,7 @@ import { readInside } from '../e2e/harness/docker.ts';
 import { etcdctl, listSshSessions, signalInside } from '../e2e/harness/inside-machine.ts';
 import { kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
-import { untilTrue } from '../e2e/harness/until.ts';
+import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
 import { aescbc, encryptionFile, identity } from '../encryption-fixture.ts';
@@ -63,8 +63,11 @@ test("a cluster changes from its own encryption to Slipway's keys as advised, an
   await kubectl('create', '-f', file);
   expect(await refusalOf(await slipwaysKey(0))).toMatch(/etcd still has [1-9] of secrets stored with aescbc:v1:one/);
 
-  await writeFile(file, await kubectl('get', 'secrets', '--all-namespaces', '-o', 'json'));
-  await kubectl('replace', '-f', file);
+  // Retries, because kubectl fails if a bootstrap token is deleted between the two commands.
+  await until('the Secrets to be rewritten', async () => {
+    await writeFile(file, await kubectl('get', 'secrets', '--all-namespaces', '-o', 'json'));
+    return kubectl('replace', '-f', file);
+  });
   await apply(await slipwaysKey(0));
   expect(await readWord()).toBe('open-sesame');
 });
