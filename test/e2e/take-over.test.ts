@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { isFull } from '../how-many.ts';
 import { saveEvidence } from './harness/evidence.ts';
 import { createInstallation, type Installation } from './harness/installation.ts';
 import { note } from './harness/note.ts';
@@ -8,13 +9,17 @@ import { unpackReleasedHome } from './harness/released-home.ts';
 
 const shared = ['blocked', 'halfway', 'held', 'rested'];
 /**
- * Saved installations of earlier Slipway releases. Columns: commit, cluster names, backup schedule of the cluster "rested", and number of
- * Machines in the cluster "blocked" before its scale became Blocked.
+ * Saved installations of earlier Slipway releases. Columns: commit, cluster names, backup schedule of the cluster "rested", number of
+ * Machines in the cluster "blocked" before its scale became Blocked, and the version to which the cluster "halfway" is being upgraded.
  */
 const releases = [
-  ['8bf4e5a', shared, '*/30 * * * *', 8],
-  ['8f7c8551', [...shared, 'mended'], '0 3 * * *', 6],
+  ['8bf4e5a', shared, '*/30 * * * *', 8, 'v1.34.4'],
+  ['8f7c8551', [...shared, 'mended'], '0 3 * * *', 6, 'v1.34.4'],
+  ['244a7d0f', [...shared, 'mended', 'guarded'], '0 3 * * *', 6, 'v1.37.3'],
 ] as const;
+
+/** `npm test` opens the oldest and the newest installation, and the full run all. */
+const opened = releases.filter((_release, index) => isFull || index === 0 || index === releases.length - 1);
 
 let installation: Installation;
 
@@ -30,89 +35,105 @@ afterEach(async ({ task }) => {
  * Checks that the clusters of an earlier Slipway release keep working after `slipway up` of this version. To cover a new release, add a row
  * to `releases`, an archive of its SLIPWAY_HOME after `slipway down`, and a test for each new kind of cluster.
  */
-describe.each(releases)('upgrading Slipway over an installation of release %s', (release, clusters, schedule, machinesBeforeBlocked) => {
-  let told = '';
+describe.each(opened)(
+  'upgrading Slipway over an installation of release %s',
+  (release, clusters, schedule, machinesBeforeBlocked, upgradedTo) => {
+    let told = '';
 
-  beforeAll(async () => {
-    installation = await createInstallation('take-over');
-    await unpackReleasedHome(release, installation.home.root);
-    await installation.up();
-    told = installation.transcript.at(-1)?.stderr ?? '';
-  }, 300_000);
+    beforeAll(async () => {
+      installation = await createInstallation('take-over');
+      await unpackReleasedHome(release, installation.home.root);
+      await installation.up();
+      told = installation.transcript.at(-1)?.stderr ?? '';
+    }, 300_000);
 
-  afterAll(async () => {
-    await installation.remove();
-  }, 180_000);
+    afterAll(async () => {
+      await installation.remove();
+    }, 180_000);
 
-  test('after an upgrade of Slipway, `slipway up` takes over the existing clusters and prints their names', () => {
-    const names = clusters
-      .map((name) => `cluster ${name}`)
-      .toSorted()
-      .join(', ');
-    expect(told).toContain(`taken over from an older version: ${names}`);
-    expect(told).not.toContain('was not taken over');
-  });
+    test('after an upgrade of Slipway, `slipway up` takes over the existing clusters and prints their names', () => {
+      const names = clusters
+        .map((name) => `cluster ${name}`)
+        .toSorted()
+        .join(', ');
+      expect(told).toContain(`taken over from an older version: ${names}`);
+      expect(told).not.toContain('was not taken over');
+    });
 
-  test('after an upgrade of Slipway, an idle cluster keeps its replicas, backups and backup schedule, and can be scaled', async () => {
-    expect(await machines('rested')).toHaveLength(7);
-    expect(await succeed('backup', 'verify', 'cluster/rested')).toContain('all checksums correct');
-    expect(await succeed('backup', 'schedule', 'cluster/rested')).toContain(schedule);
-    await (await installation.temporal()).schedule.getHandle('cluster/rested/backup-schedule').trigger();
-    await expect
-      .poll(async () => (await succeed('backup', 'list', 'cluster/rested', '-o', 'name')).trim().split('\n').length, { timeout: 120_000 })
-      .toBeGreaterThan(1);
-    await succeed('scale', 'md/rested-md-0', '--cluster', 'rested', '--replicas', '5', '--yes');
-    expect(await machines('rested')).toHaveLength(8);
-  });
+    test('after an upgrade of Slipway, an idle cluster keeps its replicas, backups and backup schedule, and can be scaled', async () => {
+      expect(await machines('rested')).toHaveLength(7);
+      expect(await succeed('backup', 'verify', 'cluster/rested')).toContain('all checksums correct');
+      expect(await succeed('backup', 'schedule', 'cluster/rested')).toContain(schedule);
+      await (await installation.temporal()).schedule.getHandle('cluster/rested/backup-schedule').trigger();
+      await expect
+        .poll(async () => (await succeed('backup', 'list', 'cluster/rested', '-o', 'name')).trim().split('\n').length, { timeout: 120_000 })
+        .toBeGreaterThan(1);
+      await succeed('scale', 'md/rested-md-0', '--cluster', 'rested', '--replicas', '5', '--yes');
+      expect(await machines('rested')).toHaveLength(8);
+    });
 
-  test('pauses set under an older release of Slipway keep their actor and reason, and can be ended', async () => {
-    const described = await succeed('describe', 'cluster', 'held');
-    expect(described).toMatch(/all new steps of the cluster.*\n +paused by root@vm: audit week/);
-    expect(described).toMatch(/its rollout is paused by root@vm: (shop opens at nine|audit week)/);
-    await succeed('resume', 'cluster/held');
-    expect(await succeed('describe', 'cluster', 'held')).not.toMatch(/all new steps of the cluster/);
-  });
+    test('pauses set under an older release of Slipway keep their actor and reason, and can be ended', async () => {
+      const described = await succeed('describe', 'cluster', 'held');
+      expect(described).toMatch(/all new steps of the cluster.*\n +paused by root@vm: audit week/);
+      expect(described).toMatch(/its rollout is paused by root@vm: (shop opens at nine|audit week)/);
+      await succeed('resume', 'cluster/held');
+      expect(await succeed('describe', 'cluster', 'held')).not.toMatch(/all new steps of the cluster/);
+    });
 
-  test('an operation that became Blocked under an older release of Slipway can be aborted', async () => {
-    expect(await succeed('get', 'operations', '--cluster', 'blocked')).toMatch(/blocked-scale-\d .* Blocked/);
-    await succeed('resume', 'cluster/blocked', '--abort', '--yes');
-    expect(await machines('blocked')).toHaveLength(machinesBeforeBlocked);
-  });
+    test('an operation that became Blocked under an older release of Slipway can be aborted', async () => {
+      expect(await succeed('get', 'operations', '--cluster', 'blocked')).toMatch(/blocked-scale-\d .* Blocked/);
+      await succeed('resume', 'cluster/blocked', '--abort', '--yes');
+      expect(await machines('blocked')).toHaveLength(machinesBeforeBlocked);
+    });
 
-  test('after an upgrade of Slipway, a Kubernetes upgrade that waits for approval can be completed', async () => {
-    for (const gate of ['control-plane', 'after-canary']) {
-      // Retries `slipway approve`, because an approval gate can be approved only once the rollout waits for it.
-      const approve = async () => (await installation.run(['approve', 'cluster/halfway', '--gate', gate, '--reason', 'looked at'])).code;
-      await expect.poll(approve, { timeout: 300_000, interval: 1_000 }).toBe(0);
-    }
-    await succeed('rollout', 'status', 'cluster/halfway');
-    const versions = (await succeed('get', 'machines', '--cluster', 'halfway', '-o', 'wide')).match(/v1\.3\d\.\d+/g) ?? [];
-    expect(new Set(versions)).toEqual(new Set(['v1.34.4']));
-  });
+    test('after an upgrade of Slipway, a Kubernetes upgrade that waits for approval can be completed', async () => {
+      for (const gate of ['control-plane', 'after-canary']) {
+        // Retries `slipway approve`, because an approval gate can be approved only once the rollout waits for it.
+        const approve = async () => (await installation.run(['approve', 'cluster/halfway', '--gate', gate, '--reason', 'looked at'])).code;
+        await expect.poll(approve, { timeout: 300_000, interval: 1_000 }).toBe(0);
+      }
+      await succeed('rollout', 'status', 'cluster/halfway');
+      const versions = (await succeed('get', 'machines', '--cluster', 'halfway', '-o', 'wide')).match(/v1\.3\d\.\d+/g) ?? [];
+      expect(new Set(versions)).toEqual(new Set([upgradedTo]));
+    });
 
-  test.each(clusters.filter((name) => name === 'mended'))(
-    'after an upgrade of Slipway, earlier remediations are still listed, and a Machine set aside by a breakfix can be retired',
-    async () => {
-      expect(await succeed('get', 'breakfix')).toMatch(/mended-\S+ .*KernelDeadlock/);
-      expect(await succeed('get', 'remediations')).toContain('mended-');
-      const name = /(mended-\S+) .*KernelDeadlock/.exec(await succeed('get', 'breakfix'))?.[1] ?? '';
-      await succeed('breakfix', 'retire', name, '--cluster', 'mended', '--reason', 'its disk is broken');
-      await expect.poll(async () => succeed('get', 'breakfix'), { timeout: 120_000 }).not.toContain(name);
-    },
-  );
+    test.each(clusters.filter((name) => name === 'mended'))(
+      'after an upgrade of Slipway, earlier remediations are still listed, and a Machine set aside by a breakfix can be retired',
+      async () => {
+        expect(await succeed('get', 'breakfix')).toMatch(/mended-\S+ .*KernelDeadlock/);
+        expect(await succeed('get', 'remediations')).toContain('mended-');
+        const name = /(mended-\S+) .*KernelDeadlock/.exec(await succeed('get', 'breakfix'))?.[1] ?? '';
+        await succeed('breakfix', 'retire', name, '--cluster', 'mended', '--reason', 'its disk is broken');
+        await expect.poll(async () => succeed('get', 'breakfix'), { timeout: 120_000 }).not.toContain(name);
+      },
+    );
 
-  test('an upgrade of Slipway keeps the history of earlier operations', async () => {
-    expect(await succeed('history', 'cluster', 'rested')).toContain('rested-scale-2');
-  });
+    test.each(clusters.filter((name) => name === 'guarded'))(
+      'after an upgrade of Slipway, the manifest of a cluster with safeguards is unchanged, and its key for Secrets can be rotated',
+      async (cluster) => {
+        const manifest = readFileSync(new URL(`../fixtures/releases/${release}-${cluster}.yaml`, import.meta.url), 'utf8');
+        const before = await machines(cluster);
+        expect(await installation.succeed(['plan', '-f', '-'], { stdin: manifest })).toContain('nothing to do');
+        expect(await succeed('backup', 'verify', `cluster/${cluster}`)).toContain('all checksums correct');
+        await installation.succeed(['apply', '-f', '-', '--yes'], { stdin: manifest.replace('secretsKey: 2', 'secretsKey: 3') });
+        expect(await succeed('rollout', 'history', `cluster/${cluster}`)).toContain('secretsKey: 2 → 3');
+        expect(await machines(cluster)).toEqual(before);
+      },
+    );
 
-  test.each([
-    ['version', { version: '0.0.1' }, 'it replaces a worker of version 0.0.1'],
-    ['workflow generation, as after a git pull', { generation: 5 }, 'it replaces a worker that ran older code'],
-  ])('`slipway up` replaces a running Temporal worker that has a different %s', async (_what, other, message) => {
-    const path = join(installation.home.run, 'worker.json');
-    const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    writeFileSync(path, JSON.stringify({ ...Object(record), ...other }));
-    await installation.up();
-    expect(installation.transcript.at(-1)?.stderr).toContain(message);
-  });
-});
+    test('an upgrade of Slipway keeps the history of earlier operations', async () => {
+      expect(await succeed('history', 'cluster', 'rested')).toContain('rested-scale-2');
+    });
+
+    test.each([
+      ['version', { version: '0.0.1' }, 'it replaces a worker of version 0.0.1'],
+      ['workflow generation, as after a git pull', { generation: 5 }, 'it replaces a worker that ran older code'],
+    ])('`slipway up` replaces a running Temporal worker that has a different %s', async (_what, other, message) => {
+      const path = join(installation.home.run, 'worker.json');
+      const record: unknown = JSON.parse(readFileSync(path, 'utf8'));
+      writeFileSync(path, JSON.stringify({ ...Object(record), ...other }));
+      await installation.up();
+      expect(installation.transcript.at(-1)?.stderr).toContain(message);
+    });
+  },
+);
