@@ -22,9 +22,11 @@ import { parseSize, type Size } from './size.ts';
  * With --against, it compares an upgrade in Docker with the same upgrade by another checkout instead:
  *
  *   npm run bench:rollout -- --against ../older-checkout --from vX.Y.Z --to vX.Y.Z
+ *
+ * With --against and --machines simulated, it compares the replacement of a hundred simulated Machines, which is all Slipway's own time.
  */
 const versionFlags: Record<'from' | 'to', string> = { from: releaseBefore, to: versions.kubernetes };
-const flags = readFlags({ rounds: 3, size: '3+2', against: '', ...versionFlags, port: 19_350, 'ui-port': 19_351 });
+const flags = readFlags({ rounds: 3, size: '3+2', against: '', machines: 'docker', ...versionFlags, port: 19_350, 'ui-port': 19_351 });
 const size = parseSize(flags.size);
 if (size.workers === 0) throw new RangeError(`--size takes at least one worker, not ${flags.size}: there would be none to replace`);
 
@@ -65,6 +67,13 @@ async function measureSimulatedRollout(installation: Installation): Promise<Simu
   await using _cluster = deleteAtEnd(installation, name);
   await applyManifest(installation, name, simulatedManifest(name, hundred, { maxSurge }));
   return { ...(await restartAll(installation, name, hundred)), maxSurge };
+}
+
+/** Returns the seconds that a checkout takes to replace a hundred simulated Machines. */
+async function replaceHundredWith(checkout?: string): Promise<number> {
+  await using installation = await startInstallation(flags, checkout);
+  const { controlPlane, workers } = await measureSimulatedRollout(installation);
+  return (controlPlane.ms + workers.ms) / 1000;
 }
 
 /** Simulated startup times in seconds: ten times those of real containers on two idle cores, because the simulator runs at 10x speed. */
@@ -121,15 +130,18 @@ async function measureRollouts(): Promise<void> {
   await writeResults(results, 'rollout');
 }
 
-async function compareUpgrades(checkout: string): Promise<void> {
+async function compareWith(checkout: string): Promise<void> {
+  const isSimulated = flags.machines === 'simulated';
+  const measure = isSimulated ? replaceHundredWith : upgradeWith;
   const against = (await runCommand('git', ['-C', checkout, 'rev-parse', '--short', 'HEAD'])).output.trim();
   const rounds = await inRounds(flags.rounds, async () => {
-    const [theirs, ours] = [await upgradeWith(checkout), await upgradeWith()];
+    const [theirs, ours] = [await measure(checkout), await measure()];
     return { seconds: { ours, theirs }, ratio: ours / theirs };
   });
   const { date, machine } = await describeRun();
+  if (isSimulated) return writeResults({ date, machine, against, rounds }, 'hundred');
   await writeResults({ date, machine, size, from: flags.from, to: flags.to, against, rounds }, 'upgrade');
 }
 
 removeOnSignals();
-await (flags.against === '' ? measureRollouts() : compareUpgrades(flags.against));
+await (flags.against === '' ? measureRollouts() : compareWith(flags.against));
