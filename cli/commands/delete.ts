@@ -13,6 +13,7 @@ import { CliError, UsageError, onlyFor } from '../errors.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags, type DataLossFlags, dataLossFlag } from '../flags.ts';
 import { forgetCluster } from '../kubeconfig/forget-cluster.ts';
 import { renderDeletion } from '../render/deletion.ts';
+import { counted } from '../render/text.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { canAsk, writeStory } from '../terminal.ts';
@@ -56,7 +57,7 @@ async function confirmDeletion(session: TemporalSession, state: ClusterState): P
     askBackups(session, 'observeBackups', { cluster, uid }).catch(onlyFor(CliError, ({ message }) => ({ problem: message }))),
   ]);
   writeStory(renderDeletion({ data, backups, now: Date.now() }));
-  return askToConfirm(`Delete cluster ${cluster} with its ${existingMachines(state).length} Machines? It cannot be undone.`);
+  return askToConfirm(`Delete cluster ${cluster} with its ${counted(existingMachines(state).length, 'Machine')}? It cannot be undone.`);
 }
 
 function mustConfirm(name: string): UsageError {
