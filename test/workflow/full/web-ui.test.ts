@@ -120,7 +120,9 @@ test("a step's page in Temporal's Web UI names its activities by Machine and pur
 
 test("the page of a CLI request in Temporal's Web UI shows who sent it", async () => {
   const [workflowId = ''] = (await ui().list('TemporalNamespaceDivision="requests"', 1)).keys();
-  await ui().open(workflowId, 'user-metadata');
+  // The list's link names the run. The Web UI answers 404 for the ID of a request alone.
+  await page().getByRole('link', { name: workflowId }).first().click();
+  await page().getByRole('tab', { name: 'User Metadata' }).click();
   const summary = ui().metadata('Summary').getByText('demo: history');
   await summary.waitFor();
   expect(await summary.innerText()).toBe(`demo: history, asked for by ${currentActor()}`);
