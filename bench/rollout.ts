@@ -23,7 +23,7 @@ import { parseSize, type Size } from './size.ts';
  *
  *   npm run bench:rollout -- --against ../older-checkout --from vX.Y.Z --to vX.Y.Z
  *
- * With --against and --machines simulated, it compares the replacement of a hundred simulated Machines, which is all Slipway's own time.
+ * With --against and --machines simulated, both checkouts replace a hundred simulated Machines, so only Slipway's overhead is timed.
  */
 const versionFlags: Record<'from' | 'to', string> = { from: releaseBefore, to: versions.kubernetes };
 const flags = readFlags({ rounds: 3, size: '3+2', against: '', machines: 'docker', ...versionFlags, port: 19_350, 'ui-port': 19_351 });

@@ -147,7 +147,10 @@ const requests = {
   taintBreakfix: z.object(node),
   declareOutOfService: z.object(node),
   deleteNode: z.object(node),
-  /** Applies Kubernetes objects. `objects` take effect, `stored` are what listObjects returns. `network`: they contain a network add-on. */
+  /**
+   * Applies Kubernetes objects. The simulator acts on `objects`, and only keeps `stored` for listObjects to return. `network` is true if
+   * the objects contain a network add-on.
+   */
   apply: z.object({
     cluster,
     objects: z.array(workloadObject).max(1000),

@@ -124,7 +124,7 @@ async function restoreHost(context: Context, saved: BackupOrder, isListed: boole
     await inventory.claim(id, claim);
     if (claim.made !== undefined) await inventory.noteMade(id, claim, claim.made);
   } else if (claim !== undefined) {
-    // An interrupted run may have restored the claim.
+    // An earlier, interrupted run of this activity may have restored the host's claim, so release it.
     await inventory.release(id, claim);
   }
   return { id, spec, phase: 'ready', ...defined({ machine }) };

@@ -51,7 +51,8 @@ function checkEncryptionFile(state: ClusterState, desired: DesiredCluster): stri
   if (after?.parts.length === 0) {
     return `${subject}: the KubeadmControlPlane's files has no ${after.path}, so Slipway cannot check that new API servers can read what is stored. Put the EncryptionConfiguration there`;
   }
-  // The plan compares the new file only with the current one. So no Machine may have a third, and no abort may bring a third back.
+  // The plan compares the new EncryptionConfiguration only with the one in `state.desired`. That comparison would miss any other version,
+  // whether a control plane still runs with it or an abort would restore it from `previous`.
   const { previous = state.desired } = state;
   const known = hasSameFile(previous, state.desired) || hasSameFile(previous, desired) ? [previous, state.desired] : [];
   const isKnown = controlPlanesOf(state.machines).every((machine) =>

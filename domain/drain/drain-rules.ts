@@ -20,8 +20,8 @@ export type Treatment = Pick<DrainRule, 'behavior' | 'order'> & { readonly sourc
 const drainLabel = 'cluster.x-k8s.io/drain';
 
 /**
- * Returns the MachineDrainRules that select a Machine. If its owner was removed from the manifest, the Machine has the labels from before
- * the current operation.
+ * Returns the MachineDrainRules that select a Machine. If the manifest no longer has the Machine's owner, the selectors are matched
+ * against the labels in `previous`.
  */
 export function drainRulesOf(
   { desired, previous }: Pick<ClusterState, 'desired' | 'previous'>,

@@ -12,9 +12,9 @@ import { isGone, type PlanFacts, type CheckResult } from './plan-facts.ts';
 
 /**
  * Whether a step that drains a Machine may start.
- * `go`: it may; `step` has what it needs to know about data and hooks.
+ * `go`: `step` may start. For a removal, its `data` and `endsAfterDrain` are filled in.
  * `observe`: the decision needs facts from the running cluster.
- * `wait`: `cause` holds it. `unseen`: the volumes could not be read. `turn`: another Machine goes first.
+ * `wait`: `cause` says why the step waits. `unseen`: the volumes could not be read. `turn`: another Machine goes first.
  */
 export type Disruption = { readonly reasons: readonly string[] } & (
   | { readonly action: 'go'; readonly step: PlannedStep }

@@ -40,8 +40,8 @@ function isPatchWanted(state: ClusterState, { machine }: Step): boolean {
 }
 
 /**
- * True if a Machine's removal waits for Pods or volumes with a timeout or MachineDrainRules that the manifest has changed since. The planner
- * then restarts the removal with the new ones.
+ * True if a removal waits for Pods or volumes, and the manifest has changed its timeout or its MachineDrainRules since it started. The
+ * planner then restarts the removal with the new values.
  */
 function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): boolean {
   const drain = causeOf(longWait, 'drain');

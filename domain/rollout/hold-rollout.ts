@@ -21,7 +21,7 @@ export function pauseOf({ rollouts }: Pick<ClusterState, 'rollouts'>, { role, na
   return rollouts?.paused?.find((pause) => pause.owner === name && pause.role === role);
 }
 
-/** True if the Cluster uses this gate and no user has approved the current rollout there. */
+/** True if the Cluster lists this approval gate and no user has approved it for the current rollout. */
 export function needsApproval({ desired, rollouts }: ClusterState, gate: ApprovalGate): boolean {
   if (!approvalGates(desired.metadata).includes(gate)) return false;
   const rollout = rolloutId(desired);

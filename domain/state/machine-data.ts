@@ -45,7 +45,7 @@ const leavingMachines = once(
 
 /**
  * Returns the claims whose data is lost with a Machine; none if the data was not read.
- * @param removed names of further Machines that are about to be removed
+ * @param removed names of other Machines that are about to be removed, so that a replica on them does not count
  */
 export function claimsOn(
   state: ClusterState,

@@ -40,7 +40,8 @@ export type RolloutControl = {
   readonly approvals?: readonly RolloutApproval[];
   /**
    * The control planes and MachineDeployments that the given rollout upgrades in place, for example "machinedeployment/demo-md-0".
-   * `inPlace`: no host is free for them. `preferred`: they hold data, or the manifest asks for it. Undefined until free hosts are counted.
+   * `inPlace` lists those without a free host for a replacement. `preferred` lists those whose Machines hold data or whose manifest asks
+   * for an upgrade in place. `ways` is undefined until free hosts are counted.
    */
   readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[]; readonly preferred?: readonly string[] };
   /** Users' commands to pause, resume, approve or annotate: `count` is their number so far, `unsaved` lists those not yet in the journal. */

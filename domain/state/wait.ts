@@ -23,7 +23,7 @@ export type Wait = {
   readonly person?: true;
   /** True if no event reports the end of the wait, so that the cluster workflow has to poll. */
   readonly recheck?: true;
-  /** All checks of a failed preflight. In the cluster state, each has the time since which it has given its current result. */
+  /** Results of a failed preflight or of failing ClusterChecks. In the cluster state, each one's `since` is when it last changed. */
   readonly checks?: readonly Condition[];
   /** When the wait began. Undefined: not known, or not recorded yet. */
   readonly since?: number;
