@@ -13,7 +13,6 @@ import type { HostRequests } from '../domain/hosts/choose-hosts.ts';
 import type { FreeHosts } from '../domain/rollout/upgrade-way.ts';
 import { createEncryptionCheck } from './check-encryption.ts';
 import { askFirstServing } from './etcd/ask-serving.ts';
-import { readCertificates } from './kubeadm/read-certificates.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { dataPatienceMs, readData } from './kubernetes/read-data.ts';
 import { findBlockingBudgets } from './kubernetes/budgets.ts';
@@ -46,11 +45,10 @@ export function createPlanActivities({ clusters, provider, workload, maintenance
       return defined({ state: await clusters.find(request.name) });
     },
 
-    /** Observes Nodes, machines, etcd and control-plane components in parallel, and certificates, free hosts, data and checks if asked for. */
+    /** Observes Nodes, machines, etcd and control-plane components in parallel, and free hosts, data and checks if asked for. */
     async observePlanFacts(
       request: ClusterScope & {
         readonly machines: readonly Machine[];
-        readonly certificates?: boolean;
         readonly data?: boolean;
         readonly hosts?: HostRequests;
         readonly checks?: readonly ClusterCheck[];
@@ -58,18 +56,17 @@ export function createPlanActivities({ clusters, provider, workload, maintenance
     ): Promise<PlanFacts> {
       const { cluster, machines, hosts } = request;
       const access = apiAccess(request);
-      const [nodes, infrastructure, etcd, components, certificates, freeHosts, data, checks] = await Promise.all([
+      const [nodes, infrastructure, etcd, components, freeHosts, data, checks] = await Promise.all([
         observe((signal) => workload.listNodes(access, signal)),
         observe(async (signal) => (await provider.machines.list(cluster, signal)).map(({ machine, state }) => ({ name: machine, state }))),
         observe((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
         observe((signal) => workload.listComponents(access, signal)),
-        request.certificates === true ? observe((signal) => readCertificates({ bootstrapper, cluster, machines, signal })) : undefined,
         hosts === undefined ? undefined : observe((signal) => countFreeHosts(cluster, hosts, signal)),
         request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
         request.checks &&
           Promise.all(request.checks.map((check) => runCheck({ workload, access, check, patienceMs, signal: cancellationSignal() }))),
       ]);
-      return { nodes, infrastructure, etcd, components, ...defined({ certificates, freeHosts, data, checks }) };
+      return { nodes, infrastructure, etcd, components, ...defined({ freeHosts, data, checks }) };
     },
 
     /**

@@ -75,6 +75,8 @@ export const verbs: readonly Verb[] = [
     summary: 'take, list, verify and schedule backups of a cluster; export their key',
     load: () => import('./commands/backup.ts'),
   },
+  { verb: 'certs', summary: "renew the certificates of a cluster's control plane", load: () => import('./commands/certs.ts') },
+  { verb: 'etcd', summary: "free space in a cluster's etcd", load: () => import('./commands/etcd.ts') },
   {
     verb: 'store',
     summary: 'copy the store between a directory and PostgreSQL; generate its key',

@@ -6,7 +6,7 @@ import { applyObject, listObjects, storeObject, deleteClaim } from './rules/appl
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
 import { deletePod, evictPod, listBudgets } from './rules/evict.ts';
 import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
-import { etcdVersionOf, isConnected, isHealthy, memberOf } from './rules/members.ts';
+import { statusOf, isConnected, isHealthy, memberOf } from './rules/members.ts';
 import { claimPorts, releaseOtherPorts } from './rules/new-cluster.ts';
 import { conditionsOf, describeNode, kubeletReports, replaceNode } from './rules/nodes.ts';
 import { cordonMarked, updateNode } from './rules/update-node.ts';
@@ -18,7 +18,7 @@ import { deliverSnapshot, discardSnapshot, readSnapshot, takeSnapshot } from './
 import { moveLeader, readValue, removeMember, writeValue } from './rules/reconfigure.ts';
 import { hasBegun, runCommand } from './rules/run-command.ts';
 import type { SimulatedCluster, SimulatedMachine, SimulatedNode, SimulatedPod, LoadBalancerBackend } from './rules/state.ts';
-import { chooseTiming } from './rules/timing.ts';
+import { chooseTiming, certificateLifetime } from './rules/timing.ts';
 import type { Operation, RequestOf, AnswerOf } from './protocol.ts';
 
 type Handler<Request, Answer> = (cluster: SimulatedCluster, request: Request) => Outcome<Answer>;
@@ -99,9 +99,12 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   hasBegun: overSsh((cluster, request, machine) => answer(cluster, hasBegun(machine, request))),
   readCertificates: overSsh((cluster, _request, { name, certificatesExpireAt }) => {
     if (certificatesExpireAt !== undefined) return answer(cluster, { validForMs: certificatesExpireAt - cluster.at });
-    const message = `the API server's certificate on Machine ${name} cannot be read: No such file or directory`;
+    const message = `the certificates on Machine ${name} cannot be read: No such file or directory`;
     return refuse(cluster, 'CertificateUnreadableError', message);
   }),
+  renewCertificates: overSsh((cluster, _request, machine) =>
+    done(replaceMachine(cluster, { ...machine, certificatesExpireAt: cluster.at + certificateLifetime })),
+  ),
 
   listMembers: throughEtcd((cluster) => {
     const probe = readValue(cluster, 'health');
@@ -113,7 +116,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
       learner: member.learner,
       healthy: isHealthy(cluster, member),
       leader: cluster.etcd.leader === member.id,
-      ...etcdVersionOf(cluster, member),
+      ...statusOf(cluster, member),
       alarms: cluster.etcd.alarms.filter(({ memberId }) => memberId === member.id).map(({ alarm }) => alarm),
     }));
     return answer(cluster, members);
@@ -121,6 +124,14 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   removeMember: throughEtcd((cluster, { memberId }) =>
     cluster.etcd.members.some(({ id }) => id === memberId) ? removeMember(cluster, memberId) : done(cluster),
   ),
+  defragment: throughEtcd((cluster, _request, machine) => {
+    const members = cluster.etcd.members.map((member) => {
+      const { dbBytes: _before, ...shrunk } = member;
+      return member.id === machine.etcd?.memberId ? shrunk : member;
+    });
+    return done({ ...cluster, etcd: { ...cluster.etcd, members } });
+  }),
+  disarm: throughEtcd((cluster) => done({ ...cluster, etcd: { ...cluster.etcd, alarms: [] } })),
   moveLeader: throughEtcd((cluster, { memberId }) => moveLeader(cluster, memberId)),
   takeSnapshot: throughEtcd(takeSnapshot),
   readSnapshot: overSsh(readSnapshot),
@@ -172,6 +183,10 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   /** The kubelet stays stopped until the kubelet service or the Machine is restarted. */
   'control/stopKubelet': onMachine((machine) => ({ ...machine, kubelet: { upAt: Number.MAX_SAFE_INTEGER } })),
   'control/setUnreachable': onMachine((machine, { unreachable }) => ({ ...machine, unreachable })),
+  'control/fillEtcd': (cluster, { dbBytes, liveBytes }) => {
+    const members = cluster.etcd.members.map((member) => ({ ...member, dbBytes }));
+    return done({ ...cluster, etcd: { ...cluster.etcd, members, ...defined({ liveBytes }) } });
+  },
   'control/setAlarm': (cluster, { machine: name, alarm, active }) => {
     const memberId = findMachine(cluster, name)?.etcd?.memberId;
     if (memberId === undefined) return unknownMachine(cluster, name);

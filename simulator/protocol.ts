@@ -123,9 +123,12 @@ const requests = {
   }),
   hasBegun: z.object({ ...machine, operation: name, generation: z.number().int() }),
   readCertificates: z.object(machine),
+  renewCertificates: z.object(machine),
 
   listMembers: z.object(machine),
   removeMember: z.object({ ...machine, memberId: name }),
+  defragment: z.object(machine),
+  disarm: z.object(machine),
   moveLeader: z.object({ ...machine, memberId: name }),
   takeSnapshot: z.object({ ...machine, id: name }),
   readSnapshot: z.object({ ...machine, id: name }),
@@ -177,6 +180,8 @@ const requests = {
   'control/stopKubelet': z.object(machine),
   'control/setUnreachable': z.object({ ...machine, unreachable: z.boolean() }),
   'control/setAlarm': z.object({ ...machine, alarm: z.enum(['NOSPACE', 'CORRUPT']), active: z.boolean() }),
+  /** Sets the size of each etcd member's database, and how much of it a defragmentation keeps. */
+  'control/fillEtcd': z.object({ cluster, dbBytes: z.number().int().min(0), liveBytes: z.number().int().min(0).exactOptional() }),
   /** Sets how many spare machines the simulated provider reports. With 0, Slipway upgrades Machines in place. */
   'control/setFreeMachines': z.object({ cluster, count: z.number().int().min(0) }),
   'control/setEtcdVersion': z.object({ ...machine, version: name }),

@@ -11,6 +11,8 @@ import { createBackupRequestActivities } from '../activities/backup-request-acti
 import { createBackupScheduleActivities } from '../activities/backup-schedule-activities.ts';
 import { createBootstrapActivities } from '../activities/bootstrap-activities.ts';
 import { byProvider } from '../activities/by-provider.ts';
+import { createCertificateActivities } from '../activities/certificate-activities.ts';
+import { createDefragmentActivities } from '../activities/defragment-activities.ts';
 import { createDetectorActivities } from '../activities/detector-activities.ts';
 import { countSubnets, listClaimedHosts } from '../activities/docker/claims.ts';
 import { describeEngine, identifyEngine } from '../activities/docker/describe-engine.ts';
@@ -55,8 +57,8 @@ import { createOlderWorkflows, type TakeOverStart } from '../activities/temporal
 import { createRunOnHost, isPolled } from '../activities/temporal/run-on-host.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
 import { createUpgradeActivities } from '../activities/upgrade-activities.ts';
-import { createCertificateEnds } from '../activities/watch/certificate-ends.ts';
 import { createControlPlaneLook } from '../activities/watch/look-at-control-plane.ts';
+import { createMeasureControlPlane } from '../activities/watch/measure-control-plane.ts';
 import { defined } from '../api/defined.ts';
 import { providerOf } from '../api/provider-name.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
@@ -189,6 +191,8 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createEtcdActivities(services),
     ...createUpgradeActivities({ ...services, etcdImageTag }),
     ...createPatchActivities(services),
+    ...createCertificateActivities(services),
+    ...createDefragmentActivities(services),
     ...createRemediationActivities(services),
     ...createRemovalActivities(services),
     ...createKubernetesActivities(services),
@@ -202,7 +206,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     met: autoscaler.meet,
     findCluster: clusters.find,
     records,
-    look: createControlPlaneLook({ ...services, certificateEnds: createCertificateEnds(services) }),
+    look: createControlPlaneLook({ ...services, measure: createMeasureControlPlane(services) }),
   });
   const { logger } = Runtime.instance();
   const warn = logger.warn.bind(logger);

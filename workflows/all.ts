@@ -11,6 +11,8 @@ export { restoreControlPlane, stopControlPlane } from './steps/restore-control-p
 export { restartMachine } from './steps/restart-machine.ts';
 export * from './requests/requests.ts';
 export { acceptReaders, answerReader } from './requests/readers.ts';
+export { renewCertificates } from './steps/renew-certificates.ts';
+export { defragmentEtcd } from './steps/defragment-etcd.ts';
 export { rotateSecretsKey } from './steps/rotate-secrets-key.ts';
 export { configureDetector } from './steps/configure-detector.ts';
 export { deleteCluster } from './steps/delete-cluster.ts';

@@ -1,3 +1,5 @@
+import { type EtcdSpace, describeSpace } from '../../domain/state/etcd-space.ts';
+
 /** The members of etcd report different member lists. No Machine joins until a user has checked them. */
 export class MemberListsDifferError extends Error {
   override readonly name = 'MemberListsDifferError';
@@ -13,6 +15,17 @@ export class MembershipRefusedError extends Error {
 
   constructor(which: string, reasons: readonly string[]) {
     super(`etcd's member ${which} was not removed: ${reasons.join('; ')}. Its membership is unchanged.`);
+  }
+}
+
+/** etcd's alarm NOSPACE stays, because the database is as large as its quota even after a defragmentation. */
+export class EtcdFullError extends Error {
+  override readonly name = 'EtcdFullError';
+
+  constructor(space: EtcdSpace) {
+    super(
+      `after the defragmentation ${describeSpace(space)}: the objects themselves need the space. Delete some, often Events or objects that a controller creates endlessly, then retry.`,
+    );
   }
 }
 

@@ -1,4 +1,3 @@
-import { defined } from '../../api/defined.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
@@ -6,7 +5,7 @@ import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
 import { countEncryptedScript, readCount } from './count-encrypted.ts';
 import { etcdctl as etcdctlOfMachine } from './etcdctl.ts';
-import { parseAlarms, parseAnswering, parseLeader, parseMembers, parseVersions, type ListedMember } from './etcdctl-output.ts';
+import { parseAlarms, parseAnswering, parseLeader, parseMembers, type ListedMember, parseStatuses } from './etcdctl-output.ts';
 
 const etcdctl = `${etcdctlOfMachine} --command-timeout=5s`;
 /**
@@ -14,6 +13,24 @@ const etcdctl = `${etcdctlOfMachine} --command-timeout=5s`;
  * turn, and its callers allow only five to eight seconds. A healthy member answers in 0.1 s.
  */
 const probe = `${etcdctlOfMachine} --command-timeout=2s`;
+
+/** Timeout for a compaction, and for a defragmentation. A database of 8 GiB on a slow disk takes minutes. */
+const defragmentSeconds = 240;
+
+/**
+ * Compacts and defragments the Machine's own member. `--physical` returns when this member has dropped the old revisions, also if the API
+ * server has compacted first. The script checks the disk, because etcd copies its database and may crash if the disk gets full.
+ */
+const defragmentScript = `set -eu
+status() { ${etcdctl} endpoint status -w json | grep -oE "\\"$1\\":[0-9]+" | cut -d: -f2 | grep .; }
+revision=$(status revision)
+said=$(${etcdctlOfMachine} --command-timeout=${defragmentSeconds}s compact --physical "$revision" 2>&1) ||
+  case "$said" in *'has been compacted'*) ;; *) printf '%s\\n' "$said" >&2; exit 1 ;; esac
+needed=$(status dbSizeInUse)
+free=$(df --block-size=1 --output=avail /var/lib/etcd | tail -n 1)
+[ "$free" -gt "$needed" ] || { echo "/var/lib/etcd has $free bytes free, and needs $needed: make room there" >&2; exit 1; }
+${etcdctlOfMachine} --command-timeout=${defragmentSeconds}s defrag
+`;
 
 export class EtcdctlError extends Error {
   override readonly name = 'EtcdctlError';
@@ -49,12 +66,11 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
     async observe(via, signal) {
       const [members, status] = await Promise.all([list(via, signal), readStatus(via, signal)]);
       const leader = parseLeader(status.stdout);
-      const versions = parseVersions(status.stdout);
+      const statuses = parseStatuses(status.stdout);
       const alarms = parseAlarms(await run(via, 'alarm list', signal));
       return members.map(({ clientUrls: _urls, ...member }) => {
         const raised = alarms.flatMap(({ memberId, alarm }) => (memberId === member.id ? [alarm] : []));
-        const version = versions.get(member.id);
-        return { ...member, leader: member.id === leader, ...defined({ version }), ...(raised.length === 0 ? {} : { alarms: raised }) };
+        return { ...member, leader: member.id === leader, ...statuses.get(member.id), ...(raised.length === 0 ? {} : { alarms: raised }) };
       });
     },
 
@@ -62,6 +78,16 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
       const { exitCode, stdout, stderr } = await runner.run(via, countEncryptedScript(folders), { signal, timeoutMs: 40_000 });
       if (exitCode === 0) return prefixes.map((prefix) => readCount(stdout, prefix));
       throw new EtcdctlError(`etcdctl get on Machine ${via.machine} failed: ${lastLines(scrub(stderr), 5)}`);
+    },
+
+    async defragment(on, signal) {
+      const { exitCode, stderr } = await runner.run(on, defragmentScript, { signal, timeoutMs: (2 * defragmentSeconds + 30) * 1000 });
+      if (exitCode === 0) return;
+      throw new EtcdctlError(`etcd on Machine ${on.machine} was not defragmented, and keeps all objects: ${lastLines(scrub(stderr), 5)}`);
+    },
+
+    async disarm(via, signal) {
+      await run(via, 'alarm disarm', signal);
     },
 
     async moveLeader(via, memberId, signal) {

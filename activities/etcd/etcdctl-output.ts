@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
 import type { EtcdAlarm, EtcdMember } from '../../domain/quorum/etcd-member.ts';
 
 /** Parsers for the output of etcdctl 3.5 and 3.6. */
@@ -49,19 +50,26 @@ const endpointStatus = z.array(
     Status: z.object({
       leader: z.string().default('0'),
       version: z.string().default(''),
+      dbSize: z.number().optional(),
+      dbSizeQuota: z.number().optional(),
       header: z.object({ member_id: z.string().optional() }).optional(),
     }),
   }),
 );
 
-/** Returns the etcd versions of the members that answer, by hexadecimal member ID. */
-export function parseVersions(json: string): ReadonlyMap<string, string> {
+type MemberStatus = Pick<EtcdMember, 'version' | 'dbBytes' | 'quotaBytes'>;
+
+/** Returns version, size and quota of the members that answer, by hexadecimal member ID. */
+export function parseStatuses(json: string): ReadonlyMap<string, MemberStatus> {
   if (json.trim() === '') return new Map();
   const statuses = endpointStatus.parse(JSON.parse(withExactIds(json))).map(({ Status }) => Status);
   return new Map(
-    statuses.flatMap(({ header, version }) =>
-      header?.member_id === undefined || version === '' ? [] : [[BigInt(header.member_id).toString(16), version]],
-    ),
+    statuses.flatMap(({ header, version, dbSize: dbBytes, dbSizeQuota = 0 }) => {
+      if (header?.member_id === undefined || version === '') return [];
+      return [
+        [BigInt(header.member_id).toString(16), { version, ...defined({ dbBytes }), ...(dbSizeQuota > 0 && { quotaBytes: dbSizeQuota }) }],
+      ];
+    }),
   );
 }
 

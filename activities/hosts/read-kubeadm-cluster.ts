@@ -5,7 +5,7 @@ import { isMap } from '../../api/read/manifest-document.ts';
 import { partMark } from '../../domain/hosts/kubeadm-look-scripts.ts';
 import type { KubeadmCluster, KubeadmNode, Workload } from '../../domain/recovery/adopt-kubeadm/facts.ts';
 import type { EtcdMember } from '../../domain/quorum/etcd-member.ts';
-import { parseAnswering, parseMembers, parseVersions } from '../etcd/etcdctl-output.ts';
+import { parseAnswering, parseMembers, parseStatuses } from '../etcd/etcdctl-output.ts';
 
 const effects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'] as const;
 
@@ -78,11 +78,11 @@ function readNode({ metadata, spec, status }: Item): KubeadmNode {
 
 function readMembers(part: (name: string) => string): readonly EtcdMember[] {
   if (part('members').trim() === '') return [];
-  const [answering, versions] = [parseAnswering(part('health')), parseVersions(part('status'))];
+  const [answering, statuses] = [parseAnswering(part('health')), parseStatuses(part('status'))];
   return parseMembers(part('members')).map(({ clientUrls, ...member }) => ({
     ...member,
     healthy: clientUrls.some((url) => answering.has(url)),
-    ...defined({ version: versions.get(member.id) }),
+    ...defined({ version: statuses.get(member.id)?.version }),
   }));
 }
 

@@ -1,5 +1,6 @@
 import { createHash, randomUUID, X509Certificate } from 'node:crypto';
 import { findUpdatesScript, installUpdatesScript, noSourcesExitCode, readUpdates } from '../../domain/hosts/update-scripts.ts';
+import { printCertificatesScripts, renewalScript } from '../../domain/kubeadm/certificate-scripts.ts';
 import { keysLoadedWithinSeconds, waitForKeysScript } from '../../domain/kubeadm/encryption-config.ts';
 import { bootstrapFolder, encryptionConfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
@@ -29,7 +30,6 @@ const restartServicesScript =
   'systemctl reset-failed containerd.service kubelet.service || true\nsystemctl restart containerd.service kubelet.service';
 /** Prints the number of cores and the memory in KiB. */
 const sizeScript = "getconf _NPROCESSORS_ONLN && awk '/^MemTotal:/ { print $2 }' /proc/meminfo";
-const apiServerCertificate = '/etc/kubernetes/pki/apiserver.crt';
 
 /** Command name for each kubeadm stage. It is part of the name of the systemd unit that runs the stage on the Machine. */
 const operations: Readonly<Record<KubeadmStage, string>> = {
@@ -121,10 +121,15 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     async kubeletProblem(target, signal) {
       return readKubeletProblem((await read(target, kubeletProblemScript, signal)).stdout);
     },
-    async certificatesExpireAt(target, signal) {
-      const { exitCode, stdout, stderr } = await read(target, `cat ${apiServerCertificate}`, signal);
-      if (exitCode !== 0) throw new CertificateUnreadableError(target.machine, stderr.trim());
-      return new X509Certificate(stdout).validToDate.getTime();
+    async certificatesExpireAt(target, owner, signal) {
+      const { stdout, stderr } = await read(target, printCertificatesScripts[owner], signal);
+      const certificates = stdout.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
+      if (certificates === null) throw new CertificateUnreadableError(target.machine, stderr.trim());
+      return Math.min(...certificates.map((pem) => new X509Certificate(pem).validToDate.getTime()));
+    },
+    async renewCertificates(target, { step, generation, ...renewal }, options) {
+      const [operation, script] = [`renew-${renewal.part}-${step}`, renewalScript(renewal)];
+      return runner.runDurable(target, { operation, generation, script, timeoutSeconds: kubeadmTimeoutSeconds }, options);
     },
     async reset(target, { step, generation }, options) {
       const command = { operation: `kubeadm-reset-${step}`, generation, script: resetScript(), timeoutSeconds: resetTimeoutSeconds };

@@ -1,13 +1,25 @@
+import { describeDateTime } from '../../api/validation/dates.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult } from '../seams/command-runner.ts';
 
-/** The certificate of a control plane's API server cannot be read. */
+/** A Machine has none of the certificates that were asked for. */
 export class CertificateUnreadableError extends Error {
   override readonly name = 'CertificateUnreadableError';
 
   constructor(machine: string, reason: string) {
-    super(`the API server's certificate on Machine ${machine} cannot be read: ${reason}`);
+    super(`the certificates on Machine ${machine} cannot be read: ${reason}`);
+  }
+}
+
+/** kubeadm has succeeded, but a certificate still expires soon. Another renewal would end the same way. */
+export class NotRenewedError extends Error {
+  override readonly name = 'NotRenewedError';
+
+  constructor(machine: string, endsAt: number) {
+    super(
+      `kubeadm has renewed the certificates on Machine ${machine}, but one of them expires at ${describeDateTime(endsAt)}. Check the Machine's clock, and that /etc/kubernetes/pki has the keys of the authorities. To list the certificates: slipway ssh ${machine} -- kubeadm certs check-expiration`,
+    );
   }
 }
 

@@ -1,5 +1,6 @@
 import type { ProblemDetector } from '../../api/problem-monitors.ts';
 import type { SystemUpdates } from '../../domain/hosts/update-scripts.ts';
+import type { CertificateOwner, Renewal } from '../../domain/kubeadm/certificate-scripts.ts';
 import type { HostSize } from '../../domain/kubeadm/kubelet-drop-in.ts';
 import type { BootstrapRole, KubeadmStage, StageRequest } from '../../domain/kubeadm/scripts.ts';
 import type { UpgradeRequest } from '../../domain/kubeadm/upgrade-scripts.ts';
@@ -85,8 +86,17 @@ export interface Bootstrapper {
   ): Promise<CommandResult>;
   /** Returns the kubelet's own message about why it cannot register its Node, or undefined if it logs none. */
   kubeletProblem(target: SshTarget, signal: AbortSignal): Promise<string | undefined>;
-  /** Returns when the serving certificate of the Machine's API server expires, in epoch milliseconds. */
-  certificatesExpireAt(target: SshTarget, signal: AbortSignal): Promise<number>;
+  /**
+   * Returns when the first certificate of the Machine's control plane expires, or the client certificate of its kubelet (epoch milliseconds).
+   * @throws CertificateUnreadableError
+   */
+  certificatesExpireAt(target: SshTarget, owner: CertificateOwner, signal: AbortSignal): Promise<number>;
+  /** Renews certificates of the Machine's control plane, once for each workflow step (`step`). Resolves with any exit code. */
+  renewCertificates(
+    target: SshTarget,
+    command: Renewal & { readonly step: number; readonly generation: number },
+    options: BootstrapOptions,
+  ): Promise<CommandResult>;
   /**
    * Resets the Machine to its state before kubeadm, without changing etcd's member list. Afterwards all stages of kubeadm can run again.
    * The reset runs once for each value of `step`, which identifies the workflow step.

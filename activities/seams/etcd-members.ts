@@ -15,6 +15,10 @@ export interface EtcdMembers {
     request: { readonly folders: readonly string[]; readonly prefixes: readonly string[] },
     signal: AbortSignal,
   ): Promise<readonly number[]>;
+  /** Discards all revisions but the newest, and shrinks the database of this Machine's member, which does not answer meanwhile. */
+  defragment(on: SshTarget, signal: AbortSignal): Promise<void>;
+  /** Disarms all alarms of all members. */
+  disarm(via: SshTarget, signal: AbortSignal): Promise<void>;
   /** Transfers etcd's leadership to this voting member. Does nothing if it leads already. */
   moveLeader(via: SshTarget, memberId: string, signal: AbortSignal): Promise<void>;
   /** Removes a member from etcd. Succeeds if it is gone already. */

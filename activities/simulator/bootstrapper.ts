@@ -65,7 +65,13 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
       run(target, { operation: `kubeadm-${part}-${step}`, stage: part, generation, version }, options),
     // Simulated kubelets have no problems.
     kubeletProblem: async () => undefined,
-    async certificatesExpireAt(target, signal) {
+    async renewCertificates(target, { part }, { signal }) {
+      await send(part === 'etcd' ? 'readCertificates' : 'renewCertificates', at(target), signal);
+      return succeeded;
+    },
+    async certificatesExpireAt(target, owner, signal) {
+      // Simulated kubelets have no certificates that could expire.
+      if (owner === 'kubelet') return Number.POSITIVE_INFINITY;
       const { validForMs } = await send('readCertificates', at(target), signal);
       // The lifetime of certificates is not scaled with simulated time, because users configure it in days.
       return Date.now() + validForMs;

@@ -102,7 +102,7 @@ function createSimulatedEtcdMembers({ send }: SimulatorClient): EtcdMembers {
   return {
     async list(via, signal) {
       const members = await send('listMembers', at(via), signal);
-      return members.map(({ leader: _leader, alarms: _alarms, version: _version, ...member }) => member);
+      return members.map(({ leader: _leader, alarms: _alarms, version: _version, dbBytes: _size, ...member }) => member);
     },
     async observe(via, signal) {
       const members = await send('listMembers', at(via), signal);
@@ -110,6 +110,12 @@ function createSimulatedEtcdMembers({ send }: SimulatorClient): EtcdMembers {
     },
     // The simulated etcd stores no Kubernetes objects.
     countEncrypted: async (_via, { prefixes }) => prefixes.map(() => 0),
+    async defragment(on, signal) {
+      await send('defragment', at(on), signal);
+    },
+    async disarm(via, signal) {
+      await send('disarm', at(via), signal);
+    },
     async moveLeader(via, memberId, signal) {
       await send('moveLeader', { ...at(via), memberId }, signal);
     },

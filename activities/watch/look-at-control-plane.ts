@@ -1,12 +1,11 @@
 import { defined } from '../../api/defined.ts';
-import { findExpiring } from '../../domain/state/expiring.ts';
 import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import type { MembersAnswer, WatchedFacts } from '../../domain/health/judge-control-plane.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes, type Machine } from '../../domain/state/machine.ts';
-import type { CertificateEnds } from './certificate-ends.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { createDriftLook, createNodesLook, type LookRequest } from './look-for-drift.ts';
+import type { MeasureControlPlane } from './measure-control-plane.ts';
 import { createObserver } from './observer.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
 import type { Provider } from '../seams/provider.ts';
@@ -21,7 +20,7 @@ const etcdPatienceMs = 15_000;
 export type ControlPlaneLook = (request: LookRequest, signal: AbortSignal) => Promise<WatchedFacts>;
 
 /**
- * Returns a function that observes an idle cluster's machines, Nodes and API server. It asks etcd only if the API server does not answer.
+ * Returns a function that observes an idle cluster's machines, Nodes and API server. It asks each etcd member only if the API server does not answer.
  */
 export function createControlPlaneLook(deps: {
   readonly provider: Pick<Provider, 'machines' | 'endpoint'>;
@@ -31,10 +30,10 @@ export function createControlPlaneLook(deps: {
   >;
   readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
   readonly members: Pick<EtcdMembers, 'observe'>;
-  readonly certificateEnds: CertificateEnds;
+  readonly measure: MeasureControlPlane;
   readonly now: () => number;
 }): ControlPlaneLook {
-  const { provider, workload, members, certificateEnds, now } = deps;
+  const { provider, workload, members, measure, now } = deps;
   const lookForDrift = createDriftLook(deps);
   const lookAtNodes = createNodesLook(deps);
 
@@ -54,12 +53,12 @@ export function createControlPlaneLook(deps: {
   };
 
   return async (request, signal) => {
-    const { cluster, machines, desired } = request;
+    const { cluster, machines } = request;
     const observe = createObserver({ now, patienceMs, cancelled: () => signal });
-    const ends = certificateEnds(request, signal);
-    const [listed, nodes] = await Promise.all([
+    const [listed, nodes, measured] = await Promise.all([
       observe((limited) => provider.machines.list(cluster, limited)),
       lookAtNodes(request, observe),
+      measure(request, signal),
     ]);
     const infrastructure = listed.known
       ? { ...listed, value: listed.value.map(({ machine, state }) => ({ name: machine, state })) }
@@ -68,17 +67,11 @@ export function createControlPlaneLook(deps: {
     const apiServer =
       nodes?.known === true ? { ...nodes, value: true } : await observe((limited) => workload.isReady(apiAccess(request), limited));
     const serves = apiServer.known && apiServer.value;
-    const { rollout, clusterConfiguration } = desired.controlPlane;
-    const days = defined({
-      certificatesExpiryDays: rollout?.certificatesExpiryDays,
-      certificateDays: clusterConfiguration.certificateValidityPeriodDays,
-    });
-    const expiring = ends && findExpiring(ends, { now: now(), ...days });
     const etcd = serves ? undefined : await askEtcd(cluster, machines, signal);
     // Checks load balancer, kubeadm configuration and add-ons for drift only if the API server answers or etcd has its quorum.
     const isWell = serves || (etcd?.members !== undefined && !hasLostQuorum(etcd.members));
     const beside = isWell ? await lookForDrift(request, observe, { nodes, listed: listed.known ? listed.value : [] }) : {};
-    return { infrastructure, apiServer, ...beside, ...defined({ expiring, etcd, nodes }) };
+    return { infrastructure, apiServer, ...beside, ...defined({ measured, etcd, nodes }) };
   };
 }
 

@@ -127,13 +127,14 @@ export function createControlPlaneWatch(deps: {
 
 /** Rebuilds, from a cluster workflow's state, the last health report that the workflow received. */
 function lastReport({ identity: { uid }, health }: ClusterState): HealthReport {
-  const { lost = [], quorumLost, expiring, returning, drift, nodes, unseen, common } = health ?? {};
+  const { lost = [], quorumLost, expiring, etcdSpace, returning, drift, nodes, unseen, common } = health ?? {};
   const unwrapped = { quorumLost: quorumLost?.message, expiring: expiring?.certificates, returning: returning?.machines };
-  return { uid, lost, ...defined({ ...unwrapped, drift, nodes, unseen, common }) };
+  return { uid, lost, ...defined({ ...unwrapped, etcdSpace, drift, nodes, unseen, common }) };
 }
 
-function isWell({ lost, quorumLost, drift, nodes, unseen }: HealthReport): boolean {
-  return lost.length === 0 && [quorumLost, drift, nodes, unseen].every((part) => part === undefined);
+function isWell({ lost, quorumLost, expiring, etcdSpace, drift, nodes, unseen }: HealthReport): boolean {
+  const toRenew = expiring?.find(({ kind }) => kind === 'machine');
+  return lost.length === 0 && [quorumLost, toRenew, etcdSpace, drift, nodes, unseen].every((part) => part === undefined);
 }
 
 function describe(error: unknown): string {

@@ -18,7 +18,9 @@ const certificatesExpiryDays = integer({ min: 7, max: 364, expected: 'use a numb
 
 /** Schema of rolloutBefore (v1beta1) and rollout.before (v1beta2). */
 export const rolloutBefore = object({
-  certificatesExpiryDays: certificatesExpiryDays.optional().describe('Machines whose certificates expire in fewer days are replaced.'),
+  certificatesExpiryDays: certificatesExpiryDays
+    .optional()
+    .describe('Machines whose certificates expire in fewer days are replaced, or get new ones in place if they cannot be.'),
 }).optional();
 
 /** Converts "1" to 1, as Kubernetes' IntOrString does. */

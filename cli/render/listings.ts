@@ -50,7 +50,7 @@ export function renderOperations(operations: readonly OperationView[], { wide, n
     ACTOR: ({ actor }) => actor,
     ...(wide && {
       'ON FAILURE': ({ onFailure }) => onFailure,
-      SCOPE: ({ verb, scope, cluster }) => (verb === 'patch' ? 'hosts' : (scope?.join(', ') ?? `cluster/${cluster}`)),
+      SCOPE: ({ verb, scope, cluster }) => withoutScope[verb] ?? scope?.join(', ') ?? `cluster/${cluster}`,
       REASON: ({ reason }) => reason,
       EVIDENCE: ({ evidence }) => evidence && `${evidence.at}: ${firstLine(evidence.message)}`,
     }),
@@ -102,3 +102,6 @@ function ratio(owners: readonly ReplicaView[]): string {
 function age(time: string, now: number): string {
   return formatAge(now - Date.parse(time));
 }
+
+/** What the operations with an empty scope work on. */
+const withoutScope: Partial<Readonly<Record<string, string>>> = { patch: 'hosts', renew: 'certificates', defrag: 'etcd' };

@@ -92,6 +92,8 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
   RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },
   PatchMachine: { mark: '~', style: 'yellow', verb: 'if it has updates: drain, update, reboot if required, uncordon' },
+  RenewCertificates: { mark: '~', style: 'yellow', verb: "renew the control plane's certificates" },
+  DefragmentEtcd: { mark: '~', style: 'yellow', verb: 'compact and defragment etcd' },
   RemoveEtcdMember: { mark: '-', style: 'red', verb: 'remove an etcd member without a Machine' },
   DeleteCluster: { mark: '-', style: 'red', verb: 'delete everything' },
 };

@@ -12,6 +12,8 @@ const names: Readonly<Record<StepKind, { readonly progress: string; readonly his
   UncordonNode: { progress: 'uncordon', history: 'uncordon' },
   RestartMachine: { progress: 'restart', history: 'restart' },
   PatchMachine: { progress: 'patch', history: 'patch' },
+  RenewCertificates: { progress: 'renew certificates', history: 'renew certificates' },
+  DefragmentEtcd: { progress: 'defragment etcd', history: 'defragment etcd' },
   RemoveEtcdMember: { progress: 'remove etcd member', history: 'remove etcd member' },
   InstallAddons: { progress: 'add-ons', history: 'install' },
   StopControlPlane: { progress: 'stop the old control plane', history: 'stop' },

@@ -5,7 +5,7 @@ import { noWayBack, noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState, FieldOverride } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import type { Operation, OperationDecision } from '../state/operation.ts';
+import { type Operation, type OperationDecision, followsSpecification } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf, ownersIn } from '../state/owner.ts';
 import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
@@ -24,7 +24,7 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   const { id, verb, phase, scope } = operation;
   const { identity, recovery, previous } = state;
   if (phase !== 'Blocked' && phase !== 'Cancelled') return refuseNotBlocked(state, operation);
-  if (verb === 'patch') return abortPatch(state, operation, decision);
+  if (!followsSpecification(operation)) return endBlocked(state, operation, decision);
   const remove = `delete it to abort (slipway delete cluster ${identity.name})`;
   if (verb === 'create') return refuse('Conflict', `${id} makes a new cluster: ${remove}`);
   if (verb === 'recover' && recovery?.from !== undefined) return refuse('Conflict', `${id} makes a new cluster from a backup: ${remove}`);
@@ -66,11 +66,11 @@ function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly stri
   return inPlace.length === 0 && !isUpgrade ? noWayBack(state, desired) : inPlace;
 }
 
-/** Ends a Blocked patch. Installed updates stay, and its step has uncordoned the Node already. */
-function abortPatch(state: ClusterState, operation: Operation, decision: OperationDecision): Decision {
-  const { id, phase } = operation;
+/** Ends a Blocked patch or maintenance. What it has done stays, and the step of a patch has uncordoned the Node already. */
+function endBlocked(state: ClusterState, operation: Operation, decision: OperationDecision): Decision {
+  const { id, verb, phase } = operation;
   if (phase !== 'Blocked') return refuseNotBlocked(state, operation);
-  const message = `${id} has ended: installed updates stay, and no more hosts are patched`;
+  const message = verb === 'patch' ? `${id} has ended: installed updates stay, and no more hosts are patched` : `${id} has ended`;
   const ended = withOperation(state, { ...withDecision(operation, decision), phase: 'Cancelled', endedAt: decision.at });
   return accept(ended, 'changed', { operation: id, message });
 }

@@ -6,7 +6,7 @@ import { rolloutId } from '../rollout/wanted-templates.ts';
 import { startOperation, type OperationStart } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { storedName } from './merge-apply.ts';
-import type { AgreedPlan, OperationVerb, Operation } from '../state/operation.ts';
+import { type AgreedPlan, type OperationVerb, type Operation, followsSpecification } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOfControlPlane, findDesired, type Owner, kindOf } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
@@ -171,9 +171,9 @@ export function scopeOfChanges(changes: readonly DesiredChange[], before: Desire
 }
 
 /**
- * Returns the newest open operation, else the newest of all. Ignores host patches, because a change of the specification never continues
- * one.
+ * Returns the newest open operation, else the newest of all. Ignores host patches and maintenance, because a change of the
+ * specification never continues them.
  */
 export function currentChange({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
-  return currentOperation({ operations: operations.filter(({ verb }) => verb !== 'patch') });
+  return currentOperation({ operations: operations.filter(followsSpecification) });
 }

@@ -4,6 +4,7 @@ import { annotate } from './annotate.ts';
 import { apply } from './apply.ts';
 import { approve } from './approve.ts';
 import { deleteCluster } from './delete.ts';
+import { maintain } from './maintain.ts';
 import { remediate } from './remediate.ts';
 import { breakfix } from './breakfix.ts';
 import { cancel } from './cancel.ts';
@@ -27,6 +28,8 @@ const table = {
   restart: ofExisting(restart),
   patch: ofExisting(patch),
   schedulePatches: ofExisting(schedulePatches),
+  renewCertificates: ofExisting(maintain('renew')),
+  defragmentEtcd: ofExisting(maintain('defrag')),
   undo: ofExisting(undo),
   pauseRollout: ofExisting(pauseRollout),
   approve: ofExisting(approve),

@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { isApiSilent, type Drift, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
+import { spaceKey } from '../state/etcd-space.ts';
 import type { CertificateEnd } from '../state/expiring.ts';
 
 /** Keys that identify the same health finding in successive reports. They omit a Node's message, which may change while the fault lasts. */
@@ -10,7 +11,7 @@ const keyOf = {
   nodes: ({ machine, signal }: NodeSignal) => `${machine} ${signal}`,
 };
 
-/** Debounces the periodic health checks of a cluster: a finding enters or leaves the report only if two successive checks agree on it. */
+/** Debounces the periodic health checks of a cluster: a finding enters or leaves the report only if two successive checks agree on it. etcd's size is reported at once, because the database may be growing fast. */
 export function confirmHealth(
   told: HealthReport,
   { before, seen }: { readonly before: HealthReport; readonly seen: HealthReport },
@@ -39,6 +40,8 @@ export function confirmHealth(
       // over.
       returning: unseen === undefined ? undefined : (seen.returning ?? told.returning),
       expiring: unlessEmpty(agree(({ expiring }) => expiring, keyOf.expiring)),
+      etcdSpace: seen.etcdSpace,
+      measuredAt: seen.measuredAt,
       drift: unlessEmpty(agree(({ drift }) => drift, keyOf.drift)),
       nodes: unlessEmpty(agree(({ nodes }) => nodes, keyOf.nodes)),
     }),
@@ -53,7 +56,14 @@ export function isSameHealth(a: HealthReport, b: HealthReport): boolean {
 function fingerprint(report: HealthReport): string {
   const { uid, lost, expiring = [], drift = [], nodes = [], returning, quorumLost, unseen, common } = report;
   const findings = [lost.map(keyOf.lost).sort(), expiring.map(keyOf.expiring), drift.map(keyOf.drift), nodes.map(keyOf.nodes).sort()];
-  return JSON.stringify([uid, findings, returning, [quorumLost, unseen, common].map((text) => text === undefined), isApiSilent(report)]);
+  return JSON.stringify([
+    uid,
+    findings,
+    spaceKey(report.etcdSpace),
+    returning,
+    [quorumLost, unseen, common].map((text) => text === undefined),
+    isApiSilent(report),
+  ]);
 }
 
 /** Returns undefined for an empty list, because health reports leave out empty fields. */

@@ -4,11 +4,11 @@ import { hasJoined, joinedControlPlanes, type Machine } from '../state/machine.t
 import type { Observed } from '../state/observation.ts';
 import type { EtcdMember } from '../quorum/etcd-member.ts';
 import { countMembership, describeMembership, hasLostQuorum, quorumOf } from '../quorum/membership.ts';
-import type { CertificateEnd } from '../state/expiring.ts';
 import { unlessEmpty } from './confirm-health.ts';
 import { mergeDrift, type SeenPart } from './find-drift.ts';
 import { judgeNodes, type WatchedNode } from './judge-nodes.ts';
 import { kubeletsReport, wellAgain, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
+import type { ReadingFindings } from './judge-reading.ts';
 
 /** What the health watch has read from a cluster in one check. The watch asks etcd only if the API server did not answer. */
 export type WatchedFacts = {
@@ -16,8 +16,8 @@ export type WatchedFacts = {
   /** True if the API server answered a read that needs etcd's majority. */
   readonly apiServer: Observed<boolean>;
   readonly etcd?: MembersAnswer;
-  /** Certificates that expire soon. Undefined: not known. */
-  readonly expiring?: readonly CertificateEnd[];
+  /** Findings from the latest read of certificates and etcd's size. Undefined: none has succeeded yet. */
+  readonly measured?: ReadingFindings;
   /** Results of the drift checks that ran this time, such as those of the endpoint and the network add-on. */
   readonly drift?: readonly SeenPart[];
   /** State of the API servers according to the load balancer. Undefined if this health check did not read it. */
@@ -48,7 +48,7 @@ export function judgeControlPlane(
   const lost = judgeMachines(machines, facts) ?? before.lost;
   const lostMembers = lost.filter(({ name }) => joined.some((machine) => machine.name === name));
   const quorumLost = judgeQuorum(joined.length, lostMembers, facts, before);
-  const expiring = facts.expiring ?? before.expiring ?? [];
+  const { expiring = [], etcdSpace, measuredAt } = facts.measured ?? before;
   const drift = mergeDrift(before.drift ?? [], facts.drift ?? []);
   const running = machines.filter(({ name }) => !lost.some((each) => each.name === name));
   const ofNodes =
@@ -65,7 +65,8 @@ export function judgeControlPlane(
   return {
     uid: before.uid,
     lost,
-    ...defined({ quorumLost, expiring: unlessEmpty(expiring), drift: unlessEmpty(drift), nodes: unlessEmpty(nodes), unseen, returning }),
+    ...defined({ quorumLost, drift: unlessEmpty(drift), nodes: unlessEmpty(nodes), unseen, returning }),
+    ...defined({ expiring: unlessEmpty(expiring), etcdSpace, measuredAt }),
   };
 }
 

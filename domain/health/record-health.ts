@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { withConditionTaints } from '../remediation/condition-taints.ts';
 import { recordStorms } from '../remediation/pool-health.ts';
+import { spaceKey, describeSpace } from '../state/etcd-space.ts';
 import { withHealth } from '../state/forget-health.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
@@ -8,11 +9,12 @@ import { joinedControlPlanes } from '../state/machine.ts';
 import { describeEnd } from '../state/expiring.ts';
 import { isApiSilent, type ControlPlaneHealth, type HealthReport, type LostMachine } from '../state/control-plane-health.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
+import type { MaintenanceVerb } from '../state/operation.ts';
 
 /** Stores a report of the health watch. A report without changes leaves the state as it is, so the cluster workflow does not plan again. */
 export function recordHealth(
   state: ClusterState,
-  { uid, lookedAt, lost, quorumLost, expiring, drift, nodes, unseen, returning, common }: HealthReport,
+  { uid, lookedAt, measuredAt, lost, quorumLost, expiring, etcdSpace, drift, nodes, unseen, returning, common }: HealthReport,
   now: number,
 ): ClusterState {
   if (uid !== state.identity.uid || state.phase === 'Deleting') return state;
@@ -22,7 +24,12 @@ export function recordHealth(
     lost: lost.map((machine) => known(machine) ?? { ...machine, since: now }),
     ...(quorumLost === undefined ? {} : { quorumLost: before?.quorumLost ?? { message: quorumLost, since: now } }),
     ...defined({
-      expiring: expiring && { certificates: expiring, since: before?.expiring?.since ?? now },
+      expiring: isMaintainedSince(state, 'renew', measuredAt)
+        ? before?.expiring
+        : expiring && { certificates: expiring, since: before?.expiring?.since ?? now },
+      etcdSpace: isMaintainedSince(state, 'defrag', measuredAt)
+        ? before?.etcdSpace
+        : etcdSpace && { ...etcdSpace, since: before?.etcdSpace?.since ?? now },
       common,
       unseen:
         unseen !== undefined && before?.unseen !== undefined && isApiSilent(before) === isApiSilent({ unseen }) ? before.unseen : unseen,
@@ -46,15 +53,29 @@ export function recordHealth(
 
 function partsOf(health: ControlPlaneHealth | undefined): readonly unknown[] {
   const ends = health?.expiring?.certificates.map(({ name, endsAt }) => [name, endsAt]);
-  return [ends, health?.drift, health?.nodes, health?.common, health?.unseen, health?.apiSilentSince, health?.returning];
+  return [
+    ends,
+    spaceKey(health?.etcdSpace),
+    health?.drift,
+    health?.nodes,
+    health?.common,
+    health?.unseen,
+    health?.apiSilentSince,
+    health?.returning,
+  ];
 }
 
 /**
  * True if an operation has succeeded since a health check began, so the drift that the check found may already be corrected. Any remaining
  * drift is found by the next check.
  */
-function isOvertaken({ operations }: ClusterState, lookedAt = Number.POSITIVE_INFINITY): boolean {
+function isOvertaken({ operations }: Pick<ClusterState, 'operations'>, lookedAt = Number.POSITIVE_INFINITY): boolean {
   return operations.some(({ phase, endedAt = 0 }) => phase === 'Succeeded' && endedAt >= lookedAt);
+}
+
+/** True if this maintenance has succeeded since the health watch read certificates and etcd's size, so that the reading is obsolete. */
+function isMaintainedSince({ operations }: ClusterState, verb: MaintenanceVerb, measuredAt: number | undefined): boolean {
+  return isOvertaken({ operations: operations.filter((operation) => operation.verb === verb) }, measuredAt);
 }
 
 /** Clears the health watch's report that etcd has lost its quorum, because the planner has since seen a quorum. */
@@ -64,14 +85,14 @@ export function forgetQuorumLost(state: ClusterState): ClusterState {
   return withHealth(state, health);
 }
 
-/**
- * Returns the condition for certificates that expire soon. It does not affect the condition Available, because the
- * certificates are still valid.
- */
-export function expiryConditions({ health }: ClusterState): readonly Condition[] {
-  if (health?.expiring === undefined) return [];
-  const { certificates, since } = health.expiring;
-  return [condition('CertificatesCurrent', 'False', { reason: 'ExpireSoon', message: certificates.map(describeEnd).join('; '), since })];
+/** Returns the conditions for certificates that expire soon and for an etcd near its quota. They do not affect the condition Available. */
+export function maintenanceConditions({ health }: ClusterState): readonly Condition[] {
+  const { expiring, etcdSpace } = health ?? {};
+  const message = expiring?.certificates.map(describeEnd).join('; ') ?? '';
+  return [
+    expiring && condition('CertificatesCurrent', 'False', { reason: 'ExpireSoon', message, since: expiring.since }),
+    etcdSpace && condition('EtcdHasSpace', 'False', { reason: 'NearQuota', message: describeSpace(etcdSpace), since: etcdSpace.since }),
+  ].filter((found) => found !== undefined);
 }
 
 /** Returns the health conditions of a KubeadmControlPlane. Empty: no Machine is lost, and etcd has its majority. */

@@ -1,3 +1,4 @@
+import { issuedCertificates, issuedKubeconfigs } from '../kubeadm/certificate-scripts.ts';
 import { hostFolder } from './machine-scripts.ts';
 
 const pki = '/etc/kubernetes/pki';
@@ -12,19 +13,7 @@ const otherTools: Readonly<Record<string, string>> = {
 };
 
 /** Certificates to read: paths below kubeadm's certificate folder, without file extension. */
-const certificates = [
-  'ca',
-  'front-proxy-ca',
-  'etcd/ca',
-  'apiserver',
-  'apiserver-kubelet-client',
-  'apiserver-etcd-client',
-  'front-proxy-client',
-  'etcd/server',
-  'etcd/peer',
-  'etcd/healthcheck-client',
-];
-const kubeconfigs = ['admin', 'controller-manager', 'scheduler'];
+const certificates = ['ca', 'front-proxy-ca', 'etcd/ca', ...issuedCertificates];
 const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'];
 /** Private keys without which no further control-plane Machine can be created. */
 export const authorityKeys = ['ca.key', 'front-proxy-ca.key', 'etcd/ca.key', 'sa.key'] as const;
@@ -50,7 +39,7 @@ if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
   say control-plane yes
   [ ! -e /etc/kubernetes/manifests/etcd.yaml ] || say etcd yes
   for name in ${certificates.join(' ')}; do certificate "$name" "${pki}/$name.crt"; done
-  for name in ${kubeconfigs.join(' ')}; do embedded "$name.conf" "/etc/kubernetes/$name.conf"; done
+  for name in ${issuedKubeconfigs.join(' ')}; do embedded "$name.conf" "/etc/kubernetes/$name.conf"; done
   for name in ${components.join(' ')}; do sed -n "s/^ *- --/flag=$name /p" "/etc/kubernetes/manifests/$name.yaml" 2>/dev/null; done
   for name in ${authorityKeys.join(' ')}; do [ -s "${pki}/$name" ] || say missing-key "$name"; done
   say service-accounts "$(sha256sum <${pki}/sa.pub | cut -d' ' -f1)"

@@ -31,8 +31,6 @@ export function clusterConfiguration(request: {
   // Slipway's etcd image tag is used only if the manifest sets no image repository of its own.
   const isOwnEtcd = configuration.imageRepository === undefined && configuration.etcd.imageRepository === undefined;
   const etcdImageTag = configuration.etcd.imageTag ?? (isOwnEtcd ? request.etcdImageTag : undefined);
-  // ECDSA instead of kubeadm's default RSA, because RSA keys take seconds to generate and slow down each TLS handshake.
-  const { certificateValidityPeriodDays: validityDays, encryptionAlgorithm = 'ECDSA-P256' } = configuration;
   const { extraEnvs, imageRepository, serverCertSANs, peerCertSANs } = configuration.etcd;
   const profiling: ExtraArgs = controlPlane.safeguards?.noProfiling === true ? { profiling: 'false' } : {};
   return {
@@ -70,10 +68,16 @@ export function clusterConfiguration(request: {
     },
     ...addons(desired),
     ...defined({ imageRepository: configuration.imageRepository }),
-    ...(validityDays === undefined ? {} : { certificateValidityPeriod: `${validityDays * 24}h0m0s` }),
-    encryptionAlgorithm,
+    ...certificateSettings(desired),
     ...(Object.keys(configuration.featureGates).length === 0 ? {} : { featureGates: configuration.featureGates }),
   };
+}
+
+/** Returns the fields of kubeadm's ClusterConfiguration for the certificates that it issues. */
+export function certificateSettings({ controlPlane }: DesiredCluster) {
+  // ECDSA instead of kubeadm's default RSA, because RSA keys take seconds to generate and slow down each TLS handshake.
+  const { certificateValidityPeriodDays: days, encryptionAlgorithm = 'ECDSA-P256' } = controlPlane.clusterConfiguration;
+  return { ...(days === undefined ? {} : { certificateValidityPeriod: `${days * 24}h0m0s` }), encryptionAlgorithm };
 }
 
 /**

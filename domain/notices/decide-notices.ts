@@ -1,12 +1,13 @@
 import { defined } from '../../api/defined.ts';
-import { resultOf } from '../commands/command.ts';
-import { replace } from '../commands/replace.ts';
+import { isNearQuota, describeSpace } from '../state/etcd-space.ts';
 import { describeClaims, splitClaim } from '../state/machine-data.ts';
 import { needsPerson } from '../remediation/decide-remediation.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { describeEnd } from '../state/expiring.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
+import { openMaintenance } from '../state/maintenance.ts';
 import type { DeliveryReport, Notice, NoticeKind, ToldNotice } from '../state/notice.ts';
+import type { MaintenanceVerb } from '../state/operation.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
 import { causeOf } from '../state/wait.ts';
@@ -41,6 +42,7 @@ export function currentNotices(state: ClusterState, now: number): readonly Notic
     ...removalNotices(state),
     ...staleNotices(state),
     ...expiryNotices(state),
+    ...spaceNotices(state),
   ];
 }
 
@@ -113,14 +115,26 @@ function removalNotices(state: ClusterState): readonly Notice[] {
   });
 }
 
+/** Returns a notice about expiring certificates. Those of Machines are left out while their renewal is Running. */
 function expiryNotices(state: ClusterState): readonly Notice[] {
-  const { desired, health } = state;
-  if (health?.expiring === undefined) return [];
-  const { certificates, since } = health.expiring;
-  const next = certificates
-    .filter(({ kind, name }) => kind === 'machine' && resultOf(replace(state, { machine: name, actor: 'somebody' }, since)) === 'started')
-    .map(({ name }) => `slipway delete machine ${name}   (replaces it with a Machine that has new certificates)`);
-  return [{ kind: 'CertificatesExpire', subject: desired.controlPlane.name, since, reasons: certificates.map(describeEnd), next }];
+  const { identity, desired, health } = state;
+  const { certificates = [], since = 0 } = health?.expiring ?? {};
+  const ends = certificates.filter(({ kind }) => kind === 'authority' || !isUnderWay(state, 'renew'));
+  if (ends.length === 0) return [];
+  const next = ends.some(({ kind }) => kind === 'machine') ? [`slipway certs renew cluster/${identity.name}   (renews them in place)`] : [];
+  return [{ kind: 'CertificatesExpire', subject: desired.controlPlane.name, since, reasons: ends.map(describeEnd), next }];
+}
+
+function spaceNotices(state: ClusterState): readonly Notice[] {
+  const { identity, desired, health } = state;
+  const space = health?.etcdSpace;
+  if (space === undefined || !isNearQuota(space) || isUnderWay(state, 'defrag')) return [];
+  const next = [`slipway etcd defrag cluster/${identity.name}   (frees unused space: delete objects first, or raise quota-backend-bytes)`];
+  return [{ kind: 'EtcdFull', subject: desired.controlPlane.name, since: space.since, reasons: [describeSpace(space)], next }];
+}
+
+function isUnderWay(state: ClusterState, verb: MaintenanceVerb): boolean {
+  return state.paused === undefined && openMaintenance(state, verb)?.phase === 'Running';
 }
 
 function staleNotices({ identity, backupStale }: ClusterState): readonly Notice[] {

@@ -78,6 +78,8 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
       return 'the newest backup is too old, or there is none';
     case 'CertificatesExpire':
       return 'certificates expire soon';
+    case 'EtcdFull':
+      return "etcd's database is near its quota";
     case 'RepairHeld':
       return `Machines of ${subject} are unhealthy, and their remediation is held back`;
     case 'HeldUp':

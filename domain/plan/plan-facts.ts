@@ -31,13 +31,6 @@ export type ObservedComponent = {
   readonly message: string;
 };
 
-/** Expiry of the API server's certificates on a control-plane Machine. */
-export type ObservedCertificates = {
-  readonly machine: string;
-  /** When the API server's certificates expire (epoch milliseconds). */
-  readonly certificatesExpireAt: number;
-};
-
 /** Result of a ClusterCheck. It passes if `problems` is empty. A problem names objects, but never contains their values. */
 export type CheckResult = { readonly name: string; readonly problems: readonly string[] };
 
@@ -50,8 +43,6 @@ export type PlanFacts = {
   readonly infrastructure: Observed<readonly { readonly name: string; readonly state: 'running' | 'stopped' | 'absent' }[]>;
   readonly etcd: Observed<readonly EtcdMember[]>;
   readonly components: Observed<readonly ObservedComponent[]>;
-  /** Expiry of certificates. Undefined: not requested. Machines that did not answer are missing in the list. */
-  readonly certificates?: Observed<readonly ObservedCertificates[]>;
   /** Number of free hosts. Undefined if the planner has not asked for it, because no decision depends on it. */
   readonly freeHosts?: Observed<FreeHosts>;
   /** Data on the cluster's Machines. Undefined: not requested. */

@@ -4,6 +4,7 @@ import { heedSpareHosts } from '../rollout/spare-hosts.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
 import type { PlanFacts } from './plan-facts.ts';
+import { maintenanceFirst, planMaintenance } from './plan-maintenance.ts';
 import { waitingPlan, finished, recheckEveryMs, toStepPlan, waitForRunning, type StepPlan } from './step-plan.ts';
 import { describePause, pauseThatHolds } from '../state/pause-cluster.ts';
 import { isRecovering } from '../state/recovery.ts';
@@ -12,7 +13,7 @@ import { planLife } from './lifecycle.ts';
 import { planPatch } from './plan-patch.ts';
 import { planWhileBlocked } from './beside-blocked.ts';
 import { combinePlans, planReplacement } from './side-by-side.ts';
-import type { Operation } from '../state/operation.ts';
+import { type Operation, isMaintenance } from '../state/operation.ts';
 
 /** Next steps of a cluster, for all its operations together. */
 export type ClusterStepPlan = StepPlan & {
@@ -29,13 +30,15 @@ export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: reado
   const isHeld = ({ id, phase, verb }: Operation): boolean =>
     phase === 'Running' &&
     verb !== 'delete' &&
+    !isMaintenance(verb) &&
     awaited.some(
       ({ subject: name, role = 'worker' }) => state.allocation === undefined || operationOfOwner(state, { role, name })?.id === id,
     );
   const held = waitingPlan([], 'hosts are ordered');
   const heeded = { ...state, desired: heedSpareHosts(state) };
   const planOf = (operation: Operation): StepPlan => (isHeld(operation) ? held : planOperation(heeded, operation, facts));
-  return joinPlans(new Map(plannedOperations(state).map((operation) => [operation.id, planOf(operation)])), state);
+  const plans = new Map(plannedOperations(state).map((operation) => [operation.id, planOf(operation)]));
+  return joinPlans(maintenanceFirst(state, plans), state);
 }
 
 /** @param operations plans of the unfinished operations, by the operations' IDs */
@@ -55,6 +58,7 @@ function planOperation(state: ClusterState, operation: Operation, facts: PlanFac
     case 'Running':
       if (operation.verb === 'delete') return planDelete(state, operation);
       if (operation.verb === 'patch') return waitWhilePaused(state, operation) ?? planPatch(state, operation, facts);
+      if (isMaintenance(operation.verb)) return waitWhilePaused(state, operation) ?? planMaintenance(state, operation.verb, facts);
       return (
         waitWhilePaused(state, operation) ??
         waitWhileQuorumLost(state, operation) ??

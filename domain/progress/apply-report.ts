@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { maintenanceOfStep } from '../state/maintenance.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationServedBy } from '../state/operations-of.ts';
 import { advanceMachine } from './machine-phases.ts';
@@ -7,6 +8,7 @@ import { addonsHash, recordPublished } from '../rollout/published.ts';
 import { openTicket } from '../remediation/breakfix.ts';
 import { recordRestart } from '../remediation/record-remediation.ts';
 import { stepKinds, type Step, type StepReport } from '../state/step.ts';
+import { recordMaintenance } from './record-maintenance.ts';
 import { recordPatchEnd, recordUncordoned } from './record-patch.ts';
 import { isOfBefore } from './steps-to-stop.ts';
 import { passingErrors } from './outlast-failure.ts';
@@ -50,6 +52,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
       const ticketed = step.kind === 'RemoveMachine' ? openTicket(state, step.machine, { now, ...defined({ journal }) }) : state;
       const done = { ...ended('Done'), reasons: did === undefined ? step.reasons : [did] };
       const recorded = withStep({ ...ticketed, machines: advanced(stepKinds[step.kind].done) }, done);
+      if (maintenanceOfStep(step.kind) !== undefined) return recordMaintenance(recorded, step, outcome, now);
       return recordBackup(recordFact(recorded, step), step, backup);
     }
     case 'blocked': {

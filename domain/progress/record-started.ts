@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { keepForData } from '../remediation/breakfix.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { maintenanceOfStep, openMaintenance } from '../state/maintenance.ts';
 import { advanceMachine } from './machine-phases.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
@@ -51,6 +52,8 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
 function servedBy(state: ClusterState, planned: PlannedStep): Operation | undefined {
   const { kind, machine } = planned;
   if (kind === 'PatchMachine') return openPatch(state);
+  const maintenance = maintenanceOfStep(kind);
+  if (maintenance !== undefined) return openMaintenance(state, maintenance);
   const replaced =
     kind === 'RemoveMachine' || kind === 'RestartMachine'
       ? unfinishedOperations(state).findLast(({ scope }) => scope?.some((part) => part.machine === machine))

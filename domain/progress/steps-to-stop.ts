@@ -3,7 +3,8 @@ import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
-import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import { maintenanceOfStep } from '../state/maintenance.ts';
+import { runningStepsOf, unfinishedOperations, operationServedBy } from '../state/operations-of.ts';
 import { machinesToPatch, openPatch } from '../state/patch.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { isGivenUp } from '../remediation/late-starts.ts';
@@ -30,6 +31,9 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
   return [
     ...ofOwners,
     ...runningSteps(state).filter((step) => step.kind === 'PatchMachine' && (!isPatchWanted(state, step) || hasOldLimit(state, step))),
+    ...runningSteps(state).filter(
+      (step) => maintenanceOfStep(step.kind) !== undefined && operationServedBy(state, step)?.phase !== 'Running',
+    ),
   ];
 }
 

@@ -1,6 +1,6 @@
 import type { Machine } from '../state/machine.ts';
 
-/** Alarms of etcd. They stay until a person disarms them (api/etcdserverpb AlarmType). */
+/** Alarms of etcd. They stay until they are disarmed (api/etcdserverpb AlarmType). */
 export type EtcdAlarm = 'NOSPACE' | 'CORRUPT';
 
 /** An etcd member: its entry in the member list and the answers of its own endpoint. */
@@ -17,6 +17,10 @@ export type EtcdMember = {
   readonly leader?: boolean;
   /** etcd version of the member, for example "3.5.35". Undefined: its endpoint did not answer or was not asked. */
   readonly version?: string;
+  /** Size of the member's database file, which counts against the quota. Undefined: its endpoint did not answer or was not asked. */
+  readonly dbBytes?: number;
+  /** The member's quota. Only etcd 3.6 and later report it. */
+  readonly quotaBytes?: number;
   /** Active alarms of the etcd member. Undefined: none, or not asked. */
   readonly alarms?: readonly EtcdAlarm[];
 };

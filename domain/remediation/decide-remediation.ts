@@ -19,7 +19,7 @@ export type RemediationDecision =
   | ({ readonly action: 'wait' } & Hold)
   | { readonly action: RemediationAction; readonly signal: SeenSignal; readonly reasons: readonly string[] };
 
-/** Delay before a Machine is remediated after a remediation, upgrade or patch, because outdated health signals may still arrive. */
+/** Delay before a Machine is remediated after a remediation, upgrade, patch or renewal, because outdated health signals may still arrive. */
 const settleMs = 45_000;
 /**
  * How long a restarted Machine's Node must be unhealthy again before the Machine is replaced. This leaves time for two more health checks,
@@ -52,7 +52,8 @@ export function decideRemediation(
   const held = findOwnHold(state, machine);
   if (held !== undefined) return { action: 'wait', ...held };
   const settledAt =
-    Math.max(...[own.at(-1)?.endedAt, machine.upgradedAt, machine.patchEndedAt].filter((at) => at !== undefined)) + settleMs;
+    Math.max(...[own.at(-1)?.endedAt, machine.upgradedAt, machine.patchEndedAt, machine.renewedAt].filter((at) => at !== undefined)) +
+    settleMs;
   const dueAt = Math.max(settledAt, Math.min(...found.map((each) => each.dueAt)));
   if (dueAt > now && !asked) {
     return {

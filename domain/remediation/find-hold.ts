@@ -1,5 +1,6 @@
 import type { RemediationAction, Signal } from '../../api/remediation.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
+import { runningMaintenanceStep } from '../state/maintenance.ts';
 import { amountOf } from '../state/resolve-amount.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
@@ -25,8 +26,8 @@ const usualRetries = 3;
 /** Returns why the remediation of a Machine has to wait. Undefined: it may start. */
 export function findHold(state: ClusterState, wanted: Wanted, now: number): Hold | undefined {
   const { asked } = wanted;
-  const upgrade = forUpgrade(state, wanted);
-  if (upgrade !== undefined) return upgrade;
+  const forStep = forUpgrade(state, wanted) ?? forMaintenance(state, wanted);
+  if (forStep !== undefined) return forStep;
   if (isStart(wanted)) return asked ? undefined : forMaxInFlight(state, wanted);
   const forMembers = forQuorum(state) ?? forAddress(state, wanted) ?? forControlPlane(state, wanted);
   if (forMembers !== undefined || asked) return forMembers;
@@ -74,6 +75,13 @@ function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
     waitsFor: 'a person to resume the upgrade',
     person: true,
   };
+}
+
+/** Delays remediation during a maintenance, which may cure the fault and restarts services itself. A stopped Machine is still started. */
+function forMaintenance(state: ClusterState, wanted: Wanted): Hold | undefined {
+  const operation = runningMaintenanceStep(state)?.operation;
+  if (operation === undefined || isStart(wanted)) return undefined;
+  return { reasons: [`operation ${operation} is under way`], waitsFor: `operation ${operation} to end` };
 }
 
 function forQuorum({ health, identity }: ClusterState): Hold | undefined {

@@ -4,7 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
 import { lastChange, operationOfOwner } from '../state/operations-of.ts';
 import { findDesired, findOwner, ownersIn, type Owner } from '../state/owner.ts';
-import { certificateDaysOf, certificatesDueAt, type OutdatedBy } from './outdated.ts';
+import { certificateDaysOf, certificatesDueAt, rolloutDatesOf } from './outdated.ts';
 
 type Due = { readonly at: number; readonly why: string; readonly owner: Owner };
 
@@ -38,7 +38,7 @@ function dates({ desired, machines }: ClusterState): readonly Due[] {
     const wanted = findDesired(desired, owner);
     if (wanted?.rollout === undefined) return [];
     const own = machines.filter((machine) => findOwner(desired, machine) === wanted && isStaying(machine));
-    const { after, certificatesExpiryDays: days }: NonNullable<OutdatedBy['rollout']> = wanted.rollout;
+    const { after, certificatesExpiryDays: days } = rolloutDatesOf(desired, wanted);
     const dated =
       after !== undefined && own.some(({ createdAt }) => createdAt < after)
         ? [{ at: after, why: `${owner.name}: rollout after ${describeDateTime(after)}`, owner }]

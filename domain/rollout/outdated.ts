@@ -1,6 +1,8 @@
 import { CERTIFICATE_DAYS } from '../../api/defaults.ts';
-import type { DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import { defined } from '../../api/defined.ts';
+import type { DesiredControlPlane, DesiredMachineDeployment, DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { whyIrreplaceable } from '../network/only-address.ts';
 import type { Machine } from '../state/machine.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import type { MachineTemplate } from './machine-template.ts';
@@ -35,14 +37,24 @@ function templateReasons(machine: Machine, { template, infrastructure }: Outdate
 
 /**
  * Returns the epoch milliseconds from which the Machine's certificates expire within `days` days. They are made when
- * the Machine joins, and renewed by an upgrade in place.
+ * the Machine joins, and renewed by an upgrade in place and by a RenewCertificates step.
  */
 export function certificatesDueAt(
-  { createdAt, upgradedAt = createdAt }: Pick<Machine, 'createdAt' | 'upgradedAt'>,
+  { createdAt, upgradedAt = createdAt, renewedAt = createdAt }: Pick<Machine, 'createdAt' | 'upgradedAt' | 'renewedAt'>,
   days: number,
   validDays = CERTIFICATE_DAYS,
 ): number {
-  return upgradedAt + (validDays - days) * dayMs;
+  return Math.max(upgradedAt, renewedAt) + (validDays - days) * dayMs;
+}
+
+/** Returns the dates that make an owner's Machines outdated. certificatesExpiryDays does not, if the Machine cannot be replaced. */
+export function rolloutDatesOf(
+  desired: DesiredCluster,
+  owner: DesiredControlPlane | DesiredMachineDeployment,
+): NonNullable<OutdatedBy['rollout']> {
+  const { after, certificatesExpiryDays }: OutdatedBy['rollout'] = owner.rollout ?? {};
+  const isReplaceable = whyIrreplaceable(desired, { role: 'control-plane' }) === undefined;
+  return defined({ after, certificatesExpiryDays: isReplaceable ? certificatesExpiryDays : undefined });
 }
 
 /** Returns the validity of certificates for an owner's Machines in days. Undefined: kubeadm's default. */

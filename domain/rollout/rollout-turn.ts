@@ -5,7 +5,7 @@ import { lastChange } from '../state/operations-of.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { isTooOld, firstSafeRelease } from '../version/etcd-upgrade.ts';
 import type { MachineTemplate } from './machine-template.ts';
-import { certificateDaysOf, outdatedReasons } from './outdated.ts';
+import { certificateDaysOf, outdatedReasons, rolloutDatesOf } from './outdated.ts';
 import { pauseReasons } from './hold-rollout.ts';
 import { publishedBefore, wantedPublished } from './published.ts';
 import { oldestServing, wantedTemplates, type WantedTemplates } from './wanted-templates.ts';
@@ -41,11 +41,12 @@ function collect(state: ClusterState, owner: DesiredControlPlane | DesiredMachin
   const role = 'nodeRegistration' in owner ? 'worker' : 'control-plane';
   const template = role === 'worker' ? templates.workers.get(owner.name) : templates.controlPlane;
   if (template === undefined) return new Map();
-  const { name, infrastructure, rollout } = owner;
+  const { name, infrastructure } = owner;
+  const rollout = rolloutDatesOf(state.desired, owner);
   const certificateDays = certificateDaysOf(owner);
   // If rollout.after or a certificate deadline passes during an operation, the next operation handles it, because the user has not
   // confirmed those replacements.
-  const wanted = { template, infrastructure, asOf: lastChange(state, { role, name }), ...defined({ rollout, certificateDays }) };
+  const wanted = { template, infrastructure, rollout, asOf: lastChange(state, { role, name }), ...defined({ certificateDays }) };
   const own = machinesOf(state.machines, { role, name }).filter(isStaying);
   const reasons = own.map((machine) => [machine.name, [...outdatedReasons(machine, wanted), ...etcdReasons(machine, template)]] as const);
   return new Map(reasons.filter(([, list]) => list.length > 0));

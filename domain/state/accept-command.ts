@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { automatic, isAutomatic, isOpen, isUnfinished, type Operation, type OperationVerb } from './operation.ts';
+import { automatic, isAutomatic, isOpen, isUnfinished, type Operation, type OperationVerb, followsSpecification } from './operation.ts';
 import { includesScope } from './scope.ts';
 
 /**
@@ -15,15 +15,15 @@ export type OperationStart = Pick<Operation, 'verb' | 'scope' | 'actor' | 'reaso
 };
 
 /**
- * Starts an operation and supersedes every unfinished operation whose scope it fully covers. A host patch is superseded only by a delete or
- * a recovery.
+ * Starts an operation and supersedes every unfinished operation whose scope it fully covers. A host patch or maintenance is superseded only
+ * by a delete, a recovery or an operation of the same kind.
  */
 export function startOperation(state: ClusterState, start: OperationStart): ClusterState {
   const { verb, scope, actor, reason, onFailure, changes, plan, unpatched, now } = start;
   const count = state.operationCount + 1;
   const id = `${state.identity.name}-${verb}-${count}`;
   const isCovered = (other: Operation): boolean =>
-    other.verb === 'patch' ? verb === 'delete' || verb === 'recover' : includesScope(scope, other.scope);
+    followsSpecification(other) ? includesScope(scope, other.scope) : ['delete', 'recover', other.verb].includes(verb);
   const superseded = state.operations.filter((other) => isUnfinished(other) && isCovered(other));
   const supersedes = superseded.length === 0 ? undefined : superseded.map((other) => other.id);
   const operation: Operation = {

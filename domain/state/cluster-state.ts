@@ -49,6 +49,8 @@ export type ClusterState = {
   readonly recovery?: Recovery;
   /** Problems of the control plane as the health watch last reported them. Undefined: none. */
   readonly health?: ControlPlaneHealth;
+  /** Size of etcd's largest database after the last defragmentation. */
+  readonly defragmentedBytes?: number;
   /** Firing alerts about Machines, as received from Alertmanager. */
   readonly alerts?: readonly MachineAlert[];
   /** Remediations of unhealthy Machines, oldest first: all that are under way and the newest that have ended. */

@@ -1,4 +1,5 @@
 import type { Signal } from '../../api/remediation.ts';
+import type { EtcdSpace } from './etcd-space.ts';
 import type { CertificateEnd } from './expiring.ts';
 
 /**
@@ -32,6 +33,10 @@ export type HealthReport = {
   readonly quorumLost?: string;
   /** Certificates that expire soon. Undefined: none. */
   readonly expiring?: readonly CertificateEnd[];
+  /** Set if etcd's database is near its quota. */
+  readonly etcdSpace?: EtcdSpace;
+  /** When the read behind `expiring` and `etcdSpace` began, in epoch milliseconds. It may be minutes before `lookedAt`. */
+  readonly measuredAt?: number;
   /** Changes made outside of Slipway. Undefined: none were found. */
   readonly drift?: readonly Drift[];
   /** Health signals from the conditions of Nodes. Undefined: all Nodes are healthy, or the health watch cannot read them. */
@@ -55,6 +60,7 @@ export type ControlPlaneHealth = {
   readonly lost: readonly (LostMachine & { readonly since: number })[];
   readonly quorumLost?: { readonly message: string; readonly since: number };
   readonly expiring?: { readonly certificates: readonly CertificateEnd[]; readonly since: number };
+  readonly etcdSpace?: EtcdSpace & { readonly since: number };
   readonly drift?: readonly Drift[];
   readonly nodes?: readonly (NodeSignal & { readonly since: number })[];
   readonly unseen?: string;

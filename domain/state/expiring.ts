@@ -1,5 +1,7 @@
 import { CERTIFICATE_DAYS } from '../../api/defaults.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeDate } from '../../api/validation/dates.ts';
+import { whyIrreplaceable } from '../network/only-address.ts';
 
 const dayMs = 24 * 60 * 60 * 1000;
 
@@ -16,29 +18,31 @@ export type CertificateEnd = {
  * planning.
  */
 const authorityWarningDays = 365;
-const machineWarningDays = 60;
+const renewalDays = 60;
 
-/**
- * Returns the certificates that expire soon enough for a warning, earliest first. If certificatesExpiryDays renews Machines automatically,
- * their certificates are listed only when half of those days are left.
- */
-export function findExpiring(
-  ends: readonly CertificateEnd[],
-  facts: { readonly now: number; readonly certificatesExpiryDays?: number; readonly certificateDays?: number },
-): readonly CertificateEnd[] {
-  const { now, certificatesExpiryDays: replacedDays, certificateDays = CERTIFICATE_DAYS } = facts;
-  // For short-lived certificates, warns only in the last third of their lifetime. The usual 60-day warning would start on the day they are
-  // issued.
-  const ofMachines = replacedDays === undefined ? Math.min(machineWarningDays, certificateDays / 3) : replacedDays / 2;
-  const warning = { authority: authorityWarningDays, machine: ofMachines };
+/** Returns the certificates that expire soon, earliest first. Slipway renews those of Machines, and warns of authorities. */
+export function findExpiring(ends: readonly CertificateEnd[], desired: Wanted, now: number): readonly CertificateEnd[] {
+  const days = { authority: authorityWarningDays, machine: renewalDaysOf(desired) };
   return ends
-    .filter(({ kind, endsAt }) => endsAt - now < warning[kind] * dayMs)
+    .filter(({ kind, endsAt }) => endsAt - now < days[kind] * dayMs)
     .toSorted((a, b) => a.endsAt - b.endsAt || (a.name < b.name ? -1 : 1));
+}
+
+type Wanted = Pick<DesiredCluster, 'controlPlane' | 'endpoint'>;
+
+/** Returns how many days before their expiry a Machine's certificates are renewed in place. */
+function renewalDaysOf(desired: Wanted): number {
+  const { rollout, clusterConfiguration } = desired.controlPlane;
+  const days = rollout?.certificatesExpiryDays;
+  // Short-lived certificates are renewed in the last third of their lifetime. With 60 days they would be due on the day they are issued.
+  if (days === undefined) return Math.min(renewalDays, (clusterConfiguration.certificateValidityPeriodDays ?? CERTIFICATE_DAYS) / 3);
+  // Leaves half of the time to the rollout that certificatesExpiryDays starts.
+  return whyIrreplaceable(desired, { role: 'control-plane' }) === undefined ? days / 2 : days;
 }
 
 export function describeEnd({ kind, name, endsAt }: CertificateEnd): string {
   const until = describeDate(endsAt);
   return kind === 'authority'
     ? `the certificate authority "${name}" expires on ${until}, and so do all certificates that it has signed`
-    : `the certificates of Machine ${name} expire on ${until}: replace it, or set rollout.before.certificatesExpiryDays`;
+    : `the certificates of Machine ${name} expire on ${until}`;
 }

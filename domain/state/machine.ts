@@ -34,6 +34,8 @@ export type Machine = SshReach & {
   readonly upgrading?: MachineUpgrade;
   /** When the last upgrade in place ended (epoch milliseconds, workflow time). kubeadm has renewed the certificates then. */
   readonly upgradedAt?: number;
+  /** When a RenewCertificates step last renewed the Machine's certificates (epoch milliseconds, workflow time). */
+  readonly renewedAt?: number;
   readonly infrastructure: MachineInfrastructure;
   /**
    * Version of the Machine's etcd member, for example "3.5.35". Undefined for workers, and until a step has needed to

@@ -9,6 +9,7 @@ import type { Operation } from './operation.ts';
  * Breakfix     a Machine was taken out of service and waits for a person to examine it
  * BackupStale  the newest backup is older than the schedule allows
  * CertificatesExpire  certificates of the control plane, or their authorities, expire soon
+ * EtcdFull     etcd's database is near its quota, and no defragmentation is under way
  * RepairHeld   the remediation of unhealthy Machines has not begun for five minutes
  * HeldUp       a change waits for a person's approval, for data or for a hook, or a check has held a control plane for ten minutes
  * Draining     a removal without a time limit has waited for Pods or volumes for ten minutes
@@ -23,6 +24,7 @@ export type NoticeKind =
   | 'Breakfix'
   | 'BackupStale'
   | 'CertificatesExpire'
+  | 'EtcdFull'
   | 'RepairHeld'
   | 'HeldUp'
   | 'Draining'

@@ -17,6 +17,8 @@ export type OnFailure = 'block' | 'undo' | 'retain';
  * undo     returns to an earlier revision
  * repair   corrects drift, or remediates a Machine beginning with a restart
  * patch    installs system updates on hosts, one at a time
+ * renew    renews the control plane's certificates in place
+ * defrag   compacts and defragments etcd, and disarms its alarm NOSPACE
  * adopt    takes over a cluster again from the store
  * recover  restores a cluster from a backup
  * delete   removes a cluster
@@ -30,9 +32,13 @@ export type OperationVerb =
   | 'undo'
   | 'repair'
   | 'patch'
+  | MaintenanceVerb
   | 'adopt'
   | 'recover'
   | 'delete';
+
+/** Operations that maintain the control plane in place (ADR 35). */
+export type MaintenanceVerb = 'renew' | 'defrag';
 
 /**
  * Running     the plan starts steps
@@ -86,7 +92,7 @@ export type Operation = {
   readonly id: string;
   readonly verb: OperationVerb;
   readonly phase: OperationPhase;
-  /** Owners and Machines that the operation changes. Undefined: the whole cluster. Empty for a patch (ADR 28). */
+  /** Owners and Machines that the operation changes. Undefined: the whole cluster. Empty for a patch (ADR 28) and for maintenance. */
   readonly scope?: NonNullable<Scope>;
   /** IDs of the unfinished operations that this operation replaced. */
   readonly supersedes?: readonly string[];
@@ -149,11 +155,20 @@ export function isOpen(operation: Operation): boolean {
 
 const finishedPhases: readonly OperationPhase[] = ['Succeeded', 'Superseded', 'Undone'];
 
+export function isMaintenance(verb: OperationVerb): verb is MaintenanceVerb {
+  return verb === 'renew' || verb === 'defrag';
+}
+
+/** False for host patches and maintenance. They work on Machines as these are, so they run beside all other operations. */
+export function followsSpecification({ verb }: Pick<Operation, 'verb'>): boolean {
+  return verb !== 'patch' && !isMaintenance(verb);
+}
+
 /**
- * True if the operation's goal is not reached yet. Includes cancelled and failed operations, because the specification still asks for their
- * changes. A cancelled host patch counts as finished.
+ * True if the operation's goal is not reached yet. Includes cancelled and failed operations if the specification still asks for their
+ * changes.
  */
-export function isUnfinished({ verb, phase, supersededBy }: Operation): boolean {
-  if (verb === 'patch') return openPhases.includes(phase);
-  return !finishedPhases.includes(phase) && supersededBy === undefined;
+export function isUnfinished(operation: Operation): boolean {
+  if (!followsSpecification(operation)) return isOpen(operation);
+  return !finishedPhases.includes(operation.phase) && operation.supersededBy === undefined;
 }

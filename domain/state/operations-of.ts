@@ -1,17 +1,18 @@
 import type { ClusterState } from './cluster-state.ts';
+import { maintenanceOfStep } from './maintenance.ts';
 import { once } from './once.ts';
-import { isOpen, isUnfinished, type Operation } from './operation.ts';
+import { isOpen, isUnfinished, type Operation, followsSpecification } from './operation.ts';
 import { ownerOfControlPlane, ownerOf, type Owner } from './owner.ts';
 import { includesOwner, touchesOwner } from './scope.ts';
 import { plannedId, runningSteps, type PlannedStep } from './plan-parts.ts';
 import type { Step } from './step.ts';
 
-/** Returns the operations whose goal is not reached yet. Leaves out host patches, which change no control plane or MachineDeployment. */
+/** Returns the operations whose goal is not reached yet. Leaves out host patches and maintenance. */
 export function unfinishedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
-  return operations.filter((operation) => isUnfinished(operation) && operation.verb !== 'patch');
+  return operations.filter((operation) => isUnfinished(operation) && followsSpecification(operation));
 }
 
-/** Returns the operations that the planner plans steps for: all unfinished ones, including a host patch. */
+/** Returns the operations that the planner plans steps for: all unfinished ones, including host patches and maintenance. */
 export function plannedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
   return operations.filter(isUnfinished);
 }
@@ -61,12 +62,17 @@ export function operationOfStep(state: ClusterState, planned: PlannedStep): Oper
 /** Returns the operation that started the step, or else the operation that has taken over its work. */
 export function operationServedBy(state: ClusterState, step: Step): Operation | undefined {
   const own = plannedOperations(state).find(({ id }) => id === step.operation);
-  return step.kind === 'PatchMachine' ? own : (own ?? operationOfOwner(state, ownerOfStep(state, step)));
+  return staysWithOperation(step) ? own : (own ?? operationOfOwner(state, ownerOfStep(state, step)));
 }
 
-/** Returns the running steps that an operation is responsible for. A host update always belongs to the patch that started it. */
+/** Returns the running steps that an operation is responsible for. */
 export function runningStepsOf(state: ClusterState, operation: Operation): readonly Step[] {
   return runningSteps(state).filter(
-    (step) => (step.kind === 'PatchMachine' ? step.operation : operationOfOwner(state, ownerOfStep(state, step))?.id) === operation.id,
+    (step) => (staysWithOperation(step) ? step.operation : operationOfOwner(state, ownerOfStep(state, step))?.id) === operation.id,
   );
+}
+
+/** True for the steps of host patches and maintenance, which no other operation takes over. */
+function staysWithOperation({ kind }: Step): boolean {
+  return kind === 'PatchMachine' || maintenanceOfStep(kind) !== undefined;
 }

@@ -2,7 +2,10 @@
  * Name of a phase of a step. The journal stores these names, `--skip` refers to them, and the planner reads from them how far a step has
  * got. They are therefore identifiers: a new one is added here, and none is reworded.
  */
-export type PhaseName = FixedPhase | `${FixedPhase}${AttemptSuffix}` | `ClusterResourceSet ${string}` | `${string}: control plane stopped`;
+export type PhaseName = FixedPhase | `${FixedPhase}${AttemptSuffix}` | `ClusterResourceSet ${string}` | `${string}: ${OnControlPlane}`;
+
+/** Phases that a step of the whole cluster runs on each control-plane Machine in turn. The Machine's name precedes them. */
+type OnControlPlane = 'control plane stopped' | 'certificates of etcd' | 'certificates of Kubernetes' | 'defragment';
 
 /** Distinguishes the phases of a repeated kubeadm run from those of its first attempt, which have no suffix. */
 export type AttemptSuffix = '' | ` (attempt ${number} of ${number})`;
@@ -16,7 +19,7 @@ export function isDrainPhase(name: string): name is DrainPhase {
   return drainPhases.some((phase) => phase === name);
 }
 
-export type FixedPhase = Creating | Joining | Removing | Upgrading | Restarting | OfCluster | Retired;
+export type FixedPhase = Creating | Joining | Removing | Upgrading | Restarting | Maintaining | OfCluster | Retired;
 
 type Creating = 'infrastructure' | 'software' | 'SSH and containerd' | 'images' | 'add-on images';
 
@@ -67,6 +70,8 @@ type Upgrading =
   | 'Node back';
 
 type Restarting = 'look' | 'containerd and kubelet' | 'time to boot' | 'machine' | 'load balancer';
+
+type Maintaining = 'find control planes' | 'certificates of kubelets' | 'disarm';
 
 type OfCluster =
   | 'network, load balancer and keys'

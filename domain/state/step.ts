@@ -26,6 +26,8 @@ const kinds = {
   UncordonNode: { id: 'machine/*/uncordon' },
   RestartMachine: { id: 'machine/*/repair' },
   PatchMachine: { id: 'machine/*/patch' },
+  RenewCertificates: { id: 'renew-certificates' },
+  DefragmentEtcd: { id: 'defragment-etcd' },
   RemoveEtcdMember: { id: 'etcd-member/*/remove' },
   StopControlPlane: { id: 'stop-control-plane' },
   RestoreControlPlane: { id: 'machine/*/restore', start: 'Bootstrapping', done: 'Running' },
@@ -94,6 +96,8 @@ export type StepOutcome =
       /** ID of the backup, for TakeBackup only. */ readonly backup?: string;
       /** Why the Machine is still unhealthy, for RestartMachine only. */ readonly notHelped?: string;
       /** What the step has changed, for the history, for example "updated runc; rebooted". */ readonly did?: string;
+      /** Names of the Machines that got new certificates, for RenewCertificates only. */ readonly renewed?: readonly string[];
+      /** Size of the largest database afterwards, for DefragmentEtcd only. */ readonly etcdBytes?: number;
       /** Last lines of the system journal of a Machine that is kept unchanged. */ readonly journal?: readonly string[];
     }
   | { readonly kind: 'blocked'; readonly evidence: Evidence }

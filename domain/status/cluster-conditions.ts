@@ -6,7 +6,7 @@ import { rolloutConditions } from '../rollout/rollout-conditions.ts';
 import { rolloutStatus, type OwnerRollout } from '../rollout/rollout-status.ts';
 import { machinesOf, roleOf, type OwnerKind } from '../state/owner.ts';
 import { unknownObservation, type ClusterObservation } from '../state/observation.ts';
-import { expiryConditions, healthConditions } from '../health/record-health.ts';
+import { maintenanceConditions, healthConditions } from '../health/record-health.ts';
 import { pausedConditions } from '../state/pause-cluster.ts';
 import { managedConditions } from './record-failure.ts';
 import { supportConditions } from '../version/support.ts';
@@ -64,7 +64,9 @@ function ownerConditions(state: ClusterState, observation: ClusterObservation, f
   const rolling = rollout === undefined ? [] : rolloutConditions(state, rollout);
   const preflight = state.holdUps?.find((each) => concerns(each, { role, name }))?.checks ?? [];
   const ending =
-    role === 'worker' ? [] : [...expiryConditions(state), ...supportConditions(state.desired.controlPlane.version, observation.nodes.at)];
+    role === 'worker'
+      ? []
+      : [...maintenanceConditions(state), ...supportConditions(state.desired.controlPlane.version, observation.nodes.at)];
   return { kind, name, desired, ready, machines, preflight, conditions: [summarize('Available', parts), ...parts, ...rolling, ...ending] };
 }
 

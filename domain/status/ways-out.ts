@@ -86,6 +86,9 @@ export function nextForBlocked(
         ...(host === undefined ? [] : [`${resume} --skip   (continues without Machine ${host})`]),
         `${resume} --abort   (patches no more hosts)`,
       ];
+    case 'renew':
+    case 'defrag':
+      return [...goOn, `${resume} --abort   (ends the operation)`];
     case 'create':
       return [...goOn, `slipway delete cluster ${cluster}   (removes everything)`];
     case 'apply':
@@ -132,6 +135,10 @@ function commandsToGoOn(state: ClusterState, { verb, scope = [] }: Operation): r
       return [`slipway recover cluster/${cluster}   (begins again)`];
     case 'patch':
       return [`slipway host patch cluster/${cluster}   (begins again; hosts without updates are not drained)`];
+    case 'renew':
+      return [`slipway certs renew cluster/${cluster}   (begins again)`];
+    case 'defrag':
+      return [`slipway etcd defrag cluster/${cluster}   (begins again)`];
     case 'delete':
       return [`slipway delete cluster ${cluster}   (continues the operation)`];
     case 'create':

@@ -58,9 +58,12 @@ export function promotableFrom(member: EtcdMemberState): number | undefined {
   return catchUp === undefined ? undefined : catchUp.from + promotableShare * (catchUp.until - catchUp.from);
 }
 
-/** Returns `{ version }` with an etcd member's version, or `{}` if the member does not answer. */
-export function etcdVersionOf(cluster: SimulatedCluster, member: EtcdMemberState): { readonly version?: string } {
+/** Size of the database of a new cluster. */
+const newDatabaseBytes = 2 * 1024 ** 2;
+
+/** Returns an etcd member's version and the size of its database, or `{}` if the member does not answer. */
+export function statusOf(cluster: SimulatedCluster, member: EtcdMemberState): { readonly version?: string; readonly dbBytes?: number } {
   const machine = machineOf(cluster, member.id);
   if (machine === undefined || !isConnected(cluster, member)) return {};
-  return { version: machine.etcdVersion ?? etcdOf(machine) ?? '' };
+  return { version: machine.etcdVersion ?? etcdOf(machine) ?? '', dbBytes: member.dbBytes ?? cluster.etcd.liveBytes ?? newDatabaseBytes };
 }

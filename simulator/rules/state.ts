@@ -153,6 +153,8 @@ export type Etcd = {
   readonly revision: number;
   readonly values: Readonly<Record<string, string>>;
   readonly alarms: readonly { readonly memberId: string; readonly alarm: 'NOSPACE' | 'CORRUPT' }[];
+  /** Size to which a defragmentation shrinks a member's database. Undefined: that of a new database. */
+  readonly liveBytes?: number;
   readonly membersEver: number;
   /** History of etcd's member list since the cluster's start, oldest first. Undefined before etcd has a member. */
   readonly memberships?: readonly MembershipEntry[];
@@ -175,6 +177,8 @@ export type EtcdMemberState = {
   readonly name: string;
   readonly peerUrl: string;
   readonly learner: boolean;
+  /** Size of the member's database. Undefined: etcd's `liveBytes`. */
+  readonly dbBytes?: number;
   /** Since when the member is connected to the others. Undefined if it is not. */
   readonly activeSince?: number;
   /** When an etcd learner started to copy the leader's log, and when it will finish. etcd can promote it once it has 90 % of the log. */

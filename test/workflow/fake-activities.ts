@@ -142,6 +142,11 @@ function hostActivities(act: Act): HostActivities {
       await act('runKubeadm', machine.name, stage);
     },
     resetMachine: onMachine('resetMachine'),
+    renewCertificates: onMachine('renewCertificates'),
+    renewExpiredKubelet: onMachine('renewExpiredKubelet'),
+    chooseMemberToDefragment: answering('chooseMemberToDefragment', { action: 'finished' as const, reasons: [] }),
+    defragmentMember: onMachine('defragmentMember'),
+    disarmNoSpace: answering('disarmNoSpace', {}),
     waitForHealthyMembers: onMachine('waitForHealthyMembers'),
     removeStaleEtcdMember: answering('removeStaleEtcdMember', { removed: [] }),
     checkMemberLists: onMachine('checkMemberLists'),

@@ -12,6 +12,7 @@ import {
 import type { createBackupScheduleActivities } from '../../activities/backup-schedule-activities.ts';
 import { wantedSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { autoscale } from '../../domain/commands/autoscale.ts';
+import { maintenanceRetries } from '../../domain/commands/maintain.ts';
 import { recordHealth } from '../../domain/health/record-health.ts';
 import { recordAlerts } from '../../domain/remediation/alerts.ts';
 import { askForHostAfterMs } from '../../domain/hosts/wait-for-host.ts';
@@ -175,7 +176,13 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, turns }: Unti
     return;
   }
   const state = inbox.current();
-  const dates = [nextDue(state, now)?.at, nextRemediation(state, now), nextNotice(state, now), state.patchSchedule?.nextAt];
+  const dates = [
+    nextDue(state, now)?.at,
+    nextRemediation(state, now),
+    nextNotice(state, now),
+    ...maintenanceRetries(state, now),
+    state.patchSchedule?.nextAt,
+  ];
   const waits = [...rechecks, ...dates.map((at) => (at === undefined ? undefined : Math.max(1, at - now)))].filter(
     (wait) => wait !== undefined,
   );

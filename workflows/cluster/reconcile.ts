@@ -1,3 +1,4 @@
+import { beginMaintenance } from '../../domain/commands/maintain.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { withinRoom } from '../../domain/plan/begin-at-once.ts';
 import { concludeOperations } from '../../domain/plan/conclude-operation.ts';
@@ -46,6 +47,7 @@ export async function reconcile(
     failures,
   }: { readonly recorder: ClusterRecorder; readonly skips: SkipMessenger; readonly shortSteps: ShortSteps; readonly failures: Failures },
 ): Promise<StepPlan | undefined> {
+  inbox.update((state) => beginMaintenance(state, Date.now()));
   inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
   inbox.update((state) => beginScheduledPatch(state, Date.now()));
   await ifBlocked(inbox, askForHosts);

@@ -97,7 +97,14 @@ async function watchForItsEnd(inbox: ClusterInbox, step: Step, child: StepHandle
 }
 
 /** Kinds of steps whose input lists all Machines, because they work on every Node. */
-const ofAll: readonly StepKind[] = ['UpgradeAddons', 'UpdateNodes', 'ConfigureDetector', 'RotateSecretsKey', 'RestoreControlPlane'];
+const ofAll: readonly StepKind[] = [
+  'UpgradeAddons',
+  'UpdateNodes',
+  'ConfigureDetector',
+  'RotateSecretsKey',
+  'RenewCertificates',
+  'RestoreControlPlane',
+];
 
 /**
  * Returns the Machines that a step needs: usually its own and the control planes. A list of hundreds of Machines in

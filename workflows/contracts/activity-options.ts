@@ -40,6 +40,8 @@ export const finalErrors: readonly string[] = [
   'DecisionNotFoundError',
   'DetectorFailedError',
   'UpdatesFailedError',
+  'NotRenewedError',
+  'EtcdFullError',
   'NoPackageSourcesError',
   'HostNotFoundError',
   'HostInUseError',

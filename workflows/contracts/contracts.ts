@@ -18,7 +18,7 @@ import { anyHost } from '../../domain/state/serving-host.ts';
  * has its own task queues, so a worker never gets tasks of an older generation. Instead it restarts the workflows of that generation's
  * clusters from their recorded state (docs/adr/0014-taken-over-not-replayed.md).
  */
-export const workflowGeneration = 16;
+export const workflowGeneration = 17;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 
@@ -143,6 +143,8 @@ export const stepWorkflowTypes = {
   UncordonNode: 'uncordonNode',
   RestartMachine: 'restartMachine',
   PatchMachine: 'patchMachine',
+  RenewCertificates: 'renewCertificates',
+  DefragmentEtcd: 'defragmentEtcd',
   RemoveEtcdMember: 'removeEtcdMember',
   StopControlPlane: 'stopControlPlane',
   RestoreControlPlane: 'restoreControlPlane',

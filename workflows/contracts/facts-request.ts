@@ -8,12 +8,11 @@ import { describeOwner, findDesired, ownersIn } from '../../domain/state/owner.t
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
 /**
- * Returns the request for observing a running cluster before its steps are planned. Certificates are read only if the manifest sets
- * certificatesExpiryDays. Free hosts are counted only if their number decides between replacing Machines and upgrading them in place.
+ * Returns the request for observing a running cluster before its steps are planned. Free hosts are counted only if their number
+ * decides between replacing Machines and upgrading them in place.
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;
-  const certificates = desired.controlPlane.rollout?.certificatesExpiryDays !== undefined;
   const hosts = ownersIn(desired)
     .filter((owner) => needsHostCount(state, owner))
     .map((owner) => {
@@ -29,7 +28,6 @@ export function factsRequest(state: ClusterState, allocation: ClusterAllocation)
     allocation,
     machines,
     data: true,
-    ...(certificates ? { certificates } : {}),
     ...defined({ checks: desired.checks }),
     ...(hosts.length === 0 ? {} : { hosts: Object.fromEntries(hosts) }),
   };

@@ -1,6 +1,8 @@
 import { proxyActivities, type ActivityOptions } from '@temporalio/workflow';
 import type { createAutoscalerActivities } from '../../activities/autoscaler-activities.ts';
 import type { createBootstrapActivities } from '../../activities/bootstrap-activities.ts';
+import type { createCertificateActivities } from '../../activities/certificate-activities.ts';
+import type { createDefragmentActivities } from '../../activities/defragment-activities.ts';
 import type { createDetectorActivities } from '../../activities/detector-activities.ts';
 import type { createEtcdActivities } from '../../activities/etcd-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
@@ -22,6 +24,8 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createInfrastructureActivities> &
   ReturnType<typeof createSoftwareActivities> &
   ReturnType<typeof createBootstrapActivities> &
+  ReturnType<typeof createCertificateActivities> &
+  ReturnType<typeof createDefragmentActivities> &
   ReturnType<typeof createDetectorActivities> &
   ReturnType<typeof createEtcdActivities> &
   ReturnType<typeof createKubernetesActivities> &

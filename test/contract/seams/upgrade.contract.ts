@@ -116,7 +116,7 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
     });
 
     test('a control plane added by an upgrade gets certificates that are valid for one year', async () => {
-      const left = (await world.bootstrapper.certificatesExpireAt(world.target(next), world.signal)) - Date.now();
+      const left = (await world.bootstrapper.certificatesExpireAt(world.target(next), 'control-plane', world.signal)) - Date.now();
       expect(left / 86_400_000).toBeGreaterThan(364);
       expect(left / 86_400_000).toBeLessThan(366);
     });

@@ -16,6 +16,7 @@ import { openInstallationStore } from '../../e2e/harness/store.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getCluster, getMachines } from '../../e2e/harness/views.ts';
+import { shortenCertificates, untilScheduled, servedDays } from '../short-certificates.ts';
 import { lendHosts } from './lend-hosts.ts';
 import { startOwnersEndpoint, type OwnersEndpoint } from './owners-endpoint.ts';
 import { configPath, makePlainCluster, type PlainCluster } from './plain-kubeadm.ts';
@@ -119,6 +120,15 @@ test("the adopted cluster's keys are only in the store, encrypted", async () => 
   const { uid } = await getCluster(installed(), cluster);
   const needles = await clusterKeyMaterial(installed(), { uid, machineUids: [] });
   expect(search(await collectSources(installed()), needles)).toEqual([]);
+});
+
+test('an adopted control plane gets new certificates after they have expired, and its etcd is defragmented', async () => {
+  const [host = ''] = names;
+  await shortenCertificates(host, 1);
+  await installed().succeed(['certs', 'renew', `cluster/${cluster}`]);
+  await untilScheduled(await kubectlFor(installed(), cluster), 'renewed');
+  expect([await servedDays(host, 6443), await servedDays(host, 2379)]).toEqual([365, 365]);
+  await installed().succeed(['etcd', 'defrag', `cluster/${cluster}`]);
 });
 
 test('an adopted kubeadm cluster can be scaled onto a free host and backed up', async () => {

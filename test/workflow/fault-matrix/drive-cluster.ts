@@ -161,6 +161,10 @@ export function driveCluster(life: Life): {
       const machines = namesOf((await look()).state, 'worker');
       await operation(size, () => command('patch', { machines }));
     },
+    maintain: async () => {
+      await operation(size, () => command('renewCertificates', {}));
+      await operation(size, () => command('defragmentEtcd', {}));
+    },
     retire: async () => {
       // No Machine is set aside by a breakfix if an abort has returned that Machine to service.
       const machine = (await look()).state.breakfix?.[0]?.machine.name;

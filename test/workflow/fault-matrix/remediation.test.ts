@@ -25,6 +25,7 @@ describeMatrix({
     }));
     await cluster.remediate('restart');
     await cluster.patch();
+    await cluster.maintain();
     await cluster.remediate('breakfix');
     await cluster.retire();
     await stopWorker(cluster);

@@ -20,6 +20,8 @@ export type DrivenCluster = {
   readonly remediate: (rung: 'restart' | 'breakfix') => Promise<void>;
   /** Installs operating system updates on a worker's host. */
   readonly patch: () => Promise<void>;
+  /** Renews the control plane's certificates, then defragments etcd. */
+  readonly maintain: () => Promise<void>;
   /** Permanently removes the Machine that a breakfix has kept for examination. */
   readonly retire: () => Promise<void>;
   /** Applies the manifest with this change, and resumes or approves the rollout if it waits for a person. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { clusterConditions } from '../../../../domain/status/cluster-conditions.ts';
 import { findExpiring, type CertificateEnd } from '../../../../domain/state/expiring.ts';
 import { judgeControlPlane } from '../../../../domain/health/judge-control-plane.ts';
@@ -6,38 +7,36 @@ import { forgetQuorumLost, recordHealth } from '../../../../domain/health/record
 import { currentNotices } from '../../../../domain/notices/decide-notices.ts';
 import { runningState } from '../../cli/support/sample-cluster.ts';
 import { isSameHealth } from '../../../../domain/health/confirm-health.ts';
+import { withControlPlane } from '../rollout/support/desired-changes.ts';
 
 const day = 24 * 60 * 60 * 1000;
 const now = Date.UTC(2027, 0, 1);
 const authority = (days: number): CertificateEnd => ({ kind: 'authority', name: 'kubernetes', endsAt: now + days * day });
 const machine = (days: number): CertificateEnd => ({ kind: 'machine', name: 'cp-1', endsAt: now + days * day });
 
-describe('warnings about expiring certificates', () => {
-  test.for<readonly [string, CertificateEnd, object, boolean]>([
-    ['warns of a certificate authority that expires in 364 days', authority(364), {}, true],
-    ['does not warn of a certificate authority that expires in 365 days', authority(365), {}, false],
-    ["warns of a Machine's certificates that expire in 59 days", machine(59), {}, true],
-    ["does not warn of a Machine's certificates that expire in 60 days", machine(60), {}, false],
-    [
-      'does not warn 29 days before expiry if certificatesExpiryDays is 30, because the Machine is about to be replaced',
-      machine(29),
-      { certificatesExpiryDays: 30 },
-      false,
-    ],
-    [
-      "warns 14 days before expiry if certificatesExpiryDays is 30, because the Machine's replacement is overdue",
-      machine(14),
-      { certificatesExpiryDays: 30 },
-      true,
-    ],
-    ['does not warn of a new Machine whose certificates are issued for only 30 days', machine(30), { certificateDays: 30 }, false],
-    ['warns of a certificate authority that has expired', authority(-1), {}, true],
-  ])('Slipway %s', ([, end, facts, isNews]) => {
-    expect(findExpiring([end], { now, ...facts })).toEqual(isNews ? [end] : []);
+const { desired: usual } = runningState();
+const replacing = withControlPlane({ rollout: { certificatesExpiryDays: 30 } })(usual);
+const irreplaceable = withControlPlane({ replicas: 1, infrastructure: { extraMounts: [], ssh: {} } })(replacing);
+const { clusterConfiguration } = usual.controlPlane;
+const shortLived = withControlPlane({ clusterConfiguration: { ...clusterConfiguration, certificateValidityPeriodDays: 30 } })(usual);
+
+describe('certificates that expire soon', () => {
+  test.for<readonly [string, CertificateEnd, DesiredCluster, boolean]>([
+    ['include an authority with 364 days left', authority(364), usual, true],
+    ['exclude an authority with 365 days left', authority(365), usual, false],
+    ['include an authority that has expired', authority(-1), usual, true],
+    ["include a Machine's with 59 days left", machine(59), usual, true],
+    ["exclude a Machine's with 60 days left", machine(60), usual, false],
+    ['exclude 29 days if certificatesExpiryDays is 30, because the Machine is about to be replaced', machine(29), replacing, false],
+    ['include 14 days if certificatesExpiryDays is 30, because the replacement is overdue', machine(14), replacing, true],
+    ['include 29 days if certificatesExpiryDays is 30 and the Machine cannot be replaced', machine(29), irreplaceable, true],
+    ['exclude new ones that are issued for only 30 days', machine(30), shortLived, false],
+  ])('%s', ([, end, desired, isListed]) => {
+    expect(findExpiring([end], desired, now)).toEqual(isListed ? [end] : []);
   });
 
-  test('expiring certificates are listed with the earliest expiry first', () => {
-    expect(findExpiring([authority(100), machine(5)], { now })).toEqual([machine(5), authority(100)]);
+  test('are listed with the earliest expiry first', () => {
+    expect(findExpiring([authority(100), machine(5)], usual, now)).toEqual([machine(5), authority(100)]);
   });
 });
 
@@ -45,7 +44,7 @@ describe('a cluster whose certificates expire soon', () => {
   const state = runningState();
   const unseen = { known: false, reason: 'no answer', at: 0 } as const;
   const before = { uid: state.identity.uid, lost: [] };
-  const facts = { infrastructure: unseen, apiServer: unseen, expiring: [authority(90)] };
+  const facts = { infrastructure: unseen, apiServer: unseen, measured: { expiring: [authority(90)] } };
   const report = judgeControlPlane(state, facts, before);
   const told = recordHealth(state, report, now);
 
@@ -64,7 +63,7 @@ describe('a cluster whose certificates expire soon', () => {
 
   test('a certificate warning stays while expiry dates cannot be read, and is removed after a renewal', () => {
     expect(isSameHealth(judgeControlPlane(state, { infrastructure: unseen, apiServer: unseen }, report), report)).toBe(true);
-    const renewed = judgeControlPlane(state, { ...facts, expiring: [] }, report);
+    const renewed = judgeControlPlane(state, { ...facts, measured: {} }, report);
     expect(isSameHealth(renewed, report)).toBe(false);
     expect(recordHealth(told, renewed, now).health).toBeUndefined();
   });

@@ -247,7 +247,13 @@ describe('notifications about problems that block no operation', () => {
 
   test.each([
     ['an old backup', { ...whole, backupStale: { since: now, reasons: ['the newest is 3 days old'] } }, 'BackupStale', 'show'],
-    ['certificates that expire', { ...whole, health: { lost: [], expiring } }, 'CertificatesExpire', 'started replace'],
+    ['certificates that expire', { ...whole, health: { lost: [], expiring } }, 'CertificatesExpire', 'started renewCertificates'],
+    [
+      'a full etcd',
+      { ...whole, health: { lost: [], etcdSpace: { dbBytes: 9, quotaBytes: 10, since: now } } },
+      'EtcdFull',
+      'started defragmentEtcd',
+    ],
   ])('a notification about a problem suggests a command that works: %s', async (_name, state, kind, result) => {
     const notice = currentNotices(state, later).find((each) => each.kind === kind);
     expect(await tryCommand(state, notice?.next?.[0] ?? '', later)).toBe(result);

@@ -78,6 +78,10 @@ function ask({ state, steps }: Pick<Progress, 'state' | 'steps'>, { words, args,
     }
     case 'approve':
       return tell('approve', { gate: oneOf(APPROVAL_GATES, flags['gate']), reason: String(flags['reason']), actor });
+    case 'certs renew':
+      return tell('renewCertificates', { actor });
+    case 'etcd defrag':
+      return tell('defragmentEtcd', { actor });
     case 'rollout resume':
       return tell('pauseRollout', { owner: parseOwner(args[0] ?? '', []), paused: false, actor });
     case 'recover': {
