@@ -16,7 +16,8 @@ export function recordMaintenance(state: ClusterState, step: Step, done: Done, n
 
 function recordRenewal(state: ClusterState, { renewed = [] }: Done, now: number): ClusterState {
   const machines = state.machines.map((machine) => (renewed.includes(machine.name) ? { ...machine, renewedAt: now } : machine));
-  const { expiring, ...health } = state.health ?? { lost: [] };
+  // The API servers have become ready, so etcd has its quorum.
+  const { expiring, quorumLost: _before, ...health } = state.health ?? { lost: [] };
   const certificates = expiring?.certificates.filter(({ kind }) => kind === 'authority') ?? [];
   const left = expiring === undefined || certificates.length === 0 ? {} : { expiring: { ...expiring, certificates } };
   return withHealth({ ...state, machines }, { ...health, ...left });

@@ -31,12 +31,19 @@ export function nextForLost(seen: Seen): readonly NextCommand[] {
   const operation = currentOperation(state, seen.operation);
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
   if (phase === 'Deleting' || open?.verb === 'recover') return [];
-  if (isMajorityLost(seen)) return [{ subject: owner.name, command: nextWithoutMajority(seen) }];
+  if (isMajorityLost(seen)) return [{ subject: owner.name, command: nextForExpired(state) ?? nextWithoutMajority(seen) }];
   // Suggests replacing lost control-plane Machines only if no operation is open, or if the control plane's next change has to wait.
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];
   return lostControlPlanes(seen)
     .filter(({ name, deletion }) => deletion === undefined && replace(state, { machine: name, actor: 'somebody' }, 0).action !== 'refuse')
     .map(({ name }) => ({ subject: name, command: `slipway delete machine ${name}   (it does not run; a new Machine replaces it)` }));
+}
+
+/** Returns the command that renews certificates, if some had expired when etcd or the API server stopped answering. */
+export function nextForExpired({ identity, health }: ClusterState): string | undefined {
+  const downSince = health?.quorumLost?.since ?? health?.apiSilentSince ?? 0;
+  const haveExpired = health?.expiring?.certificates.some(({ kind, endsAt }) => kind === 'machine' && endsAt <= downSince) === true;
+  return haveExpired ? `slipway certs renew cluster/${identity.name}   (the control plane's certificates have expired)` : undefined;
 }
 
 /** True if etcd has lost its majority, according to the running Machines or to etcd itself. */

@@ -16,7 +16,7 @@ import { describePause } from '../state/pause-cluster.ts';
 import { type DatedWait, causeOf, heldMachines } from '../state/wait.ts';
 import { explainHeld } from './held-machines.ts';
 import { heldRemediations } from './held-remediations.ts';
-import { isMajorityLost, nextForLost, type Seen } from './lost-next.ts';
+import { isMajorityLost, nextForExpired, nextForLost, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
 import { patienceMs, type ExplainedWait } from './waiting.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
@@ -86,8 +86,11 @@ function apiWaits(seen: Seen): readonly ExplainedWait[] {
   ];
 }
 
-/** Returns commands that show why an API server does not answer. */
-function lookAtApiServer({ machines, health }: ClusterState): readonly string[] {
+/** Returns commands that show why an API server does not answer, or that cure it if the cause is known. */
+function lookAtApiServer(state: ClusterState): readonly string[] {
+  const { machines, health } = state;
+  const renew = nextForExpired(state);
+  if (renew !== undefined) return [renew];
   const running = joinedControlPlanes(machines).find(({ name }) => !health?.lost.some((lost) => lost.name === name));
   if (running === undefined) return [];
   return abilitiesOf(running.infrastructure).hasShell

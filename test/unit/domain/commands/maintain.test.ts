@@ -9,6 +9,7 @@ import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import { nextDue } from '../../../../domain/rollout/decide-due.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { HealthReport } from '../../../../domain/state/control-plane-health.ts';
+import { nextForLost } from '../../../../domain/status/lost-next.ts';
 import { waysOutOf } from '../../../../domain/status/ways-out.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { withControlPlane } from '../rollout/support/desired-changes.ts';
@@ -96,6 +97,14 @@ describe('a renewal of certificates', () => {
     const nodes = [{ machine: 'cp-1', signal: 'APIServerDown', message: '' }] as const;
     expect(beginRemediations(told(whole, { nodes }), now + hour).remediations).toHaveLength(1);
     expect(beginRemediations(told(renewing, { nodes, expiring }), now + hour).remediations).toBeUndefined();
+  });
+
+  test.for([
+    [now, 'slipway certs renew'],
+    [now + 1, 'slipway recover'],
+  ] as const)('is advised in place of a recovery if the quorum was lost after the certificates had expired', ([endsAt, command]) => {
+    const state = told(whole, { expiring: [{ kind: 'machine', name: 'cp-1', endsAt }], quorumLost: 'no majority' });
+    expect(nextForLost({ state })).toMatchObject([{ command: expect.stringContaining(command) }]);
   });
 
   test('is followed by a second command, and stopped by a cancel or a delete', () => {
