@@ -54,10 +54,11 @@ test('the command defragments the leader last and disarms the alarm', async () =
   );
   await installed().succeed(['pause', 'cluster', cluster]);
   const [first = ''] = names;
+  await readInside(first, 'head -c 1000000 /dev/zero >/tmp/filler');
   await untilTrue(
     'the alarm',
     async () => {
-      await etcdctl(first, 'put /filler "$(head -c 120000 /dev/zero | tr -c x x)"').catch(() => undefined);
+      await etcdctl(first, 'put /filler </tmp/filler').catch(() => undefined);
       return (await alarms()).includes('NOSPACE');
     },
     { everyMs: 0 },
@@ -89,6 +90,6 @@ test('three control planes whose etcd members no longer trust each other get new
   await installed().succeed(['resume', 'cluster', cluster]);
   expect(await untilOperations(installed(), cluster, 'renew', 1)).toMatchObject([{ phase: 'Succeeded', actor: 'slipway' }]);
   await untilScheduled(kubectl, 'renewed');
-  for (const name of names) expect([await servedDays(name, 6443), await servedDays(name, 2380)]).toEqual([365, 365]);
+  for (const name of names) expect([await servedDays(name, 6443), await servedDays(name, 2379)]).toEqual([365, 365]);
   expect((await getMachines(installed(), cluster)).map(({ name }) => name)).toEqual(names);
 });
