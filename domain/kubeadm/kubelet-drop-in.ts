@@ -96,9 +96,12 @@ function folderOf({ kubeletExtraArgs }: NodeRegistration): string {
   return [kubeletExtraArgs['config-dir'] ?? []].flat().at(-1) ?? '/etc/kubernetes/kubelet.conf.d';
 }
 
-/** Returns the flag with which the kubelet finds its drop-in, if it has one. */
+/** Returns the flag with which the kubelet finds its drop-ins, if Slipway or the manifest writes one. */
 export function dropInArgs(owner: Owner, registration: NodeRegistration): ExtraArgs {
-  return Object.keys(settingsToWrite(owner)).length === 0 ? {} : { 'config-dir': folderOf(registration) };
+  const folder = folderOf(registration);
+  const hasDropIn =
+    Object.keys(settingsToWrite(owner)).length > 0 || owner.bootstrap.files.some(({ path }) => path.startsWith(`${folder}/`));
+  return hasDropIn ? { 'config-dir': folder } : {};
 }
 
 /**

@@ -51,11 +51,9 @@ function setPassword({ name, lockPassword = true }: BootstrapUser, hash: string 
 
 function allowSudo({ name, sudo }: BootstrapUser): readonly string[] {
   if (sudo === undefined) return [];
-  return [
-    `install -d -m 0750 /etc/sudoers.d`,
-    `printf '%s %s\\n' ${quote(name)} ${quote(sudo)} > /etc/sudoers.d/slipway-${name}`,
-    `chmod 0440 /etc/sudoers.d/slipway-${name}`,
-  ];
+  // sudo skips files with a dot in their name.
+  const file = `/etc/sudoers.d/slipway-${name.replaceAll('.', '+')}`;
+  return [`install -d -m 0750 /etc/sudoers.d`, `printf '%s %s\\n' ${quote(name)} ${quote(sudo)} > ${file}`, `chmod 0440 ${file}`];
 }
 
 function authorizeKeys({ name: user, sshAuthorizedKeys }: BootstrapUser): readonly string[] {

@@ -52,6 +52,12 @@ describe('creating the users of a kubeadm configuration', () => {
     },
   );
 
+  test('the sudo rule of a user with a dot in the name goes into a file without one, which sudo reads', () => {
+    expect(renderUsers([{ name: 'ann.lee', sudo: 'ALL=(ALL) ALL', sshAuthorizedKeys: [] }], [])).toContain(
+      '> /etc/sudoers.d/slipway-ann+lee\n',
+    );
+  });
+
   test('when users are created, the shell expands nothing from the manifest, and no password hash is a command argument', () => {
     const user: BootstrapUser = {
       name: "o'brien",

@@ -5,7 +5,7 @@ import type { KubeletSettings } from '../../../../api/kubelet-settings.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
 import { guardApiServer } from '../../../../domain/kubeadm/api-server-safeguards.ts';
 import { renderEncryptionConfig, writingKey } from '../../../../domain/kubeadm/encryption-config.ts';
-import { kubeletSettings, renderDropIn } from '../../../../domain/kubeadm/kubelet-drop-in.ts';
+import { dropInArgs, kubeletSettings, renderDropIn } from '../../../../domain/kubeadm/kubelet-drop-in.ts';
 import { desired } from '../support/clusters.ts';
 
 const { controlPlane } = settleSafeguards(desired());
@@ -46,6 +46,16 @@ describe("the kubelet's settings", () => {
     const { controlPlane: older } = desired();
     expect(renderDropIn(older, { registration: older.joinNodeRegistration, size })).toEqual([]);
     expect(guardApiServer(older)).toEqual({ files: [], extraArgs: {}, extraVolumes: [] });
+  });
+
+  test("without safeguards, the kubelet still reads a drop-in from the manifest's files", () => {
+    const { controlPlane: older } = desired();
+    const argsWith = (path: string) => {
+      const files = [{ path, owner: 'root:root', permissions: '0644', content: { ref: 'secret-1' }, append: false }];
+      return dropInArgs({ ...older, bootstrap: { ...older.bootstrap, files } }, older.joinNodeRegistration);
+    };
+    expect(argsWith('/etc/kubernetes/kubelet.conf.d/50-own.conf')).toEqual({ 'config-dir': '/etc/kubernetes/kubelet.conf.d' });
+    expect(argsWith('/etc/kubernetes/cloud.conf')).toEqual({});
   });
 });
 
