@@ -9,9 +9,6 @@ export const OPENSTACK_VARIABLES = { clouds: 'OS_CLOUDS_YAML', authority: 'OS_CA
 /** Keys of the Secret that an OpenStackCluster names. */
 export const CLOUDS_SECRET = { clouds: 'clouds.yaml', authority: 'cacert' } as const;
 
-/** Returns the name of the host pool that Slipway creates for a cluster on OpenStack. */
-export const nameOpenStackPool = (cluster: string): string => `${cluster}-openstack`;
-
 export const DEFAULT_OPENSTACK_CIDR = '10.6.0.0/24';
 
 const word = z.string().min(1);

@@ -7,3 +7,6 @@ export function providerOf({ inMemory, ssh }: Pick<MachineInfrastructure, 'inMem
   if (ssh !== undefined) return 'ssh';
   return inMemory === undefined ? 'docker' : 'simulator';
 }
+
+/** Returns the name of the host pool that Slipway creates for a cluster on OpenStack. */
+export const nameOpenStackPool = (cluster: string): string => `${cluster}-openstack`;

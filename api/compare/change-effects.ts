@@ -1,3 +1,5 @@
+import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
+
 /**
  * What a changed field does to an existing cluster.
  * - immutable: the change is refused
@@ -22,6 +24,7 @@ export type Field = {
 
 const showTime = (value: unknown): unknown => (typeof value === 'number' ? new Date(value).toISOString() : value);
 const inSeconds = (value: unknown): unknown => (typeof value === 'number' ? value / 1000 : value);
+const showAddon = (value: unknown): string => `${value === undefined ? 'without' : 'with'} a network add-on`;
 
 const NETWORK = 'spec.clusterNetwork';
 
@@ -43,11 +46,30 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record' },
   { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record' },
   { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },
-  { path: ['networkAddon'], kind: 'ClusterResourceSet', field: 'spec.resources', effect: 'immutable' },
+  { path: ['networkAddon'], kind: 'ClusterResourceSet', field: 'spec.resources', effect: 'immutable', show: showAddon },
   { path: ['backupSchedule'], kind: 'BackupSchedule', field: 'spec', effect: 'record' },
   { path: ['remediation', 'nodeProblemDetector'], kind: 'RemediationPolicy', field: 'spec.nodeProblemDetector', effect: 'nodes' },
   { path: ['remediation'], kind: 'RemediationPolicy', field: 'spec', effect: 'record' },
   { path: ['autoscaler'], kind: 'ClusterAutoscaler', field: 'spec', effect: 'record' },
+];
+
+/** Names of the endpoint's fields in a cluster on OpenStack. They come before {@link CLUSTER_FIELDS}. */
+export const OPENSTACK_FIELDS: readonly Field[] = [
+  {
+    path: ['endpoint', 'ordered', 'replicas'],
+    kind: 'OpenStackCluster',
+    field: 'spec.apiServer.managedLoadBalancer.enabled',
+    effect: 'immutable',
+    show: (replicas) => replicas === ORDERED_LOAD_BALANCERS,
+  },
+  {
+    path: ['endpoint', 'ordered'],
+    kind: 'OpenStackCluster',
+    field: 'spec.controlPlaneEndpoint',
+    effect: 'immutable',
+    show: (ordered) => `served by ${ordered === undefined ? 'the user' : 'Slipway'}`,
+  },
+  { path: ['endpoint'], kind: 'OpenStackCluster', field: 'spec.controlPlaneEndpoint', effect: 'immutable' },
 ];
 
 /** Fields of a MachineHealthCheck. A change only needs to be stored, because each health check reads the current values. */

@@ -4,6 +4,7 @@ import {
   CONTROL_PLANE_FIELDS,
   DEPLOYMENT_FIELDS,
   HEALTH_CHECK_FIELDS,
+  OPENSTACK_FIELDS,
   RECORDED_FIELDS,
   RESOURCE_SET_FIELDS,
   type ChangeEffect,
@@ -14,6 +15,7 @@ import type { DesiredCluster, DesiredMachineDeployment, ProvidedPki } from '../d
 import type { DrainRule } from '../drain-rule.ts';
 import { findDifferences, hideSecrets } from './find-differences.ts';
 import { defined } from '../defined.ts';
+import { nameOpenStackPool } from '../provider-name.ts';
 import { BUILT_IN_RULES, type DesiredRemediation, type MachineHealthCheck, type RemediationRule } from '../remediation.ts';
 import { writeSeconds } from '../validation/durations.ts';
 
@@ -40,7 +42,7 @@ export type DesiredChange = {
  * the same form in both (plain text, encrypted or a reference), because they are compared as they are.
  */
 export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): readonly DesiredChange[] => [
-  ...compareFields({ kind: 'Cluster', name: next.name }, CLUSTER_FIELDS, viewCluster(previous), viewCluster(next)),
+  ...compareFields({ kind: 'Cluster', name: next.name }, clusterFields(previous, next), viewCluster(previous), viewCluster(next)),
   ...compareFields(
     { kind: 'KubeadmControlPlane', name: next.controlPlane.name },
     CONTROL_PLANE_FIELDS,
@@ -94,6 +96,12 @@ export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): 
   }),
 ];
 
+/** A specification does not record its kinds. A cluster on OpenStack is recognised by the pool that an OpenStackCluster stands for. */
+const clusterFields = (...clusters: readonly DesiredCluster[]): readonly Field[] =>
+  clusters.every(({ name, controlPlane }) => controlPlane.infrastructure.ssh?.pool === nameOpenStackPool(name))
+    ? [...OPENSTACK_FIELDS, ...CLUSTER_FIELDS]
+    : CLUSTER_FIELDS;
+
 const viewCluster = ({
   machineDeployments: _deployments,
   resourceSets: _sets,
@@ -113,7 +121,10 @@ const viewCluster = ({
   remediation: viewPolicy(remediation),
   controlPlane: { name: controlPlane.name },
   // All Machines of a cluster have the same backend, so the control plane's is used. `inMemory` may be an empty map.
-  backend: controlPlane.infrastructure.inMemory === undefined ? 'docker' : 'inMemory',
+  // Only the Dev kinds have a backend.
+  ...(controlPlane.infrastructure.ssh === undefined && {
+    backend: controlPlane.infrastructure.inMemory === undefined ? 'docker' : 'inMemory',
+  }),
 });
 
 /** Returns the user's certificates and keys for the Cluster's diff. The CA validity is left out: it is a KubeadmControlPlane field. */
@@ -219,7 +230,7 @@ export function describeChange({ field, from, to }: DesiredChange): string {
 }
 
 export function describeImpossible({ field, from, to }: DesiredChange): string {
-  return `${field} cannot be changed once the cluster exists (from ${describeValue(from)} to ${describeValue(to)})`;
+  return `${field} cannot be changed once the cluster exists (from ${describeValue(from)} to ${describeValue(to)}); keep the earlier value, or create another cluster`;
 }
 
 export function describeValue(value: unknown): string {

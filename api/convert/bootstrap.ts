@@ -8,7 +8,6 @@ import type {
   NodeRegistration,
 } from '../desired-cluster.ts';
 import { CERTIFICATE_DAYS } from '../defaults.ts';
-import type { EncryptionAlgorithm } from '../encryption-algorithms.ts';
 import type { ClusterConfigurationManifest } from '../schema/cluster-configuration.ts';
 import type { CommandManifest } from '../schema/kubeadm-config.ts';
 import type { NodeRegistrationManifest } from '../schema/node-registration.ts';
@@ -30,12 +29,6 @@ export const convertNodeRegistration = (manifest: NodeRegistrationManifest | und
   ...(manifest?.imagePullSerial === false ? { imagePullSerial: false } : {}),
 });
 
-/** Fields of a ClusterConfiguration that exist only in v1beta2. */
-type CertificateManifest = {
-  readonly certificateValidityPeriodDays?: number | undefined;
-  readonly encryptionAlgorithm?: EncryptionAlgorithm | undefined;
-};
-
 type ComponentManifest = NonNullable<ClusterConfigurationManifest['scheduler']>;
 
 const convertComponent = (manifest: ComponentManifest | undefined): ControlPlaneComponent => ({
@@ -52,9 +45,7 @@ const convertComponent = (manifest: ComponentManifest | undefined): ControlPlane
 const convertEnvs = (envs: ComponentManifest['extraEnvs']): Pick<ControlPlaneComponent, 'extraEnvs'> =>
   envs === undefined || envs.length === 0 ? {} : { extraEnvs: envs.map(({ name, value = '' }) => ({ name, value })) };
 
-export const convertClusterConfiguration = (
-  manifest: (ClusterConfigurationManifest & CertificateManifest) | undefined,
-): ClusterConfiguration => {
+export const convertClusterConfiguration = (manifest: ClusterConfigurationManifest | undefined): ClusterConfiguration => {
   const local = manifest?.etcd?.local;
   return {
     apiServer: { ...convertComponent(manifest?.apiServer), certSANs: manifest?.apiServer?.certSANs ?? [] },

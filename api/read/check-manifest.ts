@@ -1,10 +1,10 @@
 import { LIMITS } from '../limits.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { findResource, readResources, type Resource } from './read-resources.ts';
-import { checkBackends } from '../validation/backend-rules.ts';
+import { checkBackends, checkContainerMounts } from '../validation/backend-rules.ts';
 import { checkClusterConfiguration } from '../validation/certificate-rules.ts';
 import { checkClusterNameRules } from '../validation/cluster-name-rules.ts';
-import { checkDeploymentRules, checkGroupAnnotations } from '../validation/deployment-rules.ts';
+import { checkDeploymentRules, checkGroupAnnotations, findIgnoredFields } from '../validation/deployment-rules.ts';
 import { checkDroppedFeatures } from '../validation/dropped-features.ts';
 import { checkEndpoint } from '../validation/endpoint-rules.ts';
 import { checkHostPools } from '../validation/host-pool-rules.ts';
@@ -13,7 +13,7 @@ import { checkNetworkRules } from '../validation/network-rules.ts';
 import { checkOpenStack } from '../validation/openstack-rules.ts';
 import { checkProvidedReferences } from '../validation/provided-references.ts';
 import { checkProvidedRules } from '../validation/provided-rules.ts';
-import { checkCoherence, checkTargets, checkUnused } from '../validation/references.ts';
+import { checkCoherence, checkTargets, checkUnused, listUnusedTemplates, warnOfUnused } from '../validation/references.ts';
 import { checkRemediationRules } from '../validation/remediation-rules.ts';
 import { checkRepeatedSettings } from '../validation/repeated-settings.ts';
 import { checkRolloutRules } from '../validation/rollout-rules.ts';
@@ -23,7 +23,10 @@ import { warnOfMade, warnOfWritten } from './saved-objects.ts';
 import type { Kind } from '../kinds.ts';
 
 type CheckedManifest = {
+  /** The objects that have an effect. */
   readonly resources: readonly Resource[];
+  /** Templates that nothing refers to. Their content is not checked, because it may be for an earlier version. */
+  readonly unused: readonly Resource[];
   readonly problems: readonly ManifestProblem[];
 };
 
@@ -35,20 +38,25 @@ export const checkManifest = (
   { documents, problems }: ReadDocuments,
   needed: { readonly kind: Kind; readonly problem: ManifestProblem },
 ): CheckedManifest => {
-  const { resources, problems: shape, hasUnreadable, hasOtherKinds } = readResources(documents);
+  const { resources: all, problems: ofKinds, hasUnreadable, hasOtherKinds } = readResources(documents);
   // Missing objects are reported only if all documents could be read, because an unreadable document may contain them.
   const isComplete = problems.length === 0 && !hasUnreadable;
+  const unused = isComplete ? listUnusedTemplates(all) : [];
+  const resources = all.filter((resource) => !unused.includes(resource));
   return {
     resources,
+    unused,
     problems: listProblems([
       ...problems,
-      ...shape,
+      ...ofKinds,
+      ...resources.flatMap((resource) => resource.problems),
       ...checkCoherence(resources),
       ...(isComplete ? checkTargets(resources) : []),
       ...(isComplete && !hasOtherKinds ? checkUnused(resources) : []),
-      ...(isComplete ? checkProvidedReferences(resources) : []),
+      ...(isComplete ? checkProvidedReferences(resources, unused) : []),
       ...checkProvidedRules(resources),
       ...checkBackends(resources),
+      ...checkContainerMounts(resources),
       ...checkEndpoint(resources),
       ...checkClusterNameRules(resources),
       ...checkNetworkRules(resources),
@@ -68,8 +76,15 @@ export const checkManifest = (
 };
 
 /** Returns the warnings of a valid manifest, sorted by file and line. */
-export const listWarnings = ({ documents, warnings }: ReadDocuments, resources: readonly Resource[]): readonly ManifestProblem[] =>
-  sortProblems([...listProblems(warnings), ...findWarnings(resources), ...warnOfWritten(documents), ...warnOfMade(documents)]);
+export const listWarnings = ({ documents, warnings }: ReadDocuments, { resources, unused }: CheckedManifest): readonly ManifestProblem[] =>
+  sortProblems([
+    ...listProblems(warnings),
+    ...findWarnings(resources),
+    ...findIgnoredFields(resources),
+    ...unused.map(warnOfUnused),
+    ...warnOfWritten(documents),
+    ...warnOfMade(documents),
+  ]);
 
 /** Removes repeated problems, sorts them by file and line, and keeps at most LIMITS.problems. */
 const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => limit(sortProblems(removeRepeated(problems)));

@@ -27,8 +27,9 @@ export const parseHostPools = (text: string, { source }: { readonly source?: str
     message: read.documents.length === 0 ? 'the file is empty' : 'the file has no SSHHostPool',
     expected: 'add a document of kind SSHHostPool; examples/hosts.yaml has one',
   };
-  const { resources, problems } = checkManifest(read, { kind: 'SSHHostPool', problem: problemOfText({ source, wrong: lacking }) });
+  const checked = checkManifest(read, { kind: 'SSHHostPool', problem: problemOfText({ source, wrong: lacking }) });
+  const { resources, problems } = checked;
   if (problems.length > 0) return { ok: false, problems };
-  const warnings = listWarnings(read, resources);
+  const warnings = listWarnings(read, checked);
   return { ok: true, hosts: convertHostPools(resources), pools: convertProvisionedPools(resources), warnings };
 };

@@ -39,13 +39,14 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
     message: read.documents.length === 0 ? 'the manifest is empty' : 'the manifest has no Cluster',
     expected: 'add a document of kind Cluster; "slipway generate cluster NAME" prints a whole manifest',
   };
-  const { resources, problems } = checkManifest(read, { kind: 'Cluster', problem: problemOfText({ source, wrong: lacking }) });
+  const checked = checkManifest(read, { kind: 'Cluster', problem: problemOfText({ source, wrong: lacking }) });
+  const { resources, problems } = checked;
   if (problems.length > 0) return { ok: false, problems };
   if (expandsTooFar(resources)) return { ok: false, problems: [describeTooLarge(`more than ${LIMITS.clusterBytes}`, source)] };
   const cluster = convertCluster(resources);
   const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
   if (bytes > LIMITS.clusterBytes) return { ok: false, problems: [describeTooLarge(String(bytes), source)] };
-  const warnings = sortProblems([...listWarnings(read, resources), ...findEndingAuthorities(resources)]);
+  const warnings = sortProblems([...listWarnings(read, checked), ...findEndingAuthorities(resources)]);
   return {
     ok: true,
     cluster,
@@ -55,6 +56,6 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
 };
 
 const describeTooLarge = (bytes: string, source: string | undefined): ManifestProblem => {
-  const expected = `use at most ${LIMITS.clusterBytes}: shorten files and annotations`;
+  const expected = `use at most ${LIMITS.clusterBytes}: shorten files and annotations, or take large add-ons out of ClusterResourceSets and apply them with kubectl`;
   return problemOfText({ source, wrong: { reason: 'Too long', message: `the cluster takes ${bytes} bytes`, expected } });
 };

@@ -1,7 +1,7 @@
 import { defined } from '../defined.ts';
 import { findVersion, isKind, KIND_NAMES, type Kind, type Version } from '../kinds.ts';
 import { readWord } from './kubectl-yaml.ts';
-import { isMap, problemAt, textAt, type ManifestDocument } from './manifest-document.ts';
+import { isMap, problemsAt, textAt, type ManifestDocument } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { schemaOf, type Manifests } from '../schema/manifests.ts';
 import { isMadeByController, withoutWritten } from './saved-objects.ts';
@@ -24,6 +24,8 @@ export type Resource<K extends Kind = Kind> = {
   readonly namespace: string;
   readonly document: ManifestDocument;
   readonly manifest: Manifests[K] | undefined;
+  /** Problems of the document's version and fields. */
+  readonly problems: readonly ManifestProblem[];
 };
 
 export const ofKind = <K extends Kind>(resources: readonly Resource[], kind: K): readonly Resource<K>[] =>
@@ -35,6 +37,7 @@ export const findResource = <K extends Kind>(resources: readonly Resource[], kin
 
 type Read = {
   readonly resources: readonly Resource[];
+  /** Problems of documents whose kind Slipway does not read. */
   readonly problems: readonly ManifestProblem[];
   /** True if some document's kind is unreadable. An object that seems to be missing from the manifest may be in that document. */
   readonly hasUnreadable: boolean;
@@ -53,14 +56,14 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
     }
     const { document } = withoutWritten(saved);
     const { kind, version, wrong } = identify(document);
-    if (wrong !== undefined) problems.push(problemAt(document, wrong.path, wrong));
+    const ofHead = problemsAt(document, wrong?.path ?? [], wrong);
     if (kind === undefined) {
+      problems.push(...ofHead);
       hasUnreadable ||= wrong?.isDoubtful === true;
       hasOtherKinds = true;
       continue;
     }
     const parsed = version === undefined ? undefined : parseAsKubectl(document, (value) => schemaOf(kind, version).safeParse(value));
-    problems.push(...withoutConsequences(parsed?.error?.issues ?? []).flatMap((issue) => toProblems(document, issue)));
     resources.push({
       kind,
       ...defined({ version }),
@@ -69,6 +72,7 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
       namespace: textAt(document, ['metadata', 'namespace']) ?? 'default',
       document,
       manifest: parsed?.data,
+      problems: [...ofHead, ...withoutConsequences(parsed?.error?.issues ?? []).flatMap((issue) => toProblems(document, issue))],
     });
   }
   return { resources, problems, hasUnreadable, hasOtherKinds };

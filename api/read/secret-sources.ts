@@ -17,7 +17,8 @@ export const KUBEADM_COMMANDS = ['initConfiguration', 'joinConfiguration'];
 export const listKubeletArguments = ({ kind, document }: Resource): readonly WrittenArgument[] => {
   const config = CONFIG_PATHS[kind];
   if (config === undefined) return [];
-  return KUBEADM_COMMANDS.flatMap((command) => argumentsAt(document, [...config, command, 'nodeRegistration', 'kubeletExtraArgs']));
+  const commands = kind === 'KubeadmControlPlane' ? KUBEADM_COMMANDS : ['joinConfiguration'];
+  return commands.flatMap((command) => argumentsAt(document, [...config, command, 'nodeRegistration', 'kubeletExtraArgs']));
 };
 
 /** A field that takes its value from a Secret: files[].contentFrom, users[].passwdFrom or a provisioner's env[].valueFrom. */

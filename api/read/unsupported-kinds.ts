@@ -1,11 +1,11 @@
-import { GROUPS } from '../kinds.ts';
+import { GROUPS, KIND_NAMES } from '../kinds.ts';
+import { findNearest } from '../validation/suggestions.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
 /** Advice for kinds that Slipway knows but does not support. */
 
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
-const NO_PROVIDER =
-  'Slipway creates machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate, or SSHCluster and SSHMachineTemplate for your own machines';
+const NO_CONTROLLER = 'leave it out: only a controller in a management cluster reads it';
 const NO_POOLS = 'use a MachineDeployment';
 
 const INSTEAD: Readonly<Record<string, string>> = {
@@ -24,6 +24,8 @@ const INSTEAD: Readonly<Record<string, string>> = {
   DevMachine: 'use a DevMachineTemplate',
   OpenStackMachine: 'use an OpenStackMachineTemplate',
   OpenStackClusterIdentity: 'name a Secret with clouds.yaml in the identityRef of the OpenStackCluster',
+  SSHMachine: 'use an SSHMachineTemplate',
+  BareMetalHost: 'list the host in an SSHHostPool',
   KubeadmConfig: 'use a KubeadmConfigTemplate, or the kubeadmConfigSpec of the KubeadmControlPlane',
   ClusterResourceSetBinding: 'leave it out',
   HelmChartProxy: 'leave it out, and install the chart into the created cluster with helm',
@@ -32,6 +34,13 @@ const INSTEAD: Readonly<Record<string, string>> = {
   Config: 'leave it out: a kubeconfig only tells kubectl how to reach an existing cluster',
   Namespace: 'leave it out: Slipway needs no Namespace objects',
 };
+
+/** Advice for a setting of the kubelet that the field kubeletConfiguration does not have. */
+export const KUBELET_DROP_IN =
+  'add a KubeletConfiguration with its apiVersion and kind to files, with a path such as /etc/kubernetes/kubelet.conf.d/50-own.conf';
+
+const API_SERVER_FILE =
+  "put it into files of the KubeadmControlPlane, mount it with the API server's extraVolumes, and name it in the API server's extraArgs";
 
 const GENERATE = '"slipway generate cluster NAME" prints a manifest to begin with';
 
@@ -42,8 +51,15 @@ const OTHER_TOOLS: Readonly<Record<string, string>> = {
   'k0sctl.k0sproject.io': GENERATE,
   'eksctl.io': GENERATE,
   'anywhere.eks.amazonaws.com': GENERATE,
-  'kubeadm.k8s.io': 'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane',
-  'kubelet.config.k8s.io': 'write its fields as kubeletExtraArgs, below nodeRegistration',
+  'kubeadm.k8s.io':
+    'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane, below clusterConfiguration, initConfiguration or joinConfiguration',
+  'kubelet.config.k8s.io': `write its fields into kubeletConfiguration of the kubeadmConfigSpec or KubeadmConfigTemplate; for fields that are not there, ${KUBELET_DROP_IN}`,
+  'kubeproxy.config.k8s.io':
+    'leave it out: Slipway configures kube-proxy; to run your own, add addon/kube-proxy to initConfiguration.skipPhases',
+  'kubescheduler.config.k8s.io': "leave it out, and set the scheduler's extraArgs in clusterConfiguration",
+  'apiserver.config.k8s.io': API_SERVER_FILE,
+  'audit.k8s.io': API_SERVER_FILE,
+  'openstack.k-orc.cloud': 'leave it out: make the resource in OpenStack, and name it by id or filter',
   'kustomize.config.k8s.io': 'build it first, and use the output: kubectl kustomize FOLDER',
 };
 
@@ -64,24 +80,28 @@ export const describeWithoutKind = (fields: Readonly<Record<string, unknown>>): 
   return message === undefined || expected === undefined ? undefined : { reason: 'Required value', message, expected };
 };
 
-/** Advice for kinds of other Cluster API providers, chosen by suffix: for example "MachineTemplate" in AWSMachineTemplate. */
-const BY_ENDING: readonly (readonly [ending: RegExp, instead: string])[] = [
-  [/MachinePool(Template)?$/, NO_POOLS],
-  [/(Cluster|ControlPlane)Template$/, WRITE_OUT],
-  [/MachineTemplate$/, 'use a DevMachineTemplate, or an SSHMachineTemplate for machines that you own'],
-  [/ConfigTemplate$/, 'use a KubeadmConfigTemplate: Slipway makes clusters with kubeadm'],
-  [/ControlPlane$/, 'use a KubeadmControlPlane: Slipway makes clusters with kubeadm'],
-  [/Cluster$/, 'use a DevCluster, or an SSHCluster for machines that you own'],
+const FROM_HOSTS = 'whose machines are your own hosts or come from a provisioner (docs/provisioners.md)';
+
+/** Advice for kinds of other Cluster API providers, chosen by API group and suffix: for example "MachineTemplate" in AWSMachineTemplate. */
+const BY_ENDING: readonly (readonly [group: string, ending: RegExp, instead: string])[] = [
+  [GROUPS.infrastructure, /MachinePool(Template)?$/, NO_POOLS],
+  [GROUPS.infrastructure, /ClusterTemplate$/, WRITE_OUT],
+  [GROUPS.infrastructure, /MachineTemplate$/, `use an SSHMachineTemplate, ${FROM_HOSTS}`],
+  [GROUPS.infrastructure, /Cluster$/, `use an SSHCluster, ${FROM_HOSTS}`],
+  [GROUPS.bootstrap, /Config(Template)?$/, 'use a KubeadmConfigTemplate: Slipway makes clusters with kubeadm'],
+  [GROUPS.controlPlane, /ControlPlaneTemplate$/, WRITE_OUT],
+  [GROUPS.controlPlane, /ControlPlane$/, 'use a KubeadmControlPlane: Slipway makes clusters with kubeadm'],
 ];
 
 /** Returns whether an apiVersion is for ordinary Kubernetes objects, that is, not for Cluster API or one of its providers. */
 export const isForWorkloads = (apiVersion: string): boolean => apiVersion !== '' && !/(^|\.)cluster\.x-k8s\.io\//.test(apiVersion);
 
-/** Returns what to use instead of a kind that is known but not supported; undefined for an unknown kind. */
+/** Returns what to use instead of a kind that is known but not supported; undefined for an unknown or mistyped kind. */
 export const findReplacement = ({ kind, group }: { readonly kind: string; readonly group: string }): string | undefined => {
   const instead = Object.hasOwn(INSTEAD, kind) ? INSTEAD[kind] : undefined;
   if (instead !== undefined) return instead;
-  const isProviders = group === GROUPS.infrastructure || group === GROUPS.bootstrap || group === GROUPS.controlPlane;
-  if (!isProviders) return undefined;
-  return BY_ENDING.find(([ending]) => ending.test(kind))?.[1] ?? NO_PROVIDER;
+  if (!group.endsWith(`.${GROUPS.core}`)) return undefined;
+  // Only one edit counts as a typo, because the kinds of providers differ in few letters: OscCluster is not meant as SSHCluster.
+  if (findNearest(kind, KIND_NAMES, 1) !== undefined) return undefined;
+  return BY_ENDING.find(([parent, ending]) => group.endsWith(parent) && ending.test(kind))?.[2] ?? NO_CONTROLLER;
 };

@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { AUTHORITY_DAYS, CERTIFICATE_DAYS } from '../defaults.ts';
+import { ENCRYPTION_ALGORITHMS } from '../encryption-algorithms.ts';
 import { LIMITS } from '../limits.ts';
 import { checkArgument, checkControllerManagerArgument } from '../validation/arguments.ts';
 import { checkDnsTag } from '../validation/coredns.ts';
@@ -8,7 +10,7 @@ import { checkCertSAN, isDnsLabel } from '../validation/names.ts';
 import { checkAbsolutePath } from '../validation/paths.ts';
 import { checkThat } from '../validation/wrong.ts';
 import { argumentMap, type ArgumentsSchema } from './arguments.ts';
-import { list, notSupported, object, only, text } from './fields.ts';
+import { integer, list, notSupported, object, only, orUnset, text } from './fields.ts';
 
 const PATH_TYPES = ['', 'DirectoryOrCreate', 'Directory', 'FileOrCreate', 'File', 'Socket', 'CharDevice', 'BlockDevice'] as const;
 
@@ -30,10 +32,7 @@ const environmentVariable = object({
     }),
   ),
   value: z.string().optional(),
-  valueFrom: notSupported(
-    'a static Pod starts before the API server, so it cannot read values from there',
-    'write the value itself, in the field value',
-  ),
+  valueFrom: notSupported('Slipway passes only plain values to static Pods', 'write the value itself, in the field value'),
 });
 const extraEnvs = list(environmentVariable, { max: 100, key: ({ name }) => name }).optional();
 
@@ -69,11 +68,15 @@ const checkGate = checkThat(/^[A-Z][A-Za-z0-9]{0,62}$/, {
 
 /** Schema of apiVersion and kind, which kubeadm's own files contain and Cluster API ignores. */
 export const typeMeta = (kind: string) => ({
-  apiVersion: only(['', 'kubeadm.k8s.io/v1beta3', 'kubeadm.k8s.io/v1beta4'], {
+  apiVersion: only(['', ...['v1beta1', 'v1beta2', 'v1beta3', 'v1beta4'].map((version) => `kubeadm.k8s.io/${version}`)], {
     message: "is not a version of kubeadm's configuration",
+    expected: 'leave it out',
   }),
   kind: only(['', kind], { message: `must be a ${kind}` }),
 });
+
+/** Schema of a validity in days. Its limits are those of Cluster API. */
+const days = (max: number) => integer({ min: 1, max, expected: `use a number of days from 1 to ${max}` }).optional();
 
 /** Fields of an API server that are the same in all versions of Cluster API. */
 export const apiServerFields = (extraArgs: ArgumentsSchema) => ({
@@ -94,10 +97,22 @@ export const clusterConfigurationFields = (extraArgs: ArgumentsSchema) => ({
     external: notSupported('external etcd is not supported', 'leave it out: each control-plane machine runs a member'),
   }).optional(),
   featureGates: z.record(text(checkGate), z.boolean()).optional().describe('Feature gates of kubeadm, not of Kubernetes.'),
-  controlPlaneEndpoint: notSupported("Slipway sets the cluster's endpoint itself", 'leave it out'),
+  controlPlaneEndpoint: orUnset(z.string()).describe('Must be the controlPlaneEndpoint of the SSHCluster or OpenStackCluster.'),
   dns: object({ imageRepository, imageTag: text(checkImageTag, checkDnsTag).optional() }).optional(),
   certificatesDir: only(['', '/etc/kubernetes/pki'], { message: 'the certificates are in /etc/kubernetes/pki' }),
   imageRepository,
+  certificateValidityPeriodDays: days(1095).meta({
+    description: 'Validity of the certificates that kubeadm creates for a Machine.',
+    default: CERTIFICATE_DAYS,
+  }),
+  caCertificateValidityPeriodDays: days(36_500).meta({
+    description: 'Validity of the certificate authorities that Slipway creates for the cluster.',
+    default: AUTHORITY_DAYS,
+  }),
+  encryptionAlgorithm: z.enum(ENCRYPTION_ALGORITHMS).optional().meta({
+    description: 'Algorithm of the keys that kubeadm creates. Certificate authorities always use ECDSA-P256.',
+    default: 'ECDSA-P256',
+  }),
 });
 
 export const clusterConfigurationSchema = object({

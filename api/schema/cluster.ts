@@ -17,22 +17,19 @@ const checkSingleStack: Check<readonly string[]> = ({ length }) =>
       }
     : undefined;
 
-const networkRange = (description: string, usual: string) =>
+const networkRange = (description: string, usual: string, example = usual) =>
   object({
-    cidrBlocks: checked(z.array(text(checkNetwork)), checkSingleStack)
+    cidrBlocks: checked(z.array(text(checkNetwork(example))), checkSingleStack)
       .optional()
       .meta({ description, default: [usual] }),
   });
 
-const OWN_ENDPOINT = "Slipway sets the cluster's endpoint itself, to its own load balancer";
-const IN_INFRASTRUCTURE = 'leave it out; for your own machines, set it in the SSHCluster';
-
 /** Schema of controlPlaneEndpoint for Docker clusters. It refuses any value, because Slipway creates their endpoint itself. */
-export const controlPlaneEndpoint = notSupported(OWN_ENDPOINT, 'leave it out');
+export const controlPlaneEndpoint = notSupported("Slipway sets the cluster's endpoint itself, to its own load balancer", 'leave it out');
 
 /** Fields of a Cluster's spec, except references, that are the same in all versions of Cluster API. */
 const clusterFields = {
-  paused: notSupported('a cluster that is paused from the start would never be created', 'leave it out'),
+  paused: notSupported('a manifest cannot pause a cluster', 'leave it out, and use "slipway pause cluster NAME"'),
   clusterNetwork: object({
     apiServerPort: integer({ min: 1, max: 65_535, expected: 'use a port such as 6443' }).optional().meta({
       description: 'Port of the API servers and the load balancer. Must not be a port that the machines already use.',
@@ -45,12 +42,17 @@ const clusterFields = {
     pods: networkRange(
       "One IPv4 network. Each Node gets a /24 of it, unless the controller manager's node-cidr-mask-size sets another size, and one must remain free.",
       DEFAULT_NETWORK.podCIDR,
+      // Hosts are often in the default network.
+      '10.244.0.0/16',
     ).optional(),
     serviceDomain: text(checkServiceDomain)
       .optional()
       .meta({ description: 'Domain of the Services.', default: DEFAULT_NETWORK.serviceDomain }),
   }).optional(),
-  controlPlaneEndpoint: notSupported(OWN_ENDPOINT, IN_INFRASTRUCTURE),
+  controlPlaneEndpoint: notSupported(
+    'Slipway does not read the endpoint from the Cluster',
+    'move it to the SSHCluster or OpenStackCluster; with other kinds, leave it out',
+  ),
   topology: notSupported(
     'ClusterClass and managed topologies are not supported',
     'use controlPlaneRef with a KubeadmControlPlane, and MachineDeployments: "slipway generate cluster NAME" prints them',

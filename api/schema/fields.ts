@@ -65,10 +65,10 @@ export const seconds = (min: number) => integer({ min, max: YEAR_SECONDS, expect
 /** Converts seconds, as in v1beta2, to a duration, as in v1beta1. */
 export const asDuration = (count: number | undefined): string | undefined => (count === undefined ? undefined : `${count}s`);
 
-/** Schema of a list. No two entries may have the same `key`. */
+/** Schema of a list. No two entries may have the same `key`, unless it is undefined. */
 export const list = <Schema extends z.ZodType>(
   schema: Schema,
-  { max, key }: { readonly max: number; readonly key?: (item: z.output<Schema>) => string },
+  { max, key }: { readonly max: number; readonly key?: (item: z.output<Schema>) => string | undefined },
 ) =>
   z
     .array(schema)
@@ -80,6 +80,7 @@ export const list = <Schema extends z.ZodType>(
       const seen = new Set<string>();
       for (const [index, item] of items.entries()) {
         const id = key(item);
+        if (id === undefined) continue;
         if (seen.has(id)) {
           addWrong(context, [index], { reason: 'Duplicate value', message: 'is already in the list', expected: 'keep one of them' });
         }
@@ -99,6 +100,10 @@ export const isUnset = (value: unknown): boolean => {
   if (Array.isArray(value)) return value.length === 0;
   return isMap(value) && Object.values(value).every(isUnset);
 };
+
+/** Makes a field optional, and reads the values of {@link isUnset} as left out. */
+export const orUnset = <Schema extends z.ZodType>(schema: Schema) =>
+  z.preprocess((value) => (isUnset(value) ? undefined : value), schema.optional());
 
 /** Schema of a field that Cluster API has and Slipway does not support. Accepts only values that mean "not set". */
 export const notSupported = (message: string, expected: string) => {

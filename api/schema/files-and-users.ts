@@ -4,14 +4,18 @@ import { LIMITS } from '../limits.ts';
 import { decodeContent, ENCODINGS } from '../read/file-content.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkAbsolutePath, checkFilePath, checkOwner, checkPermissions } from '../validation/paths.ts';
-import { checkPublicKey } from '../validation/ssh-keys.ts';
+import { checkAuthorizedKey } from '../validation/ssh-keys.ts';
 import { checkThat, conflictsWith, type Check } from '../validation/wrong.ts';
-import { addWrong, list, object, only, text } from './fields.ts';
+import { addWrong, isUnset, list, object, only, text } from './fields.ts';
 
 const checkContent: Check<string> = (content) =>
   content.length <= LIMITS.textLength
     ? undefined
-    : { reason: 'Too long', message: `has ${content.length} characters`, expected: `use at most ${LIMITS.textLength}` };
+    : {
+        reason: 'Too long',
+        message: `has ${content.length} characters`,
+        expected: `use at most ${LIMITS.textLength}, or contentFrom with a Secret`,
+      };
 
 const checkSecretKey = checkThat(/^[-._A-Za-z0-9]{1,253}$/, {
   message: 'is not the key of a Secret',
@@ -45,26 +49,24 @@ export const file = object({
   });
 });
 
-const checkUserName = checkThat(/^[a-z_][a-z0-9_-]{0,31}$/, {
-  message: 'is not the name of a Linux user',
-  expected: 'use at most 32 lower case letters, digits, "-" and "_"',
+const checkUserName = checkThat(/^[a-z_][a-z0-9_.-]{0,31}$/, {
+  message: 'is not a portable name of a Linux user',
+  expected: 'use at most 32 lower case letters, digits, "-", "_" and "."',
 });
 
-const checkNotRoot = checkThat((name) => name !== 'root', {
-  reason: 'Forbidden',
-  message: 'Slipway itself logs in to the machines as root',
-  expected: 'add a user with another name and sudo',
-});
+/** Fields that are refused for root: they would have no effect on an existing account, or could keep Slipway from logging in. */
+const NOT_OF_ROOT = ['passwd', 'passwdFrom', 'inactive', 'shell', 'homeDir', 'groups', 'primaryGroup', 'gecos'] as const;
 
-const checkGroups = checkThat(/^[a-z_][a-z0-9_-]{0,31}( *, *[a-z_][a-z0-9_-]{0,31})*$/, {
+const checkGroups = checkThat(/^[a-z_][a-z0-9_.-]{0,31}( *, *[a-z_][a-z0-9_.-]{0,31})*$/, {
   message: 'is not a list of groups',
-  expected: 'write "sudo,docker"',
+  expected: 'write "sudo,adm"',
 });
 
-const checkOneLine = checkThat((value) => value.length <= 256 && !/[\r\n\0]/.test(value), {
-  message: 'must be one line of at most 256 characters',
-  expected: 'write "ALL=(ALL) NOPASSWD:ALL", for example',
-});
+const checkOneLine = (example: string) =>
+  checkThat((value) => value.length <= 256 && !/[\r\n\0]/.test(value), {
+    message: 'must be one line of at most 256 characters',
+    expected: `write "${example}", for example`,
+  });
 
 const checkNoColon = checkThat(/^[^:]*$/, { message: 'must not contain ":"', expected: 'leave the colon out' });
 const checkOneGroup = checkThat(/^[^,]*$/, { message: 'is not one group', expected: 'write one group, and more under groups' });
@@ -74,20 +76,30 @@ export const checkPasswordHash: Check<string> = (hash) =>
     ? undefined
     : { message: 'is not a hashed password', expected: 'write the output of "mkpasswd --method=sha-512"' };
 
+/** Schema of a line of authorized_keys. Drops the line end that a YAML block adds. */
+const authorizedKey = z.preprocess((line) => (typeof line === 'string' ? line.replace(/\r?\n$/, '') : line), text(checkAuthorizedKey));
+
 export const user = object({
-  name: text(checkNotRoot, checkUserName).describe('Not root.'),
+  name: text(checkUserName).describe('For root, Slipway only adds sshAuthorizedKeys.'),
   shell: text(checkAbsolutePath).optional(),
   groups: text(checkGroups).optional().describe('Groups of the user, such as "sudo,docker". Missing groups are created.'),
   primaryGroup: text(checkGroups, checkOneGroup).optional(),
-  sudo: text(checkOneLine).optional().describe('A rule such as "ALL=(ALL) NOPASSWD:ALL".'),
+  sudo: text(checkOneLine('ALL=(ALL) NOPASSWD:ALL')).optional().describe('A rule such as "ALL=(ALL) NOPASSWD:ALL".'),
   passwd: text(checkPasswordHash).optional().describe('A hash, never a password. Stored encrypted.'),
   passwdFrom: secretSource.optional().describe('Takes the password hash from a Secret of the manifest.'),
   lockPassword: z.boolean().optional().meta({ description: 'A locked password cannot be used to log in.', default: true }),
-  sshAuthorizedKeys: list(text(checkPublicKey), { max: 100 }).optional().describe('Public keys.'),
-  gecos: text(checkOneLine, checkNoColon).optional().describe('Full name.'),
+  sshAuthorizedKeys: list(authorizedKey, { max: 100 }).optional().describe('Public keys.'),
+  gecos: text(checkOneLine('Ann Smith'), checkNoColon).optional().describe('Full name.'),
   homeDir: text(checkAbsolutePath).optional(),
   inactive: z.boolean().optional().describe('Marks the account as expired, so that it cannot log in.'),
-}).superRefine(({ passwd, passwdFrom }, context) => {
-  if (passwd === undefined || passwd === '' || passwdFrom === undefined) return;
-  addWrong(context, ['passwdFrom'], conflictsWith('passwd'));
+}).superRefine((fields, context) => {
+  if (!isUnset(fields.passwd) && fields.passwdFrom !== undefined) addWrong(context, ['passwdFrom'], conflictsWith('passwd'));
+  if (fields.name !== 'root') return;
+  for (const field of NOT_OF_ROOT.filter((name) => !isUnset(fields[name]))) {
+    addWrong(context, [field], {
+      reason: 'Forbidden',
+      message: 'Slipway does not change the account of root, and only adds its sshAuthorizedKeys',
+      expected: 'leave it out, or add a user with another name and sudo',
+    });
+  }
 });

@@ -2,8 +2,10 @@ import { newestRelease } from '../kubernetes-releases.mjs';
 import type { z } from 'zod';
 import { isMap, problemAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { KUBELET_DROP_IN } from '../read/unsupported-kinds.ts';
 import { formatPath, isSecretPath, showKey } from '../validation/hidden.ts';
 import { findLookalike } from '../validation/lookalikes.ts';
+import { findOpenStackMove } from '../validation/openstack-moves.ts';
 import { findOtherSpelling } from '../validation/renamed-fields.ts';
 import { findNearest } from '../validation/suggestions.ts';
 import { joinWords, missing, type Wrong } from '../validation/wrong.ts';
@@ -76,8 +78,10 @@ export const toProblems = (document: ManifestDocument, issue: Issue): readonly M
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.map((key) => describeUnknown(document, path, key, issue.message.match(/\S+/g) ?? []));
-    case 'invalid_type':
-      return [at(describeType(issue, valueAt(document, path), path))];
+    case 'invalid_type': {
+      const wrong = describeType(issue, valueAt(document, path), path);
+      return [at({ ...wrong, expected: findOpenStackMove(document, path) ?? wrong.expected })];
+    }
     case 'invalid_value': {
       const values = joinWords(
         issue.values.filter((value) => value !== '').map((value) => JSON.stringify(value)),
@@ -115,14 +119,16 @@ const isWrong = (value: unknown): value is Wrong =>
 const describeUnknown = (document: ManifestDocument, parent: Path, key: string, marked: readonly string[]): ManifestProblem => {
   const known = marked.map((name) => name.replace(/^!/, ''));
   const usable = marked.filter((name) => !name.startsWith('!'));
-  const other = findOtherSpelling(document, [...parent, key]);
+  const other = findOtherSpelling(document, [...parent, key]) ?? findOpenStackMove(document, [...parent, key]);
   const nearest = findNearest(key, known);
   const isKnown = other !== undefined || nearest !== undefined;
   // An unknown key is quoted in the message if it looks like a typo of a known field. Other keys under `files` or `users` are hidden,
   // because they may be part of a secret.
   const shown = isKnown ? key : showKey(parent, key);
   const choices = usable.length === 0 ? 'leave it out: nothing can be set here' : `use one of ${usable.join(', ')}`;
-  const advice = nearest === undefined ? choices : `did you mean ${nearest}?`;
+  const guess = nearest === undefined ? choices : `did you mean ${nearest}?`;
+  const advice =
+    parent.at(-1) === 'kubeletConfiguration' ? `for a field that kubeletConfiguration lacks, ${KUBELET_DROP_IN}; else ${guess}` : guess;
   const lookalike = findLookalike(key);
   const problem = problemAt(document, [...parent, key], {
     reason: 'Unknown field',

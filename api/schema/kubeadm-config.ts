@@ -1,14 +1,12 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
-import { checkAbsolutePath, checkContainerPath } from '../validation/paths.ts';
+import { checkAbsolutePath, checkMountPoint } from '../validation/paths.ts';
 import { checkOneOf, type Wrong } from '../validation/wrong.ts';
 import { apiServerFields, clusterConfigurationFields, clusterConfigurationSchema, typeMeta } from './cluster-configuration.ts';
 import { checked, integer, list, notSupported, object, only, text } from './fields.ts';
 import { file, user } from './files-and-users.ts';
 import { kubeletConfigurationSchema } from './kubelet-configuration.ts';
 import { makeNodeRegistration, nodeRegistrationSchema } from './node-registration.ts';
-import { AUTHORITY_DAYS, CERTIFICATE_DAYS } from '../defaults.ts';
-import { ENCRYPTION_ALGORITHMS } from '../encryption-algorithms.ts';
 import { argumentList } from './arguments.ts';
 
 /** Matches a valid field of a line in /etc/fstab, where spaces separate the fields. */
@@ -17,7 +15,7 @@ const FIELD = /^[^\s\0#"'\\]{1,512}$/;
 const EXPECTED = 'write two to six fields, such as [tmpfs, /scratch, tmpfs, "size=64m"]';
 
 /** Schema of a mount in the form of cloud-init: device, mount point, type, options, dump, pass. */
-const mount = checked(z.array(z.string()), (fields) => checkFields(fields) ?? checkContainerPath(fields[1] ?? ''));
+const mount = checked(z.array(z.string()), (fields) => checkFields(fields) ?? checkMountPoint(fields[1] ?? ''));
 
 const checkFields = (fields: readonly string[]): Wrong | undefined => {
   if (fields.length < 2 || fields.length > 6) return { message: `has ${fields.length} fields`, expected: EXPECTED };
@@ -70,7 +68,10 @@ const patches = object({
 }).optional();
 
 const localAPIEndpoint = object({
-  advertiseAddress: notSupported("Slipway sets the machine's own address", 'leave it out'),
+  advertiseAddress: only(['', '0.0.0.0', '{{ ds.meta_data.local_ipv4 }}'], {
+    message: "Slipway sets the machine's own address",
+    expected: 'leave it out',
+  }),
   // checkRepeatedSettings checks that bindPort equals the Cluster's apiServerPort.
   bindPort: z.number().optional().describe("Must be the Cluster's apiServerPort."),
 }).optional();
@@ -85,19 +86,19 @@ const joinFields = {
 
 /** Fields of a KubeadmConfigSpec, except kubeadm's own configuration, that are the same in all versions of Cluster API. */
 const commonFields = {
-  files: list(file, { max: LIMITS.files, key: ({ path }) => path }).optional(),
+  files: list(file, { max: LIMITS.files, key: ({ path, append }) => (append === true ? undefined : path) }).optional(),
   users: list(user, { max: LIMITS.users, key: ({ name }) => name }).optional(),
   preKubeadmCommands: commands.describe('Shell commands that run before kubeadm. All commands are stored encrypted.'),
   postKubeadmCommands: commands.describe('Shell commands that run after kubeadm.'),
   bootCommands: commands.describe('Shell commands that run first at every boot.'),
-  diskSetup: notSupported('the machines are containers, and use the disks of their host', 'use mounts, or preKubeadmCommands'),
+  diskSetup: notSupported('Slipway does not partition or format disks', 'format and mount the disk in preKubeadmCommands'),
   mounts: mounts
     .optional()
     .describe('Lines of fstab, as lists of two to six fields, mounted before kubeadm runs. Without options: defaults,nofail.'),
   // The field ntp is accepted but has no effect; validation/warnings.ts warns about it.
   ntp: object({ enabled: z.boolean().optional(), servers: list(z.string(), { max: 100 }).optional() })
     .optional()
-    .describe('No effect: machines use the clock of their host.'),
+    .describe('No effect: Slipway does not set up time synchronisation.'),
   format: only(['', 'cloud-config'], {
     message: 'Ignition is not supported',
     expected: 'leave it out, or use "cloud-config"',
@@ -119,13 +120,10 @@ const initFields = {
 
 const joinControlPlane = object({ localAPIEndpoint }).optional();
 
-const WORKERS_JOIN = 'only the first machine of a control plane is initialised; workers join';
+const notOfWorkers = z.unknown().optional().describe('No effect, as in Cluster API: workers only join.');
 
-/** Fields of a KubeadmConfigSpec that are refused for workers. */
-const refusedOfWorkers = {
-  clusterConfiguration: notSupported(WORKERS_JOIN, 'move it to the KubeadmControlPlane'),
-  initConfiguration: notSupported(WORKERS_JOIN, 'use joinConfiguration'),
-};
+/** Fields of a KubeadmConfigSpec that have no effect on workers. findIgnoredFields warns about them. */
+const ignoredOfWorkers = { clusterConfiguration: notOfWorkers, initConfiguration: notOfWorkers };
 const joinControlPlaneOfWorkers = notSupported('it would make a worker a control-plane machine', 'leave it out');
 
 const joinConfiguration = {
@@ -152,14 +150,11 @@ export const controlPlaneConfigSchema = object({
 export const workerConfigSchema = object({
   ...commonFields,
   useExperimentalRetryJoin,
-  ...refusedOfWorkers,
+  ...ignoredOfWorkers,
   joinConfiguration: object({ ...joinConfiguration, controlPlane: joinControlPlaneOfWorkers }).optional(),
 });
 
 const seconds = integer({ min: 1, max: 86_400, expected: 'use a number of seconds such as 240' }).optional();
-
-/** Schema of a validity in days. Its limits are those of Cluster API. */
-const days = (max: number) => integer({ min: 1, max, expected: `use a number of days from 1 to ${max}` }).optional();
 
 const timeouts = object({
   controlPlaneComponentHealthCheckSeconds: seconds,
@@ -181,18 +176,6 @@ export const controlPlaneConfigV1Beta2 = object({
   clusterConfiguration: object({
     apiServer: object(apiServerFields(argumentList)).optional(),
     ...clusterConfigurationFields(argumentList),
-    certificateValidityPeriodDays: days(1095).meta({
-      description: 'Validity of the certificates that kubeadm creates for a Machine.',
-      default: CERTIFICATE_DAYS,
-    }),
-    caCertificateValidityPeriodDays: days(36_500).meta({
-      description: 'Validity of the certificate authorities that Slipway creates for the cluster.',
-      default: AUTHORITY_DAYS,
-    }),
-    encryptionAlgorithm: z.enum(ENCRYPTION_ALGORITHMS).optional().meta({
-      description: 'Algorithm of the keys that kubeadm creates. Certificate authorities always use ECDSA-P256.',
-      default: 'ECDSA-P256',
-    }),
   }).optional(),
   initConfiguration: object({ nodeRegistration, ...initFields, timeouts }).optional(),
   joinConfiguration: object({ nodeRegistration, ...joinFields, timeouts, controlPlane: joinControlPlane }).optional(),
@@ -200,7 +183,7 @@ export const controlPlaneConfigV1Beta2 = object({
 
 export const workerConfigV1Beta2 = object({
   ...commonFields,
-  ...refusedOfWorkers,
+  ...ignoredOfWorkers,
   joinConfiguration: object({
     nodeRegistration,
     ...joinFields,

@@ -5,8 +5,9 @@ import { LIMITS } from '../limits.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { integer, notSupported, object, only, text } from './fields.ts';
 import { workerConfigSchema, workerConfigV1Beta2 } from './kubeadm-config.ts';
-import { deletionAsV1Beta1, machineFields, machineFieldsV1Beta2, onlyNumber, providerID, versionField } from './machines.ts';
-import { headOf, labels, status, templateMeta } from './metadata.ts';
+import { labelSelector } from './label-selector.ts';
+import { deletionAsV1Beta1, machineFields, machineFieldsV1Beta2, providerID, versionField } from './machines.ts';
+import { headOf, status, templateMeta } from './metadata.ts';
 import { groupReferenceTo, referenceTo } from './references.ts';
 import {
   amount,
@@ -52,11 +53,8 @@ const deploymentFields = {
   })
     .optional()
     .meta({ description: 'Machines of the pool.', default: DEFAULT_REPLICAS }),
-  selector: object({
-    matchLabels: labels.optional().describe('Must match the labels of the template.'),
-    matchExpressions: notSupported('selectors by expression are not supported', 'use matchLabels, or leave the selector empty'),
-  }).optional(),
-  paused: notSupported('a MachineDeployment that is paused from the start would never be created', 'leave it out'),
+  selector: labelSelector().optional().describe('Must match the labels of the template.'),
+  paused: notSupported('a manifest cannot pause a rollout', 'leave it out, and use "slipway rollout pause machinedeployment/NAME"'),
 };
 
 /** Fields of the Machine template, except references, that are the same in all versions of Cluster API. */
@@ -90,7 +88,9 @@ export const machineDeploymentSchema = object({
     strategy: strategy.optional(),
     machineNamingStrategy: deploymentNaming.optional(),
     minReadySeconds,
-    revisionHistoryLimit: onlyNumber(1, 'the number of revisions that Slipway keeps cannot be set'),
+    revisionHistoryLimit: integer({ min: 0, max: 2 ** 31 - 1, expected: 'use a whole number, 0 or more' })
+      .optional()
+      .describe('No effect: the number of revisions that Slipway keeps is fixed.'),
     progressDeadlineSeconds,
     rolloutAfter,
   }),
@@ -99,7 +99,7 @@ export const machineDeploymentSchema = object({
 
 export const kubeadmConfigTemplateSchema = object({
   ...headOf('KubeadmConfigTemplate'),
-  spec: object({ template: object({ metadata: templateMeta.optional(), spec: workerConfigSchema }) }),
+  spec: object({ template: object({ metadata: templateMeta.optional(), spec: workerConfigSchema.prefault({}) }) }),
 });
 
 export const machineDeploymentV1Beta2 = object({

@@ -54,7 +54,7 @@ export const machineFields = {
   ...commonFields,
 };
 
-export const onlyNumber = (accepted: number, message: string) =>
+const onlyNumber = (accepted: number, message: string) =>
   checked(z.number(), (value) => {
     if (value === accepted) return undefined;
     const expected = `leave it out, or use ${accepted}`;

@@ -19,8 +19,18 @@ const taint = object({ ...taintFields, timeAdded: notSupported('is written by th
 /** Paths of containerd's socket on the machines, in the forms that Cluster API's templates use. */
 const CRI_SOCKETS = ['/run/containerd/containerd.sock', '/var/run/containerd/containerd.sock'].flatMap((path) => [`unix://${path}`, path]);
 
-/** cloud-init placeholders for the machine's host name. They are accepted as a Node's name, because Nodes get the host name anyway. */
-const MACHINE_NAMES = ['{{ ds.meta_data.local_hostname }}', '{{ ds.meta_data.hostname }}', '{{ local_hostname }}'];
+/**
+ * Matches "", and the cloud-init variables for a machine's own name, also cut at the first dot. With Cluster API they give a Node the name of
+ * its Machine, as Slipway does.
+ */
+const MACHINE_NAME =
+  /^(\{\{\s*((v1\.)?local_hostname|ds\.meta_data(\.(local_hostname|hostname|name)|\[["'](local[-_]hostname|hostname|name)["']\]))(\.split\(["']\.["']\)\[0\])?\s*\}\})?$/;
+
+const checkNodeName = checkThat(MACHINE_NAME, {
+  reason: 'Unsupported value',
+  message: 'a Node has the name of its Machine',
+  expected: 'leave it out',
+});
 
 const checkPreflightError = checkThat(/^[A-Za-z0-9][\w.-]{0,252}$/, {
   message: 'is not the name of a preflight check',
@@ -29,7 +39,9 @@ const checkPreflightError = checkThat(/^[A-Za-z0-9][\w.-]{0,252}$/, {
 
 export const makeNodeRegistration = (extraArgs: ArgumentsSchema) =>
   object({
-    name: only(MACHINE_NAMES, { message: 'a Node has the name of its Machine', expected: 'leave it out' }),
+    name: text(checkNodeName)
+      .optional()
+      .describe('Only a variable for the host name, such as `{{ local_hostname }}`: a Node has the name of its Machine.'),
     criSocket: only(['', ...CRI_SOCKETS], {
       message: 'the machines run containerd',
       expected: `leave it out, or use "${CRI_SOCKETS[2]}"`,

@@ -5,7 +5,7 @@ import { withoutEmpty } from '../generate/without-empty.ts';
 import { DEFAULT_OPENSTACK_CIDR, type OpenStackParameters, type OpenStackRule } from '../openstack-parameters.ts';
 import { checkEndpointHost } from '../validation/hosts.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
-import { checkNetwork } from '../validation/networks.ts';
+import { checkCidr, checkNetwork } from '../validation/networks.ts';
 import { notUsed, type Warning } from '../validation/warning.ts';
 import { integer, isUnset, list, notSupported, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
@@ -53,14 +53,23 @@ const securityGroupFields = {
 
 const NO_OCTAVIA = 'Slipway runs HAProxy on servers of its own instead of an Octavia load balancer';
 
+/** Schema of a network that may reach the cluster. As in Cluster API, a single address stands for its /32. */
+const allowedNetwork = z.preprocess(
+  (value) => (typeof value === 'string' && ipaddr.IPv4.isValidFourPartDecimal(value) ? `${value}/32` : value),
+  text(checkCidr('192.0.2.0/24')),
+);
+
 const loadBalancer = object({
   enabled: flag.describe('true: two servers run HAProxy and keepalived. Otherwise one server does.'),
-  allowedCIDRs: list(text(checkNetwork), { max: 20 })
+  allowedCIDRs: list(allowedNetwork, { max: 20 })
     .optional()
     .describe(
       "Networks that may reach SSH and the endpoint. They must include Slipway's worker and the cluster's floating IPs. Default: all.",
     ),
-  additionalPorts: notSupported("Slipway's load balancer serves only the API servers", 'use a Service of type LoadBalancer or NodePort'),
+  additionalPorts: notSupported(
+    "Slipway's load balancer serves only the API servers",
+    'leave it out; use a Service of type NodePort, and open its port in managedSecurityGroups',
+  ),
   provider: ignored(NO_OCTAVIA),
   network: ignored(NO_OCTAVIA),
   subnets: ignored(NO_OCTAVIA),
@@ -83,7 +92,7 @@ const commonFields = {
   identityRef,
   managedSubnets: atMostOne(
     object({
-      cidr: text(checkNetwork),
+      cidr: text(checkNetwork(DEFAULT_OPENSTACK_CIDR)),
       dnsNameservers: list(address, { max: 5 }).optional(),
       allocationPools: list(object({ start: address, end: address }), { max: 20 }).optional(),
     }),

@@ -18,11 +18,11 @@ class Ignored {
   }
 }
 
-/** Schema of a manifest field that Slipway ignores. {@link listIgnored} produces a warning if the field is set. */
-export const ignored = (reason: string) =>
+/** Schema of a manifest field that Slipway ignores. {@link listIgnored} produces a warning unless the field has its default. */
+export const ignored = (reason: string, isDefault = isUnset) =>
   z
     .unknown()
-    .transform((value) => (isUnset(value) ? undefined : new Ignored(reason)))
+    .transform((value) => (isDefault(value) ? undefined : new Ignored(reason)))
     .optional()
     .describe(`Not used: ${reason}.`);
 

@@ -20,6 +20,7 @@ import { checkThat } from '../validation/wrong.ts';
 
 const PLAIN_PORT = ['Slipway makes an ordinary port for each machine', 'leave it out'] as const;
 const PORT_NAMES = 'Slipway finds a port by the name and description that it gives it';
+const KEEPS_SECURITY = 'the port keeps its security groups, because the machine may have a floating IP';
 const SAME_TEMPLATE = 'all Machines of the template would have the same address';
 
 const securityGroups = list(resourceSelector, { max: 20 }).optional();
@@ -41,8 +42,8 @@ const port = object({
   tags: ignored("a port gets the OpenStackCluster's tags"),
   description: ignored(PORT_NAMES),
   nameSuffix: ignored(PORT_NAMES),
-  disablePortSecurity: ignored('the port keeps its security groups, because the machine may have a floating IP'),
-  enablePortSecurity: only([true], { message: 'the port keeps its security groups, because the machine may have a floating IP' }),
+  disablePortSecurity: ignored(KEEPS_SECURITY),
+  enablePortSecurity: ignored(KEEPS_SECURITY, (value) => value === true),
   adminStateUp: only([true], { message: 'a machine needs its port' }),
   macAddress: notSupported(SAME_TEMPLATE, 'leave it out'),
   trunk: notSupported(...PLAIN_PORT),
@@ -84,7 +85,7 @@ const commonFields = {
   identityRef: identityRef.optional().describe("Must be the OpenStackCluster's."),
   floatingIPPoolRef: ignored("each machine gets a floating IP from the cluster's external network"),
   trunk: notSupported(...PLAIN_PORT),
-  additionalBlockDevices: notSupported('Slipway gives a machine one disk', 'use a larger flavor or rootVolume'),
+  additionalBlockDevices: notSupported('Slipway gives a machine one disk', 'leave it out, and use a larger flavor or rootVolume'),
   providerID,
 };
 

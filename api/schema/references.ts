@@ -1,38 +1,27 @@
 import { z } from 'zod';
-import { apiVersionOf, apiVersionsOf, KINDS, withArticle, type Kind } from '../kinds.ts';
-import { checkApiVersion } from '../validation/api-versions.ts';
+import { apiVersionOf, apiVersionsOf, KINDS, type Kind } from '../kinds.ts';
 import { checkNamespace, checkObjectName } from '../validation/names.ts';
 import { checked, notSupported, object, text } from './fields.ts';
-import { quoteAll } from '../validation/wrong.ts';
 
 const NOT_PART = 'Slipway finds the referenced object by kind and name only';
 
-/** Checks the kind in a reference. All allowed kinds are in the same API group. */
-const kindField = (kinds: readonly Kind[]) =>
-  checked(z.string(), (value) =>
-    kinds.some((kind) => kind === value)
-      ? undefined
-      : {
-          reason: 'Unsupported value',
-          message: `must refer to ${kinds.map(withArticle).join(' or ')}`,
-          expected: `use ${quoteAll(kinds)}`,
-        },
-  ).meta({ enum: kinds });
+/** Schema of the kind in a reference. checkTargets checks it, because the right kind depends on the other documents. */
+const kindField = (kinds: readonly Kind[]) => z.string().meta({ enum: kinds });
 
+/** Returns the API group of the kinds that a reference allows, which is the same for all of them. */
 const groupOf = ([kind]: readonly [Kind, ...Kind[]]): string => KINDS[kind].group;
 
 /**
- * v1beta1: schema of Kubernetes' ObjectReference to an object of one of these kinds. checkTargets checks that the
- * object exists.
+ * v1beta1: schema of Kubernetes' ObjectReference to an object of one of these kinds. As in Cluster API, its version may differ from the
+ * object's. checkTargets checks that the object exists.
  */
-export const referenceTo = (...kinds: readonly [Kind, ...Kind[]]) => {
-  const [kind] = kinds;
-  return object({
-    apiVersion: checked(z.string(), (value) => {
-      if (value.startsWith(`${groupOf(kinds)}/`)) return checkApiVersion(kind, value);
-      const message = `must refer to ${groupOf(kinds)}`;
-      return { reason: 'Unsupported value', message, expected: `use "${apiVersionOf(kind)}"` };
-    }).meta({ enum: apiVersionsOf(kind) }),
+export const referenceTo = (...kinds: readonly [Kind, ...Kind[]]) =>
+  object({
+    apiVersion: checked(z.string(), (value) =>
+      value.startsWith(`${groupOf(kinds)}/`)
+        ? undefined
+        : { reason: 'Unsupported value', message: `must refer to ${groupOf(kinds)}`, expected: `use "${apiVersionOf(kinds[0])}"` },
+    ).meta({ pattern: `^${groupOf(kinds)}/`, examples: apiVersionsOf(kinds[0]) }),
     kind: kindField(kinds),
     name: text(checkObjectName),
     namespace: text(checkNamespace).optional(),
@@ -40,7 +29,6 @@ export const referenceTo = (...kinds: readonly [Kind, ...Kind[]]) => {
     resourceVersion: notSupported(NOT_PART, 'leave it out'),
     fieldPath: notSupported(NOT_PART, 'leave it out'),
   }).transform(toTarget);
-};
 
 /** Kind and name of the object that a reference points to, in both v1beta1 and v1beta2. */
 export type Target = { readonly kind: string; readonly name: string };

@@ -78,7 +78,7 @@ export const sshHostPoolSchema = object({
       .meta({ description: 'root, or a user who may run sudo without a password.', default: DEFAULT_HOST.user }),
     port: port.meta({ description: 'SSH port of the hosts.', default: DEFAULT_HOST.port }),
     sshKeySecretRef: sshKeySecretRef.describe(
-      'Names a Secret of the manifest with the type `kubernetes.io/ssh-auth`. Its `ssh-privatekey` is the key for the first login. Stored encrypted.',
+      'Names a Secret of the manifest. Its `ssh-privatekey` is the key for the first login. Stored encrypted.',
     ),
     power: power.describe(
       "Programs that run on the worker's host, without a shell. Slipway fills in the host's `{name}` and `{address}`. Do not write passwords here: name a file that the program reads.",

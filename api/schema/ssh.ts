@@ -4,17 +4,14 @@ import { LIMITS } from '../limits.ts';
 import { checkEndpointHost, checkSharedAddress } from '../validation/hosts.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { failureDomains, failureDomainsV1Beta2, preLoadImages } from './docker.ts';
-import { addWrong, checked, integer, isUnset, list, notEmpty, object, text } from './fields.ts';
+import { addWrong, checked, integer, list, notEmpty, object, orUnset, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
 import { headOf, status, templateMeta } from './metadata.ts';
 import { parameters } from './provisioner.ts';
 import { providerID } from './machines.ts';
 import { conflictsWith, missing } from '../validation/wrong.ts';
 
-/** Treats an endpoint with an empty host and port 0 as not set, because Cluster API writes it that way. */
-const orUnset = <Schema extends z.ZodType>(schema: Schema) =>
-  z.preprocess((value) => (isUnset(value) ? undefined : value), schema.optional());
-
+// An endpoint with an empty host and port 0 counts as not set, because Cluster API writes it that way.
 const controlPlaneEndpoint = orUnset(
   object({
     host: text(checkEndpointHost).describe('Address of an existing load balancer, or with `loadBalancer` an unused IPv4 address.'),

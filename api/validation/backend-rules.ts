@@ -1,7 +1,9 @@
 import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES } from '../kinds.ts';
-import { problemAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { itemsAt, problemAt, problemsAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import type { Resource } from '../read/read-resources.ts';
+import { CONFIG_PATHS } from '../read/secret-sources.ts';
+import { HIDES_DIRECTORY, isTmp } from './paths.ts';
 
 const BACKENDS = {
   docker: 'Docker containers',
@@ -18,7 +20,7 @@ const WITH_OWN_KINDS = ['SSH', 'OpenStack'] as const;
  * reach each other.
  */
 export const checkBackends = (resources: readonly Resource[]): readonly ManifestProblem[] => {
-  const cluster = resources.find(({ kind }) => INFRASTRUCTURE_CLUSTERS.some((one) => one === kind));
+  const cluster = findInfrastructure(resources);
   if (cluster === undefined) return [];
   const expected = backendOf(cluster, ['spec', 'backend']);
   return resources
@@ -39,6 +41,23 @@ export const checkBackends = (resources: readonly Resource[]): readonly Manifest
       ];
     });
 };
+
+/** Refuses a mount at /tmp in Docker, where the container has a mount there and would keep it. */
+export const checkContainerMounts = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const cluster = findInfrastructure(resources);
+  if (cluster === undefined || backendOf(cluster, ['spec', 'backend']) !== 'docker') return [];
+  return resources.flatMap(({ kind, document }) => {
+    const config = CONFIG_PATHS[kind];
+    if (config === undefined) return [];
+    return itemsAt(document, [...config, 'mounts']).flatMap((_mount, index) => {
+      const path: Path = [...config, 'mounts', index];
+      return problemsAt(document, path, isTmp(textAt(document, [...path, 1]) ?? '') ? HIDES_DIRECTORY : undefined);
+    });
+  });
+};
+
+const findInfrastructure = (resources: readonly Resource[]): Resource | undefined =>
+  resources.find(({ kind }) => INFRASTRUCTURE_CLUSTERS.some((one) => one === kind));
 
 const backendOf = ({ kind, document }: Resource, path: Path): keyof typeof BACKENDS => {
   const inMemory = valueAt(document, [...path, 'inMemory']);

@@ -1,17 +1,21 @@
 import { INFRASTRUCTURE_CLUSTERS } from '../kinds.ts';
-import { CLUSTER_LABEL, DEPLOYMENT_LABEL } from '../machine-labels.ts';
-import { problemAt, textAt, textsAt, type Path } from '../read/manifest-document.ts';
+import { selects } from '../label-selector.ts';
+import { CLUSTER_LABEL, DEPLOYMENT_LABEL, labelsOfMachines } from '../machine-labels.ts';
+import { numberAt, problemAt, textAt, textsAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { readNodeGroup } from '../node-group.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
+import { isUnset } from '../schema/fields.ts';
 import { checkFailureDomain } from './labels.ts';
 import { checkObjectName } from './names.ts';
+import { notUsed } from './warning.ts';
 import { quoteAll, type Wrong } from './wrong.ts';
 
 const CLUSTER_NAME: Path = ['spec', 'clusterName'];
 const CLUSTER_NAMES: readonly Path[] = [CLUSTER_NAME, ['spec', 'template', 'spec', 'clusterName']];
 const SELECTOR: Path = ['spec', 'selector', 'matchLabels'];
 const LABELS: Path = ['spec', 'template', 'metadata', 'labels'];
+const NO_MATCH = 'the labels in spec.template.metadata do not match the selector';
 
 /** Checks the autoscaler's annotations of MachineDeployments, which contain numbers, quantities and durations. */
 export const checkGroupAnnotations = (resources: readonly Resource[]): readonly ManifestProblem[] =>
@@ -34,6 +38,7 @@ export const checkDeploymentRules = (resources: readonly Resource[]): readonly M
   return ofKind(resources, 'MachineDeployment').flatMap((deployment) => [
     ...checkClusterNames(deployment, (clusters.find(({ name }) => name === textAt(deployment.document, CLUSTER_NAME)) ?? first).name),
     ...checkSelector(deployment),
+    ...checkExpressions(deployment),
     ...checkFailureDomains(deployment, domains),
   ]);
 };
@@ -73,8 +78,38 @@ const checkSelector = ({ document, name }: Resource): readonly ManifestProblem[]
     .filter((entry) => !matches(entry))
     .map(([key, value]) =>
       problemAt(document, [...SELECTOR, key], {
-        message: 'the labels in spec.template.metadata do not match the selector',
+        message: NO_MATCH,
         expected: `add the label ${key}: ${JSON.stringify(value)} to them, or leave the selector empty`,
       }),
     );
 };
+
+const checkExpressions = ({ document, name, manifest }: Resource<'MachineDeployment'>): readonly ManifestProblem[] => {
+  if (manifest === undefined) return [];
+  const { clusterName, selector, template } = manifest.spec;
+  const labels = labelsOfMachines(clusterName, { role: 'worker', name }, template.metadata?.labels);
+  if (selects({ matchExpressions: selector?.matchExpressions }, labels)) return [];
+  return [
+    problemAt(document, ['spec', 'selector', 'matchExpressions'], {
+      message: NO_MATCH,
+      expected: 'change them, or leave the selector empty',
+    }),
+  ];
+};
+
+/** Returns warnings for fields of workers that Cluster API accepts and that have no effect. */
+export const findIgnoredFields = (resources: readonly Resource[]): readonly ManifestProblem[] => [
+  ...ofKind(resources, 'MachineDeployment').flatMap(({ document }) => {
+    const path: Path = ['spec', 'revisionHistoryLimit'];
+    // 1 is the default, which Cluster API writes into every MachineDeployment.
+    return (numberAt(document, path) ?? 1) === 1
+      ? []
+      : [problemAt(document, path, notUsed('the number of revisions that Slipway keeps is fixed'))];
+  }),
+  ...ofKind(resources, 'KubeadmConfigTemplate').flatMap(({ document }) =>
+    ['clusterConfiguration', 'initConfiguration']
+      .map((field): Path => ['spec', 'template', 'spec', field])
+      .filter((path) => !isUnset(valueAt(document, path)))
+      .map((path) => problemAt(document, path, notUsed('workers only join, and read only joinConfiguration'))),
+  ),
+];

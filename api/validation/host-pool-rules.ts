@@ -53,7 +53,9 @@ const checkKeys = (resources: readonly Resource[]): readonly ManifestProblem[] =
       const { document, manifest } = secret;
       const { type, key } = SSH_KEY_SECRET;
       if (manifest === undefined) return [];
-      if (manifest.type !== type) return [problemAt(document, ['type'], wrongType('a Secret that holds an SSH key', type))];
+      // `kubectl create secret generic` makes a Secret of the type Opaque, or of none.
+      const isOfKey = [type, 'Opaque', ''].includes(manifest.type ?? '');
+      if (!isOfKey) return [problemAt(document, ['type'], wrongType('a Secret that holds an SSH key', type))];
       const wrong = readSecretData(manifest).has(key)
         ? checkPrivateKey(readSecretText(manifest, key))
         : missing('write the private key into it');

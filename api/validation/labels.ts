@@ -64,7 +64,9 @@ const isInDomain = (domain: string, parent: string): boolean => domain === paren
  * domains, and kubeadm would then wait for minutes.
  */
 export const checkNodeLabels: Check<string> = (list) => {
-  for (const item of list.split(',')) {
+  if (list.includes('{{')) return { message: "Slipway does not expand cloud-init's variables in labels", expected: 'write fixed values' };
+  // Skips empty entries, as the kubelet does. Spaces stay refused, because systemd splits the kubelet's arguments at them.
+  for (const item of list.split(',').filter((entry) => entry !== '')) {
     const [key = '', value = '', ...rest] = item.split('=');
     const wrong: Wrong | undefined = rest.length > 0 ? NOT_A_LIST : (checkNodeLabelKey(key) ?? checkLabelValue(value));
     if (wrong !== undefined) return wrong;

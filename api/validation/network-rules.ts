@@ -45,8 +45,8 @@ export const checkNetworkRules = (resources: readonly Resource[]): readonly Mani
       ...at(PODS, pods && checkPodNetworkSize(pods, nodeMask, machines)),
       ...at(SERVICES, services && checkServiceNetworkSize(services)),
       ...at(SERVICES, pods && services && overlaps(pods, services) ? describeOverlap(podText) : undefined),
-      ...at(PODS, pods && findMachineIn(resources, pods, 'Pods')),
-      ...at(SERVICES, services && findMachineIn(resources, services, 'Services')),
+      ...at(PODS, pods && findMachineIn(resources, { network: pods, whose: 'Pods', other: services })),
+      ...at(SERVICES, services && findMachineIn(resources, { network: services, whose: 'Services', other: pods })),
       ...at(PORT, describePort(numberAt(document, PORT))),
     ];
   });
@@ -56,22 +56,39 @@ const describeOverlap = (pods: string): Wrong => ({
   expected: 'use networks that have no address in common',
 });
 
+/** Networks that an error offers in place of one that contains a machine. */
+const SPARE_NETWORKS = {
+  Pods: ['10.244.0.0/16', '172.28.0.0/16', '100.64.0.0/16'],
+  Services: ['10.96.0.0/12', '172.29.0.0/16', '100.65.0.0/16'],
+};
+
 /**
  * Returns a problem if a host's address is inside the network of Pods or Services. That happens easily, because home
  * and office networks often use the ranges that templates use for Pods.
  */
-const findMachineIn = (resources: readonly Resource[], network: Network, whose: 'Pods' | 'Services'): Wrong | undefined => {
+const findMachineIn = (
+  resources: readonly Resource[],
+  { network, whose, other }: { readonly network: Network; readonly whose: 'Pods' | 'Services'; readonly other: Network | undefined },
+): Wrong | undefined => {
   const endpoints = ofKind(resources, 'SSHCluster').map(({ document }) => textAt(document, ['spec', 'controlPlaneEndpoint', 'host']) ?? '');
   const hosts = ofKind(resources, 'SSHHostPool').flatMap(({ manifest }) => manifest?.spec.hosts?.map(({ address }) => address) ?? []);
-  const inside = [...endpoints, ...hosts, ...listManagedAddresses(resources)].find((address) => {
-    const own = parseNetwork(`${address}/32`);
-    return own !== undefined && overlaps(own, network);
-  });
+  // Only an SSHCluster takes hosts from the file's pools.
+  const machines = [...endpoints, ...(endpoints.length > 0 ? hosts : []), ...listManagedAddresses(resources)].map(
+    (address) => `${address}/32`,
+  );
+  const inside = machines.find((machine) => overlapsText(machine, network));
   if (inside === undefined) return undefined;
+  const taken = [...machines.map(parseNetwork), other].filter((one) => one !== undefined);
+  const spare = SPARE_NETWORKS[whose].find((text) => !taken.some((one) => overlapsText(text, one)));
   return {
-    message: `${inside}, which machines use, is inside the network of ${whose} ${formatNetwork(network)}, so the machines would be unreachable`,
-    expected: `use a network that no machine is in, such as "${whose === 'Pods' ? '10.244.0.0/16' : '10.96.0.0/12'}"`,
+    message: `${inside.replace('/32', '')}, which machines use, is inside the network of ${whose} ${formatNetwork(network)}, so the machines would be unreachable`,
+    expected: `use a network that no machine is in${spare === undefined ? '' : `, such as "${spare}"`}`,
   };
+};
+
+const overlapsText = (text: string, network: Network): boolean => {
+  const parsed = parseNetwork(text);
+  return parsed !== undefined && overlaps(parsed, network);
 };
 
 const describePort = (port: number | undefined): Wrong | undefined => {

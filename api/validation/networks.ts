@@ -30,42 +30,44 @@ export const formatNetwork = ({ address, prefix }: Network): string => {
 export const overlaps = (a: Network, b: Network): boolean =>
   a.address < b.address + size(b.prefix) && b.address < a.address + size(a.prefix);
 
-/** Checks that a text is an IPv4 network in CIDR notation and begins with the network's own address. */
-export const checkNetwork: Check<string> = (text) => {
-  if (ipaddr.IPv6.isValidCIDR(text)) {
-    return {
-      reason: 'Unsupported value',
-      message: 'IPv6 and dual-stack clusters are not supported',
-      expected: 'use one IPv4 network such as "10.96.0.0/12"',
-    };
-  }
-  const network = parseNetwork(text);
-  if (network === undefined) {
-    return { message: 'must be an IPv4 network in CIDR notation', expected: 'write a network such as "10.96.0.0/12"' };
-  }
-  if (formatNetwork(network) !== text) {
-    return {
-      message: 'has host bits set',
-      expected: `write "${formatNetwork(network)}", or the prefix length that you mean`,
-    };
-  }
-  const [first] = ipaddr.IPv4.parseCIDR(text);
-  if (UNUSABLE_RANGES.has(first.range())) {
-    return {
-      message: `is in a reserved range (${first.range()})`,
-      expected: 'use a private network such as "10.96.0.0/12"',
-    };
-  }
-  return undefined;
-};
+/** Returns a check that a text is an IPv4 network in CIDR notation and begins with the network's own address. */
+export const checkCidr =
+  (example: string): Check<string> =>
+  (text) => {
+    if (ipaddr.IPv6.isValidCIDR(text)) {
+      return {
+        reason: 'Unsupported value',
+        message: 'IPv6 and dual-stack clusters are not supported',
+        expected: `use one IPv4 network such as "${example}"`,
+      };
+    }
+    const network = parseNetwork(text);
+    if (network === undefined)
+      return { message: 'must be an IPv4 network in CIDR notation', expected: `write a network such as "${example}"` };
+    return formatNetwork(network) === text
+      ? undefined
+      : { message: 'has host bits set', expected: `write "${formatNetwork(network)}", or the prefix length that you mean` };
+  };
+
+/** Returns a check for a network from which machines, Pods or Services get their addresses. */
+export const checkNetwork =
+  (example: string): Check<string> =>
+  (text) => {
+    const wrong = checkCidr(example)(text);
+    if (wrong !== undefined) return wrong;
+    const range = ipaddr.IPv4.parseCIDR(text)[0].range();
+    return UNUSABLE_RANGES.has(range)
+      ? { message: `is in a reserved range (${range})`, expected: `use a private network such as "${example}"` }
+      : undefined;
+  };
 
 /**
  * Checks the size of the Service network. kubeadm needs at least ten addresses, because DNS gets the tenth, and
- * kube-apiserver refuses more than 2^20.
+ * refuses more than 2^20.
  */
 export const checkServiceNetworkSize: Check<Network> = ({ prefix }) => {
   const expected = 'use a prefix length from /12 to /28';
-  if (prefix < 12) return { message: `/${prefix} is too large: kube-apiserver takes at most 2^20 service addresses`, expected };
+  if (prefix < 12) return { message: `/${prefix} is too large: kubeadm takes at most 2^20 service addresses`, expected };
   return prefix > 28 ? { message: `/${prefix} is too small: kubeadm needs at least ten service addresses`, expected } : undefined;
 };
 

@@ -1,4 +1,5 @@
-import { CLOUDS_SECRET, DEFAULT_OPENSTACK_CIDR, nameOpenStackPool } from '../openstack-parameters.ts';
+import { CLOUDS_SECRET, DEFAULT_OPENSTACK_CIDR } from '../openstack-parameters.ts';
+import { nameOpenStackPool } from '../provider-name.ts';
 import { readCloud } from '../read/clouds-yaml.ts';
 import { problemAt, problemsAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';

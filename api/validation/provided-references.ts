@@ -34,14 +34,18 @@ const listReferences = (resources: readonly Resource[]): readonly Reference[] =>
 /**
  * Reports ConfigMaps and Secrets that are referenced but missing, or present but unused. Secrets with the cluster's certificates need no
  * reference. Call it only if all documents of the manifest could be read.
+ * @param unusedTemplates templates without effect: their Secrets may be in the manifest, and need not be
  */
-export const checkProvidedReferences = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+export const checkProvidedReferences = (
+  resources: readonly Resource[],
+  unusedTemplates: readonly Resource[],
+): readonly ManifestProblem[] => {
   const references = listReferences(resources);
   const namesOf = (kind: string): readonly string[] => resources.filter((resource) => resource.kind === kind).map(({ name }) => name);
   const dangling = references
     .filter(({ kind, name }) => !namesOf(kind).includes(name))
     .map(({ document, path, kind, name }) => problemAt(document, path, notFound(kind, findNearest(name, namesOf(kind)))));
-  const used = new Set(references.map(({ kind, name }) => `${kind}/${name}`));
+  const used = new Set([...references, ...listReferences(unusedTemplates)].map(({ kind, name }) => `${kind}/${name}`));
   const certificates = new Set(namesOf('Cluster').flatMap((cluster) => PKI_PURPOSES.map((purpose) => `${cluster}-${purpose}`)));
   const unused = resources
     .filter(({ kind }) => kind === 'ConfigMap' || kind === 'Secret')
@@ -53,7 +57,7 @@ export const checkProvidedReferences = (resources: readonly Resource[]): readonl
         expected:
           kind === 'ConfigMap'
             ? 'name it in a ClusterResourceSet, or remove it and apply it to the created cluster with kubectl'
-            : "name it in a ClusterResourceSet, a contentFrom, a passwdFrom or an SSHHostPool, or remove it; a cluster's certificates are called CLUSTER-ca, -etcd, -proxy and -sa",
+            : "name it in a ClusterResourceSet, a contentFrom, a passwdFrom, an SSHHostPool or an OpenStackCluster, or remove it; a cluster's certificates are called CLUSTER-ca, -etcd, -proxy and -sa",
       }),
     );
   return [...dangling, ...unused];

@@ -1,10 +1,12 @@
-import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES, withArticle, type Kind } from '../kinds.ts';
-import { mapAt, problemAt, valueAt, type Path } from '../read/manifest-document.ts';
+import { INFRASTRUCTURE_CLUSTERS, isKind, KINDS, MACHINE_TEMPLATES, withArticle, type Kind } from '../kinds.ts';
+import { mapAt, problemAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
+import { findReplacement } from '../read/unsupported-kinds.ts';
 import { isObjectName } from './names.ts';
 import { findNearest } from './suggestions.ts';
-import type { Wrong } from './wrong.ts';
+import { notUsed } from './warning.ts';
+import { quoteAll, type Wrong } from './wrong.ts';
 
 type Reference = {
   readonly from: Kind;
@@ -34,9 +36,6 @@ const REFERENCES: readonly Reference[] = [
   },
   { from: 'MachineDeployment', path: ['spec', 'template', 'spec', 'infrastructureRef'], to: MACHINE_TEMPLATES },
 ];
-
-/** Kinds that have an effect only if another document refers to them, such as machine templates. */
-const REFERRED: ReadonlySet<Kind> = new Set(REFERENCES.flatMap(({ to }) => to));
 
 /** Checks that the documents of a manifest belong together: one cluster, no duplicates and one namespace. */
 export const checkCoherence = (resources: readonly Resource[]): readonly ManifestProblem[] => [
@@ -82,7 +81,8 @@ const checkNamespaces = (resources: readonly Resource[]): readonly ManifestProbl
   const owner = findResource(resources, 'Cluster') ?? findResource(resources, 'SSHHostPool');
   if (owner === undefined) return [];
   const objects = resources
-    .filter(({ namespace }) => namespace !== owner.namespace)
+    // An object without a namespace is in that of its Cluster, as with `kubectl apply --namespace`.
+    .filter(({ document, namespace }) => namespace !== owner.namespace && textAt(document, ['metadata', 'namespace']) !== undefined)
     .map(({ document, namespace }) =>
       problemAt(document, ['metadata', 'namespace'], {
         message: `the object is in the namespace ${namespace}, its ${owner.kind} in ${owner.namespace}`,
@@ -111,28 +111,37 @@ const referencesOf = ({ kind, version }: Resource): readonly Pick<Reference, 'pa
     to,
   }));
 
-type Target = { readonly kind: Kind; readonly name: string };
-
-/** Returns the kind and name that a field refers to; undefined if it has no name. */
-const readTarget = (resource: Resource, { path, to }: Pick<Reference, 'path' | 'to'>): Target | undefined => {
-  const { name, kind } = mapAt(resource.document, path);
-  // If a reference names a wrong kind, the first allowed kind is assumed. The schema reports the wrong kind separately.
-  return typeof name === 'string' ? { name, kind: to.find((known) => known === kind) ?? to[0] } : undefined;
-};
-
-/** Checks that each reference in the manifest, such as an infrastructureRef, names a document that exists. */
+/** Checks that each reference in the manifest, such as an infrastructureRef, has an allowed kind and names a document that exists. */
 export const checkTargets = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   resources.flatMap((resource) =>
-    referencesOf(resource).flatMap((reference) => {
-      const target = readTarget(resource, reference);
-      if (target === undefined) return [];
-      const names = resources.filter(({ kind }) => kind === target.kind).map(({ name }) => name);
+    referencesOf(resource).flatMap(({ path, to }) => {
+      const { kind: written, name } = mapAt(resource.document, path);
+      if (typeof written !== 'string' || typeof name !== 'string') return [];
+      const at = (field: string, wrong: Wrong) => [problemAt(resource.document, [...path, field], wrong)];
+      const candidates = resources.filter(({ kind }) => to.includes(kind));
+      const kind = to.find((allowed) => allowed === written);
+      const named = candidates.filter((candidate) => candidate.name === name);
+      if (named.some((candidate) => candidate.kind === kind)) return [];
+      if (named[0] !== undefined) {
+        const message = `the document of this name is ${withArticle(named[0].kind)}`;
+        return at('kind', { message, expected: `use "${named[0].kind}"` });
+      }
+      if (kind === undefined) return at('kind', describeKind(written, to, candidates));
+      const names = ofKind(candidates, kind).map((candidate) => candidate.name);
       // Does not report a missing target while an object of that kind has an invalid name, because the user may have meant that object.
-      if (names.includes(target.name) || !names.every(isObjectName)) return [];
-      const nearest = findNearest(target.name, names) ?? (names.length === 1 ? names[0] : undefined);
-      return [problemAt(resource.document, [...reference.path, 'name'], notFound(target.kind, nearest))];
+      if (!names.every(isObjectName)) return [];
+      return at('name', notFound(kind, findNearest(name, names) ?? (names.length === 1 ? names[0] : undefined)));
     }),
   );
+
+/** Describes a kind that a reference does not allow. `candidates` are the manifest's documents of the allowed kinds. */
+const describeKind = (written: string, allowed: Reference['to'], candidates: readonly Resource[]): Wrong => {
+  const instead = isKind(written) ? undefined : findReplacement({ kind: written, group: KINDS[allowed[0]].group });
+  if (instead !== undefined) return { reason: 'Unsupported value', message: 'Slipway does not read this kind', expected: instead };
+  const present = allowed.filter((kind) => candidates.some((candidate) => candidate.kind === kind));
+  const expected = `use ${quoteAll(present.length > 0 ? present : allowed)}`;
+  return { reason: 'Unsupported value', message: 'this field cannot refer to this kind', expected };
+};
 
 /** Returns the problem of a reference to a missing object. `nearest` is the name that was probably meant. */
 export const notFound = (kind: Kind, nearest: string | undefined): Wrong => {
@@ -141,21 +150,35 @@ export const notFound = (kind: Kind, nearest: string | undefined): Wrong => {
   return { reason: 'Not found', message: `there is no ${kind} of this name in the manifest`, expected };
 };
 
-/** Reports objects, such as machine templates, that are unused because no other document refers to them. */
-export const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+/** Returns the objects of these kinds that no document refers to. */
+const listUnreferred = (resources: readonly Resource[], kinds: readonly Kind[]): readonly Resource[] => {
   const references = resources.flatMap((resource) =>
-    referencesOf(resource).map((reference) => ({ to: reference.to, target: readTarget(resource, reference) })),
+    referencesOf(resource).map(({ path, to }) => ({ to, target: mapAt(resource.document, path) })),
   );
-  // If a reference lacks a name, no object of the kinds that it allows is reported as unused, because any of them may be meant.
-  const open = new Set<Kind>(references.flatMap(({ to, target }) => (target === undefined ? to : [])));
-  const targets = new Set(references.flatMap(({ target }) => (target === undefined ? [] : [`${target.kind}/${target.name}`])));
-  return resources
-    .filter(({ kind, name }) => REFERRED.has(kind) && !open.has(kind) && isObjectName(name) && !targets.has(`${kind}/${name}`))
-    .map(({ kind, document }) =>
-      problemAt(document, ['metadata', 'name'], {
-        reason: 'Unused document',
-        message: `nothing refers to this ${kind}`,
-        expected: 'refer to it, or remove the document',
-      }),
-    );
+  // A reference that leads to no document may mean any object of the kinds that it allows.
+  const used = new Set(
+    references.flatMap(({ to, target: { kind, name } }) => {
+      const candidates = resources.filter((resource) => to.includes(resource.kind));
+      const named = candidates.filter((candidate) => candidate.kind === kind && candidate.name === name);
+      return named.length > 0 ? named : candidates;
+    }),
+  );
+  return resources.filter((resource) => kinds.includes(resource.kind) && !used.has(resource));
 };
+
+/** Refuses a control plane or infrastructure cluster that the Cluster does not refer to, because other checks take the first of a kind. */
+export const checkUnused = (resources: readonly Resource[]): readonly ManifestProblem[] =>
+  listUnreferred(resources, ['KubeadmControlPlane', ...INFRASTRUCTURE_CLUSTERS]).map(({ kind, document }) =>
+    problemAt(document, ['metadata', 'name'], {
+      reason: 'Unused document',
+      message: `nothing refers to this ${kind}`,
+      expected: 'refer to it, or remove the document',
+    }),
+  );
+
+/** Returns the templates that nothing refers to. Cluster API's templates are immutable, so manifests often keep earlier ones. */
+export const listUnusedTemplates = (resources: readonly Resource[]): readonly Resource[] =>
+  listUnreferred(resources, ['KubeadmConfigTemplate', ...MACHINE_TEMPLATES]);
+
+export const warnOfUnused = ({ kind, document }: Resource): ManifestProblem =>
+  problemAt(document, ['metadata', 'name'], notUsed(`nothing refers to this ${kind}`, 'refer to it, or remove the document'));

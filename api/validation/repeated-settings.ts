@@ -1,9 +1,11 @@
 import { DEFAULT_NETWORK } from '../defaults.ts';
-import { problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import { numberAt, problemAt, problemsAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
+import type { Wrong } from './wrong.ts';
 
 const CONFIG: Path = ['spec', 'kubeadmConfigSpec'];
+const ENDPOINT: Path = [...CONFIG, 'clusterConfiguration', 'controlPlaneEndpoint'];
 const NETWORK: Path = ['spec', 'clusterNetwork'];
 
 /** A field of kubeadm's configuration, the value that it must have, and where that value is set. */
@@ -32,13 +34,30 @@ const listSettings = (cluster: ManifestDocument, controlPlane: ManifestDocument)
 export const checkRepeatedSettings = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const cluster = findResource(resources, 'Cluster');
   if (cluster === undefined) return [];
-  return ofKind(resources, 'KubeadmControlPlane').flatMap(({ document }) =>
-    listSettings(cluster.document, document).flatMap(([field, right, source]) => {
+  return ofKind(resources, 'KubeadmControlPlane').flatMap(({ document }) => [
+    ...problemsAt(document, ENDPOINT, checkEndpoint(resources, textAt(document, ENDPOINT) ?? '')),
+    ...listSettings(cluster.document, document).flatMap(([field, right, source]) => {
       const path = [...CONFIG, ...field.split('.')];
       const value = valueAt(document, path);
       if (value === undefined || value === null || value === '' || value === 0 || value === right) return [];
-      const expected = right === undefined ? 'leave it out' : `leave it out, or use ${JSON.stringify(right)}`;
+      const expected = right === undefined ? 'leave it out' : `leave it out, use ${JSON.stringify(right)}, or change ${source}`;
       return [problemAt(document, path, { message: `differs from ${source}`, expected })];
     }),
-  );
+  ]);
+};
+
+/** Checks kubeadm's controlPlaneEndpoint, "host" or "host:port", against the endpoint that the infrastructure cluster sets. */
+const checkEndpoint = (resources: readonly Resource[], written: string): Wrong | undefined => {
+  if (written === '') return undefined;
+  const [hosts, cloud] = [findResource(resources, 'SSHCluster'), findResource(resources, 'OpenStackCluster')];
+  const kind = (hosts ?? cloud)?.kind;
+  if (kind === undefined) return { reason: 'Forbidden', message: "Slipway sets the cluster's endpoint itself", expected: 'leave it out' };
+  const usualPort = numberAt(findResource(resources, 'Cluster')?.document, [...NETWORK, 'apiServerPort']) ?? DEFAULT_NETWORK.apiServerPort;
+  const { host, port = usualPort } = hosts?.manifest?.spec?.controlPlaneEndpoint ?? cloud?.manifest?.spec ?? {};
+  const endpoint = written.includes(':') ? written : `${written}:${usualPort}`;
+  if (host !== undefined && endpoint === `${host}:${port}`) return undefined;
+  return {
+    message: `differs from the controlPlaneEndpoint of the ${kind}`,
+    expected: `move it to spec.controlPlaneEndpoint of the ${kind}, as host and port`,
+  };
 };

@@ -60,3 +60,10 @@ export const checkPublicKey: Check<string> = (line) => {
   }
   return undefined;
 };
+
+const OPTION = String.raw`(?:restrict|cert-authority|verify-required|no-touch-required|(?:no-)?(?:pty|user-rc|(?:agent|port|X11)-forwarding)|[\w-]+="(?:[^"\\\n]|\\.)*")`;
+/** Matches the options before a key in authorized_keys, such as `restrict,from="192.0.2.0/24" `. */
+const OPTIONS = new RegExp(`^${OPTION}(?:,${OPTION})* `);
+
+/** Checks a line of authorized_keys: a public key, with or without options. */
+export const checkAuthorizedKey: Check<string> = (line) => checkPublicKey(line.replace(OPTIONS, ''));

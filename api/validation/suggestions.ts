@@ -14,9 +14,13 @@ const distance = (a: string, b: string): number => {
 };
 
 /** Returns the known word that is closest to a mistyped word, ignoring case; undefined if none is close enough. */
-export const findNearest = (word: string, known: readonly string[]): string | undefined => {
+export const findNearest = (
+  word: string,
+  known: readonly string[],
+  maxEdits = Math.max(1, Math.floor(word.length / 4)),
+): string | undefined => {
   if (word.length > 64) return undefined;
   const ranked = known.map((name) => ({ name, edits: distance(word.toLowerCase(), name.toLowerCase()) })).sort((a, b) => a.edits - b.edits);
   const best = ranked[0];
-  return best !== undefined && best.edits <= Math.max(1, Math.floor(word.length / 4)) ? best.name : undefined;
+  return best !== undefined && best.edits <= maxEdits ? best.name : undefined;
 };

@@ -51,6 +51,10 @@ const comparePrereleases = (a: string, b: string): number => {
 
 export const checkVersion: Check<string> = (text) => {
   if (parseVersion(text) !== undefined) return undefined;
+  const [release = ''] = text.split('+');
+  if (parseVersion(release) !== undefined) {
+    return { message: "names another distribution's build; Slipway installs the releases of Kubernetes", expected: `write "${release}"` };
+  }
   const withPrefix = `v${text}`;
   const hint = parseVersion(withPrefix) === undefined ? `write a version such as "${newestRelease}"` : `write "${withPrefix}"`;
   return { message: 'must be "v" and a full semantic version', expected: hint };

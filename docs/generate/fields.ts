@@ -43,7 +43,7 @@ export function printFields(): string {
         'KubeadmConfigSpec',
         rowsOf('KubeadmControlPlane', CONFIG),
         (path) => effectOf('KubeadmControlPlane', `${CONFIG}.${path}`),
-        'Below `spec.kubeadmConfigSpec` of a KubeadmControlPlane, and below `spec.template.spec` of a KubeadmConfigTemplate, which has neither `clusterConfiguration` nor `initConfiguration`. ' +
+        'Below `spec.kubeadmConfigSpec` of a KubeadmControlPlane, and below `spec.template.spec` of a KubeadmConfigTemplate, where `clusterConfiguration` and `initConfiguration` have no effect. ' +
           'The first control-plane Machine is made with `initConfiguration`, the others with `joinConfiguration`: set both alike.',
       ),
       ...(['MachineDeployment', 'DevMachineTemplate'] as const).map(kindSection),

@@ -86,9 +86,9 @@ describe('a manifest field has the same effect in v1beta2 and in a Dev kind as i
   });
 });
 
-/** Sets a field on one object of a manifest, and returns the errors from validating only that object. */
+/** Sets a field on one object of a manifest, and returns the errors of that object. */
 const problemsWith = (documents: readonly Fields[], setting: Setting) =>
-  problemsIn(parseFields(documents.filter(({ kind }) => kind === setting.kind).map((document) => withSettings(document, setting))));
+  problemsIn(parseFields(documents.map((document) => withSettings(document, setting)))).filter(({ kind }) => kind === setting.kind);
 
 const adviceFor = (documents: readonly Fields[], kind: string, field: string): readonly string[] =>
   problemsWith(documents, set(kind, field, 'any'))

@@ -82,7 +82,7 @@ describe('kinds and references', () => {
 
   test.for(EXAMPLES.references)('in a %s, the field %s must refer to a document of the manifest', ([kind, field, to]) => {
     const at = (part: string, value: string) => makeManifest(set(kind, `${field}.${part}`, value));
-    const expected = `use ${to.map((name) => `"${name}"`).join(' or ')}`;
+    const expected = `use "${to[0]}"`;
     expect(problemsOf(at('kind', 'Other'))).toMatchObject([{ path: `${field}.kind`, expected }]);
     const problems = problemsOf(at('name', 'missing'));
     expect(problems).toContainEqual(expect.objectContaining({ path: `${field}.name`, reason: 'Not found' }));

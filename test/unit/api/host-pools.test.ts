@@ -146,7 +146,11 @@ test.for<readonly [string, string, RegExp]>([
   ],
   ['a reference to a missing Secret', withKey([]), /sshKeySecretRef\.name: Not found: "all"/],
   ['an unused Secret', write(pool([{ address: 'a' }]), keySecret('all', KEY)), /Unused document: .*nothing refers to this Secret/],
-  ['a Secret of another type', withKey([keySecret('all', KEY, {})]), /type: Unsupported value: .*use "kubernetes\.io\/ssh-auth"/],
+  [
+    'a Secret of another type',
+    withKey([keySecret('all', KEY, { type: 'kubernetes.io/tls' })]),
+    /type: Unsupported value: .*use "kubernetes\.io\/ssh-auth"/,
+  ],
   [
     'a Secret without a key',
     withKey([secret('all', { type: 'kubernetes.io/ssh-auth', stringData: { key: KEY } })]),

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
+import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { openStackParametersSchema } from '../../../api/openstack-parameters.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
-import { adviceOf, problemsOf } from './support/parse-good.ts';
+import { adviceOf, problemsIn, problemsOf } from './support/parse-good.ts';
 import { readExample } from './support/edit-manifest.ts';
 
 const example = readExample('openstack.yaml');
@@ -226,5 +227,59 @@ describe('an OpenStack manifest is refused', () => {
   test('an OpenStack manifest with templates of another infrastructure is refused', () => {
     const mixed = example.replaceAll('OpenStackMachineTemplate', 'SSHMachineTemplate').replaceAll(/^ +(flavor|image):.*\n/gm, '');
     expect(adviceOf(mixed).join('\n')).toContain('use an OpenStackCluster together with OpenStackMachineTemplates');
+  });
+});
+
+describe('advice for OpenStack leads to an accepted manifest', () => {
+  const server = { flavor: 'small', image: { filter: { name: 'debian-12' } } };
+
+  test('a document of v1alpha7 gets one error, which says that fields have moved', () => {
+    expect(adviceOf(manifest({ version: 'v1alpha7' }))).toEqual(
+      ['OpenStackCluster', 'OpenStackMachineTemplate', 'OpenStackMachineTemplate'].map((kind) =>
+        expect.stringMatching(`^apiVersion: Slipway reads ${kind} from v1beta1 on, and fields have moved.*/v1beta1"`),
+      ),
+    );
+  });
+
+  test.for([
+    ['v1beta1', 'cluster', { cloudName: 'openstack' }, 'identityRef.cloudName', {}],
+    ['v1beta1', 'cluster', { identityRef: { ...identityRef, kind: 'Secret' } }, 'leave it out', {}],
+    ['v1beta1', 'cluster', { nodeCidr: '10.7.0.0/24' }, 'managedSubnets: [{cidr', { managedSubnets: [{ cidr: '10.7.0.0/24' }] }],
+    ['v1beta1', 'cluster', { externalNetworkId: 'a' }, 'externalNetwork: {id', { externalNetwork: { id: 'a' } }],
+    ['v1beta1', 'cluster', { managedSecurityGroups: true }, 'managedSecurityGroups: {}', { managedSecurityGroups: {} }],
+    ['v1beta1', 'cluster', { network: { name: 'a' } }, 'filter.name', { network: { filter: { name: 'a' } } }],
+    ['v1beta1', 'machine', { image: 'a' }, 'image: {filter: {name', { image: { filter: { name: 'a' } } }],
+    ['v1beta1', 'machine', { securityGroups: [{ name: 'a' }] }, 'filter.name', { securityGroups: [{ filter: { name: 'a' } }] }],
+    ['v1beta1', 'machine', { rootVolume: { diskSize: 20 } }, 'rootVolume.sizeGiB', { rootVolume: { sizeGiB: 20 } }],
+    ['v1beta2', 'cluster', { apiServerPort: 443 }, 'apiServer.port', { apiServer: { port: 443 } }],
+    ['v1beta2', 'machine', { flavor: 'a' }, 'flavor: {filter: {name', { flavor: { filter: { name: 'a' } } }],
+    ['v1beta2', 'cluster', { managedSubnets: [{ cidr: 'a' }] }, '"10.6.0.0/24"', { managedSubnets: [{ cidr: '10.6.0.0/24' }] }],
+  ] as const)('in %s, the error for the %s fields %j names %s', ([version, place, written, advice, advised]) => {
+    const usual = version === 'v1beta1' ? server : { ...server, flavor: { id: 'small' } };
+    const write = (fields: object) =>
+      manifest({ version, machine: usual, [place]: place === 'machine' ? { ...usual, ...fields } : fields });
+    expect(problemsIn(write(written)).map(({ expected }) => expected)).toContainEqual(expect.stringContaining(advice));
+    expect(problemsOf(write(advised))).toEqual([]);
+  });
+
+  test('allowedCIDRs may have all addresses, or a single one', () => {
+    const cluster = { apiServer: { managedLoadBalancer: { allowedCIDRs: ['0.0.0.0/0', '192.0.2.7'] } } };
+    expect(read(manifest({ cluster })).pool?.provisioner.parameters['allowedCIDRs']).toEqual(['0.0.0.0/0', '192.0.2.7/32']);
+  });
+
+  test('port security that is turned off gets a warning in v1beta2, as in v1beta1', () => {
+    const warnedOf = (enablePortSecurity: boolean) =>
+      read(manifest({ machine: { ...server, flavor: { id: 'small' }, ports: [{ enablePortSecurity }] } })).warned;
+    expect(warnedOf(false)).toContain('spec.template.spec.ports[0].enablePortSecurity');
+    expect(warnedOf(true)).toEqual([]);
+  });
+
+  test.for([
+    [{ apiServer: { managedLoadBalancer: { enabled: true } } }, 'apiServer.managedLoadBalancer.enabled'],
+    [{ apiServer: { port: 443 } }, 'controlPlaneEndpoint.port'],
+  ] as const)('the impossible change %j is named as a field of the OpenStackCluster', ([cluster, field]) => {
+    expect(compareDesired(read(manifest({})).cluster, read(manifest({ cluster })).cluster)).toMatchObject([
+      { field: `OpenStackCluster(Cluster/openstack).spec.${field}`, effect: 'immutable' },
+    ]);
   });
 });

@@ -8,8 +8,8 @@ const findingsOf = (text: string) =>
 
 describe('manifest errors that only follow from another error are not reported', () => {
   test('an object in the wrong namespace causes no second error at the reference to it', () => {
-    const text = FULL.replace('name: full-md\n  namespace: team-a\n', 'name: full-md\n');
-    expect(findingsOf(text)).toEqual([[5, 'metadata.namespace', 'Invalid value', undefined, 'use "team-a"']]);
+    const text = FULL.replace('name: full-md\n  namespace: team-a\n', 'name: full-md\n  namespace: team-b\n');
+    expect(findingsOf(text)).toEqual([[5, 'metadata.namespace', 'Invalid value', '"team-b"', 'use "team-a"']]);
   });
 
   test('an object with an invalid name causes no second error at the reference to it', () => {
@@ -26,13 +26,12 @@ describe('manifest errors that only follow from another error are not reported',
 
 describe('references between documents', () => {
   test.for([
-    ['the DockerCluster', 'name: full-infra\n---', 1, 'spec.infrastructureRef.name', 2, 'DockerCluster'],
+    ['the DockerCluster', 'name: full-infra\n---', 1, 'spec.infrastructureRef.name', 'DockerCluster'],
     [
       "the control plane's machine template",
       'name: full-cp-machine\n  kubeadmConfigSpec',
       3,
       'spec.machineTemplate.infrastructureRef.name',
-      4,
       'DockerMachineTemplate',
     ],
     [
@@ -40,7 +39,6 @@ describe('references between documents', () => {
       'name: full-md-config\n      infra',
       5,
       'spec.template.spec.bootstrap.configRef.name',
-      7,
       'KubeadmConfigTemplate',
     ],
     [
@@ -48,15 +46,13 @@ describe('references between documents', () => {
       'name: full-md-machine\n---',
       5,
       'spec.template.spec.infrastructureRef.name',
-      6,
       'DockerMachineTemplate',
     ],
-  ] as const)('a mistyped reference to %s is reported, and so is the document that it leaves unused', ([, find, from, path, to, kind]) => {
+  ] as const)('a mistyped reference to %s causes one error, which names the document that was meant', ([, find, from, path, kind]) => {
     const target = find.split('\n')[0]?.replace('name: ', '') ?? '';
     const text = FULL.replace(find, find.replace(target, `${target}x`));
     expect(findingsOf(text)).toEqual([
       [from, path, 'Not found', `"${target}x"`, `use "${target}", or add a document of kind ${kind} and this name`],
-      [to, 'metadata.name', 'Unused document', `"${target}"`, 'refer to it, or remove the document'],
     ]);
   });
 

@@ -3,8 +3,8 @@ import { KIND_NAMES } from '../../../api/kinds.ts';
 import { FULL } from './support/edit-manifest.ts';
 import { problemsIn } from './support/parse-good.ts';
 
-const NO_PROVIDER =
-  'Slipway creates machines with Docker and kubeadm: use DevCluster, DevMachineTemplate, KubeadmControlPlane and KubeadmConfigTemplate, or SSHCluster and SSHMachineTemplate for your own machines';
+const NO_CONTROLLER = 'leave it out: only a controller in a management cluster reads it';
+const FROM_HOSTS = 'whose machines are your own hosts or come from a provisioner (docs/provisioners.md)';
 const WITH_KUBEADM = 'Slipway makes clusters with kubeadm';
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
 
@@ -19,15 +19,15 @@ describe('a manifest with a known but unsupported kind is refused with advice on
     ['cluster.x-k8s.io/v1beta2', 'MachinePool', 'use a MachineDeployment'],
     ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachinePool', 'use a MachineDeployment'],
     ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachine', 'use a DevMachineTemplate'],
-    ['infrastructure.cluster.x-k8s.io/v1beta2', 'AWSCluster', 'use a DevCluster, or an SSHCluster for machines that you own'],
-    [
-      'infrastructure.cluster.x-k8s.io/v1beta1',
-      'VSphereMachineTemplate',
-      'use a DevMachineTemplate, or an SSHMachineTemplate for machines that you own',
-    ],
+    ['infrastructure.cluster.x-k8s.io/v1beta2', 'AWSCluster', `use an SSHCluster, ${FROM_HOSTS}`],
+    ['infrastructure.cluster.x-k8s.io/v1beta1', 'OscCluster', `use an SSHCluster, ${FROM_HOSTS}`],
+    ['vmware.infrastructure.cluster.x-k8s.io/v1beta1', 'VSphereMachineTemplate', `use an SSHMachineTemplate, ${FROM_HOSTS}`],
+    ['infrastructure.cluster.x-k8s.io/v1beta1', 'OpenstackCluster', 'did you mean OpenStackCluster?'],
+    ['infrastructure.cluster.x-k8s.io/v1beta1', 'K8sInstallerConfigTemplate', NO_CONTROLLER],
+    ['infrastructure.cluster.x-k8s.io/v1beta1', 'VSphereMachineTemplate', `use an SSHMachineTemplate, ${FROM_HOSTS}`],
     ['infrastructure.cluster.x-k8s.io/v1beta1', 'AzureMachinePool', 'use a MachineDeployment'],
     ['infrastructure.cluster.x-k8s.io/v1beta1', 'Metal3ClusterTemplate', WRITE_OUT],
-    ['infrastructure.cluster.x-k8s.io/v1beta1', 'Metal3DataTemplate', NO_PROVIDER],
+    ['infrastructure.cluster.x-k8s.io/v1beta1', 'Metal3DataTemplate', NO_CONTROLLER],
     ['controlplane.cluster.x-k8s.io/v1beta1', 'K0sControlPlane', `use a KubeadmControlPlane: ${WITH_KUBEADM}`],
     ['controlplane.cluster.x-k8s.io/v1beta1', 'RKE2ControlPlane', `use a KubeadmControlPlane: ${WITH_KUBEADM}`],
     ['controlplane.cluster.x-k8s.io/v1alpha3', 'TalosControlPlane', `use a KubeadmControlPlane: ${WITH_KUBEADM}`],
@@ -37,7 +37,7 @@ describe('a manifest with a known but unsupported kind is refused with advice on
     ['v1', 'Config', 'leave it out: a kubeconfig only tells kubectl how to reach an existing cluster'],
     ['apps/v1', 'Deployment', 'leave it out, and apply it to the created cluster with kubectl'],
     ['v1', 'Clusterr', 'did you mean Cluster?'],
-    ['ipam.cluster.x-k8s.io/v1beta1', 'IPAddress', `use one of ${KIND_NAMES.join(', ')}`],
+    ['ipam.cluster.x-k8s.io/v1beta1', 'IPAddress', NO_CONTROLLER],
     ['cluster.x-k8s.io/v1beta1', 'MachineDeploymet', 'did you mean MachineDeployment?'],
   ])('the unsupported kind %s %s is refused with advice on what to use instead', ([apiVersion = '', kind = '', expected = '']) => {
     const text = `${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\nmetadata:\n  name: more\n`;
@@ -91,11 +91,20 @@ describe('the configuration file of another tool is refused as a manifest', () =
     ['kubeone.k8c.io/v1beta2', 'KubeOneCluster', '"slipway generate cluster NAME" prints a manifest to begin with'],
     ['k0sctl.k0sproject.io/v1beta1', 'Cluster', '"slipway generate cluster NAME" prints a manifest to begin with'],
     ['kubeadm.k8s.io/v1beta4', 'ClusterConfiguration', 'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane'],
-    ['kubelet.config.k8s.io/v1beta1', 'KubeletConfiguration', 'write its fields as kubeletExtraArgs, below nodeRegistration'],
+    ['kubelet.config.k8s.io/v1beta1', 'KubeletConfiguration', 'kubeletConfiguration'],
+    ['kubelet.config.k8s.io/v1beta1', 'KubeletConfiguration', '/etc/kubernetes/kubelet.conf.d/'],
+    ['kubeproxy.config.k8s.io/v1alpha1', 'KubeProxyConfiguration', 'addon/kube-proxy'],
+    ['audit.k8s.io/v1', 'Policy', 'put it into files'],
     ['kustomize.config.k8s.io/v1beta1', 'Kustomization', 'build it first, and use the output: kubectl kustomize FOLDER'],
   ])("another tool's configuration file (%s %s) is refused as a manifest", ([apiVersion = '', kind = '', expected = '']) => {
     expect(problemsIn(`${FULL}---\napiVersion: ${apiVersion}\nkind: ${kind}\n`)).toMatchObject([
-      { document: 9, path: 'apiVersion', value: `"${apiVersion}"`, message: 'configures another tool', expected },
+      {
+        document: 9,
+        path: 'apiVersion',
+        value: `"${apiVersion}"`,
+        message: 'configures another tool',
+        expected: expect.stringContaining(expected),
+      },
     ]);
   });
 });

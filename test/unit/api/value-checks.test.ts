@@ -99,9 +99,11 @@ describe('labels', () => {
     ['refuses', 'kubernetes.io/anything=b', false],
     ['refuses', 'node-restriction.kubernetes.io/a=b', false],
     ['refuses', 'storage.k8s.io/a=b', false],
-    ['refuses', 'a=b,', false],
+    ['accepts', 'a=b,', true],
+    ['refuses', 'a=b, c=d', false],
     ['refuses', 'a=b c', false],
-    ['refuses', '', false],
+    ['accepts', '', true],
+    ['refuses', 'a={{ ds.meta_data.uuid }}', false],
   ] as const)("a manifest %s %j as the kubelet's --node-labels", ([, list, isTaken]) => {
     expect(checkNodeLabels(list) === undefined).toBe(isTaken);
   });
