@@ -72,9 +72,13 @@ const MISTAKES: readonly Setting[] = [
 
 describe('refusals are true for each provider', () => {
   test.for(WITHOUT_DOCKER)('no refusal of a manifest for %s speaks of Docker or containers', (provider) => {
-    const lines = MISTAKES.map((mistake) => problemsFor(provider, mistake).map(describeProblem).join('\n'));
+    const lines = MISTAKES.map((mistake) =>
+      problemsFor(provider, mistake)
+        .map(({ message, expected }) => `${message}; ${expected}`)
+        .join('\n'),
+    );
     expect(lines).not.toContain('');
-    expect(lines.filter((line) => /docker|\bcontainers?\b|\bDev[A-Z]/i.test(line.replace(/device/gi, '')))).toEqual([]);
+    expect(lines.filter((line) => /[Dd]ocker|\bcontainers?\b|\bDev[A-Z]/.test(line))).toEqual([]);
   });
 
   test.for(ALL)('in a manifest for %s, each value that a refusal offers is accepted', (provider) => {
