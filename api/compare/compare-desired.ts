@@ -42,7 +42,12 @@ export type DesiredChange = {
  * the same form in both (plain text, encrypted or a reference), because they are compared as they are.
  */
 export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): readonly DesiredChange[] => [
-  ...compareFields({ kind: 'Cluster', name: next.name }, clusterFields(previous, next), viewCluster(previous), viewCluster(next)),
+  ...compareFields(
+    { kind: 'Cluster', name: next.name },
+    clusterFields(previous, next),
+    viewCluster(previous, next),
+    viewCluster(next, previous),
+  ),
   ...compareFields(
     { kind: 'KubeadmControlPlane', name: next.controlPlane.name },
     CONTROL_PLANE_FIELDS,
@@ -102,17 +107,20 @@ const clusterFields = (...clusters: readonly DesiredCluster[]): readonly Field[]
     ? [...OPENSTACK_FIELDS, ...CLUSTER_FIELDS]
     : CLUSTER_FIELDS;
 
-const viewCluster = ({
-  machineDeployments: _deployments,
-  resourceSets: _sets,
-  checks: _checks,
-  drainRules: _rules,
-  controlPlane,
-  pki,
-  remediation,
-  failureDomains,
-  ...fields
-}: DesiredCluster) => ({
+const viewCluster = (
+  {
+    machineDeployments: _deployments,
+    resourceSets: _sets,
+    checks: _checks,
+    drainRules: _rules,
+    controlPlane,
+    pki,
+    remediation,
+    failureDomains,
+    ...fields
+  }: DesiredCluster,
+  other: DesiredCluster,
+) => ({
   ...fields,
   ...(controlPlane.infrastructure.ssh === undefined
     ? { failureDomains, infrastructureKind: 'DevCluster' }
@@ -121,8 +129,8 @@ const viewCluster = ({
   remediation: viewPolicy(remediation),
   controlPlane: { name: controlPlane.name },
   // All Machines of a cluster have the same backend, so the control plane's is used. `inMemory` may be an empty map.
-  // Only the Dev kinds have a backend.
-  ...(controlPlane.infrastructure.ssh === undefined && {
+  // Only the Dev kinds have a backend, so it is compared only between two of them.
+  ...((controlPlane.infrastructure.ssh ?? other.controlPlane.infrastructure.ssh) === undefined && {
     backend: controlPlane.infrastructure.inMemory === undefined ? 'docker' : 'inMemory',
   }),
 });

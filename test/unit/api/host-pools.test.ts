@@ -90,12 +90,6 @@ describe('an SSHHostPool in the manifest of a cluster', () => {
     expect(hostsOf(text)).toHaveLength(1);
   });
 
-  test("an SSHHostPool in a cluster's manifest is refused if its hosts have addresses of the Pod network", () => {
-    expect(refusalsOf(text.replace('address: a', 'address: 192.168.1.11'))).toEqual([
-      expect.stringContaining('192.168.1.11, which machines use, is inside the network of Pods 192.168.0.0/16'),
-    ]);
-  });
-
   test('in a manifest with an SSHHostPool, an error in the cluster is reported once, and no hosts are returned', () => {
     expect(refusalsOf(text.replace('version: v1.34.4', 'version: "1.34.4"'))).toHaveLength(1);
   });

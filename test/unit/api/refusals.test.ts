@@ -133,7 +133,8 @@ describe('refusals are true for each provider', () => {
 
   test("a host in the Pod network is refused only if the cluster's machines are hosts", () => {
     const pool = document('SSHHostPool', 'home', { spec: { hosts: [{ address: '192.168.1.5' }] } });
-    expect(ALL.map((provider) => problemsIn(parseFields([...manifestFor(provider), pool])).length)).toEqual([0, 0, 1, 0]);
+    const messages = ALL.map((provider) => problemsIn(parseFields([...manifestFor(provider), pool])).map(({ message }) => message));
+    expect(messages).toEqual([[], [], [expect.stringContaining('192.168.1.5, which machines use, is inside the network of Pods')], []]);
   });
 
   test('the refusal to move a simulated cluster to hosts does not call them Docker', () => {
