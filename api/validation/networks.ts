@@ -42,8 +42,9 @@ export const checkCidr =
       };
     }
     const network = parseNetwork(text);
-    if (network === undefined)
+    if (network === undefined) {
       return { message: 'must be an IPv4 network in CIDR notation', expected: `write a network such as "${example}"` };
+    }
     return formatNetwork(network) === text
       ? undefined
       : { message: 'has host bits set', expected: `write "${formatNetwork(network)}", or the prefix length that you mean` };

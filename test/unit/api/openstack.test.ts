@@ -268,10 +268,11 @@ describe('advice for OpenStack leads to an accepted manifest', () => {
   });
 
   test('port security that is turned off gets a warning in v1beta2, as in v1beta1', () => {
-    const warnedOf = (enablePortSecurity: boolean) =>
-      read(manifest({ machine: { ...server, flavor: { id: 'small' }, ports: [{ enablePortSecurity }] } })).warned;
-    expect(warnedOf(false)).toContain('spec.template.spec.ports[0].enablePortSecurity');
-    expect(warnedOf(true)).toEqual([]);
+    const [off, on] = [false, true].map(
+      (enablePortSecurity) => read(manifest({ machine: { ...server, flavor: { id: 'small' }, ports: [{ enablePortSecurity }] } })).warned,
+    );
+    expect(off).toContain('spec.template.spec.ports[0].enablePortSecurity');
+    expect(on).toEqual([]);
   });
 
   test.for([

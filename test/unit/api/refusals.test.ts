@@ -56,6 +56,7 @@ function manifestFor(provider: Provider, ...settings: readonly Setting[]): reado
 const problemsFor = (provider: Provider, ...settings: readonly Setting[]) => problemsIn(parseFields(manifestFor(provider, ...settings)));
 const goodFor = (provider: Provider, ...settings: readonly Setting[]) => parseGoodFields(manifestFor(provider, ...settings));
 const inConfig = (field: string, value: unknown): Setting => set('KubeadmControlPlane', `spec.kubeadmConfigSpec.${field}`, value);
+const endpoint = (value: string) => inConfig('clusterConfiguration.controlPlaneEndpoint', value);
 
 /** Every refused value of manifest-fields.yaml in the kinds that all providers share, and mistakes in references. */
 const MISTAKES: readonly Setting[] = [
@@ -110,7 +111,6 @@ describe('refusals are true for each provider', () => {
   });
 
   test.for(WITHOUT_DOCKER)("for %s, kubeadm's controlPlaneEndpoint may repeat the endpoint, and another is to be moved", (provider) => {
-    const endpoint = (value: string) => inConfig('clusterConfiguration.controlPlaneEndpoint', value);
     for (const same of ['api.demo.example', 'api.demo.example:6443']) expect(goodFor(provider, endpoint(same))).toEqual(goodFor(provider));
     expect(problemsFor(provider, endpoint('api.demo.example:443'))).toMatchObject([
       { expected: `move it to spec.controlPlaneEndpoint of the ${PROVIDERS[provider][0]}, as host and port` },
