@@ -42,18 +42,18 @@ export function decideRemediation(
   const rules = rulesOf(state.desired, ownerOf(machine));
   const own = (state.remediations ?? []).filter((remediation) => remediation.machine === machine.name);
   const restart = lastRestart(own, now);
+  // A rule's delay counts from the end of an upgrade, patch or renewal, because these take the Machine's services down themselves.
+  const workEndedAt = Math.max(...[machine.upgradedAt, machine.patchEndedAt, machine.renewedAt].filter((at) => at !== undefined));
   const found = signalsOf(state).flatMap((signal): readonly Due[] => {
     const rule = signal.machine === machine.name ? rules.get(signal.signal) : undefined;
     if (rule === undefined || rule.rung === 'ignore') return [];
-    const due = { signal, rung: rule.rung, dueAt: signal.since + rule.afterSeconds * 1000 };
+    const due = { signal, rung: rule.rung, dueAt: Math.max(signal.since, workEndedAt) + rule.afterSeconds * 1000 };
     return [rule.rung === 'restart' && restart !== undefined ? afterRestart(due, restart, machine) : due];
   });
   if (found.length === 0) return { action: 'none', reasons: ['no signal shows that the Machine is unhealthy'] };
   const held = findOwnHold(state, machine);
   if (held !== undefined) return { action: 'wait', ...held };
-  const settledAt =
-    Math.max(...[own.at(-1)?.endedAt, machine.upgradedAt, machine.patchEndedAt, machine.renewedAt].filter((at) => at !== undefined)) +
-    settleMs;
+  const settledAt = Math.max(own.at(-1)?.endedAt ?? workEndedAt, workEndedAt) + settleMs;
   const dueAt = Math.max(settledAt, Math.min(...found.map((each) => each.dueAt)));
   if (dueAt > now && !asked) {
     return {

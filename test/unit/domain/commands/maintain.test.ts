@@ -96,7 +96,12 @@ describe('a renewal of certificates', () => {
   test('holds remediations, because it may cure what they would restart', () => {
     const nodes = [{ machine: 'cp-1', signal: 'APIServerDown', message: '' }] as const;
     expect(beginRemediations(told(whole, { nodes }), now + hour).remediations).toHaveLength(1);
-    expect(beginRemediations(told(renewing, { nodes, expiring }), now + hour).remediations).toBeUndefined();
+    const down = told(renewing, { nodes, expiring });
+    expect(beginRemediations(down, now + hour).remediations).toBeUndefined();
+    // The health watch needs more than a minute to confirm that the API server is back.
+    const done = endSteps(down, { kind: 'done', renewed: ['cp-1'] }, [], now + hour);
+    expect(beginRemediations(done, now + hour + 90_000).remediations).toBeUndefined();
+    expect(beginRemediations(done, now + hour + 120_000).remediations).toHaveLength(1);
   });
 
   test.for([
