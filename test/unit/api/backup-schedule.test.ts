@@ -79,7 +79,7 @@ describe('BackupSchedule', () => {
     ['a cron expression with seconds', 'spec.schedule', { schedule: '* * * * * *' }, 'has 6 fields'],
     ['a missing schedule', 'spec.schedule', { schedule: '' }, 'has 0 fields'],
     ['the schedule "constructor" (a property of every JavaScript object)', 'spec.schedule', { schedule: 'constructor' }, 'has 1 field'],
-    ['an invalid minute', 'spec.schedule', { schedule: '60 * * * *' }, 'the minute must be within 0 and 59, and is "60"'],
+    ['an invalid minute', 'spec.schedule', { schedule: '60 * * * *' }, 'has the minute "60", but its values must be within 0 and 59'],
     ['a day that its month does not have', 'spec.schedule', { schedule: '0 0 31 2 *' }, 'never runs'],
     ['a day that none of its months has', 'spec.schedule', { schedule: '0 0 31 4,jun,9-9,11 *' }, 'never runs'],
     ['an unknown time zone', 'spec.timeZone', { timeZone: 'Berlin' }, 'is not the name of a time zone'],
@@ -132,25 +132,41 @@ describe('cron expressions', () => {
     '0 0 31 2 mon',
     '0 0 */30 2 *',
     '@daily',
+    '0 3 ? * SAT',
+    '*/60 */24 * * ?',
   ])('accepts the cron expression %j', (text) => {
     expect(checkCron(text)).toBeUndefined();
   });
 
+  test('"?" in a cron expression is stored as "*", because Temporal does not know it', () => {
+    expect(scheduleOf({ schedule: '0 ?/6 ? * SAT' })?.cron).toBe('0 */6 * * SAT');
+  });
+
   test.for([
-    '@reboot',
-    '* * * *',
-    '*/0 * * * *',
-    '*/61 * * * *',
-    '5-1 * * * *',
-    '1/2/3 * * * *',
-    'a * * * *',
-    '* * 0 * *',
-    '* * * 13 *',
-    '* * * * 8',
-    '-1 * * * *',
-    ',1 * * * *',
-    '1 * * * *; rm',
-  ])('refuses the cron expression %j', (text) => {
-    expect(checkCron(text)?.expected).toContain('five fields');
+    ['0 3 * * sat-sun', 'has the day of the week "sat-sun", but a range must ascend', 'write "sat,sun"'],
+    ['0 3 * * wed,FRI-MON', 'has the day of the week "FRI-MON", but a range must ascend', 'write "FRI-sat,sun-MON"'],
+    ['0 22-4 * * *', 'has the hour "22-4", but a range must ascend', 'write "22-23,0-4"'],
+    ['0 22-4/2 * * *', 'has the hour "22-4/2", but a range must ascend', 'list the values, separated by commas'],
+    ['0 3 * * 2#2', 'has the day of the week "2#2", but "#" is not supported', 'name days by number or weekday'],
+    ['0 3 L * *', 'has the day of the month "L", but "L" is not supported', 'name days by number or weekday'],
+    ['0 3 * * 5L', 'has the day of the week "5L", but "L" is not supported', 'name days by number or weekday'],
+    ['0 3 15W * *', 'has the day of the month "15W", but "W" is not supported', 'name days by number or weekday'],
+    ['0 3 * * saturday', 'has the day of the week "saturday", but its values must be within 0 and 7', 'use 0 to 7, or sun to sat'],
+    ['* * * * 8', 'has the day of the week "8", but its values must be within 0 and 7', 'use 0 to 7, or sun to sat'],
+    ['* * * 1-13 *', 'has the month "1-13", but its values must be within 1 and 12', 'use 1 to 12, or jan to dec'],
+    ['* * 0 * *', 'has the day of the month "0", but its values must be within 1 and 31', 'use 1 to 31'],
+    ['H * * * *', 'has the minute "H", but its values must be within 0 and 59', 'use 0 to 59'],
+    ['*/0 * * * *', 'has the minute "*/0", but its step must be within 1 and 60', 'a step starts again in each hour'],
+    ['*/120 * * * *', 'has the minute "*/120", but its step must be within 1 and 60', 'a step starts again in each hour'],
+    ['1/2/3 * * * *', 'has the minute "1/2/3", which is not a value, a range or a step', 'five fields'],
+    ['-1 * * * *', 'has the minute "-1", which is not a value, a range or a step', 'five fields'],
+    [',1 * * * *', 'has the minute "", which is not a value, a range or a step', 'five fields'],
+    ['@reboot', 'has the short form "@reboot", which is not supported', '@hourly'],
+    ['@every 1h', 'has the short form "@every", which is not supported', 'five fields'],
+    ['* * * *', 'has 4 fields', 'five fields'],
+    ['1 * * * *; rm', 'has 6 fields', 'five fields'],
+    ['0 0 30 2 */1', 'never runs: none of its months has such a day', 'five fields'],
+  ] as const)('refuses the cron expression %j', ([text, message, advice]) => {
+    expect(checkCron(text)).toEqual({ message, expected: expect.stringContaining(advice) });
   });
 });
