@@ -7,15 +7,14 @@ import type { JournalEntry } from '../domain/journal/journal.ts';
 import { standingOf } from '../domain/state/standing.ts';
 import type { StepReport } from '../domain/state/step.ts';
 import type { Services } from './services.ts';
-import type { BackupSchedules } from './temporal/backup-schedules.ts';
 import type { StepLookup } from './temporal/lookups.ts';
 
 /** Records clusters in the store, and asks Temporal how steps ended. */
 export function createRecordActivities(
-  deps: Pick<Services, 'records' | 'secrets' | 'now'> & { readonly schedules: Pick<BackupSchedules, 'remove'> },
+  deps: Pick<Services, 'records' | 'secrets' | 'now'> & Record<'schedules' | 'patchSchedules', Pick<Services['schedules'], 'remove'>>,
   steps: StepLookup,
 ) {
-  const { records, secrets, schedules, now } = deps;
+  const { records, secrets, schedules, patchSchedules, now } = deps;
   /** Revision saved last, by cluster UID. Avoids saving an unchanged specification each time the cluster is recorded. */
   const savedRevisions = new Map<string, number>();
 
@@ -55,9 +54,9 @@ export function createRecordActivities(
       }
     },
 
-    /** Marks the cluster as deleted and removes its backup schedule. Its backups stay. */
+    /** Marks the cluster as deleted and removes its schedules. Its backups stay. */
     async markClusterDeleted(identity: ClusterIdentity): Promise<void> {
-      await schedules.remove(identity.name);
+      await Promise.all([schedules.remove(identity.name), patchSchedules.remove(identity.name)]);
       await records.markDeleted(identity.uid, now());
     },
 

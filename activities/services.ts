@@ -8,6 +8,7 @@ import type { ClusterSecrets } from './store/cluster-secrets.ts';
 import type { SecretBox } from './store/secret-box.ts';
 import type { BackupSchedules } from './temporal/backup-schedules.ts';
 import type { ClusterLookup } from './temporal/lookups.ts';
+import type { PatchSchedules } from './temporal/patch-schedules.ts';
 
 /**
  * Dependencies of a worker's activities, built in workers/dependencies.ts. Each call about a cluster is routed to that cluster's provider.
@@ -29,5 +30,6 @@ export type Services = Omit<Provider, keyof Infrastructure | 'close'> & {
   readonly catalog: BackupCatalog;
   readonly keys: BackupKeys;
   readonly schedules: BackupSchedules;
+  readonly patchSchedules: PatchSchedules;
   readonly now: () => number;
 };

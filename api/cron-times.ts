@@ -1,4 +1,4 @@
-import { readCronFields } from './validation/cron.ts';
+import { isEvery, readCronFields } from './validation/cron.ts';
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -19,8 +19,6 @@ export const toTemporalCron = (cron: string): readonly string[] => {
   return [`${minute} ${hour} ${day} ${month} *`, `${minute} ${hour} * ${month} ${weekday}`];
 };
 
-const isEvery = (field: string): boolean => field === '*' || field === '*/1';
-
 /** Returns the longest time between two runs of a cron expression, in milliseconds. */
 export const findLongestPause = (cron: string): number => {
   const times = readTimes(cron);
@@ -37,35 +35,6 @@ export const findLongestPause = (cron: string): number => {
     before = day + (times.at(-1) ?? 0);
   }
   return longest;
-};
-
-/**
- * Returns the next time after `after` (epoch milliseconds) at which a valid cron expression runs. When daylight saving time changes, a run
- * in the repeated hour happens once, and a run in the skipped hour happens an hour later.
- */
-export const findNextTime = ({ cron, timeZone = 'UTC' }: { readonly cron: string; readonly timeZone?: string }, after: number): number => {
-  const offsetAt = readOffsets(timeZone);
-  const runsOn = readDays(cron);
-  const times = readTimes(cron);
-  const local = after + offsetAt(after);
-  for (let day = local - (local % DAY); day < local + DAYS * DAY; day += DAY) {
-    if (!runsOn(day)) continue;
-    for (const wanted of times.map((time) => day + time).filter((time) => time > local)) {
-      const [early, late] = [wanted - offsetAt(wanted - DAY), wanted - offsetAt(wanted + DAY)];
-      const at = [early, late].find((each) => each + offsetAt(each) === wanted) ?? early;
-      if (at > after) return at;
-    }
-  }
-  throw new RangeError(`the schedule "${cron}" never runs`);
-};
-
-/** Returns a function that gives the milliseconds by which the zone's clocks are ahead of UTC at a time. */
-const readOffsets = (timeZone: string): ((at: number) => number) => {
-  const format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
-  return (at) => {
-    const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(format.format(at)) ?? [];
-    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * MINUTE;
-  };
 };
 
 /** Returns the times of a day at which a cron expression runs, in milliseconds after midnight. */

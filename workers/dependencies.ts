@@ -30,6 +30,7 @@ import { createNetworkActivities } from '../activities/network-activities.ts';
 import { createNoticeActivities } from '../activities/notice-activities.ts';
 import { createObserveActivities } from '../activities/observe-activities.ts';
 import { createPatchActivities } from '../activities/patch-activities.ts';
+import { createPatchScheduleActivities } from '../activities/patch-schedule-activities.ts';
 import { createCredentials } from '../activities/pki/cluster-credentials.ts';
 import { createPlanActivities } from '../activities/plan-activities.ts';
 import { createJoinActivities, joinInstallation, listProviderHosts } from '../activities/provider-hosts/join.ts';
@@ -54,6 +55,8 @@ import { createSupportActivities } from '../activities/support-activities.ts';
 import { createTakeOverActivities } from '../activities/take-over-activities.ts';
 import { createClusterLookup, createStepLookup, ifFound, isRunning } from '../activities/temporal/lookups.ts';
 import { createOlderWorkflows, type TakeOverStart } from '../activities/temporal/older-workflows.ts';
+import { createPatchSchedules } from '../activities/temporal/patch-schedules.ts';
+import type { ScheduleStart } from '../activities/temporal/schedules.ts';
 import { createRunOnHost, isPolled } from '../activities/temporal/run-on-host.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
 import { createUpgradeActivities } from '../activities/upgrade-activities.ts';
@@ -104,6 +107,7 @@ export async function composeActivities({ config, client }: { readonly config: W
   const services: Services = {
     ...provider,
     ...(await composeBackups(config.backups, client, store, box)),
+    patchSchedules: createPatchSchedules({ client, start: patchStart }),
     provider,
     installation: store.id,
     host: config.host,
@@ -128,6 +132,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createSeedActivities({ ...services, ...hosts, store }),
     ...createBackupRequestActivities(services, etcdTools),
     ...createBackupScheduleActivities(services),
+    ...createPatchScheduleActivities(services),
     ...createRequestActivities({
       ...services,
       findMoved: (hostKey, before) => hosts.inventory.findMoved(hostKey, before),
@@ -252,6 +257,14 @@ export async function composeActivities({ config, client }: { readonly config: W
     },
   };
 }
+
+const patchStart: ScheduleStart = {
+  workflowType: workflowTypes.scheduledPatch,
+  taskQueue: controlTaskQueue,
+  scheduleId: (cluster) => `${clusterWorkflowId(cluster)}/patch-schedule`,
+  workflowId: (cluster) => `${clusterWorkflowId(cluster)}/patch/scheduled`,
+  searchAttributes: (cluster) => [{ key: clusterNameKey, value: cluster }],
+};
 
 const takeOverStart: TakeOverStart = {
   isOlder: (taskQueue) => (generationOf(taskQueue) ?? workflowGeneration) < workflowGeneration,

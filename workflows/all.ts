@@ -23,6 +23,7 @@ export { joinMachine, prepareControlPlane } from './steps/join-machine.ts';
 export { patchMachine } from './steps/patch-machine.ts';
 export { provisionMachine } from './steps/provision-machine.ts';
 export { removeMachine, uncordonNode, removeEtcdMember } from './steps/remove-machine.ts';
+export { startScheduledPatch } from './cluster/patch-schedule.ts';
 export { takeBackup } from './steps/take-backup.ts';
 export { updateNodes } from './steps/update-nodes.ts';
 export { upgradeAddons } from './steps/upgrade-addons.ts';

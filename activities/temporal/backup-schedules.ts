@@ -1,7 +1,5 @@
-import { isDeepStrictEqual } from 'node:util';
 import {
   ScheduleAlreadyRunning,
-  ScheduleNotFoundError,
   ScheduleOverlapPolicy,
   WorkflowFailedError,
   type Client,
@@ -9,7 +7,6 @@ import {
   type ScheduleHandle,
   type ScheduleOptions,
 } from '@temporalio/client';
-import type { SearchAttributePair } from '@temporalio/common';
 import { z } from 'zod';
 import { describeTime, type BackupSchedule } from '../../api/backup-schedule.ts';
 import { toTemporalCron } from '../../api/cron-times.ts';
@@ -17,16 +14,7 @@ import { defined } from '../../api/defined.ts';
 import type { BackupFailure } from '../../domain/backup/backup-health.ts';
 import type { BackupScheduleView, ScheduleSource } from '../../domain/backup/backup-view.ts';
 import { isPauseOfPerson } from '../../domain/backup/pause-of-person.ts';
-
-/** Workflow type, task queue and IDs for starting backups. The worker passes them in, because activities must not import workflows. */
-export type BackupStart = {
-  readonly workflowType: string;
-  readonly taskQueue: string;
-  readonly scheduleId: (cluster: string) => string;
-  /** Beginning of the workflow ID of scheduled backups. Temporal appends the time. */
-  readonly workflowId: (cluster: string) => string;
-  readonly searchAttributes: (cluster: string) => SearchAttributePair[];
-};
+import { ifThere, startsAs, type ScheduleStart } from './schedules.ts';
 
 const argsSchema = z.looseObject({
   uid: z.string(),
@@ -59,7 +47,7 @@ export function createBackupSchedules({
   start,
 }: {
   readonly client: Pick<Client, 'schedule' | 'workflow'>;
-  readonly start: BackupStart;
+  readonly start: ScheduleStart;
 }) {
   const handleOf = (cluster: string): ScheduleHandle => client.schedule.getHandle(start.scheduleId(cluster));
   return {
@@ -148,19 +136,6 @@ export function createBackupSchedules({
   };
 }
 
-/**
- * True if the schedule already starts backups with this input on this task queue. Schedules of older Slipway versions
- * may use a queue that no worker serves any more.
- */
-async function startsAs(
-  handle: ScheduleHandle,
-  { input, taskQueue }: { readonly input: unknown; readonly taskQueue: string },
-): Promise<boolean> {
-  const { action } = await handle.describe();
-  const args: readonly unknown[] = action.args ?? [];
-  return action.taskQueue === taskQueue && isDeepStrictEqual(args[0], input);
-}
-
 /** Returns the input of a schedule's backups, or undefined if this version does not know its form. */
 function readInput({ action }: ScheduleDescription): z.infer<typeof argsSchema> | undefined {
   const args: readonly unknown[] = action.args ?? [];
@@ -169,15 +144,6 @@ function readInput({ action }: ScheduleDescription): z.infer<typeof argsSchema> 
 
 async function succeeds(call: Promise<void>): Promise<boolean> {
   return (await ifThere(call.then(() => true))) ?? false;
-}
-
-async function ifThere<T>(call: Promise<T>): Promise<T | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (error instanceof ScheduleNotFoundError) return undefined;
-    throw error;
-  }
 }
 
 function noteOf({ keep, paused, ...schedule }: BackupSchedule, actor: string): string {

@@ -2,6 +2,7 @@ import { describeTime, inTimeZone } from '../../api/backup-schedule.ts';
 import { defined } from '../../api/defined.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { currentCaller } from '../actor.ts';
 import { readCronFlags } from '../arguments/cron-flags.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
@@ -10,6 +11,7 @@ import { UsageError } from '../errors.ts';
 import { renderNext } from '../render/next.ts';
 import { renderFields } from '../render/table.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
+import { runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
 
@@ -29,18 +31,27 @@ export async function changePatchSchedule(cluster: string, flags: PatchScheduleF
   if (cron === undefined && timeZone !== undefined) {
     throw new UsageError({ what: '--time-zone needs --cron', unchanged: 'nothing was sent' });
   }
-  const { patchSchedule, answer } = await withTemporal(async (session) => {
+  const { patchSchedule, answer, runs } = await withTemporal(async (session) => {
     const request = { ...currentCaller(), ...(cron === undefined ? {} : { schedule: { cron, ...inTimeZone(timeZone) } }) };
     const isChange = cron !== undefined || flags.remove === true;
     const sent = isChange ? await sendCommand(session, { cluster, command: 'schedulePatches', request }) : undefined;
-    return { answer: sent, patchSchedule: (await fetchCluster(session, cluster)).patchSchedule };
+    const { patchSchedule: stored } = await fetchCluster(session, cluster);
+    const idPrefix = `${clusterWorkflowId(cluster)}/patch-schedule`;
+    const unchanged = isChange ? 'the cluster has accepted the schedule' : 'nothing was changed';
+    const found = stored && (await runWorkflow(session, { type: 'showPatchSchedule', idPrefix, input: { cluster }, unchanged }));
+    return { answer: sent, patchSchedule: stored, runs: found };
   });
   if (patchSchedule === undefined) {
     if (answer !== undefined) return writeStory(answer.message);
     writeStory(`cluster ${cluster} has no schedule for patches`);
     return writeStory(renderNext([`slipway host patch-schedule cluster/${cluster} --cron "0 3 * * sat"`]));
   }
-  const { nextAt, actor } = patchSchedule;
-  const next = `${describeTimeLeft(nextAt, Date.now())} (${describeDateTime(nextAt)})`;
-  writeData(renderFields({ Schedule: describeTime(patchSchedule), Next: next, 'Set by': actor }));
+  writeData(renderFields({ Schedule: describeTime(patchSchedule), Next: describeNext(cluster, runs), 'Set by': patchSchedule.actor }));
+}
+
+function describeNext(cluster: string, runs: ResultOf<'showPatchSchedule'>): string {
+  const [soonest] = runs?.next ?? [];
+  if (runs?.paused === true) return "none: the schedule is paused in Temporal's Web UI";
+  if (soonest === undefined) return `unknown: Temporal does not have the schedule yet. See: slipway describe cluster ${cluster}`;
+  return `${describeTimeLeft(soonest, Date.now())} (${describeDateTime(soonest)})`;
 }

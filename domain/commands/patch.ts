@@ -1,5 +1,4 @@
 import { describeTime } from '../../api/backup-schedule.ts';
-import { findNextTime } from '../../api/cron-times.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -10,7 +9,7 @@ import { stepId } from '../state/step.ts';
 import { bump } from '../state/update-state.ts';
 import { mayRoll } from './check-rollout.ts';
 import { accept, operationFor, refuse, type Caller, type Decision, type Refusal } from './command.ts';
-import type { PatchSchedule } from '../state/schedules.ts';
+import { hasSameTimes, patchCatchUpMs, type PatchTimes, type ScheduledPatch } from '../state/schedules.ts';
 
 export type PatchRequest = Caller & { /** Names of the Machines to patch. Undefined: all. */ readonly machines?: readonly string[] };
 
@@ -57,34 +56,33 @@ function refuseImages({ identity, desired }: ClusterState): Refusal | undefined 
 }
 
 export type PatchScheduleRequest = Caller & {
-  /** Undefined removes the cluster's patch schedule. */ readonly schedule?: Pick<PatchSchedule, 'cron' | 'timeZone'>;
+  /** Undefined removes the cluster's patch schedule. */ readonly schedule?: PatchTimes;
 };
 
-/** Sets or removes the schedule of a cluster's patches. */
-export function schedulePatches(state: ClusterState, { schedule, actor }: PatchScheduleRequest, now: number): Decision {
+/** Sets or removes the schedule of a cluster's patches. The cluster workflow then updates the Temporal schedule. */
+export function schedulePatches(state: ClusterState, { schedule, actor }: PatchScheduleRequest): Decision {
   const refusal = refuseImages(state);
   if (refusal !== undefined) return refusal;
   if (state.phase === 'Deleting') return refuse('Conflict', `cluster ${state.identity.name} is being deleted`);
   const { patchSchedule: before, ...rest } = state;
   const when = schedule === undefined ? 'has no schedule for patches' : `is patched at ${describeTime(schedule)}`;
   const message = `cluster ${state.identity.name} ${when}`;
-  if (before?.cron === schedule?.cron && before?.timeZone === schedule?.timeZone) return accept(state, 'unchanged', { message });
-  const next = schedule === undefined ? rest : { ...rest, patchSchedule: { ...schedule, actor, nextAt: findNextTime(schedule, now) } };
+  if (hasSameTimes(before, schedule)) return accept(state, 'unchanged', { message });
+  const next = schedule === undefined ? rest : { ...rest, patchSchedule: { ...schedule, actor } };
   return accept(bump(next), 'changed', { message });
 }
 
-/** How late a scheduled patch may still start. If it started later, hosts could reboot in the hours that the schedule avoids. */
-const catchUpMs = 60 * 60_000;
+/** One run of the Temporal schedule for patches. `at`: the time for which it was scheduled (epoch milliseconds). */
+export type PatchRun = ScheduledPatch & { readonly at: number };
 
 /**
- * Starts a scheduled host patch when it is due. Skips the run if it is too late, if the cluster is paused, or if patching is refused, for
- * example because an earlier patch is Blocked.
+ * Starts a scheduled host patch. Skips the run if the cluster no longer has that schedule, if it is too late, if the cluster is paused, or
+ * if patching is refused, for example because an earlier patch is Blocked.
  */
-export function beginScheduledPatch(state: ClusterState, now: number): ClusterState {
+export function beginScheduledPatch(state: ClusterState, { uid, times, at }: PatchRun, now: number): ClusterState {
   const { patchSchedule: schedule } = state;
-  if (schedule === undefined || schedule.nextAt > now) return state;
-  const moved = bump({ ...state, patchSchedule: { ...schedule, nextAt: findNextTime(schedule, now) } });
-  if (state.paused !== undefined || now - schedule.nextAt > catchUpMs) return moved;
-  const decision = patch(moved, { actor: automatic, reason: `${schedule.actor} scheduled it: ${describeTime(schedule)}` }, now);
-  return decision.action === 'accept' ? decision.state : moved;
+  if (schedule === undefined || uid !== state.identity.uid || !hasSameTimes(schedule, times)) return state;
+  if (state.paused !== undefined || now - at > patchCatchUpMs) return state;
+  const decision = patch(state, { actor: automatic, reason: `${schedule.actor} scheduled it: ${describeTime(schedule)}` }, now);
+  return decision.action === 'accept' ? decision.state : state;
 }

@@ -1,4 +1,3 @@
-import { findNextTime } from '../../api/cron-times.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { startOperation } from '../state/accept-command.ts';
@@ -34,12 +33,17 @@ export function recoveredCluster(request: {
   const state: ClusterState = {
     ...newCluster({ placement, desired, now: changeRequest.now }),
     ...defined({ backupSchedule }),
-    ...(patchSchedule === undefined ? {} : { patchSchedule: { ...patchSchedule, nextAt: findNextTime(patchSchedule, changeRequest.now) } }),
+    ...(patchSchedule === undefined ? {} : { patchSchedule: withoutNextRun(patchSchedule) }),
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
     recovery: { backup: { id, createdAt, kubernetesVersion }, from, acceptedAt: changeRequest.now, lost: [], stopped: true },
   };
   return startOperation(bump(state), { verb: 'recover', onFailure: 'block', ...changeRequest });
+}
+
+/** Drops the run that an older Slipway version had planned, because the new cluster would take it for a run that it has missed. */
+function withoutNextRun({ nextAt: _ofOriginal, ...schedule }: PatchSchedule): PatchSchedule {
+  return schedule;
 }
 
 /**

@@ -16,6 +16,21 @@ export type PatchSchedule = {
   readonly timeZone?: string;
   /** Who set the schedule. */
   readonly actor: string;
-  /** When the next patch starts (epoch milliseconds). */
-  readonly nextAt: number;
+  /**
+   * When the next patch was to start (epoch milliseconds). Only older Slipway versions stored it, because they had no Temporal schedule for
+   * patches.
+   */
+  readonly nextAt?: number;
 };
+
+export type PatchTimes = Pick<PatchSchedule, 'cron' | 'timeZone'>;
+
+export function hasSameTimes(a: PatchTimes | undefined, b: PatchTimes | undefined): boolean {
+  return a?.cron === b?.cron && a?.timeZone === b?.timeZone;
+}
+
+/** Input of the workflow that a cluster's Temporal schedule for patches starts. */
+export type ScheduledPatch = { readonly cluster: string; readonly uid: string; readonly times: PatchTimes };
+
+/** How late a scheduled patch may still start. If it started later, hosts could reboot in the hours that the schedule avoids. */
+export const patchCatchUpMs = 60 * 60_000;

@@ -34,6 +34,7 @@ const hinders: Readonly<Record<Chore, string>> = {
   plan: 'the next steps cannot be decided, and nothing new is started',
   'find steps': "the results of the cluster's steps cannot be read, and nothing new is started",
   'keep the backup schedule': 'its backups may not be scheduled as the manifest says',
+  'keep the patch schedule': 'its hosts may not be patched at the scheduled times',
 };
 
 /** Describes each failed background task of the cluster workflow in one line: its effect and its error. */

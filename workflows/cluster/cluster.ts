@@ -13,10 +13,12 @@ import type { createBackupScheduleActivities } from '../../activities/backup-sch
 import { wantedSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { autoscale } from '../../domain/commands/autoscale.ts';
 import { maintenanceRetries } from '../../domain/commands/maintain.ts';
+import { beginScheduledPatch } from '../../domain/commands/patch.ts';
 import { recordHealth } from '../../domain/health/record-health.ts';
 import { recordAlerts } from '../../domain/remediation/alerts.ts';
 import { askForHostAfterMs } from '../../domain/hosts/wait-for-host.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
+import type { Chore } from '../../domain/state/failure.ts';
 import { isForLater } from '../../domain/plan/begin-at-once.ts';
 import { recheckAfterMs } from '../../domain/plan/hold-ups.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
@@ -37,10 +39,12 @@ import {
   deliverySignal,
   healthSignal,
   retriedSignal,
+  scheduledPatchSignal,
   stepReportSignal,
   type AnsweredUpdate,
 } from '../contracts/messages.ts';
 import { handleCommands } from './handle-commands.ts';
+import { PatchScheduleKeeper } from './patch-schedule.ts';
 import { Restlessness } from './restlessness.ts';
 import { ShortSteps } from './short-steps.ts';
 import { reconcileSteps } from './interrupted-steps.ts';
@@ -63,6 +67,7 @@ export async function clusterWorkflow(input: ClusterWorkflowInput): Promise<Clus
   setHandler(autoscaleSignal, inbox.signals.handler(autoscale));
   setHandler(alertsSignal, inbox.signals.handler(recordAlerts));
   setHandler(backupStaleSignal, inbox.signals.handler(recordBackupStale));
+  setHandler(scheduledPatchSignal, inbox.signals.handler(beginScheduledPatch));
   const shortSteps = new ShortSteps(inbox.signals);
   setHandler(clusterQuery, () => shortSteps.shownIn(inbox.current()));
   setHandler(retriedSignal, ({ attempt, activityId = '' }) => shortSteps.tried(activityId, attempt));
@@ -88,6 +93,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
   const recorder = new ClusterRecorder(inbox);
   const skips = new SkipMessenger();
   const backupSchedule = new BackupScheduleKeeper(inbox);
+  const patchSchedule = new PatchScheduleKeeper(inbox);
   const failures = new Failures(inbox);
   const remediations = new RemediationCounter(input.state);
   // The store must have the cluster's record before anything is created, because an adoption finds only what is
@@ -119,11 +125,13 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     // Saves users' commands and approvals to the store immediately, in parallel with planning. Reports of steps are saved later, together
     // with the steps that follow from them.
     const early = recorder.owesWord() ? recorder.save() : undefined;
-    // Saves the backup schedule to the store before changing it in Temporal, so that it survives a loss of Temporal's database.
-    const scheduled = failures.attempt('keep the backup schedule', async () => {
-      await early;
-      await backupSchedule.sync();
-    });
+    // Saves a schedule to the store before changing it in Temporal, so that it survives a loss of Temporal's database.
+    const keep = (task: Chore, keeper: { sync: () => Promise<void> }) =>
+      failures.attempt(task, async () => {
+        await early;
+        await keeper.sync();
+      });
+    const scheduled = Promise.all([keep('keep the backup schedule', backupSchedule), keep('keep the patch schedule', patchSchedule)]);
     const [plan] = await Promise.all([reconcile(inbox, { recorder, skips, shortSteps, failures }), scheduled, early]);
     await recorder.keepUp();
     untilDue = {
@@ -176,13 +184,7 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, turns }: Unti
     return;
   }
   const state = inbox.current();
-  const dates = [
-    nextDue(state, now)?.at,
-    nextRemediation(state, now),
-    nextNotice(state, now),
-    ...maintenanceRetries(state, now),
-    state.patchSchedule?.nextAt,
-  ];
+  const dates = [nextDue(state, now)?.at, nextRemediation(state, now), nextNotice(state, now), ...maintenanceRetries(state, now)];
   const waits = [...rechecks, ...dates.map((at) => (at === undefined ? undefined : Math.max(1, at - now)))].filter(
     (wait) => wait !== undefined,
   );

@@ -10,7 +10,6 @@ import type { StepPlan } from '../../domain/plan/step-plan.ts';
 import { plannedOperations } from '../../domain/state/operations-of.ts';
 import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import { correctDrift } from '../../domain/commands/correct-drift.ts';
-import { beginScheduledPatch } from '../../domain/commands/patch.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
@@ -49,7 +48,6 @@ export async function reconcile(
 ): Promise<StepPlan | undefined> {
   inbox.update((state) => beginMaintenance(state, Date.now()));
   inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
-  inbox.update((state) => beginScheduledPatch(state, Date.now()));
   await ifBlocked(inbox, askForHosts);
   await skips.deliver(inbox.current());
   let plan: ClusterStepPlan | undefined;

@@ -156,6 +156,7 @@ export const workflowTypes = {
   cluster: 'clusterWorkflow',
   takeOver: 'takeOverClusters',
   backup: 'backupCluster',
+  scheduledPatch: 'startScheduledPatch',
   recoverLost: 'recoverLostCluster',
   recoverOnto: 'recoverOntoNew',
   autoscale: 'autoscaleCluster',

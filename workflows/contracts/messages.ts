@@ -2,6 +2,7 @@ import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import type { UpdateDefinition } from '@temporalio/common';
 import type { AlertReport } from '../../domain/state/alert.ts';
 import type { AutoscalerRequest } from '../../domain/commands/autoscale.ts';
+import type { PatchRun } from '../../domain/commands/patch.ts';
 import type { BackupStale } from '../../domain/state/backup-stale.ts';
 import type { BackupProgress } from '../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
@@ -48,6 +49,9 @@ export const skipSignal = defineSignal<[{ readonly phase: string }]>('skip');
 export const clusterQuery = defineQuery<ClusterState>('cluster');
 /** Sent by a scheduled backup to the cluster workflow. It has an argument only if the newest backup is too old. */
 export const backupStaleSignal = defineSignal<[BackupStale | undefined]>('backupStale');
+
+/** Sent by `startScheduledPatch` to the cluster workflow at each time of its patch schedule. */
+export const scheduledPatchSignal = defineSignal<[PatchRun]>('scheduledPatch');
 
 /** Sent by the worker's health check to a cluster workflow when the cluster's health has changed. Each report replaces the previous one. */
 export const healthSignal = defineSignal<[HealthReport]>('health');

@@ -19,6 +19,7 @@ const reads = [
   'readMachineLogs',
   'readRevisions',
   'showBackupSchedule',
+  'showPatchSchedule',
   'simulateAutoscaling',
 ] as const;
 

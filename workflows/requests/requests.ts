@@ -4,6 +4,7 @@ import type { createBackupScheduleActivities } from '../../activities/backup-sch
 import type { createHistoryActivities } from '../../activities/history-activities.ts';
 import type { createInventoryActivities } from '../../activities/inventory-activities.ts';
 import type { createObserveActivities } from '../../activities/observe-activities.ts';
+import type { createPatchScheduleActivities } from '../../activities/patch-schedule-activities.ts';
 import type { createRecoverOntoActivities } from '../../activities/recover-onto-activities.ts';
 import type { createRecoveryRequestActivities } from '../../activities/recovery-request-activities.ts';
 import type { createRequestActivities } from '../../activities/request-activities.ts';
@@ -22,6 +23,7 @@ type Requests = ReturnType<typeof createBackupRequestActivities> &
   ReturnType<typeof createHistoryActivities> &
   ReturnType<typeof createInventoryActivities> &
   ReturnType<typeof createObserveActivities> &
+  ReturnType<typeof createPatchScheduleActivities> &
   ReturnType<typeof createRecoverOntoActivities> &
   ReturnType<typeof createRecoveryRequestActivities> &
   ReturnType<typeof createRequestActivities> &
@@ -31,7 +33,7 @@ const answering = proxyActivities<Requests>(interactive);
 const surveying = proxyActivities<Requests>(survey);
 const reading = proxyActivities<Requests>(transferOnce);
 
-export const { describeInstallation, observeCluster, readHistory, readRevisions } = answering;
+export const { describeInstallation, observeCluster, readHistory, readRevisions, showPatchSchedule } = answering;
 export const { issueKubeconfig, issueMachineAccess, readMachineLogs } = answering;
 export const { admitCluster } = proxyActivities<Requests>(admission);
 export const { collectSupport } = proxyActivities<Requests>(once);

@@ -15,7 +15,10 @@ const now = Date.UTC(2026, 10, 21);
 async function openWorker(folder: string) {
   const { store, records, secrets } = await openTestStore(folder);
   const schedules = { remove: async () => undefined };
-  const activities = createRecordActivities({ records, secrets, schedules, now: () => now }, { find: async () => undefined });
+  const activities = createRecordActivities(
+    { records, secrets, schedules, patchSchedules: { remove: async () => undefined }, now: () => now },
+    { find: async () => undefined },
+  );
   const cluster = newCluster({ placement: { installation: store.id, uid: 'uid-1', host: 'local' }, desired: sampleDesired(), now });
   return { records, activities, created: startOperation(cluster, { verb: 'create', actor: 'ada@laptop', onFailure: 'block', now }) };
 }

@@ -153,6 +153,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   discardSnapshot: beforeUpgrade,
   pruneBackups: backedUp,
   syncBackupSchedule: backedUp,
+  syncPatchSchedule: { not: 'schedules run beside the cluster: test/workflow/full/patch.test.ts' },
+  showPatchSchedule: asked,
   listHosts: asked,
   addHost: lent,
   checkHosts: asked,

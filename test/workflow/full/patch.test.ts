@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
+import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
+import { clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
 import { namesOf, operationOf } from '../cluster-fixture.ts';
 import { createTwoWorkers } from '../patch-fixture.ts';
+import { simulatedDesired } from '../simulated-world.ts';
 import { useClusters } from '../use-clusters.ts';
 
-const { startSimulation, send, until, untilEnded } = useClusters();
+const { env, ask, handleOf, startSimulation, send, until, untilEnded } = useClusters();
 
 const app = { app: 'web' };
 const web = { kind: 'Deployment', namespace: 'default', name: 'web', replicas: 4, labels: app, emptyDir: false, graceSeconds: 1 } as const;
@@ -46,4 +49,56 @@ test('an idle cluster starts an OS patch at the scheduled time', async () => {
   const { operations } = await until(name, (state) => state.operations[1]?.phase === 'Succeeded');
   expect(operations[1]).toMatchObject({ verb: 'patch', actor: 'slipway', reason: 'tester scheduled it: * * * * * (Europe/Berlin)' });
   expect(new Set(await updates())).toEqual(new Set(['in effect']));
+});
+
+const scheduleOf = (name: string) => env().client.schedule.getHandle(`cluster/${name}/patch-schedule`);
+const hasSchedule = (name: string) =>
+  scheduleOf(name)
+    .describe()
+    .then(
+      () => true,
+      () => false,
+    );
+
+test('Temporal has the patch schedule that the cluster has stored, also one of an older Slipway, whose missed run is made up for', async () => {
+  await using world = await startSimulation();
+  const name = 'sim-patch-times';
+  const created = await world.create(simulatedDesired(name, 1, 0));
+  await handleOf(name).terminate('an older Slipway has stopped');
+  const missed = new Date(Date.now() - 10 * 60_000);
+  const cron = `${missed.getUTCMinutes()} ${missed.getUTCHours()} * * *`;
+  const patchSchedule = { cron, actor: 'ada', nextAt: missed.setUTCSeconds(0, 0) };
+  await env().client.workflow.start(workflowTypes.cluster, {
+    workflowId: clusterWorkflowId(name),
+    taskQueue: controlTaskQueue,
+    args: [{ name, state: { ...created, version: created.version + 1, patchSchedule } }],
+  });
+  const { operations } = await until(name, (state) => state.operations[1]?.phase === 'Succeeded');
+  expect(operations[1]).toMatchObject({ verb: 'patch', actor: 'slipway', reason: `ada scheduled it: ${cron} (UTC)` });
+  expect((await ask('showPatchSchedule', { cluster: name }))?.next[0]).toBe(patchSchedule.nextAt + 24 * 3_600_000);
+
+  // A run that Temporal starts a day after its time reaches the cluster, which skips it.
+  const dayBefore = patchSchedule.nextAt - 24 * 3_600_000;
+  await scheduleOf(name).backfill({ start: new Date(dayBefore - 1000), end: new Date(dayBefore) });
+  const runs = async () => (await scheduleOf(name).describe()).info.recentActions;
+  await expect.poll(runs).toHaveLength(2);
+  await env()
+    .client.workflow.getHandle((await runs())[1]?.action.workflow.workflowId ?? '')
+    .result();
+
+  // Summer time begins on the last Sunday of March, so Berlin has no 02:30 on one of these days each year.
+  await send(name, 'schedulePatches', { schedule: { cron: '30-59/60 2 25-31 3 *', timeZone: 'Europe/Berlin' } });
+  const { next = [] } = (await ask('showPatchSchedule', { cluster: name })) ?? {};
+  expect(new Set(next.map((at) => new Date(at).toLocaleTimeString('de', { timeZone: 'Europe/Berlin' })))).toEqual(new Set(['02:30:00']));
+  expect(next.map((at) => new Date(at).getUTCDay())).not.toContain(0);
+
+  expect((await untilEnded(name)).operations).toHaveLength(2);
+
+  await send(name, 'schedulePatches', {});
+  await expect.poll(() => hasSchedule(name)).toBe(false);
+  await send(name, 'schedulePatches', { schedule: { cron: '0 3 29 2 *' } });
+  await expect.poll(() => hasSchedule(name)).toBe(true);
+  await send(name, 'delete', {});
+  await handleOf(name).result();
+  expect(await hasSchedule(name)).toBe(false);
 });

@@ -224,27 +224,26 @@ describe('the schedule for OS patches', () => {
   const due = Date.UTC(2026, 10, 21, 2);
   const scheduled = (state = onHosts()): ClusterState => after(state, 'schedulePatches', { actor, schedule });
 
-  test('an OS patch schedule is stored with the time of its next run until it is removed', () => {
-    expect(standingOf(scheduled()).patchSchedule).toEqual({ ...schedule, actor, nextAt: due });
+  test('an OS patch schedule is stored until it is removed', () => {
+    expect(standingOf(scheduled()).patchSchedule).toEqual({ ...schedule, actor });
     expect(resultOf(decide('schedulePatches', scheduled(), { actor, schedule }, now))).toBe('unchanged');
     expect(after(scheduled(), 'schedulePatches', { actor }).patchSchedule).toBeUndefined();
     expect(resultOf(decide('schedulePatches', wholeCluster(), { actor, schedule }, now))).toBe('refused');
   });
 
-  test('no OS patch starts before its scheduled time', () => {
-    const state = scheduled();
-    expect(beginScheduledPatch(state, due - 1)).toBe(state);
-  });
+  const run = { cluster: onHosts().identity.name, uid: onHosts().identity.uid, times: schedule, at: due };
 
   test.each([
-    ['starts a patch at the scheduled time', onHosts(), 0, 1],
-    ['still starts a patch 59 minutes after the scheduled time', onHosts(), 59 * minute, 1],
-    ['skips a run that was missed by more than an hour', onHosts(), 61 * minute, 0],
-    ['skips a run while the cluster is paused', after(onHosts(), 'pause', { actor, paused: true }), 0, 0],
-    ['skips a run while an earlier patch is Blocked', blockedAt('reboot'), 0, 0],
-  ])('the OS patch schedule %s', (_what, state, lateMs, count) => {
-    const next = beginScheduledPatch(scheduled(state), due + lateMs);
+    ['starts a patch at the scheduled time', scheduled(), run, 1],
+    ['still starts a patch 59 minutes after the scheduled time', scheduled(), { ...run, at: due - 59 * minute }, 1],
+    ['skips a run that was missed by more than an hour', scheduled(), { ...run, at: due - 61 * minute }, 0],
+    ['skips a run while the cluster is paused', scheduled(after(onHosts(), 'pause', { actor, paused: true })), run, 0],
+    ['skips a run while an earlier patch is Blocked', scheduled(blockedAt('reboot')), run, 0],
+    ['skips a run after it was removed', onHosts(), run, 0],
+    ['skips a run at times that were changed since', scheduled(), { ...run, times: { cron: schedule.cron } }, 0],
+    ['skips a run for an earlier cluster of the same name', scheduled(), { ...run, uid: 'earlier' }, 0],
+  ])('the OS patch schedule %s', (_what, state, fired, count) => {
+    const next = beginScheduledPatch(state, fired, due);
     expect(next.operations.filter((operation) => operation.verb === 'patch' && operation.actor === 'slipway')).toHaveLength(count);
-    expect(next.patchSchedule?.nextAt).toBe(due + 24 * 60 * minute);
   });
 });

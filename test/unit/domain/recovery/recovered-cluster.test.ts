@@ -40,11 +40,11 @@ describe("a new cluster made from another cluster's backup", () => {
     expect(currentOperation(state)).toMatchObject({ id: 'new-recover-1', verb: 'recover', phase: 'Running', changes: ['told'] });
   });
 
-  test('a new cluster from a backup keeps the OS patch schedule, with its next run after the recovery', () => {
+  test('a new cluster from a backup keeps the OS patch schedule, but not the run that an older version had planned', () => {
     const patchSchedule = { cron: '0 * * * *', actor: 'ada@laptop', nextAt: 0 };
     const changeRequest = { actor: 'ada@laptop', changes: [], now: Date.UTC(2026, 0, 1, 10, 30) };
     const state = recoveredCluster({ placement, restorable: backup(), from, patchSchedule, changeRequest });
-    expect(state.patchSchedule).toEqual({ ...patchSchedule, nextAt: Date.UTC(2026, 0, 1, 11) });
+    expect(state.patchSchedule).toEqual({ cron: '0 * * * *', actor: 'ada@laptop' });
   });
 
   test('a new cluster from a backup has the steps of an ordinary create, except that its first control plane is restored', () => {
