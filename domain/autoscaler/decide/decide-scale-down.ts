@@ -9,7 +9,7 @@ import type { Stay } from '../refusal.ts';
 import { Budgets, findDrainRule, isLongTerminating } from './drain-rules.ts';
 import { NodeEmptier, type Leaver } from './empty-node.ts';
 import type { GroupView } from './group-views.ts';
-import { standingOf } from '../place/node-standing.ts';
+import { findGpu, isGpu, lacksGpus, standingOf } from '../place/node-standing.ts';
 import { selectLeavers, type Unneeded } from './select-leavers.ts';
 import { compareNames } from '../../scale/failure-domains.ts';
 
@@ -144,8 +144,9 @@ function findEarlyStay(
   if (remembered !== undefined && remembered.until > now) return remembered.stay;
   const { resource, share } = utilizationOf(node, pods, input);
   const options = { ...settings, ...group.options };
-  const threshold = resource.endsWith('/gpu') ? options.scaleDownGpuUtilizationThreshold : options.scaleDownUtilizationThreshold;
-  if (share > threshold) return { code: 'Utilized', resource, utilization: share, threshold };
+  const threshold = isGpu(resource) ? options.scaleDownGpuUtilizationThreshold : options.scaleDownUtilizationThreshold;
+  // As in Cluster Autoscaler, a Node whose GPUs are gone counts as unused, however much cpu and memory its Pods request.
+  if (share > threshold && !lacksGpus(node, input)) return { code: 'Utilized', resource, utilization: share, threshold };
   for (const row of pods) {
     const { namespace = '', priority = 0 } = input.classes[row[1]] ?? {};
     const rule = priority < settings.expendablePodsPriorityCutoff ? undefined : findDrainRule(row, input, budgets);
@@ -159,7 +160,7 @@ function findEarlyStay(
  * they cost the most.
  */
 function utilizationOf({ allocatable }: NodeFacts, pods: readonly PodRow[], { classes, settings, now }: AutoscalerInput): Utilization {
-  const device = Object.keys(allocatable).find((resource) => resource.endsWith('/gpu') && (allocatable[resource] ?? 0) > 0);
+  const device = findGpu(allocatable);
   const all = (device === undefined ? ['cpu', 'memory'] : [device]).map((resource): Utilization => {
     let [used, ignored] = [0, 0];
     for (const row of pods) {

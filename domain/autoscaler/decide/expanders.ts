@@ -2,6 +2,7 @@ import { hash } from '../../network/allocation.ts';
 import type { Resources } from '../pod-class.ts';
 import type { Expander } from '../../../api/autoscaler.ts';
 import type { AutoscalerSettings } from '../settings.ts';
+import { findGpu } from '../place/node-standing.ts';
 
 /** A scale-up option with only the fields that the expanders need to score it. */
 export type Candidate = {
@@ -111,7 +112,7 @@ const preferredCores = [
 ];
 
 function unfitness(capacity: Resources, clusterNodes: number, nodes: number): number {
-  if (Object.keys(capacity).some((resource) => resource.endsWith('/gpu') && (capacity[resource] ?? 0) > 0)) return 1000;
+  if (findGpu(capacity) !== undefined) return 1000;
   const preferred = preferredCores.find(({ upToNodes }) => clusterNodes <= upToNodes)?.cores ?? 32;
   const cores = (capacity['cpu'] ?? 0) / 1000;
   const ratio = Math.max(cores / preferred, preferred / cores);

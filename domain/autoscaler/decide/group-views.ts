@@ -3,7 +3,7 @@ import { progressOf, type GroupProgress } from './group-progress.ts';
 import type { AutoscalerInput, NodeGroup } from '../input.ts';
 import type { NodeTemplate } from '../memory.ts';
 import { exampleOf, rememberNode, templateOf, type KnownTemplate } from '../place/node-template.ts';
-import { findMissingDevice } from '../place/node-standing.ts';
+import { lacksDevice } from '../place/node-standing.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
 import { compareNames } from '../../scale/failure-domains.ts';
 
@@ -25,7 +25,7 @@ export function viewGroups(input: AutoscalerInput, { onNodes }: PlacedPods): rea
     const seen = example === undefined ? before : rememberNode(example, group, input.settings);
     // A Node whose GPUs or other devices have not appeared yet does not overwrite its node group's stored Node template, because the
     // template would lose the devices. Such a Node serves as the template for this decision only.
-    const remembered = node !== undefined && findMissingDevice(node, input) !== undefined ? before : seen;
+    const remembered = node !== undefined && lacksDevice(node, input) ? before : seen;
     return { group, remembered, template: templateOf(group, input, { example, remembered: seen }), progress: progressOf(group, input) };
   });
 }

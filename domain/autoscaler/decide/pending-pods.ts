@@ -3,6 +3,7 @@ import type { AutoscalerInput, PodRow } from '../input.ts';
 import type { PlacedPods } from '../place/placed-pods.ts';
 import { isMovable, isOfDaemonSet } from '../pod-class.ts';
 import type { NoScaleUp } from '../refusal.ts';
+import { isGpu } from '../place/node-standing.ts';
 
 /** Pending Pods with equal scheduling needs. `oldest`: creation time of the oldest; `first`: the alphabetically first Pod name. */
 export type PendingClass = { readonly index: number; readonly pods: number; readonly oldest: number; readonly first: string };
@@ -78,9 +79,7 @@ function firstOf(rows: readonly PodRow[], namespace: string): { readonly oldest:
 /** Returns when the delay ends during which the autoscaler collects new pending Pods for one scale-up, in epoch milliseconds. */
 function settledAt(found: readonly PendingClass[], classes: AutoscalerInput['classes']): number {
   const oldest = (among: readonly PendingClass[]) => Math.min(...among.map((each) => each.oldest));
-  const withDevices = found.filter(({ index }) =>
-    Object.keys(classes[index]?.requests ?? {}).some((resource) => resource.endsWith('/gpu')),
-  );
+  const withDevices = found.filter(({ index }) => Object.keys(classes[index]?.requests ?? {}).some(isGpu));
   return Math.max(
     found.length === 0 ? 0 : oldest(found) + settles,
     withDevices.length === 0 ? 0 : oldest(withDevices) + settlesWithDevices,

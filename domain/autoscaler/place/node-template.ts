@@ -2,7 +2,7 @@ import type { Taint } from '../../../api/taint.ts';
 import type { AutoscalerInput, NodeFacts, NodeGroup } from '../input.ts';
 import type { NodeTemplate } from '../memory.ts';
 import { isOfDaemonSet, type Labels, type PodClass, type Resources } from '../pod-class.ts';
-import { findMissingDevice, standingOf } from './node-standing.ts';
+import { lacksDevice, standingOf } from './node-standing.ts';
 import { refuseNodeAffinity } from './predicates/node-affinity.ts';
 import { refuseTaints } from './predicates/taints.ts';
 import type { AutoscalerSettings } from '../settings.ts';
@@ -62,7 +62,7 @@ export function exampleOf({ name, capacity }: NodeGroup, input: AutoscalerInput)
   const settled = staying.filter(
     (node) => node.readySince !== undefined && node.readySince <= now - settledAfter && standingOf(node, input) !== 'starting',
   );
-  const complete = settled.filter((node) => findMissingDevice(node, input) === undefined);
+  const complete = settled.filter((node) => !lacksDevice(node, input));
   const isKnown = settled.length > 0 || capacity !== undefined || memory.templates[name] !== undefined;
   return (complete.length > 0 ? complete : isKnown ? settled : staying).reduce<NodeFacts | undefined>(
     (best, node) =>

@@ -242,3 +242,46 @@ test('the autoscaler expects an empty node group to yield Nodes like its last on
     md: { code: 'Insufficient', resource: 'memory', requested: 9 * GiB, free: 8 * GiB },
   });
 });
+
+describe('a Node whose GPUs are gone', () => {
+  const labels = { 'cluster-api/accelerator': 'a100' };
+  const withGpus = (resource: string, count: number) => ({ ...size, [resource]: count });
+  /** Node n-1 has three quarters of its cores requested, and its Pods fit on n-2. */
+  const busy = (fields: Parameters<typeof node>[1], capacity: typeof size = size): Facts => ({
+    nodeGroups: [group('md', { target: 2, capacity })],
+    nodes: [node('n-1', fields), node('n-2', { group: 'other' })],
+    pods: pods(0, 0, 3),
+    memory: { unneededSince: { 'n-1': now - 21 * minute } },
+  });
+
+  test.each<readonly [string, Facts]>([
+    ["Cluster API's label", busy({ labels })],
+    ['the label and an allocatable amount of 0', busy({ labels, allocatable: withGpus('nvidia.com/gpu', 0) })],
+    ["its group's annotations", busy({}, withGpus('amd.com/gpu', 1))],
+    ['its own capacity', busy({ capacity: withGpus('nvidia.com/gpu', 1), allocatable: withGpus('nvidia.com/gpu', 0) })],
+  ])('counts as unused, and is removed after scaleDownUnreadyTime, if it is known by %s', (_how, facts) => {
+    expect(leaving(facts)).toEqual(['n-1']);
+    expect(reasonOf({ ...facts, memory: {} })).toEqual({ code: 'Unneeded', until: now + 20 * minute });
+  });
+
+  test('stays while it is new, because its device plugin may still start', () => {
+    expect(reasonOf(busy({ labels, createdAt: now - minute }))).toEqual({ code: 'NotStarted' });
+  });
+
+  test('stays if a Pod that needs a GPU has no other place', () => {
+    const classes = [app('train', { requests: { cpu: 1000, 'nvidia.com/gpu': 1 } })];
+    expect(reasonOf({ ...busy({ labels }), classes })).toMatchObject({ code: 'NoPlace' });
+  });
+
+  test('differs from a Node that lacks another kind of device, whose cores count', () => {
+    expect(reasonOf(busy({}, withGpus('example.com/fpga', 1)))).toMatchObject({ code: 'Utilized', resource: 'cpu' });
+  });
+
+  test.each(['habana.ai/gaudi', 'gpu.intel.com/xe', 'microsoft.com/directx'])(
+    'differs from one with an idle %s only in its wait',
+    (gpu) => {
+      const facts = busy({ labels, allocatable: withGpus(gpu, 1) });
+      expect(reasonOf({ ...facts, memory: {} })).toEqual({ code: 'Unneeded', until: now + 10 * minute });
+    },
+  );
+});
