@@ -35,7 +35,7 @@ export function breakfix(state: ClusterState, request: BreakfixRequest, now: num
   const why = `breakfix: ${how}${reason === undefined ? '' : `, ${reason}`}`;
   const back =
     how === 'return'
-      ? { ...rest, phase: 'Running' as const, takenBack: true as const }
+      ? { ...rest, phase: 'Running' as const, takenBack: true as const, returnedAt: now }
       : { ...rest, phase: 'Deleting' as const, drained: true as const, deletion: { actor, at: now, reason: why } };
   const left = tickets.filter((ticket) => ticket.machine !== machine);
   const known = {

@@ -2,6 +2,7 @@ import type { Signal } from '../../api/remediation.ts';
 import { alertKey, type MachineAlert, type AlertReport } from '../state/alert.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
+import type { Machine } from '../state/machine.ts';
 import { actionFor } from './rules.ts';
 import { bump } from '../state/update-state.ts';
 
@@ -25,7 +26,7 @@ export function currentAlerts(
   return alerts.filter((alert) => {
     const { machine: name, signal, since } = alert;
     const machine = machines.find((each) => each.name === name);
-    if (machine === undefined || machine.phaseSince > since || isUnconfirmed(state, alert)) return false;
+    if (machine === undefined || machine.phaseSince > since || isRebuilding(machine, alert) || isUnconfirmed(state, alert)) return false;
     const action = actionFor(desired, machine, signal);
     if (action === undefined) return false;
     const hasRecovered = remediations.some(
@@ -33,6 +34,17 @@ export function currentAlerts(
     );
     return !hasRecovered || action !== 'restart';
   });
+}
+
+/** How long after a return from breakfix NodeRAIDDegraded may begin because of the repair. Prometheus waits 15 minutes before it fires. */
+const rebuildAlertWithinMs = 60 * 60_000;
+
+/**
+ * True if the alert is about an array that rebuilds onto the disk that the Machine got in breakfix. A shutdown for the repair ends the
+ * alert, so it begins again after the return. A disk that fails meanwhile has its own alert, NodeRAIDDiskFailure.
+ */
+function isRebuilding({ returnedAt }: Machine, { signal, since }: MachineAlert): boolean {
+  return signal === 'alert/NodeRAIDDegraded' && returnedAt !== undefined && since <= returnedAt + rebuildAlertWithinMs;
 }
 
 /**

@@ -78,6 +78,8 @@ export type Machine = SshReach & {
   readonly cordonedForPatch?: true;
   /** When the Machine's last patch ended, whatever its result (epoch milliseconds, workflow time). */
   readonly patchEndedAt?: number;
+  /** When a user last returned the Machine from breakfix (epoch milliseconds, workflow time). */
+  readonly returnedAt?: number;
 };
 
 /** Version and template hash that an in-place upgrade gives a Machine. `again`: an earlier attempt may already have run kubeadm. */

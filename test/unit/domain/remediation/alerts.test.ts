@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { breakfix } from '../../../../domain/commands/breakfix.ts';
 import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 import { nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
 import { alertedMachines } from '../../../../domain/remediation/find-alerted.ts';
 import { remediationConditions } from '../../../../domain/remediation/conditions.ts';
-import { recordAlerts } from '../../../../domain/remediation/alerts.ts';
+import { currentAlerts, recordAlerts } from '../../../../domain/remediation/alerts.ts';
 import { signalsOf } from '../../../../domain/remediation/signals.ts';
 import type { AlertReport, MachineAlert } from '../../../../domain/state/alert.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
@@ -106,6 +107,18 @@ describe('alerts from Alertmanager', () => {
     const state = hear(atRest, { firing: [alert('alert/NodeRAIDDegraded', 'w-1')] });
     const back = withMachine(state, 'w-1', { phaseSince: now + minute });
     expect(decide(back, 'w-1', now + 2 * minute).action).toBe('none');
+  });
+
+  test.each([
+    ['alert/NodeRAIDDegraded', 15, 'is ignored, because the array rebuilds', 0],
+    ['alert/NodeRAIDDegraded', 120, 'counts, because the array was whole before', 1],
+    ['alert/NodeRAIDDiskFailure', 15, 'counts', 1],
+  ])('%s that begins %i minutes after a return from breakfix %s', (signal, minutes, _what, count) => {
+    const ticket = { machine: machine('w-9'), since: now, actor: 'slipway', reason: 'a disk has failed' };
+    const returned = breakfix({ ...atRest, breakfix: [ticket] }, { actor: 'ada', machine: 'w-9', how: 'return' }, now);
+    const since = now + minutes * minute;
+    const state = returned.action === 'accept' ? hear(returned.state, { firing: [alert(signal, 'w-9', since)] }, since) : undefined;
+    expect(state && currentAlerts(state)).toHaveLength(count);
   });
 
   test('for alerts based on Node conditions, a MachineHealthCheck decides how long the condition may last', () => {
