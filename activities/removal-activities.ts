@@ -95,13 +95,13 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
       const signal = cancellationSignal();
       const access = apiAccess(task);
       const { name } = task.machine;
-      await maintenance.taintOutOfService(access, name, signal);
+      const taintedAt = await maintenance.taintOutOfService(access, name, signal);
       for (;;) {
         const [pods, attached] = await Promise.all([
           maintenance.listPods(access, name, signal),
           maintenance.listAttachedVolumes(access, name, signal),
         ]);
-        const decision = decideRelease({ pods, attached, elapsedMs: now() - activityStartedAt() });
+        const decision = decideRelease({ pods, attached, elapsedMs: now() - taintedAt });
         if (decision.action === 'done') return { left: [] };
         if (decision.action === 'giveUp') return { left: decision.left };
         reportProgress({ phase: 'out of service', waitingFor: decision.waitingFor.slice(0, 3).join(', ') });

@@ -97,7 +97,12 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
     deletePod,
 
     async taintOutOfService(access, node, signal) {
-      await changeNode(access, node, signal, addTaint(outOfService));
+      let timeAdded = new Date();
+      await changeNode(access, node, signal, (found) => {
+        timeAdded = found.spec?.taints?.find(({ key }) => key === outOfService.key)?.timeAdded ?? timeAdded;
+        return addTaint({ ...outOfService, timeAdded })(found);
+      });
+      return timeAdded.getTime();
     },
 
     async taintBreakfix(access, node, signal) {

@@ -31,8 +31,9 @@ export interface NodeMaintenance {
   /**
    * Adds the taint node.kubernetes.io/out-of-service. Kubernetes then detaches volumes and deletes Pods without waiting
    * for the kubelet, so the Machine must be known to be off.
+   * @returns when the Node first got the taint, in epoch milliseconds
    */
-  taintOutOfService(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
+  taintOutOfService(access: ApiAccess, node: string, signal: AbortSignal): Promise<number>;
   listAttachedVolumes(access: ApiAccess, node: string, signal: AbortSignal): Promise<readonly AttachedVolume[]>;
   /**
    * Deletes the claim with this UID, and the Pods that keep it from going. A claim without a successor also loses the Pods that wait for it.

@@ -31,6 +31,8 @@ export function createSimulatedNodeMaintenance({ send }: SimulatorClient): NodeM
     },
     async taintOutOfService(access, node, signal) {
       await found(send('declareOutOfService', at(access, node), signal));
+      // The simulator keeps no time for a taint, because it releases the Node's Pods at once.
+      return Date.now();
     },
     // The simulator attaches no volumes.
     listAttachedVolumes: async () => [],

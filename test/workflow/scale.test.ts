@@ -304,18 +304,22 @@ test('a drain that has waited long starts again with a changed MachineDrainRule'
   expect(asked).toEqual(['WaitCompleted', 'WaitCompleted', 'WaitCompleted', 'Skip']);
 });
 
-test('an outage of the API server does not start the timeout of a drain again', async () => {
+test.for([
+  ['the timeout', 30_000, 30_000],
+  ['the time until the first report', 0, 60_000],
+] as const)('an outage of the API server does not start %s of a drain again', async ([, limitMs, firstMs]) => {
+  const name = `outage-${limitMs}`;
   const timeouts: number[] = [];
   const drainNode = async ({ drainTimeoutMs }: { readonly drainTimeoutMs: number }) => {
     if (timeouts.push(drainTimeoutMs) === 1) throw ApplicationFailure.nonRetryable('no answer', 'ApiUnreachableError');
-    return { outcome: 'timeout', left: [] };
+    return { outcome: 'drained', left: [] };
   };
-  await using world = await startWithCluster('outage', 1, 2, { world: createFakeWorld({ host: { drainNode } }) });
+  await using world = await startWithCluster(name, 1, 2, { world: createFakeWorld({ host: { drainNode } }) });
   const { desired } = world.created;
-  const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, replicas: 1, deletion: { drainTimeoutMs: 30_000 } }));
+  const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, replicas: 1, deletion: { drainTimeoutMs: limitMs } }));
   await apply({ ...desired, machineDeployments });
-  await until('outage', isAtRest('apply'));
-  expect(timeouts).toEqual([30_000, expect.toSatisfy((ms: number) => ms > 0 && ms < 30_000)]);
+  await until(name, isAtRest('apply'));
+  expect(timeouts).toEqual([firstMs, expect.toSatisfy((ms: number) => ms > 0 && ms < firstMs)]);
 });
 
 test('the drain of a Machine that is being replaced can be skipped while another operation stays Blocked', async () => {

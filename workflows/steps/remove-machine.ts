@@ -124,17 +124,17 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
   const [since, limitMs] = [Date.now(), limitOfPhase(limits, phase)];
   let waitedMs = 0;
   const result = await run.skippable(phase, async (activities, retries) => {
+    // After an outage of the API server, the time that has already passed counts towards the reports and the user's timeout.
+    const leftUntil = (ms: number): number => Math.max(1, ms - (retries === 0 ? waitedMs : Date.now() - since));
     for (const afterMs of reportAfterMs.filter((ms) => ms > waitedMs && (limitMs === 0 || ms < limitMs))) {
-      const waited = await wait(activities, afterMs - waitedMs);
+      const waited = await wait(activities, leftUntil(afterMs));
       if (waited.outcome !== 'timeout') return waited;
       waitedMs = afterMs;
       const person = limitMs === 0 && afterMs === reportAfterMs[1] ? ({ person: true } as const) : {};
       const cause = { type: 'drain', phase, limitMs, ...defined({ rules: hashRules(drainRules) }) } as const;
       await run.reached({ kind: 'waiting', wait: { subject, cause, reasons: waited.left, since, ...person } });
     }
-    // After an outage of the API server, the time that has already passed counts towards the user's timeout.
-    const usedMs = retries === 0 ? waitedMs : Date.now() - since;
-    return wait(activities, limitMs === 0 ? 0 : Math.max(1, limitMs - usedMs));
+    return wait(activities, limitMs === 0 ? 0 : leftUntil(limitMs));
   });
   if (waitedMs > 0) await run.reached({ kind: 'waiting' });
   return result;

@@ -96,3 +96,12 @@ test('a listed PodDisruptionBudget has expected Pods only once its controller ha
     { namespace: 'shop', name: 'new', maxUnavailable: 1 },
   ]);
 });
+
+test('the wait for a Node that is out of service counts from its taint, so that a retry after an outage does not start it again', async () => {
+  const { access, maintenance, node } = await serveNode([], 0);
+  const first = await maintenance.taintOutOfService(access, 'a', signal);
+  expect(node.taints).toMatchObject([{ timeAdded: new Date(first).toISOString() }]);
+
+  node.taints = [{ ...node.taints[0], timeAdded: '2020-01-01T00:00:00Z' }];
+  expect(await maintenance.taintOutOfService(access, 'a', signal)).toBe(Date.UTC(2020, 0, 1));
+});
