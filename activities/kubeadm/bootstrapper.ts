@@ -2,7 +2,7 @@ import { createHash, randomUUID, X509Certificate } from 'node:crypto';
 import { findUpdatesScript, installUpdatesScript, noSourcesExitCode, readUpdates } from '../../domain/hosts/update-scripts.ts';
 import { printCertificatesScripts, renewalScript } from '../../domain/kubeadm/certificate-scripts.ts';
 import { keysLoadedWithinSeconds, waitForKeysScript } from '../../domain/kubeadm/encryption-config.ts';
-import { bootstrapFolder, encryptionConfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
+import { bootstrapFolder, encryptionConfigPath, uploadKubeconfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
@@ -116,7 +116,10 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     async runUpgrade(target, { step, generation, ...command }, options) {
       const operation = `kubeadm-${command.part}-${step}`;
       const timeoutSeconds = command.part === 'node' ? nodeUpgradeTimeoutSeconds : kubeadmTimeoutSeconds;
-      return runner.runDurable(target, { operation, generation, script: upgradeScript(command), timeoutSeconds }, options);
+      const result = await runner.runDurable(target, { operation, generation, script: upgradeScript(command), timeoutSeconds }, options);
+      // The script deletes the admin kubeconfig, but a retry writes it again, and the Machine then only repeats the script's result.
+      if (command.part === 'upload-config') await read(target, `rm -f ${uploadKubeconfigPath}`, options.signal);
+      return result;
     },
     async kubeletProblem(target, signal) {
       return readKubeletProblem((await read(target, kubeletProblemScript, signal)).stdout);
