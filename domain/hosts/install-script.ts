@@ -81,6 +81,23 @@ printf '%s' '${id}' >${unpackedPath}
 }
 
 /**
+ * Sizes the conntrack table as kube-proxy does by default (pkg/proxy/conntrack/sysctls.go), but never lowers it. kube-proxy cannot do this,
+ * because all Nodes share its configuration, and it exits on a host that is a container.
+ */
+export const sizeConntrack = `raise() {
+  [ "$2" -gt "$(sysctl --values "net.netfilter.$1")" ] && sysctl --quiet --write "net.netfilter.$1=$2" || return 0
+  echo "net.netfilter.$1=$2" >"/etc/sysctl.d/90-slipway-$1.conf"
+}
+if ! systemd-detect-virt --quiet --container && modprobe nf_conntrack; then
+  # At boot, the settings exist only if the module is loaded first.
+  echo nf_conntrack >/etc/modules-load.d/slipway-conntrack.conf
+  entries=$((32768 * $(getconf _NPROCESSORS_ONLN)))
+  entries=$((entries < 131072 ? 131072 : entries > 1048576 ? 1048576 : entries))
+  raise nf_conntrack_max "$entries"
+  raise nf_conntrack_buckets "$((entries / 4))"
+fi`;
+
+/**
  * Sets up the unpacked Kubernetes software on a host, which may take minutes without output. Records the installed version last, so that
  * the record exists only if everything succeeded.
  */
@@ -91,6 +108,7 @@ for plugin in /usr/lib/cni/*; do [ -e "/opt/cni/bin/\${plugin##*/}" ] || ln -sfn
 printf 'overlay\\nbr_netfilter\\n' >/etc/modules-load.d/slipway.conf
 modprobe -a overlay br_netfilter 2>/dev/null || true
 sysctl --quiet --load /etc/sysctl.d/90-slipway.conf
+${sizeConntrack}
 ${configureContainerd}
 ${importImages(`${hostFolder}/images.tar`)}
 systemctl daemon-reload
@@ -102,6 +120,7 @@ rm -f ${hostFolder}/images.tar
 /** Prepares a host for a new Machine: configures containerd and starts the services that were stopped when the host was cleaned. */
 export const readyScript = `set -eu
 ${setNetworksAside()}
+${sizeConntrack}
 ${configureContainerd}
 ${restoreImages}
 systemctl enable --quiet containerd kubelet slipway-pod-network.path ${restoreImagesTimer}

@@ -35,6 +35,7 @@ export function kubeProxyConfiguration(desired: DesiredCluster) {
     clusterCIDR: desired.network.podCIDR,
     ...(isOnHosts(desired) ? {} : { oomScoreAdj: 0 }),
     // Keeps kube-proxy from setting conntrack sysctls, which is not allowed in a container. Even a host can be a container.
+    // Other hosts size the table themselves: `sizeConntrack`.
     conntrack: { maxPerCore: 0, min: null },
   };
 }
