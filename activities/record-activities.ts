@@ -6,6 +6,7 @@ import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { JournalEntry } from '../domain/journal/journal.ts';
 import { standingOf } from '../domain/state/standing.ts';
 import type { StepReport } from '../domain/state/step.ts';
+import { ClusterCache } from './cluster-cache.ts';
 import type { Services } from './services.ts';
 import type { StepLookup } from './temporal/lookups.ts';
 
@@ -16,7 +17,7 @@ export function createRecordActivities(
 ) {
   const { records, secrets, schedules, patchSchedules, now } = deps;
   /** Revision saved last, by cluster UID. Avoids saving an unchanged specification each time the cluster is recorded. */
-  const savedRevisions = new Map<string, number>();
+  const savedRevisions = new ClusterCache<number>();
 
   const saveRevision = async (state: ClusterState): Promise<void> => {
     const { identity, revision, desired, createdAt } = state;

@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { defined } from '../api/defined.ts';
 import { providerOf, type ProviderName } from '../api/provider-name.ts';
+import { ClusterCache } from '../activities/cluster-cache.ts';
 import { createDockerInfrastructure } from '../activities/docker/infrastructure.ts';
 import { createEtcdctlMembers } from '../activities/etcd/etcdctl-members.ts';
 import { createEtcdctlSnapshots } from '../activities/etcd/etcdctl-snapshots.ts';
@@ -80,7 +81,7 @@ export function overSsh(
  * changes its provider.
  */
 export function createProviderLookup(records: Pick<ClusterRecords, 'load'>): (clusterUid: string) => Promise<ProviderName> {
-  const known = new Map<string, ProviderName>();
+  const known = new ClusterCache<ProviderName>();
   return async (uid) => {
     const cached = known.get(uid);
     if (cached !== undefined) return cached;

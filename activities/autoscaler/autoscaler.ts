@@ -99,6 +99,10 @@ export function createAutoscaler(deps: {
     const next: Followed = { objects, stopped, memory: NO_MEMORY, isScaled: false };
     followed.set(cluster.uid, next);
     track(objects.ended);
+    // Stops watching a cluster that a user has only asked about. `meet` does that too, but is not called for a cluster that is deleted.
+    setTimeout(() => {
+      if (followed.get(cluster.uid) === next && !next.isScaled) leave(cluster.uid);
+    }, patienceMs).unref();
     return next;
   };
 

@@ -9,6 +9,7 @@ import {
   StorageV1Api,
   type Middleware,
 } from '@kubernetes/client-node';
+import { ClusterCache } from '../cluster-cache.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import { boundAnswers } from './bounded-answers.ts';
@@ -34,7 +35,7 @@ export type ApiClients = {
 
 /** Creates API clients for clusters. Their short-lived administrator certificates exist in memory only. */
 export function createApiClients(deps: { readonly credentials: Pick<ClusterCredentials, 'adminKubeconfig'>; readonly now: () => number }) {
-  const cache = new Map<string, { readonly clients: ApiClients; readonly since: number }>();
+  const cache = new ClusterCache<{ readonly clients: ApiClients; readonly since: number }>();
   return async (access: ApiAccess): Promise<ApiClients> => {
     const key = `${access.clusterUid} ${access.server}`;
     const cached = cache.get(key);

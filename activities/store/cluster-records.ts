@@ -3,6 +3,7 @@ import { defined } from '../../api/defined.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { ClusterIncarnation } from '../../domain/journal/journal-page.ts';
+import { ClusterCache } from '../cluster-cache.ts';
 import type { Store } from '../seams/store.ts';
 import { appendJournal, readJournal } from './cluster-journal.ts';
 import { listUids, reserveUid, takeName } from './cluster-names.ts';
@@ -67,7 +68,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
   const versionKeys = (uid: string): Promise<readonly string[]> => store.list(clusterKey(uid, 'records', ''));
 
   /** Cache of each cluster's newest record, by UID, because records are read every few seconds. A store key's content never changes. */
-  const known = new Map<string, { readonly key: string; readonly record: ClusterRecord }>();
+  const known = new ClusterCache<{ readonly key: string; readonly record: ClusterRecord }>();
 
   const loadNewest = async (uid: string): Promise<ClusterRecord | undefined> => {
     // Repeats if the record's newest version is deleted between listing and reading it, which happens when a newer one is saved.

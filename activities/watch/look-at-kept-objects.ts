@@ -1,6 +1,7 @@
 import { isKept, KEEP_LABEL, readObjects, type DeliveredObject } from '../../api/delivered-objects.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { seeKeptObjects, type SeenPart } from '../../domain/health/find-drift.ts';
+import { ClusterCache } from '../cluster-cache.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
@@ -19,7 +20,7 @@ export function createKeptObjectsLook(deps: {
   readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
 }) {
   /** By cluster UID: the objects to check for drift, the store references of their sources, and the index of the next batch. */
-  const known = new Map<string, { readonly refs: string; readonly objects: readonly DeliveredObject[]; next: number }>();
+  const known = new ClusterCache<{ readonly refs: string; readonly objects: readonly DeliveredObject[]; next: number }>();
 
   const load = async (uid: string, { resourceSets = [] }: DesiredCluster) => {
     const refs = resourceSets

@@ -7,6 +7,7 @@ import { atCurrentAddresses } from '../../domain/node/serving-request.ts';
 import { kubeletsReturnMs } from '../../domain/state/control-plane-health.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Observed } from '../../domain/state/observation.ts';
+import { ClusterCache } from '../cluster-cache.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { ObservedMachine } from '../seams/machines.ts';
@@ -38,11 +39,11 @@ type SeenBesideMachines = Pick<WatchedFacts, 'backends'> & { readonly drift: rea
  */
 export function createNodesLook({ workload, now }: { readonly workload: Pick<WorkloadCluster, 'readNodes'>; readonly now: () => number }) {
   /** When a cluster's Nodes were last listed, in epoch milliseconds, by cluster UID. */
-  const seenAt = new Map<string, number>();
+  const seenAt = new ClusterCache<number>();
   /** When listing a cluster's Nodes last failed, in epoch milliseconds, by cluster UID. */
-  const hiddenAt = new Map<string, number>();
+  const hiddenAt = new ClusterCache<number>();
   /** When Nodes became Ready or stopped being Ready, by cluster UID and Node name. */
-  const changes = new Map<string, ReadyChanges>();
+  const changes = new ClusterCache<ReadyChanges>();
   /** Adds the condition Flapping to a Node that changes repeatedly, because it can look healthy at each single check. */
   const withFlapping = (cluster: string, node: WatchedNode): WatchedNode => {
     const key = `${cluster} ${node.name}`;
@@ -85,7 +86,7 @@ export function createDriftLook(deps: {
   const { provider, workload, now } = deps;
   const lookAtKeptObjects = createKeptObjectsLook(deps);
   /** When a check last found no drift in a cluster, by cluster UID. */
-  const wellAt = new Map<string, number>();
+  const wellAt = new ClusterCache<number>();
   return async (
     request: LookRequest,
     observe: Observe,

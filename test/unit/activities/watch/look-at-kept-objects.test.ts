@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { findChanged } from '../../../../activities/kubernetes/deliver-objects.ts';
 import { createKeptObjectsLook } from '../../../../activities/watch/look-at-kept-objects.ts';
 import { createObserver } from '../../../../activities/watch/observer.ts';
@@ -47,4 +47,22 @@ test('the drift check of a ClusterResourceSet reads objects in batches, rereads 
   deleted.delete('q35');
   deleted.add('q0');
   expect([await next(), await next()]).toEqual([[undefined], ['ResourceQuota red/q0 was deleted outside Slipway']]);
+});
+
+test('the objects of a cluster leave the memory an hour after its last check', async () => {
+  const { identity: cluster, desired } = acceptedCluster({ controlPlanes: 1, workers: 0 });
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const resolveSecret = vi.fn<(ref: string) => Promise<string>>(async () => '');
+  const look = createKeptObjectsLook({ workload: { findChanged: async () => [] }, secrets: { resolveSecret } });
+  const observe = createObserver({ now: Date.now, patienceMs: 60_000, cancelled: () => new AbortController().signal });
+  const sets = [
+    { name: 'quotas', strategy: 'Reconcile', resources: [{ kind: 'Secret', name: 'quotas', content: { ref: 'quotas' } }] },
+  ] as const;
+  const readsAfter = async (minutes: number) => {
+    vi.advanceTimersByTime(minutes * 60_000);
+    await look({ cluster, allocation, desired: { ...desired, resourceSets: sets } }, observe);
+    return resolveSecret.mock.calls.length;
+  };
+  expect([await readsAfter(0), await readsAfter(59), await readsAfter(59), await readsAfter(61)]).toEqual([1, 1, 1, 2]);
 });
