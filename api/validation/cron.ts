@@ -130,7 +130,7 @@ const readPart = (part: string, field: Field): readonly number[] | Wrong => {
   }
   const [step, size] = [Number(writtenStep ?? 1), words?.length ?? max - min + 1];
   if (step < 1 || step > size) {
-    return wrong(`, but its step must be within 1 and ${size}`, `choose such a step, because a step starts again in each ${within}`);
+    return wrong(`, but its step must be within 1 and ${size}`, `use a step in that range, because a step starts again in each ${within}`);
   }
   return Array.from({ length: Math.floor((last - first) / step) + 1 }, (_, count) => first + count * step);
 };
