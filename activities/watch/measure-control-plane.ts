@@ -4,7 +4,6 @@ import { judgeReading, readAgainAfterMs, type Reading, type ReadingFindings, typ
 import { measureSpace, quotaOf } from '../../domain/state/etcd-space.ts';
 import type { CertificateEnd } from '../../domain/state/expiring.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
-import { ClusterCache } from '../cluster-cache.ts';
 import { certificateExpiry } from '../pki/certificate-authority.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
@@ -33,7 +32,7 @@ export function createMeasureControlPlane(deps: {
 }): MeasureControlPlane {
   const { secrets, bootstrapper, members, now } = deps;
   /** Readings by the UID of their cluster. */
-  const readings = new ClusterCache<Readings>();
+  const readings = new Map<string, Readings>();
   const underWay = new Set<string>();
 
   const readEnds = async ({ cluster, machines }: Request, signal: AbortSignal): Promise<readonly CertificateEnd[]> => {
