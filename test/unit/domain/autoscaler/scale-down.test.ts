@@ -243,16 +243,17 @@ test('the autoscaler expects an empty node group to yield Nodes like its last on
   });
 });
 
+const withGpus = (resource: string, count: number) => ({ ...size, [resource]: count });
+/** Node n-1 has three quarters of its cores requested, and its Pods fit on n-2. */
+const busy = (fields: Parameters<typeof node>[1], capacity: typeof size = size): Facts => ({
+  nodeGroups: [group('md', { target: 2, capacity })],
+  nodes: [node('n-1', fields), node('n-2', { group: 'other' })],
+  pods: pods(0, 0, 3),
+  memory: { unneededSince: { 'n-1': now - 21 * minute } },
+});
+
 describe('a Node whose GPUs are gone', () => {
   const labels = { 'cluster-api/accelerator': 'a100' };
-  const withGpus = (resource: string, count: number) => ({ ...size, [resource]: count });
-  /** Node n-1 has three quarters of its cores requested, and its Pods fit on n-2. */
-  const busy = (fields: Parameters<typeof node>[1], capacity: typeof size = size): Facts => ({
-    nodeGroups: [group('md', { target: 2, capacity })],
-    nodes: [node('n-1', fields), node('n-2', { group: 'other' })],
-    pods: pods(0, 0, 3),
-    memory: { unneededSince: { 'n-1': now - 21 * minute } },
-  });
 
   test.each<readonly [string, Facts]>([
     ["Cluster API's label", busy({ labels })],
