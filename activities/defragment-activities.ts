@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
 import { decideDefragmentation, type Defragmentation } from '../domain/quorum/decide-defragmentation.ts';
-import { measureSpace, type EtcdSpace } from '../domain/state/etcd-space.ts';
+import { measureSpace } from '../domain/quorum/etcd-member.ts';
+import type { EtcdSpace } from '../domain/state/etcd-space.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { askServing } from './etcd/ask-serving.ts';
 import { EtcdFullError } from './etcd/errors.ts';

@@ -1,9 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
 import { judgeReading, readAgainAfterMs, type Reading, type ReadingFindings, type Readings } from '../../domain/health/judge-reading.ts';
-import { measureSpace, quotaOf } from '../../domain/state/etcd-space.ts';
+import { measureSpace } from '../../domain/quorum/etcd-member.ts';
+import { quotaOf } from '../../domain/state/etcd-space.ts';
 import type { CertificateEnd } from '../../domain/state/expiring.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import { ClusterCache } from '../cluster-cache.ts';
 import { certificateExpiry } from '../pki/certificate-authority.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
@@ -15,8 +17,6 @@ import type { LookRequest } from './look-for-drift.ts';
 const patienceMs = 15_000;
 /** How long a health check waits for a reading that it has started. It must notice a stopped Machine within one or two seconds. */
 const waitMs = 1000;
-/** Readings of a cluster that no health check has asked for during this time are dropped, because the cluster is gone. */
-const keptMs = 30 * 60_000;
 
 type Request = Pick<LookRequest, 'cluster' | 'machines' | 'desired'>;
 
@@ -32,7 +32,7 @@ export function createMeasureControlPlane(deps: {
 }): MeasureControlPlane {
   const { secrets, bootstrapper, members, now } = deps;
   /** Readings by the UID of their cluster. */
-  const readings = new Map<string, Readings>();
+  const readings = new ClusterCache<Readings>();
   const underWay = new Set<string>();
 
   const readEnds = async ({ cluster, machines }: Request, signal: AbortSignal): Promise<readonly CertificateEnd[]> => {
@@ -79,7 +79,6 @@ export function createMeasureControlPlane(deps: {
     } finally {
       underWay.delete(uid);
     }
-    for (const [other, [newest]] of readings) if (at - newest.at > keptMs) readings.delete(other);
   };
 
   return async (request, signal) => {

@@ -1,6 +1,6 @@
 import { decideDefragmentation } from '../quorum/decide-defragmentation.ts';
+import { hasNoSpace } from '../quorum/etcd-member.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasNoSpace } from '../state/etcd-space.ts';
 import { maintenanceOfStep, maintenanceSteps, runningMaintenanceStep } from '../state/maintenance.ts';
 import type { MaintenanceVerb } from '../state/operation.ts';
 import { ownerOfStep } from '../state/operations-of.ts';

@@ -1,6 +1,5 @@
 import { defined } from '../../api/defined.ts';
-import { hasNoSpace } from '../state/etcd-space.ts';
-import { describeMember, type EtcdMember } from './etcd-member.ts';
+import { describeMember, type EtcdMember, hasNoSpace } from './etcd-member.ts';
 
 export type Defragmentation =
   /** `handOverTo`: ID of the member that takes the leadership first. */

@@ -1,3 +1,4 @@
+import type { EtcdSpace } from '../state/etcd-space.ts';
 import type { Machine } from '../state/machine.ts';
 
 /** Alarms of etcd. They stay until they are disarmed (api/etcdserverpb AlarmType). */
@@ -44,4 +45,19 @@ export function isSound(member: EtcdMember): boolean {
 export function describeFault(member: EtcdMember): string {
   const alarms = member.alarms ?? [];
   return `${describeMember(member)} ${alarms.length > 0 ? `has the alarm ${alarms.join(', ')}` : 'is not healthy'}`;
+}
+
+/**
+ * Returns the space of the fullest member. Undefined: no member has reported its size.
+ * @param quota applies to members that do not report their own
+ */
+export function measureSpace(members: readonly EtcdMember[], quota: number): EtcdSpace | undefined {
+  const [fullest] = members
+    .flatMap(({ dbBytes, quotaBytes = quota }) => (dbBytes === undefined ? [] : { dbBytes, quotaBytes }))
+    .toSorted((a, b) => b.dbBytes / b.quotaBytes - a.dbBytes / a.quotaBytes);
+  return fullest && { ...fullest, ...(hasNoSpace(members) && { alarm: true }) };
+}
+
+export function hasNoSpace(members: readonly EtcdMember[]): boolean {
+  return members.some(({ alarms }) => alarms?.includes('NOSPACE'));
 }

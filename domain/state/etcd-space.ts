@@ -1,5 +1,4 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { EtcdMember } from '../quorum/etcd-member.ts';
 
 /** Size and quota of the etcd member whose database is nearest to its quota. `alarm`: a member has the alarm NOSPACE. */
 export type EtcdSpace = { readonly dbBytes: number; readonly quotaBytes: number; readonly alarm?: true };
@@ -15,21 +14,6 @@ export const growthShare = 0.05;
 export function quotaOf({ controlPlane }: Pick<DesiredCluster, 'controlPlane'>): number {
   const bytes = Number([controlPlane.clusterConfiguration.etcd.extraArgs['quota-backend-bytes']].flat().at(-1));
   return bytes < 0 ? Number.MAX_SAFE_INTEGER : bytes || defaultQuotaBytes;
-}
-
-/**
- * Returns the space of the fullest member. Undefined: no member has reported its size.
- * @param quota applies to members that do not report their own
- */
-export function measureSpace(members: readonly EtcdMember[], quota: number): EtcdSpace | undefined {
-  const [fullest] = members
-    .flatMap(({ dbBytes, quotaBytes = quota }) => (dbBytes === undefined ? [] : { dbBytes, quotaBytes }))
-    .toSorted((a, b) => b.dbBytes / b.quotaBytes - a.dbBytes / a.quotaBytes);
-  return fullest && { ...fullest, ...(hasNoSpace(members) && { alarm: true }) };
-}
-
-export function hasNoSpace(members: readonly EtcdMember[]): boolean {
-  return members.some(({ alarms }) => alarms?.includes('NOSPACE'));
 }
 
 /** True if etcd has the alarm NOSPACE, or its database is near the quota once it has grown by `moreBytes`. */

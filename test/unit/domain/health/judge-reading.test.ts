@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { judgeReading, readAgainAfterMs, type Reading, type Readings } from '../../../../domain/health/judge-reading.ts';
-import { measureSpace, quotaOf } from '../../../../domain/state/etcd-space.ts';
+import { measureSpace } from '../../../../domain/quorum/etcd-member.ts';
+import { quotaOf } from '../../../../domain/state/etcd-space.ts';
 import { withControlPlane } from '../rollout/support/desired-changes.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
 
