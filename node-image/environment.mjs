@@ -52,7 +52,8 @@ export const variables = /** @type {const} */ ({
   SLIPWAY_BACKUPS: {
     for: 'the worker',
     default: 'SLIPWAY_HOME/backups',
-    meaning: 'where backups go: an absolute path, or `s3://BUCKET/PREFIX?region=REGION&endpoint=URL`, where only the bucket is required',
+    meaning:
+      'where backups go: an absolute path, or `s3://BUCKET/PREFIX?region=REGION&endpoint=URL&addressing=virtual`, where only the bucket is required',
   },
   SLIPWAY_HOST: {
     for: 'the worker',

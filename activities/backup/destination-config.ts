@@ -1,6 +1,9 @@
 import { isAbsolute } from 'node:path';
 import { defined } from '../../api/defined.ts';
 
+/** Where a request to S3 names the bucket: in the path, or in the host name (virtual-hosted style). */
+type Addressing = 'path' | 'virtual';
+
 export type DestinationConfig =
   | {
       readonly kind: 'directory';
@@ -14,12 +17,21 @@ export type DestinationConfig =
       readonly prefix: string;
       /** Region of the bucket. If undefined, AWS's settings and the bucket's own answer decide. */ readonly region?: string;
       /** URL of an S3-compatible server that is not Amazon's. */ readonly endpoint?: string;
+      /** If undefined: path with an endpoint, because many S3-compatible servers have no host names for buckets; else virtual. */
+      readonly addressing?: Addressing;
     };
 
 const BUCKET = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 const PREFIX = /^([A-Za-z0-9._-]+(\/[A-Za-z0-9._-]+)*)?$/;
+/** Endpoints that refuse a bucket in the path: Alibaba OSS, Tencent COS, Huawei OBS, and TOS of Volcengine and BytePlus. */
+const VIRTUAL_ONLY = [
+  /^(s3\.)?oss-[\w-]+\.aliyuncs\.com$/,
+  /^cos(-internal)?\.[\w-]+\.(myqcloud\.com|tencentcos\.cn)$/,
+  /^obs\.[\w-]+\.myhuaweicloud\.(com|eu)$/,
+  /^tos-s3-[\w-]+\.(i?volces|bytepluses)\.com$/,
+];
 const FORMS =
-  'use an absolute path, or s3://BUCKET/PREFIX?region=REGION&endpoint=URL, where only the bucket is required; credentials come from the AWS environment or files';
+  'use an absolute path, or s3://BUCKET/PREFIX?region=REGION&endpoint=URL&addressing=virtual, where only the bucket is required; credentials come from the AWS environment or files';
 
 /**
  * Parses the value of SLIPWAY_BACKUPS. @throws Error that explains what is wrong and lists valid forms, without quoting
@@ -33,12 +45,24 @@ export function parseDestination(text: string): DestinationConfig {
   const prefix = pathname.replace(/^\/|\/$/g, '');
   if (!BUCKET.test(bucket) || port !== '') throw wrong('has no valid bucket name');
   if (!PREFIX.test(prefix)) throw wrong('has a prefix with characters other than A-Z a-z 0-9 . _ - and /');
-  const unknown = [...searchParams.keys()].find((key) => key !== 'region' && key !== 'endpoint');
-  if (unknown !== undefined) throw wrong('has a parameter that is neither region nor endpoint');
+  const unknown = [...searchParams.keys()].find((key) => !['region', 'endpoint', 'addressing'].includes(key));
+  if (unknown !== undefined) throw wrong('has a parameter other than region, endpoint and addressing');
   const endpoint = searchParams.get('endpoint') ?? undefined;
   if (endpoint !== undefined && !isEndpoint(endpoint)) throw wrong('has an endpoint that is not an http or https URL without a path');
+  const addressing = readAddressing(searchParams.get('addressing'), bucket, endpoint);
   const region = searchParams.get('region') ?? '';
-  return { kind: 's3', bucket, prefix, ...(region === '' ? {} : { region }), ...defined({ endpoint }) };
+  return { kind: 's3', bucket, prefix, ...(region === '' ? {} : { region }), ...defined({ endpoint, addressing }) };
+}
+
+function readAddressing(given: string | null, bucket: string, endpoint: string | undefined): Addressing | undefined {
+  const host = endpoint === undefined ? '' : new URL(endpoint).hostname;
+  if (given === null) return VIRTUAL_ONLY.some((known) => known.test(host)) ? 'virtual' : undefined;
+  if (given !== 'path' && given !== 'virtual') throw wrong('has an addressing that is neither path nor virtual');
+  // The AWS SDK would silently use the path in these cases.
+  if (given === 'virtual' && (bucket.includes('.') || /^[\d.]+$|^\[/.test(host))) {
+    throw wrong('has addressing=virtual, which needs a bucket without dots and an endpoint that is not an IP address');
+  }
+  return given;
 }
 
 function isEndpoint(text: string): boolean {

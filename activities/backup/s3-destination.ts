@@ -47,7 +47,7 @@ export function createS3Destination(
   config: Extract<DestinationConfig, { kind: 's3' }>,
   patience: Patience = usualPatience,
 ): BackupDestination {
-  const { bucket: Bucket, endpoint } = config;
+  const { bucket: Bucket, endpoint, addressing = endpoint === undefined ? 'virtual' : 'path' } = config;
   const authorities = readOwnAuthorities(process.env['AWS_CA_BUNDLE']);
   const common: S3ClientConfig = {
     maxAttempts: 3,
@@ -55,10 +55,11 @@ export function createS3Destination(
     // socketTimeout is used instead of requestTimeout, which only logs a warning or would end an upload that still
     // makes progress.
     requestHandler: { connectionTimeout: 5_000, socketTimeout: patience.silenceMs, ...defined({ httpsAgent: authorities.agent }) },
-    // Many S3-compatible servers support neither buckets as host names nor AWS's newer checksums.
+    forcePathStyle: addressing === 'path',
+    // Many S3-compatible servers do not support AWS's newer checksums.
     ...(endpoint === undefined
       ? {}
-      : { endpoint, forcePathStyle: true, requestChecksumCalculation: 'WHEN_REQUIRED', responseChecksumValidation: 'WHEN_REQUIRED' }),
+      : { endpoint, requestChecksumCalculation: 'WHEN_REQUIRED', responseChecksumValidation: 'WHEN_REQUIRED' }),
   };
   const client = new S3Client({
     ...common,

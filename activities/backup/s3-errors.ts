@@ -8,6 +8,7 @@ import {
 
 const CREDENTIALS =
   /^(AccessDenied|InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired|CredentialsProviderError|Forbidden|AuthFailure|RequestTimeTooSkewed)$/;
+const PATH_REFUSED = /^(SecondLevelDomainForbidden|PathStyleDomainForbidden|VirtualHostDomainRequired|InvalidPathAccess)$/;
 const FULL = /^(InsufficientStorage|QuotaExceeded|XMinioStorageFull|ServiceQuotaExceededException|EntityTooLarge)$/;
 
 /** True if S3 reports a missing object. For a HEAD request the bucket may be missing instead, because S3 answers "NotFound" to both. */
@@ -27,6 +28,11 @@ export function describeS3Error(location: string, action: string, error: unknown
   // Answers without a body, such as those to HEAD, contain only a status.
   const said = status !== undefined && error.message === 'UnknownError' ? `HTTP status ${status}` : `${error.name}: ${error.message}`;
   const what = `cannot ${action} in ${location}: ${said}. Existing backups are unharmed.`;
+  if (PATH_REFUSED.test(error.name)) {
+    return new BackupDestinationUnreachableError(`${what} Set addressing=virtual in SLIPWAY_BACKUPS, and restart the worker.`, {
+      cause: error,
+    });
+  }
   if (CREDENTIALS.test(error.name) || status === 401 || status === 403) {
     return new BackupCredentialsError(
       `${what} Give the worker credentials with s3:ListBucket, s3:GetObject, s3:PutObject and s3:DeleteObject there (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile), and start it again.`,

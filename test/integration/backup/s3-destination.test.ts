@@ -1,8 +1,10 @@
 import { randomBytes } from 'node:crypto';
+import dns from 'node:dns';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { parseDestination } from '../../../activities/backup/destination-config.ts';
 import { createS3Destination } from '../../../activities/backup/s3-destination.ts';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
 import { defined } from '../../../api/defined.ts';
@@ -100,6 +102,23 @@ describe('a bucket in another region', () => {
     expect(await destination.list('demo/', signal)).toEqual([]);
     expect(new Set(requests.map(({ region }) => region))).toEqual(new Set(['eu-central-1']));
   });
+});
+
+test('an S3 server that refuses a bucket in the path works with addressing=virtual, and otherwise the error suggests it', async () => {
+  // Not every resolver knows the names below "localhost".
+  const { lookup } = dns;
+  const spy = vi.spyOn(dns, 'lookup').mockImplementation((_name, ...rest) => lookup('127.0.0.1', ...rest));
+  onTestFinished(() => spy.mockRestore());
+  const server = await startS3Server(({ host }) => (host.startsWith('backups.') ? noObjects : s3Error(403, 'SecondLevelDomainForbidden')));
+  const { port } = new URL(server.endpoint);
+  const open = (more: string) => {
+    const config = parseDestination(`s3://backups/ours?endpoint=http://localhost:${port}${more}`);
+    if (config.kind !== 's3') throw new Error('not a bucket');
+    return createS3Destination(config);
+  };
+  await expect(open('').list('demo/', signal)).rejects.toThrow('Set addressing=virtual');
+  await open('&addressing=virtual').delete('demo/a', signal);
+  expect(server.requests.at(-1)).toMatchObject({ method: 'DELETE', host: `backups.localhost:${port}`, path: '/ours/demo/a' });
 });
 
 test('reading the first bytes of an empty S3 object returns no bytes', async () => {

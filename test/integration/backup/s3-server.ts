@@ -6,6 +6,7 @@ import { listen } from '../../listen.ts';
 
 export type S3Request = {
   readonly method: string;
+  readonly host: string;
   readonly path: string;
   readonly query: URLSearchParams;
   /** Region in the signature of the request. */ readonly region: string;
@@ -19,7 +20,7 @@ export async function startS3Server(answer: (request: S3Request) => S3Answer, ce
     await message.resume().toArray();
     const { pathname, searchParams } = new URL(message.url ?? '/', 'http://127.0.0.1');
     const region = /Credential=[^/]+\/\d+\/([^/]+)\//.exec(message.headers.authorization ?? '')?.[1] ?? '';
-    const request = { method: message.method ?? '', path: pathname, query: searchParams, region };
+    const request = { method: message.method ?? '', host: message.headers.host ?? '', path: pathname, query: searchParams, region };
     requests.push(request);
     const said = answer(request);
     if (said === 'silence') return;
