@@ -1,4 +1,5 @@
 import type { DesiredControlPlane, SecretValue } from '../api/desired-cluster.ts';
+import { readEmbeddedYaml } from '../api/read/embedded-yaml.ts';
 import { readEncryptionRules, type EncryptionRules } from '../api/read/encryption-rules.ts';
 import { readSealedText } from '../api/secrets/sealed-text.ts';
 import { compareEncryption, describeStillStored, foldersOf } from '../domain/kubeadm/encryption-providers.ts';
@@ -38,8 +39,11 @@ export function createEncryptionCheck({ bootstrapper, members, secrets, box, now
     return 'ref' in value ? secrets.resolveSecret(value.ref) : readSealedText(box.unseal(value.sealed, 'manifest'));
   };
 
+  const readText = async (file: EncryptionFile | undefined): Promise<string> =>
+    (await Promise.all((file?.parts ?? []).map(reveal))).join('');
+
   const readManifest = async (file: EncryptionFile | undefined): Promise<EncryptionRules | undefined> =>
-    file === undefined ? new Map() : readEncryptionRules((await Promise.all(file.parts.map(reveal))).join(''));
+    file === undefined ? new Map() : readEncryptionRules(await readText(file));
 
   const compare = async (change: EncryptionChange, next: EncryptionRules, signal: AbortSignal): Promise<readonly string[]> => {
     const question = { cluster: change.cluster, machines: change.machines, signal };
@@ -67,7 +71,14 @@ export function createEncryptionCheck({ bootstrapper, members, secrets, box, now
     const file = findEncryptionFile(change.after);
     const next = await readManifest(file);
     if (next === undefined) {
-      return [`${file?.path} in the KubeadmControlPlane's files is no EncryptionConfiguration. Give it resources, each with providers`];
+      const { error, warnings } = readEmbeddedYaml(await readText(file));
+      // The API server refuses a repeated key, which is only a warning elsewhere.
+      const slip = error ?? warnings[0];
+      const cause =
+        slip === undefined
+          ? ' is no EncryptionConfiguration. Give it resources, each with providers'
+          : `: ${slip.message}; ${slip.expected}`;
+      return [`${file?.path} in the KubeadmControlPlane's files${cause}`];
     }
     const seen = await observe((signal) => compare(change, next, signal));
     return seen.known

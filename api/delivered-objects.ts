@@ -1,7 +1,5 @@
-import { LineCounter } from 'yaml';
+import { readEmbeddedYaml } from './read/embedded-yaml.ts';
 import { isMap, valueIn } from './read/manifest-document.ts';
-import { composeDocuments, type StreamLimits } from './read/yaml-stream.ts';
-import { toValues } from './read/yaml-values.ts';
 
 /** A Kubernetes object, parsed from a text that a ClusterResourceSet delivers. */
 export type DeliveredObject = Readonly<Record<string, unknown>> & {
@@ -10,37 +8,19 @@ export type DeliveredObject = Readonly<Record<string, unknown>> & {
   readonly metadata: { readonly name: string; readonly namespace?: unknown; readonly labels?: unknown };
 };
 
-/** Parsing limits for the YAML in a ClusterResourceSet. They are high, because CustomResourceDefinitions are large and deeply nested. */
-const LIMITS: StreamLimits = { depth: 500, values: 100_000, schema: 'kubectl' };
-
 /**
  * Returns the Kubernetes objects in a text that a ClusterResourceSet delivers: YAML documents, a List or a JSON list. undefined
  * if the text cannot be parsed, or if an object lacks apiVersion, kind or name.
  */
 export const readObjects = (text: string): readonly DeliveredObject[] | undefined => {
-  const values = readValues(text);
-  const objects = values?.flatMap(itemsOf);
-  return objects?.every(isObject) === true ? objects : undefined;
+  const { values, error } = readEmbeddedYaml(text);
+  const objects = values.flatMap(itemsOf);
+  return error === undefined && objects.every(isObject) ? objects : undefined;
 };
 
 const itemsOf = (value: unknown): readonly unknown[] => {
   const items = isMap(value) && value['kind'] === 'List' ? value['items'] : value;
   return Array.isArray(items) ? (items as readonly unknown[]) : [value];
-};
-
-const readValues = (text: string): readonly unknown[] | undefined => {
-  const composed = composeDocuments(text, new LineCounter(), LIMITS);
-  if ('stopped' in composed || composed.documents.some(({ errors }) => errors.length > 0)) return undefined;
-  const problems: number[] = [];
-  const options = {
-    toPosition: () => ({ line: 1, column: 1 }),
-    find: (offset: number) => void problems.push(offset),
-    warn: () => undefined,
-    // The budget is twice the limit on YAML values, because expanding aliases adds values.
-    budget: { nodes: 2 * LIMITS.values, depth: LIMITS.depth },
-  };
-  const values = composed.documents.map((parsed) => toValues({ parsed, ...options }).value);
-  return problems.length > 0 ? undefined : values.filter((value) => value !== null);
 };
 
 const isObject = (value: unknown): value is DeliveredObject => {

@@ -141,7 +141,7 @@ const LINES_BEFORE = 50;
  * Looks for a common cause of a YAML syntax error: a Unicode lookalike, a Markdown fence or a Helm template. Also searches the previous
  * line, because the parser often reports the error one line late.
  */
-const findCause = (text: string, offset: number): { readonly offset: number; readonly wrong: Wrong } | undefined => {
+export const findCause = (text: string, offset: number): { readonly offset: number; readonly wrong: Wrong } | undefined => {
   let end = text.indexOf('\n', offset);
   if (end === -1) end = text.length;
   for (let [looked, lines] = [0, 0]; looked < LINES_BEFORE && lines < 2 && end >= 0; looked += 1) {

@@ -1,6 +1,7 @@
 import { CLOUDS_SECRET, DEFAULT_OPENSTACK_CIDR } from '../openstack-parameters.ts';
 import { nameOpenStackPool } from '../provider-name.ts';
 import { readCloud } from '../read/clouds-yaml.ts';
+import { readEmbeddedYaml } from '../read/embedded-yaml.ts';
 import { problemAt, problemsAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { readSecretData, readSecretText } from '../read/provided-data.ts';
@@ -68,6 +69,15 @@ const checkSecret = (secret: Resource<'Secret'>, cloudName: string): readonly Ma
   return problemsAt(secret.document, placeOf(secret, key), wrong);
 };
 
+/** Returns the slips of a clouds.yaml that Slipway can read anyway, such as a repeated key. */
+const findCloudsWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const name = findResource(resources, 'OpenStackCluster')?.manifest?.spec.identityRef.name;
+  const secret = ofKind(resources, 'Secret').find((one) => one.name === name);
+  if (secret?.manifest === undefined) return [];
+  const { error, warnings } = readEmbeddedYaml(readSecretText(secret.manifest, CLOUDS_SECRET.clouds));
+  return [error, ...warnings].flatMap((wrong) => problemsAt(secret.document, placeOf(secret, CLOUDS_SECRET.clouds), wrong));
+};
+
 /** Returns the kubelet's arguments for a cloud controller manager, which Cluster API's templates for OpenStack set. */
 const listCloudArguments = (resources: readonly Resource[]) =>
   resources.flatMap((resource) =>
@@ -84,6 +94,7 @@ export const findOpenStackWarnings = (resources: readonly Resource[]): readonly 
   ...ofKind(resources, 'OpenStackMachineTemplate').flatMap(({ document, manifest }) =>
     (manifest?.spec.template.spec.warnings ?? []).map(({ path, wrong }) => problemAt(document, path, wrong)),
   ),
+  ...findCloudsWarnings(resources),
   ...listCloudArguments(resources).map(({ document, path }) =>
     problemAt(document, path, notUsed('Slipway sets up each Node itself, so Nodes do not wait for a cloud controller manager')),
   ),

@@ -1,4 +1,5 @@
 import { readObjects } from '../delivered-objects.ts';
+import { readEmbeddedYaml } from '../read/embedded-yaml.ts';
 import { decodeContent } from '../read/file-content.ts';
 import { NETWORK_ADDON_ANNOTATION, NETWORK_ADDON_VALUES } from '../network-addon.ts';
 import { mapAt, problemAt, problemsAt, textAt, type Path } from '../read/manifest-document.ts';
@@ -109,11 +110,14 @@ const checkDelivered = (resources: readonly Resource[]): readonly ManifestProble
     }
     return texts
       .filter(([, text]) => readObjects(text) === undefined)
-      .map(([key]) =>
-        at(placeOf(resource, key), {
-          message: 'is not a list of Kubernetes objects',
-          expected: 'write YAML documents, each with apiVersion, kind and metadata.name',
-        }),
+      .map(([key, text]) =>
+        at(
+          placeOf(resource, key),
+          readEmbeddedYaml(text).error ?? {
+            message: 'is not a list of Kubernetes objects',
+            expected: 'write YAML documents, each with apiVersion, kind and metadata.name',
+          },
+        ),
       );
   });
 };

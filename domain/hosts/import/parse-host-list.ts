@@ -6,6 +6,9 @@ import { readAnsibleIni } from './ansible-ini.ts';
 import { readAnsibleYaml } from './ansible-yaml.ts';
 import { findCsvTable, readCsvHosts } from './csv-hosts.ts';
 import type { HostList, ListedHost, ListProblem } from './listed-host.ts';
+import { nameOtherFormat } from './other-formats.ts';
+
+const KNOWN_FORMATS = 'give a CSV file with a column "address", an Ansible inventory, or an SSHHostPool';
 
 /** Parses a CSV file or an Ansible inventory, and detects the format itself. Any problem refuses the whole file. */
 export function parseHostList(written: string): HostList {
@@ -15,7 +18,19 @@ export function parseHostList(written: string): HostList {
   const table = findCsvTable(text);
   const list = table === undefined ? readAnsibleHosts(isYaml(text) ? readAnsibleYaml(text) : readAnsibleIni(text)) : readCsvHosts(table);
   const problems = 'problems' in list ? list.problems : [...findClashes(list.hosts)];
-  return problems.length === 0 ? list : { problems: withoutRepeated(problems) };
+  if (problems.length === 0) return list;
+  const other = table === undefined ? (nameOtherFormat(text) ?? nameUnreadable(text, problems)) : undefined;
+  return {
+    problems: other === undefined ? withoutRepeated(problems) : [{ line: 1, message: `the file is ${other}`, expected: KNOWN_FORMATS }],
+  };
+}
+
+/** Describes a file of several lines that all have a problem, such as a table without a column "address"; else returns undefined. */
+function nameUnreadable(text: string, problems: readonly ListProblem[]): string | undefined {
+  const wrong = new Set(problems.map(({ line }) => line));
+  const lines = text.split('\n').flatMap((line, index) => (/^\s*[^\s#;]/.test(line) ? [index + 1] : []));
+  const isUnreadable = lines.length > 1 && lines.every((line) => wrong.has(line)) && !text.includes('ansible_');
+  return isUnreadable ? 'in no format that Slipway reads' : undefined;
 }
 
 /** Returns a problem if a host list is encrypted or contains a Markdown code fence, because such lines could be misread as hosts. */
@@ -38,8 +53,7 @@ function isYaml(text: string): boolean {
 
 function* findClashes(hosts: readonly (ListedHost & { readonly line: number })[]): Iterable<ListProblem> {
   if (hosts.length === 0) {
-    const expected = 'give a CSV file with a column "address", an Ansible inventory, or an SSHHostPool';
-    yield { line: 1, message: 'the file names no host', expected };
+    yield { line: 1, message: 'the file names no host', expected: KNOWN_FORMATS };
   }
   const surplus = hosts[LIMITS.hosts];
   if (surplus !== undefined) {

@@ -69,7 +69,7 @@ test.for<[string, File, File, RegExp, Cluster?]>([
   ['a wildcard needs the key', { '*.*': [two, one] }, { '*.*': [two] }, /has 3 /, { etcd: { '/registry/ aescbc:v1:one': 3 } }],
   ['etcd does not answer', { secrets: [identity, one] }, 'none', /cannot check.*cp-1: timed out/, { etcd: new Error('timed out') }],
   ['an adopted cluster gets another key', { secrets: [one] }, { secrets: [aescbc('one', 'x')] }, /another secret/, { isAdopted: true }],
-  ['the new file is no YAML', { secrets: [one] }, `${encryptionFile({ secrets: [one] })}: ]`, /is no EncryptionConfiguration/],
+  ['the new file is no YAML', { secrets: [one] }, `${encryptionFile({ secrets: [one] })}: ]`, /files: in its line \d+, /],
   ['a provider is misspelt', { secrets: [one] }, { secrets: [one, { aescbd: two.aescbc }] }, /is no EncryptionConfiguration/],
 ])('a change of own encryption is refused, without showing a key, if %s', async ([, before, after, reason, cluster]) => {
   const reasons = await check(before, after, cluster);

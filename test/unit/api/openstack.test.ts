@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { openStackParametersSchema } from '../../../api/openstack-parameters.ts';
+import { readCloud } from '../../../api/read/clouds-yaml.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { adviceOf, problemsIn, problemsOf } from './support/parse-good.ts';
@@ -218,10 +219,32 @@ describe('an OpenStack manifest is refused', () => {
     expect(adviceOf(manifest(changes)).join('\n')).toMatch(advice);
   });
 
-  test('an OpenStack manifest with a broken clouds.yaml is refused, and no message quotes that file', () => {
-    const problems = problemsOf(manifest({ secret: { 'clouds.yaml': 'clouds: {password: "hunter2' } }));
-    expect(problems).toEqual([expect.stringContaining('is not a clouds.yaml')]);
+  const withAuth = (lines: string): string => `clouds:\n  openstack:\n    auth:\n      username: ann\n${lines}\n`;
+
+  test.for<readonly [string, RegExp]>([
+    [withAuth('      password: @hunter2'), /in its line 5, a value begins with a character that YAML reserves/],
+    [withAuth('      password: *hunter2'), /in its line 5, an alias refers to an anchor that is not defined/],
+    [withAuth('      password: "hunter2'), /in its line \d, a character is missing/],
+    [withAuth('\tpassword: hunter2'), /in its line 5, a tab is used/],
+    [withAuth('\u00A0     password: hunter2'), /in its line 5, .*no-break space/],
+    [withAuth('      password:\u00A0hunter2'), /in its line 5, .*no-break space/],
+    ['export OS_PASSWORD=hunter2', /is not a clouds.yaml/],
+  ])('the error for the clouds.yaml %j names the slip, and does not quote the file', ([text, message]) => {
+    const problems = problemsOf(manifest({ secret: { 'clouds.yaml': text } }));
+    expect(problems).toEqual([expect.stringMatching(message)]);
     expect(problems.join('')).not.toContain('hunter2');
+  });
+
+  test('of a repeated key in clouds.yaml the last counts, with a warning', () => {
+    const text = withAuth('      password: old\n      password: new');
+    expect(readCloud(text, 'openstack').cloud?.auth['password']).toBe('new');
+    expect(read(manifest({ secret: { 'clouds.yaml': text } })).warnings.map(describeProblem)).toContainEqual(
+      expect.stringMatching(/in its line 6, .* is repeated/),
+    );
+  });
+
+  test.for(['007', '12e34', '1.50'])('the password %s of a clouds.yaml stays as it is written', (password) => {
+    expect(readCloud(withAuth(`      password: ${password}`), 'openstack').cloud?.auth['password']).toBe(password);
   });
 
   test('an OpenStack manifest with templates of another infrastructure is refused', () => {

@@ -134,8 +134,13 @@ describe('a mistake in a ClusterResourceSet or its resources is refused', () => 
     ],
     ['an empty resource', [extras(), configMap('open', {})], /data: Required value: \(hidden\): this ConfigMap delivers nothing/],
     [
+      'a text with a syntax error',
+      [extras(), configMap('open', { a: 'kind: Namespace\nname: @canary' })],
+      /data\.a: Syntax error: .*in its line 2, a value begins with a character that YAML reserves/,
+    ],
+    [
       'a text that is not a Kubernetes object',
-      [extras(), configMap('open', { a: 'canary: {' })],
+      [extras(), configMap('open', { a: 'canary: {}' })],
       /data\.a: Invalid value: \(hidden\): is not a list of Kubernetes objects/,
     ],
     [

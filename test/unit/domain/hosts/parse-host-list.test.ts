@@ -302,3 +302,38 @@ test.each([
 ])('host and pool names in capitals become lower case in %s', (_, text) => {
   expect(hostsOf(text)).toMatchObject([{ name: 'web-01', pool: 'rack-a' }]);
 });
+
+describe("another tool's file", () => {
+  test.for<readonly [string, string]>([
+    [
+      'a manifest of kind Cluster (k0sctl.k0sproject.io/v1beta1)',
+      'apiVersion: k0sctl.k0sproject.io/v1beta1\nkind: Cluster\nspec:\n  hosts:\n    - ssh: {address: 192.0.2.7}\n',
+    ],
+    ['a manifest of kind List (v1)', '{"apiVersion": "v1", "kind": "List", "items": [{"kind": "Node"}]}'],
+    [
+      "YAML or JSON without Ansible's groups of hosts",
+      'nodes:\n  - address: 192.0.2.7\n    role: [etcd]\nservices:\n  etcd: {snapshot: true}\n',
+    ],
+    ['an Ansible playbook', '---\n- hosts: web\n  tasks: []\n'],
+    ['a list in YAML or JSON', '[\n  {"ip": "192.0.2.7"}\n]\n'],
+    [
+      "the configuration of Ansible's inventory plugin aws_ec2, not what ansible-inventory --list prints",
+      'plugin: aws_ec2\nregions: [eu-west-1]\n',
+    ],
+    ['the output of Terraform', '{"ips": {"sensitive": false, "type": "string", "value": "192.0.2.7"}}'],
+    ['a Terraform state', '{"version": 4, "terraform_version": "1.9.0", "resources": []}'],
+    ['a Terraform configuration', 'resource "hcloud_server" "web" {\n  name = "web"\n}\n'],
+    ['an SSH client configuration', 'Host web\n  HostName 192.0.2.7\n  User ann\n'],
+    ['a known_hosts file', `192.0.2.7 ssh-ed25519 ${blob}\n`],
+    ['a hosts file like /etc/hosts', '127.0.0.1 localhost\n192.0.2.7 web\n'],
+    ['in no format that Slipway reads', 'NAME   STATUS\nweb-1  Ready\n'],
+    ['in no format that Slipway reads', 'server,login\n192.0.2.7,ann\n'],
+  ])('gets one error that says it is %s', ([format, text]) => {
+    const expected = 'give a CSV file with a column "address", an Ansible inventory, or an SSHHostPool';
+    expect(parseHostList(text)).toEqual({ problems: [{ line: 1, message: `the file is ${format}`, expected }] });
+  });
+
+  test('an Ansible inventory whose only group has a mistyped key is not taken for one', () => {
+    expect(problemsOf('web:\n  host:\n    a.example.com:\n')).toEqual(['2: "host" is not a valid key of a group']);
+  });
+});
