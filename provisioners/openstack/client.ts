@@ -27,6 +27,8 @@ export function toError(message: string): Error {
 export type Flags = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
 export type Client = {
+  /** Version of the `openstack` program, such as "6.6.0". */
+  readonly version: string;
   /** Runs a command that prints nothing, such as `port delete`. */
   readonly run: (command: string, flags: Flags, ...names: readonly string[]) => Promise<void>;
   /** Runs an `openstack` command and returns its JSON output. */
@@ -36,26 +38,42 @@ export type Client = {
 /** Microversion of Nova's API (OpenStack Pike): the first that accepts tags when a server is created. */
 const COMPUTE_API = '2.52';
 
-/** Returns a client that runs the `openstack` program with the environment variables `env`. */
-export function createClient(env: NodeJS.ProcessEnv): Client {
-  const call = (command: string, flags: Flags, names: readonly string[]): Promise<string> => {
-    const args = [`--os-compute-api-version=${COMPUTE_API}`, ...command.split(' '), ...toArguments(flags), ...names];
-    return new Promise((resolve, reject) => {
-      const child = execFile('openstack', args, { env, maxBuffer: 256 * 1024 * 1024 }, (error, stdout, stderr) => {
-        if (error === null) resolve(stdout);
-        else if (error.code === 'ENOENT') reject(new Error('the program "openstack" is not on PATH: install python-openstackclient'));
-        else reject(toError(`openstack ${command}: ${stderr.trim() || `ended with ${error.signal ?? error.code}`}`));
-      });
+/** Lowest major version of python-openstackclient that has all the flags and columns that the provisioner uses. */
+const OLDEST_CLIENT = 6;
+
+/** Returns a client that runs the `openstack` program with the environment variables `env`. @throws if the program is too old */
+export async function createClient(env: NodeJS.ProcessEnv): Promise<Client> {
+  const execute = (command: string, args: readonly string[]): Promise<string> =>
+    new Promise((resolve, reject) => {
+      const child = execFile(
+        'openstack',
+        [...command.split(' '), ...args],
+        { env, maxBuffer: 256 * 1024 * 1024 },
+        (error, stdout, stderr) => {
+          if (error === null) resolve(stdout);
+          else if (error.code === 'ENOENT') reject(new Error('the program "openstack" is not on PATH: install python-openstackclient'));
+          else reject(toError(`openstack ${command}: ${stderr.trim() || `ended with ${error.signal ?? error.code}`}`));
+        },
+      );
       // Closes standard input, because `openstack` would otherwise wait at its prompt if the password is missing.
       child.stdin?.end();
     });
-  };
+  const call = (command: string, flags: Flags, names: readonly string[]): Promise<string> =>
+    execute(command, [`--os-compute-api-version=${COMPUTE_API}`, ...toArguments(flags), ...names]);
+
+  const [version = 'unknown'] = /\d+\.\d+\S*/.exec(await execute('--version', [])) ?? [];
+  if (Number.parseInt(version, 10) < OLDEST_CLIENT) {
+    throw new Error(
+      `the program "openstack" has version ${version}, and Slipway needs ${OLDEST_CLIENT} or later. Nothing was changed. Install a newer one (pip install python-openstackclient), and put it first on the worker's PATH.`,
+    );
+  }
   return {
+    version,
     run: async (command, flags, ...names) => void (await call(command, flags, names)),
     async read(schema, command, flags, ...names) {
       const parsed = schema.safeParse(JSON.parse(await call(command, { ...flags, format: 'json' }, names)));
       if (parsed.success) return parsed.data;
-      throw new Error(`openstack ${command} printed unexpected JSON; use version 6 or later: ${z.prettifyError(parsed.error)}`);
+      throw new Error(`openstack ${command} (version ${version}) printed unexpected JSON: ${z.prettifyError(parsed.error)}`);
     },
   };
 }

@@ -18,7 +18,9 @@ const serverState = z.object({ id: z.string(), status: z.string(), fault: z.obje
 
 /** Returns the servers whose metadata has all tags of the request. */
 async function findServers(client: Client, { tags }: Pick<ProvisionerRequest, 'tags'>): Promise<z.output<typeof servers>> {
-  const flags = { 'no-name-lookup': true, limit: -1, column: ['ID', 'Status', 'Created At', 'Properties'] };
+  // Client 6.0 lists only Nova's first page unless the limit is -1. Later clients list all pages by default, and fail with that limit.
+  const limit = client.version.startsWith('6.0.') ? -1 : undefined;
+  const flags = { 'no-name-lookup': true, limit, column: ['ID', 'Status', 'Created At', 'Properties'] };
   const all = await client.read(servers, 'server list', flags);
   return all.filter(({ Properties }) => Object.entries(tags).every(([name, value]) => Properties?.[name] === value));
 }

@@ -12,14 +12,15 @@ const USAGE = `${OPENSTACK_PROGRAM} takes no arguments. It reads one JSON reques
 Name it as the provisioner of an SSHHostPool, or apply a manifest with an OpenStackCluster.`;
 
 async function serve(request: ProvisionerRequest): Promise<object> {
-  const client = createClient(prepareEnvironment(process.env));
   // Only requests that create resources validate the parameters, so that an invalid parameter never blocks the removal of a machine.
-  const readParameters = () => check(openStackParametersSchema, request.parameters, 'the parameters are not valid');
+  const isCreating = request.kind === 'PrepareRequest' || request.kind === 'CreateRequest';
+  const parameters = isCreating ? check(openStackParametersSchema, request.parameters, 'the parameters are not valid') : {};
+  const client = await createClient(prepareEnvironment(process.env));
   switch (request.kind) {
     case 'PrepareRequest':
-      return { kind: 'PrepareAnswer', ...(await prepare(client, request, readParameters())) };
+      return { kind: 'PrepareAnswer', ...(await prepare(client, request, parameters)) };
     case 'CreateRequest':
-      return { kind: 'CreateAnswer', ...(await createMachine(client, request, readParameters())) };
+      return { kind: 'CreateAnswer', ...(await createMachine(client, request, parameters)) };
     case 'ListRequest':
       return { kind: 'ListAnswer', machines: await listMachines(client, request) };
     case 'DeleteRequest':

@@ -76,7 +76,12 @@ export async function startMotoServer(): Promise<MotoServer> {
 }
 
 /** Installs a Python package into the cache unless it is there, and returns the folder of its programs. */
-export function installPythonPackages(wanted: { readonly part: string; readonly version: string; readonly requirement: string }): string {
+export function installPythonPackages(wanted: {
+  readonly part: string;
+  readonly version: string;
+  readonly requirement: string;
+  readonly libraries?: readonly string[];
+}): string {
   const folder = partDir(wanted);
   const programs = join(folder, 'bin');
   if (existsSync(join(folder, 'complete'))) return programs;
@@ -85,7 +90,15 @@ export function installPythonPackages(wanted: { readonly part: string; readonly 
   run('python3', ['-m', 'venv', folder], `Python 3 with its venv module is needed to run ${wanted.part}`);
   run(
     join(programs, 'python'),
-    ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', `${wanted.requirement}==${wanted.version}`],
+    [
+      '-m',
+      'pip',
+      'install',
+      '--quiet',
+      '--disable-pip-version-check',
+      `${wanted.requirement}==${wanted.version}`,
+      ...(wanted.libraries ?? []),
+    ],
     `the package index has no ${wanted.part}, or cannot be reached`,
   );
   writeFileSync(join(folder, 'complete'), '');

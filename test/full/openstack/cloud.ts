@@ -31,17 +31,18 @@ const TYPES = { placement: 'placement', glance: 'image', neutron: 'network', nov
 
 /**
  * Starts Keystone, Placement, Glance, Neutron, Nova and Cinder on loopback. Nova has three hypervisors with its fake driver:
- * hypervisor-1 and -2 in the zone "north", hypervisor-3 in "south". There are the flavors "small", "large" and "huge", which
- * fits on no hypervisor, the images "debian" and "ubuntu", and the external network "public".
- * @param floatingRange on loopback by default, so that a connection to a floating IP stays on this host
+ * hypervisor-1 and -2 in the zone "north", hypervisor-3 in "south". There are the flavors "small" and "large", the images
+ * "debian" and "ubuntu", and the external network "public".
+ * @param options.floatingRange on loopback by default, so that a connection to a floating IP stays on this host
+ * @param options.pageSize the most resources that Nova and Neutron list in one answer
  */
-export async function startCloud(folder: string, floatingRange = '127.42.0.0/24'): Promise<Cloud> {
+export async function startCloud(folder: string, { floatingRange = '127.42.0.0/24', pageSize = 1000 } = {}): Promise<Cloud> {
   const packages = await unpackOpenStack();
   const [keystone = 0, placement = 0, glance = 0, neutron = 0, nova = 0, cinder = 0] = await findFreePorts(SERVICES.length);
   const ports: Ports = { keystone, placement, glance, neutron, nova, cinder };
   const url = (service: Service): string => `http://127.0.0.1:${ports[service]}${PATHS[service]}`;
   const env = { PATH: `${join(packages, 'bin')}${delimiter}${process.env['PATH']}`, HOME: folder };
-  writeSettings({ folder, packages, ports, url });
+  writeSettings({ folder, packages, ports, url, pageSize });
 
   const children: ReturnType<typeof spawn>[] = [];
   const start = async (service: Service): Promise<void> => {
@@ -108,7 +109,6 @@ export async function startCloud(folder: string, floatingRange = '127.42.0.0/24'
     for (const [name, vcpus, ram] of [
       ['small', 2, 2048],
       ['large', 4, 8192],
-      ['huge', 2, 9_000_000],
     ] as const) {
       await make('nova', '/flavors', 'flavor', { name, vcpus, ram, disk: 20 });
     }
@@ -146,8 +146,14 @@ const answers = (url: string): Promise<boolean> =>
     () => false,
   );
 
-function writeSettings(cloud: { folder: string; packages: string; ports: Ports; url: (service: Service) => string }): void {
-  const { folder, ports, url } = cloud;
+function writeSettings(cloud: {
+  folder: string;
+  packages: string;
+  ports: Ports;
+  url: (service: Service) => string;
+  pageSize: number;
+}): void {
+  const { folder, ports, url, pageSize } = cloud;
   const shared = join(cloud.packages, 'root', 'usr', 'share');
   const database = (name: string) => ({ connection: `sqlite:///${folder}/${name}.db`, sqlite_synchronous: false });
   const login = {
@@ -181,6 +187,7 @@ function writeSettings(cloud: { folder: string; packages: string; ports: Ports; 
       DEFAULT: {
         ...everywhere,
         api_paste_config: join(shared, 'neutron-common', 'api-paste.ini'),
+        pagination_max_limit: pageSize,
         core_plugin: 'ml2',
         service_plugins: 'router',
         router_auto_schedule: false,
@@ -200,6 +207,7 @@ function writeSettings(cloud: { folder: string; packages: string; ports: Ports; 
         osapi_compute_listen_port: ports.nova,
         compute_driver: 'fake.FakeDriver',
       },
+      api: { max_limit: pageSize },
       api_database: database('nova-api'),
       database: database('nova-cell1'),
       wsgi: { api_paste_config: join(shared, 'nova-common', 'api-paste.ini') },

@@ -17,7 +17,7 @@ const folder = scratchOfFile();
 let cloud: Cloud;
 let guests: Awaited<ReturnType<typeof runGuests>>;
 beforeAll(async () => {
-  cloud = await startCloud(folder, GUEST_NETWORK.floating);
+  cloud = await startCloud(folder, { floatingRange: GUEST_NETWORK.floating });
   // The Temporal worker inherits this PATH, and finds the `openstack` client there.
   process.env['PATH'] = cloud.env['PATH'];
   guests = await runGuests(cloud);

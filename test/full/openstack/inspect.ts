@@ -3,6 +3,7 @@ import type { Cloud } from './cloud.ts';
 
 const named = { id: z.string(), name: z.string() };
 const address = z.object({ ip_address: z.string() });
+const links = z.array(z.object({ rel: z.string() })).default([]);
 
 const SCHEMAS = {
   servers: z.object({
@@ -46,17 +47,18 @@ const schemas: { readonly [K in Kind]: z.ZodType<Resources[K]> } = SCHEMAS;
 
 /** Returns the OpenStack project's resources of one kind. Calls the services' APIs directly, without the `openstack` client. */
 export async function listResources<K extends Kind>(cloud: Cloud, kind: K): Promise<readonly Resources[K][]> {
-  const read = (answer: unknown) => z.array(schemas[kind]).parse(z.record(z.string(), z.unknown()).parse(answer)[kind]);
-  const inNova: Partial<Record<Kind, string>> = {
-    servers: '/servers/detail?all_tenants=1',
-    server_groups: '/os-server-groups?all_projects=1',
+  const elsewhere: Partial<Record<Kind, readonly ['nova' | 'cinder', string]>> = {
+    servers: ['nova', '/servers/detail?all_tenants=1'],
+    server_groups: ['nova', '/os-server-groups?all_projects=1'],
+    volumes: ['cinder', '/volumes/detail?all_tenants=1'],
   };
-  const path = inNova[kind];
-  if (kind === 'volumes') return read(await cloud.ask('cinder', '/volumes/detail?all_tenants=1'));
-  const answer = await (path === undefined
-    ? cloud.ask('neutron', `/v2.0/${kind.replace('_', '-')}?project_id=${cloud.projectID}`)
-    : cloud.ask('nova', path));
-  return read(answer);
+  const [service, path] = elsewhere[kind] ?? ['neutron', `/v2.0/${kind.replace('_', '-')}?project_id=${cloud.projectID}`];
+  const found: Resources[K][] = [];
+  for (let marker = ''; ; marker = `&marker=${found.at(-1)?.id}`) {
+    const page = z.record(z.string(), z.unknown()).parse(await cloud.ask(service, path + marker));
+    found.push(...z.array(schemas[kind]).parse(page[kind]));
+    if (!links.parse(page[`${kind}_links`]).some(({ rel }) => rel === 'next')) return found;
+  }
 }
 
 /** Returns the kind and name of everything that the project has, except the security group that Neutron makes. */

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { callProvisioner } from '../../../activities/provisioner/call-provisioner.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
@@ -101,4 +101,12 @@ test('slipway-openstack runs without being on PATH, and refuses wrong parameters
   const prepare = callProvisioner(pool, { kind: 'PrepareRequest', cluster, tags, parameters: { flavour: 'small' } }, signal);
   await expect(prepare).rejects.toThrow('the parameters are not valid: Unrecognized key: "flavour". Nothing was changed.');
   await expect(callProvisioner(pool, { ...list, tags }, signal)).rejects.toThrow('the program "openstack" is not on PATH');
+});
+
+test('slipway-openstack refuses an OpenStack client that is too old, and names its version', async () => {
+  const folder = await temporaryDirectory();
+  await writeFile(`${folder}/openstack`, '#!/bin/sh\necho openstack 5.8.0\n', { mode: 0o755 });
+  const pool = poolOf('', { command: 'slipway-openstack', args: [], env: [{ name: 'PATH', value: folder }] });
+  const listed = callProvisioner(pool, { ...list, tags: { 'slipway-installation': 'a', 'slipway-pool': 'cloud' } }, signal);
+  await expect(listed).rejects.toThrow('has version 5.8.0, and Slipway needs 6 or later. Nothing was changed.');
 });

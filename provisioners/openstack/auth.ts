@@ -1,0 +1,35 @@
+import type { Cloud } from '../../api/read/clouds-yaml.ts';
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** Keys that ask Keystone for a scope. An application credential has its own scope, and Keystone refuses a request for one. */
+const SCOPE = /^(project|tenant|domain|system|trust)([_-]|$)/;
+
+const omit = (values: Values, keys: RegExp): Values => Object.fromEntries(Object.entries(values).filter(([key]) => !keys.test(key)));
+
+/**
+ * Rewrites a cloud of a clouds.yaml so that the `openstack` program can log in with it. Cluster API's provider ignores empty values and
+ * the keys that its login method does not need, but the program fails on them.
+ */
+export function adaptAuth({ auth: written, ...settings }: Cloud): Values {
+  const filled = Object.entries(written).filter(([, value]) => value !== '' && value !== null);
+  const { default_domain, allow_reauth: _, ...auth } = Object.fromEntries(filled.map(([key, value]) => [key.replaceAll('-', '_'), value]));
+  const type = String(settings['auth_type']);
+  if ('application_credential_secret' in auth && !('password' in auth && type.includes('password'))) {
+    // Keystone needs the user's domain for a credential that is given by its name.
+    const hasDomain = 'user_domain_id' in auth || 'user_domain_name' in auth;
+    const domain =
+      'domain_name' in auth ? { user_domain_name: auth['domain_name'] } : { user_domain_id: auth['domain_id'] ?? default_domain };
+    const credential = { ...omit(omit(auth, SCOPE), /^password$/), ...(hasDomain ? {} : domain) };
+    return { ...omit(settings, SCOPE), auth_type: 'v3applicationcredential', auth: withVersion(credential) };
+  }
+  const login = 'password' in auth ? omit(auth, /^application_credential_/) : auth;
+  // The program reads default_domain beside "auth", not in it.
+  return { default_domain, ...settings, auth: type.startsWith('v3') ? withVersion(login) : login };
+}
+
+/** Appends /v3 to an auth_url that lacks it, because the program's login methods that begin with "v3" do not discover the version. */
+function withVersion(auth: Values): Values {
+  const url = auth['auth_url'];
+  return typeof url !== 'string' || /\/v3[\d.]*\/*$/.test(url) ? auth : { ...auth, auth_url: url.replace(/\/*$/, '/v3') };
+}
