@@ -6,9 +6,9 @@ import type { Owner } from './ownership.ts';
 
 const volumes = z.array(z.object({ ID: z.string(), Name: z.string().nullable(), Status: z.string() }));
 
-/** Returns the volumes with a machine's name. Filters the list again, because Cinder silently drops a filter that the cloud forbids. */
+/** Returns the volumes with a machine's name. Does not use --name, because Cinder refuses a newer client a filter that the cloud forbids. */
 const findVolumes = async (client: Client, { name }: Owner) =>
-  (await client.read(volumes, 'volume list', { name })).filter(({ Name }) => Name === name);
+  (await client.read(volumes, 'volume list', {})).filter(({ Name }) => Name === name);
 
 /** Returns the ID of a machine's root volume once it holds the image. Makes the volume if it does not exist. */
 export async function ensureRootVolume(
