@@ -1,5 +1,5 @@
 #!/bin/bash
-# Makes machines on Amazon EC2. Needs bash 4.4, jq and the aws client, which takes region and credentials from its usual places.
+# Makes machines on Amazon EC2. Needs bash 4.4, jq and the aws client (1.22 or later), which takes region and credentials from its usual places.
 # Parameters: image (an AMI), instanceType, subnets (one for each zone), allowedCIDR (who may reach SSH and the API servers).
 set -euo pipefail
 shopt -s inherit_errexit
