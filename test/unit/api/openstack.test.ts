@@ -10,6 +10,7 @@ import { readExample } from './support/edit-manifest.ts';
 
 const example = readExample('openstack.yaml');
 const identityRef = { name: 'openstack-credentials', cloudName: 'openstack' };
+const withAuth = (lines: string): string => `clouds:\n  openstack:\n    auth:\n      username: ann\n${lines}\n`;
 
 type Changes = {
   readonly version?: string;
@@ -218,8 +219,6 @@ describe('an OpenStack manifest is refused', () => {
   ])('an OpenStack manifest is refused %s', ([, changes, advice]) => {
     expect(adviceOf(manifest(changes)).join('\n')).toMatch(advice);
   });
-
-  const withAuth = (lines: string): string => `clouds:\n  openstack:\n    auth:\n      username: ann\n${lines}\n`;
 
   test.for<readonly [string, RegExp]>([
     [withAuth('      password: @hunter2'), /in its line 5, a value begins with a character that YAML reserves/],
