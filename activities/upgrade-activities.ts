@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
+import { guardApiServer } from '../domain/kubeadm/api-server-safeguards.ts';
 import { addonsConfigPath, uploadConfigPath, uploadKubeconfigPath } from '../domain/kubeadm/paths.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../domain/kubeadm/render-upgrade.ts';
 import {
@@ -108,6 +109,9 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
      * @throws KubeadmFailedError
      */
     async upgradeNode(task: UpgradeTask & { readonly part: 'node-preflight' | 'node' }): Promise<void> {
+      // `kubeadm upgrade` gives the API server today's arguments, which may name a policy file that an older Slipway did not write.
+      const files = task.part === 'node' && task.machine.role !== 'worker' ? guardApiServer(task.desired.controlPlane).files : [];
+      for (const { path, content } of files) await write(task, path, content);
       await run(task, task.part, { node: nodeOptions(task.desired, task.machine) });
     },
 

@@ -16,3 +16,30 @@ export type KubeletSettings = {
   readonly maxPods?: number;
   readonly seccompDefault?: boolean;
 };
+
+/** Maps fields of a KubeletConfiguration to the equivalent kubelet flags. */
+export const KUBELET_FLAGS: Texts = {
+  containerLogMaxFiles: 'container-log-max-files',
+  containerLogMaxSize: 'container-log-max-size',
+  cpuManagerPolicy: 'cpu-manager-policy',
+  eventBurst: 'event-burst',
+  eventRecordQPS: 'event-qps',
+  evictionHard: 'eviction-hard',
+  evictionSoft: 'eviction-soft',
+  evictionSoftGracePeriod: 'eviction-soft-grace-period',
+  imageGCHighThresholdPercent: 'image-gc-high-threshold',
+  imageGCLowThresholdPercent: 'image-gc-low-threshold',
+  kubeAPIBurst: 'kube-api-burst',
+  kubeAPIQPS: 'kube-api-qps',
+  kubeReserved: 'kube-reserved',
+  maxOpenFiles: 'max-open-files',
+  maxPods: 'max-pods',
+  podPidsLimit: 'pod-max-pids',
+  podsPerCore: 'pods-per-core',
+  protectKernelDefaults: 'protect-kernel-defaults',
+  registryBurst: 'registry-burst',
+  registryPullQPS: 'registry-qps',
+  serializeImagePulls: 'serialize-image-pulls',
+  systemReserved: 'system-reserved',
+  topologyManagerPolicy: 'topology-manager-policy',
+};

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Table of everything that differs between minor versions of Kubernetes; no other file hard-codes a version. It is plain JavaScript,
- * because set-up reads it before any package is installed. CONTRIBUTING.md says how to add a version.
+ * Table of everything that differs between minor versions of Kubernetes; only the generated program-options.ts has versions too. It is
+ * plain JavaScript, because set-up reads it before any package is installed. CONTRIBUTING.md says how to add a version.
  */
 
 /**
@@ -23,10 +23,7 @@
  * Features that a minor version of Kubernetes has dropped.
  * @typedef {object} Dropped
  * @property {readonly string[]} [joinPhases] phases of `kubeadm join`
- * @property {readonly string[]} [kubeadmFeatureGates] feature gates of a ClusterConfiguration
- * @property {readonly string[]} [featureGates] feature gates of the API server, the controllers, the scheduler, the kubelet and kube-proxy
  * @property {readonly string[]} [etcd] minor versions of etcd, such as "3.5"
- * @property {Readonly<Record<string, readonly string[]>>} [flags] flags by program, without their dashes
  */
 
 /**
@@ -54,15 +51,7 @@ export const kubernetesMinors = Object.freeze({
     coredns: 'v1.12.1',
     pause: '3.10.1',
     goDefaults: 'go1.24',
-    dropped: {
-      featureGates: [
-        'DevicePluginCDIDevices',
-        'ElasticIndexedJob',
-        'LegacySidecarContainers',
-        'PodDisruptionConditions',
-        'StatefulSetStartOrdinal',
-      ],
-    },
+    dropped: {},
   },
   'v1.35': {
     release: 'v1.35.12',
@@ -72,23 +61,7 @@ export const kubernetesMinors = Object.freeze({
     coredns: 'v1.13.1',
     pause: '3.10.1',
     goDefaults: 'go1.25',
-    dropped: {
-      kubeadmFeatureGates: ['WaitForAllControlPlaneComponents'],
-      featureGates: [
-        'AllowServiceLBStatusOnNonLB',
-        'ComponentSLIs',
-        'CronJobsScheduledAnnotation',
-        'LoadBalancerIPMode',
-        'PodIndexLabel',
-        'ProbeHostPodSecurityStandards',
-        'SizeMemoryBackedVolumes',
-        'StatefulSetAutoDeletePVC',
-        'StrictCostEnforcementForVAP',
-        'StrictCostEnforcementForWebhooks',
-        'UserNamespacesPodSecurityStandards',
-      ],
-      flags: { kubelet: ['pod-infra-container-image'] },
-    },
+    dropped: {},
   },
   'v1.36': {
     release: 'v1.36.8',
@@ -102,18 +75,6 @@ export const kubernetesMinors = Object.freeze({
     dropped: {
       joinPhases: ['control-plane-join/etcd'],
       etcd: ['3.5'],
-      kubeadmFeatureGates: ['ControlPlaneKubeletLocalMode'],
-      featureGates: [
-        'CSIMigrationPortworx',
-        'HonorPVReclaimPolicy',
-        'InPlacePodVerticalScalingAllocatedStatus',
-        'InTreePluginPortworxUnregister',
-        'MemoryManager',
-        'ServiceTrafficDistribution',
-        'StructuredAuthorizationConfiguration',
-        'TopologyAwareHints',
-        'WatchFromStorageWithoutResourceVersion',
-      ],
     },
   },
   'v1.37': {
@@ -125,59 +86,7 @@ export const kubernetesMinors = Object.freeze({
     pause: '3.10.2',
     containerd: 'v2.3.7',
     goDefaults: 'go1.26',
-    dropped: {
-      kubeadmFeatureGates: ['NodeLocalCRISocket', 'PublicKeysECDSA'],
-      featureGates: [
-        'APIServerTracing',
-        'AnonymousAuthConfigurableEndpoints',
-        'AnyVolumeDataSource',
-        'AuthorizeNodeWithSelectors',
-        'AuthorizeWithSelectors',
-        'BtreeWatchCache',
-        'ConsistentListFromCache',
-        'GangScheduling',
-        'JobBackoffLimitPerIndex',
-        'JobPodReplacementPolicy',
-        'JobSuccessPolicy',
-        'LogarithmicScaleDown',
-        'OrderedNamespaceDeletion',
-        'PodLifecycleSleepAction',
-        'PodLifecycleSleepActionAllowZero',
-        'PreventStaticPodAPIReferences',
-        'RelaxedDNSSearchValidation',
-        'ResilientWatchCacheInitialization',
-        'RetryGenerateName',
-        'SchedulerQueueingHints',
-        'SidecarContainers',
-        'StreamingCollectionEncodingToJSON',
-        'StreamingCollectionEncodingToProtobuf',
-        'StructuredAuthenticationConfiguration',
-        'WorkloadAwarePreemption',
-      ],
-      flags: {
-        kubelet: [
-          'application-metrics-count-limit',
-          'boot-id-file',
-          'container-hints',
-          'containerd',
-          'containerd-namespace',
-          'enable-load-reader',
-          'event-storage-age-limit',
-          'event-storage-event-limit',
-          'global-housekeeping-interval',
-          'log-cadvisor-usage',
-          'machine-id-file',
-          'storage-driver-buffer-duration',
-          'storage-driver-db',
-          'storage-driver-host',
-          'storage-driver-password',
-          'storage-driver-secure',
-          'storage-driver-table',
-          'storage-driver-user',
-        ],
-        'kube-controller-manager': ['concurrent-service-syncs'],
-      },
-    },
+    dropped: {},
   },
 });
 

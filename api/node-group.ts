@@ -31,13 +31,17 @@ export type GroupAnnotations = {
   readonly options: Partial<GroupOptions>;
 };
 
+type Note = { readonly annotation: string; readonly message: string };
+
 type ReadGroup = {
   /** Autoscaler settings of the MachineDeployment; undefined if it is not a node group, so that the autoscaler ignores it. */
   readonly group?: GroupAnnotations;
   /** Autoscaler annotations with invalid values. Validation refuses them, but clusters made by older releases may still have some. */
   readonly problems: readonly { readonly annotation: string; readonly wrong: Wrong }[];
   /** Warnings about autoscaler annotations that have no effect because another annotation is missing. */
-  readonly notes: readonly string[];
+  readonly notes: readonly Note[];
+  /** Keys of all annotations that the autoscaler reads. */
+  readonly known: readonly string[];
 };
 
 type Read = <Value>(key: string, parse: (text: string) => Value | undefined, expected: string) => Value | undefined;
@@ -45,8 +49,10 @@ type Read = <Value>(key: string, parse: (text: string) => Value | undefined, exp
 /** Reads the autoscaler's annotations of a MachineDeployment. Their names are Cluster API's. */
 export function readNodeGroup(annotations: Texts): ReadGroup {
   const problems: { readonly annotation: string; readonly wrong: Wrong }[] = [];
-  const notes: string[] = [];
+  const notes: Note[] = [];
+  const known: string[] = [];
   const read: Read = (key, parse, expected) => {
+    known.push(key);
     const text = Object.hasOwn(annotations, key) ? annotations[key] : undefined;
     const value = text === undefined ? undefined : parse(text.trim());
     if (text !== undefined && value === undefined) {
@@ -79,29 +85,37 @@ export function readNodeGroup(annotations: Texts): ReadGroup {
     ...defined({ capacity: readCapacity(read, notes), volumeLimits: read(`${capacity}csi-driver`, parseLimits, '"driver=limit,…"') }),
   };
   const isGroup = isReadable && maxSize >= minSize && maxSize > 0;
-  return { problems, notes, ...(isGroup && { group }) };
+  if (isReadable && maxSize === 0) {
+    const has = (key: string): boolean => Object.hasOwn(annotations, key);
+    // A largest size of 0 with no smallest above it is a way to switch the autoscaler off.
+    const annotation = minSize === 0 && has(`${size}max-size`) ? undefined : known.find(has);
+    if (annotation !== undefined) {
+      notes.push({ annotation, message: `it is not scaled, because it has no annotation ${size}max-size above 0` });
+    }
+  }
+  return { problems, notes, known, ...(isGroup && { group }) };
 }
 
-function readCapacity(read: Read, notes: string[]): Amounts | undefined {
+function readCapacity(read: Read, notes: Note[]): Amounts | undefined {
   const amount = (name: string, scale?: 1 | 1000) =>
     read(capacity + name, (text) => parseQuantity(text, scale), 'a quantity such as "4" or "16Gi"');
   const [cpu, memory, disk, devices] = [amount('cpu', 1000), amount('memory'), amount('ephemeral-disk'), amount('gpu-count')];
   const type = read(`${capacity}gpu-type`, (text) => text || undefined, 'a resource such as "nvidia.com/gpu"');
-  const pods = read(`${capacity}maxPods`, parseWhole, 'a whole number such as "110"') ?? podsPerNode;
+  const pods = read(`${capacity}maxPods`, parseWhole, 'a whole number such as "110"');
   if ((type === undefined) !== (devices === undefined)) {
-    notes.push(`annotations ${capacity}gpu-type and ${capacity}gpu-count must both be set`);
+    const annotation = capacity + (type === undefined ? 'gpu-count' : 'gpu-type');
+    notes.push({ annotation, message: `annotations ${capacity}gpu-type and ${capacity}gpu-count must both be set` });
   }
-  if (cpu === undefined && memory === undefined) return undefined;
   if (cpu === undefined || memory === undefined) {
-    notes.push(
-      `annotations ${capacity}cpu and ${capacity}memory must both be set: a group without Nodes needs them to know the size of a new one`,
-    );
+    const [name] = Object.keys(defined({ cpu, memory, 'ephemeral-disk': disk, 'gpu-count': devices, maxPods: pods }));
+    const message = `annotations ${capacity}cpu and ${capacity}memory must both be set: a group without Nodes needs them to know the size of a new one`;
+    if (name !== undefined) notes.push({ annotation: capacity + name, message });
     return undefined;
   }
   return {
     cpu,
     memory,
-    pods,
+    pods: pods ?? podsPerNode,
     ...defined({ 'ephemeral-storage': disk }),
     ...(type !== undefined && devices !== undefined && { [type]: devices }),
   };

@@ -20,3 +20,10 @@ export const SAFEGUARD_NAMES = Object.keys(SAFEGUARDS).filter((name): name is Sa
  * false would change the Machine template hashes of older clusters.
  */
 export type Safeguards = { readonly [Name in SafeguardName]?: boolean };
+
+/** True if the API server's arguments name both an audit policy and a place for the log. It logs nothing with only one of them. */
+export const hasOwnAuditLog = (args: Readonly<Record<string, unknown>>): boolean =>
+  'audit-policy-file' in args && ('audit-log-path' in args || 'audit-webhook-config-file' in args);
+
+/** True if a file of the manifest is named like a kubeadm patch for the kubelet's configuration. */
+export const isKubeletPatch = ({ path }: { readonly path: string }): boolean => /\/kubeletconfiguration[^/]*$/.test(path);

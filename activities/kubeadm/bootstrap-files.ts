@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { fillHostName } from '../../api/cloud-init.ts';
 import type { BootstrapFile, BootstrapSpec, DesiredCluster, SecretValue } from '../../api/desired-cluster.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { findOwner } from '../../domain/state/owner.ts';
@@ -27,11 +28,11 @@ export async function userFiles(request: {
   readonly machine: Machine;
   readonly resolve: (ref: string) => Promise<string>;
 }): Promise<readonly RemoteFile[]> {
-  const { resolve } = request;
-  const spec = bootstrapSpec(request.desired, request.machine);
-  const files = await Promise.all(spec.files.map((file) => writtenFile(file, resolve)));
+  const { resolve, machine } = request;
+  const spec = bootstrapSpec(request.desired, machine);
+  const files = await Promise.all(spec.files.map((file) => writtenFile(file, machine, resolve)));
   const revealAll = (values: readonly SecretValue[]): Promise<readonly string[]> =>
-    Promise.all(values.map((value) => reveal(value, resolve)));
+    Promise.all(values.map(async (value) => fillHostName(await reveal(value, resolve), machine.name)));
   const [pre = [], post = [], boot = []] = await Promise.all(
     [spec.preKubeadmCommands, spec.postKubeadmCommands, spec.bootCommands ?? []].map(revealAll),
   );
@@ -51,10 +52,10 @@ export async function userFiles(request: {
   ];
 }
 
-async function writtenFile(file: BootstrapFile, resolve: (ref: string) => Promise<string>): Promise<RemoteFile> {
+async function writtenFile(file: BootstrapFile, { name }: Machine, resolve: (ref: string) => Promise<string>): Promise<RemoteFile> {
   const { path, permissions: mode, owner, append, binary } = file;
   const text = await reveal(file.content, resolve);
-  return { path, content: binary === true ? Buffer.from(text, 'base64') : text, mode, owner, append, once: true };
+  return { path, content: binary === true ? Buffer.from(text, 'base64') : fillHostName(text, name), mode, owner, append, once: true };
 }
 
 function bootstrapSpec(desired: DesiredCluster, machine: Machine): BootstrapSpec {

@@ -1,3 +1,4 @@
+import { fillHostName } from '../cloud-init.ts';
 import { defined } from '../defined.ts';
 import { DEFAULT_FILE } from '../defaults.ts';
 import type { BootstrapFile, BootstrapSpec, BootstrapUser, SecretValue } from '../desired-cluster.ts';
@@ -20,7 +21,9 @@ const convertFile = (file: FileManifest, readSecret: ReadSecret): BootstrapFile 
   const { path, owner, permissions, append, encoding = '', content = '', contentFrom } = file;
   const written = contentFrom === undefined ? new TextEncoder().encode(content) : readSecret(contentFrom);
   const bytes = decodeContent(written, encoding) ?? new Uint8Array();
-  const text = decodeText(bytes);
+  const decoded = decodeText(bytes);
+  // As with cloud-init, variables in an encoded file are not filled in. It is stored as a binary file if that makes a difference.
+  const text = encoding !== '' && decoded !== undefined && fillHostName(decoded, '') !== decoded ? undefined : decoded;
   return {
     path,
     owner: owner ?? DEFAULT_FILE.owner,

@@ -59,6 +59,9 @@ const COUNTED = [
   'cronjobs.batch',
 ];
 
+/** Limits that the tenant's LimitRange gives a container that has none. */
+export const DEFAULT_LIMITS = { cpu: '500m', memory: '512Mi', storage: '1Gi' } as const;
+
 const limitsOf = (namespace: string, { quota }: TenantRequest) => [
   {
     apiVersion: 'v1',
@@ -85,7 +88,7 @@ const limitsOf = (namespace: string, { quota }: TenantRequest) => [
       limits: [
         {
           type: 'Container',
-          default: { cpu: '500m', memory: '512Mi', 'ephemeral-storage': '1Gi' },
+          default: { cpu: DEFAULT_LIMITS.cpu, memory: DEFAULT_LIMITS.memory, 'ephemeral-storage': DEFAULT_LIMITS.storage },
           defaultRequest: { cpu: '100m', memory: '128Mi', 'ephemeral-storage': '100Mi' },
         },
       ],

@@ -5,6 +5,9 @@ import { checkBackends, checkContainerMounts } from '../validation/backend-rules
 import { checkClusterConfiguration } from '../validation/certificate-rules.ts';
 import { checkClusterNameRules } from '../validation/cluster-name-rules.ts';
 import { checkDeploymentRules, checkGroupAnnotations, findIgnoredFields } from '../validation/deployment-rules.ts';
+import { checkArgumentRules } from '../validation/argument-rules.ts';
+import { checkCloudInit } from '../validation/cloud-init-rules.ts';
+import { checkOptions } from '../validation/known-options.ts';
 import { checkDroppedFeatures } from '../validation/dropped-features.ts';
 import { checkEndpoint } from '../validation/endpoint-rules.ts';
 import { checkHostPools } from '../validation/host-pool-rules.ts';
@@ -68,6 +71,9 @@ export const checkManifest = (
       ...checkRolloutRules(resources),
       ...checkClusterConfiguration(resources),
       ...checkDroppedFeatures(resources),
+      ...checkOptions(resources),
+      ...checkArgumentRules(resources),
+      ...checkCloudInit(resources),
       ...checkHostPools(resources),
       ...checkOpenStack(resources),
       ...(isComplete && findResource(resources, needed.kind) === undefined ? [needed.problem] : []),

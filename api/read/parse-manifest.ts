@@ -8,6 +8,7 @@ import { LIMITS } from '../limits.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { problemOfText } from './text-problem.ts';
 import { findEndingAuthorities } from '../validation/provided-rules.ts';
+import { findCancelledSafeguards } from '../validation/safeguard-warnings.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
 import type { Wrong } from '../validation/wrong.ts';
@@ -46,7 +47,11 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
   const cluster = convertCluster(resources);
   const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
   if (bytes > LIMITS.clusterBytes) return { ok: false, problems: [describeTooLarge(String(bytes), source)] };
-  const warnings = sortProblems([...listWarnings(read, checked), ...findEndingAuthorities(resources)]);
+  const warnings = sortProblems([
+    ...listWarnings(read, checked),
+    ...findEndingAuthorities(resources),
+    ...findCancelledSafeguards(resources, cluster),
+  ]);
   return {
     ok: true,
     cluster,

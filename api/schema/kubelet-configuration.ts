@@ -8,8 +8,14 @@ import { textMap } from './metadata.ts';
 const SIGNALS = ['memory.available', 'nodefs.available', 'nodefs.inodesFree', 'imagefs.available', 'imagefs.inodesFree', 'pid.available'];
 const signal = checkOneOf(SIGNALS, 'an eviction signal');
 
-const quantity: Check<string> = (value) =>
-  parseQuantity(value) === undefined ? { message: 'is not a quantity', expected: 'write a quantity such as "500Mi" or "100m"' } : undefined;
+const EXAMPLES: Readonly<Record<string, string>> = { cpu: '100m', pid: '1000' };
+
+const quantity =
+  (resource: string): Check<string> =>
+  (value) =>
+    parseQuantity(value) === undefined
+      ? { message: 'is not a quantity', expected: `write a quantity such as "${EXAMPLES[resource] ?? '500Mi'}"` }
+      : undefined;
 
 const threshold: Check<string> = (value) =>
   /^(100|\d{1,2}(\.\d+)?)%$/.test(value) || (parseQuantity(value) ?? 0) > 0
@@ -22,7 +28,7 @@ const imageAge: Check<string> = (value) =>
 
 const reserved = textMap({
   key: checkOneOf(['cpu', 'memory', 'ephemeral-storage', 'pid'], 'a resource that a kubelet can reserve'),
-  value: () => quantity,
+  value: quantity,
 }).optional();
 const thresholds = textMap({ key: signal, value: () => threshold }).optional();
 const percent = integer({ min: 0, max: 100, expected: 'use a number from 0 to 100' }).optional();
@@ -39,7 +45,9 @@ export const kubeletConfigurationSchema = object({
   imageGCHighThresholdPercent: percent.describe('Disk usage at which unused images are deleted: 85 on hosts, 100 (never) in containers.'),
   imageGCLowThresholdPercent: percent.meta({ description: 'Disk usage at which deleting images stops.', default: 80 }),
   imageMaximumGCAge: text(checkDuration, imageAge).optional().describe('Time after which an unused image is deleted.'),
-  containerLogMaxSize: text(quantity).optional().meta({ description: "Size at which a container's log is rotated.", default: '10Mi' }),
+  containerLogMaxSize: text(quantity('bytes'))
+    .optional()
+    .meta({ description: "Size at which a container's log is rotated.", default: '10Mi' }),
   containerLogMaxFiles: integer({ min: 2, max: 1000, expected: 'use a number from 2 to 1000' })
     .optional()
     .meta({ description: 'Number of log files of a container.', default: 5 }),

@@ -87,6 +87,24 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
 
 export type Component = 'kubelet' | 'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'etcd';
 
+const CERTIFICATES = [
+  '/etc/kubernetes/pki',
+  '/etc/ssl/certs',
+  '/etc/pki/ca-trust',
+  '/etc/pki/tls/certs',
+  '/etc/ca-certificates',
+  '/usr/share/ca-certificates',
+  '/usr/local/share/ca-certificates',
+];
+
+/** Folders and files that kubeadm mounts into each static Pod, under the same path. */
+export const KUBEADM_MOUNTS = {
+  'kube-apiserver': CERTIFICATES,
+  'kube-controller-manager': [...CERTIFICATES, '/etc/kubernetes/controller-manager.conf'],
+  'kube-scheduler': ['/etc/kubernetes/scheduler.conf'],
+  etcd: ['/etc/kubernetes/pki/etcd', '/var/lib/etcd'],
+};
+
 /** Checks the value of a component's argument. Refuses arguments that kubeadm or Slipway sets. */
 export const checkArgument =
   (component: Component) =>

@@ -6,14 +6,15 @@ import {
   MACHINE_ANNOTATIONS,
 } from '../annotations.ts';
 import { APPROVE_BEFORE_ANNOTATION } from '../approval-gates.ts';
-import { GROUP_ANNOTATIONS } from '../autoscaler.ts';
 import { withArticle } from '../kinds.ts';
+import { readNodeGroup } from '../node-group.ts';
 import { selectNodeAnnotations } from '../node-labels.ts';
 import { CLUSTER_LABEL } from '../machine-labels.ts';
-import { textsAt, type Path } from '../read/manifest-document.ts';
+import { textsAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import { NETWORK_ADDON_ANNOTATION } from '../network-addon.ts';
 import type { Resource } from '../read/read-resources.ts';
 import { PAUSED_ANNOTATION } from '../remediation.ts';
+import { findNearest } from './suggestions.ts';
 import { notUsed, type Warning } from './warning.ts';
 import type { Wrong } from './wrong.ts';
 import { EXTENDED_RESOURCES_ANNOTATION } from '../extended-resources.ts';
@@ -27,6 +28,8 @@ const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION, DELETION_PROTECTION_ANNOTATION];
 const OF_OWNER = [ALLOW_DATA_LOSS_ANNOTATION, UPGRADE_ANNOTATION];
 
+const OF_GROUP = readNodeGroup({}).known;
+
 /** Where the kinds that own Machines have the metadata of their Machines. */
 const TEMPLATES: Partial<Record<Resource['kind'], Path>> = {
   KubeadmControlPlane: ['spec', 'machineTemplate', 'metadata'],
@@ -39,7 +42,7 @@ const isOfClusterApi = (key: string): boolean => /(^|\.)cluster\.x-k8s\.io(\/|$)
 const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined => {
   const known = kind === 'Cluster' ? OF_CLUSTER : OF_OWNER;
   if (known.includes(key)) return undefined;
-  if (kind === 'MachineDeployment' && Object.values(GROUP_ANNOTATIONS).some((prefix) => key.startsWith(prefix))) return undefined;
+  if (kind === 'MachineDeployment' && OF_GROUP.includes(key)) return undefined;
   if (OF_OWNER.includes(key)) {
     return notUsed('Slipway does not read this annotation on a Cluster', 'put it on a KubeadmControlPlane or MachineDeployment');
   }
@@ -64,15 +67,41 @@ const judgeOfTemplate = (key: string): Wrong | undefined => {
   return judgeOther(key, []);
 };
 
+const nameOf = (key: string): string => key.slice(key.indexOf('/') + 1);
+
+/** True if Slipway acts on an annotation with this key somewhere. As a label it does nothing. */
+const isAnnotation = (key: string): boolean =>
+  [...OF_CLUSTER, ...OF_OWNER, ...OF_GROUP, EXTENDED_RESOURCES_ANNOTATION, PAUSED_ANNOTATION].includes(key) || isMachineAnnotation(key);
+
 const judgeOther = (key: string, known: readonly string[]): Wrong | undefined => {
+  if (OF_GROUP.includes(key)) {
+    return notUsed('the autoscaler reads this annotation only on a MachineDeployment', "put it into a MachineDeployment's own metadata");
+  }
+  if (/autoscal(er|ing)/.test(key) && /(kubernetes|k8s)\.io\//.test(key)) {
+    const nearest = findNearest(nameOf(key), OF_GROUP.map(nameOf));
+    const meant = OF_GROUP.find((each) => nameOf(each) === nearest);
+    return notUsed('the autoscaler reads no annotation with this name in a manifest', meant === undefined ? undefined : `write ${meant}`);
+  }
   if (isOfClusterApi(key)) return notUsed("annotations for Cluster API's controllers have no effect");
-  if (!key.startsWith('slipway.dev/')) return undefined;
+  if (!/^slipway[./]/.test(key)) return undefined;
   if (OF_CLUSTER.includes(key)) return notUsed('Slipway reads this annotation only on a Cluster', 'put it on the Cluster');
   return notUsed(
     'Slipway knows no annotation with this name on this kind',
     known.length === 0 ? 'leave it out' : `leave it out, or use one of ${known.join(', ')}`,
   );
 };
+
+const findAnnotationsInLabels = (document: ManifestDocument, labels: Path): readonly Warning[] =>
+  Object.keys(textsAt(document, labels))
+    .filter(isAnnotation)
+    .map((key) => ({ path: [...labels, key], wrong: notUsed('this is an annotation, not a label', 'move it to annotations') }));
+
+/** Returns warnings for the autoscaler's annotations that need another one. */
+const findIncompleteGroup = (document: ManifestDocument, annotations: Path): readonly Warning[] =>
+  readNodeGroup(textsAt(document, annotations)).notes.map(({ annotation, message }) => ({
+    path: [...annotations, annotation],
+    wrong: notUsed(message, 'add what is missing, or leave it out'),
+  }));
 
 /** Returns warnings for labels and annotations that have no effect. */
 export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warning[] => {
@@ -86,6 +115,10 @@ export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warn
     return [
       ...judge(['metadata'], (key) => judgeAnnotation(kind, key)),
       ...(template === undefined ? [] : judge(template, judgeOfTemplate)),
+      ...[['metadata'], ...(template === undefined ? [] : [template])].flatMap((meta) =>
+        findAnnotationsInLabels(document, [...meta, 'labels']),
+      ),
+      ...(kind === 'MachineDeployment' ? findIncompleteGroup(document, ['metadata', 'annotations']) : []),
     ];
   }
   const paths: readonly Path[] = [['metadata'], ['spec', 'template', 'metadata']].flatMap((meta) => [

@@ -86,3 +86,6 @@ export const checkOwner = checkThat(/^[a-z0-9_][a-z0-9_.-]{0,31}(:[a-z0-9_][a-z0
   message: 'must be a user, or a user and a group',
   expected: 'write "root:root"',
 });
+
+/** Returns the path with one slash before each part and none at its end. */
+export const asFolder = (path: string): string => `/${path}/`.replaceAll(/\/+/g, '/').slice(0, -1);

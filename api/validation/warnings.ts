@@ -1,5 +1,6 @@
 import { MACHINE_ARGUMENTS } from '../convert/bootstrap.ts';
 import { selectsMachine } from '../drain-rule.ts';
+import { KUBELET_FLAGS } from '../kubelet-settings.ts';
 import { selects } from '../label-selector.ts';
 import {
   argumentsAt,
@@ -15,6 +16,10 @@ import {
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { CLUSTER_CONFIGURATION, CONFIG_PATHS, KUBEADM_COMMANDS, listKubeletArguments } from '../read/secret-sources.ts';
+import { findUnmountedFiles } from './argument-rules.ts';
+import { findCloudInitWarnings } from './cloud-init-rules.ts';
+import { findDoubtfulOptions } from './known-options.ts';
+import { findWrongUnits } from './quantities.ts';
 import { parseDuration } from './durations.ts';
 import { findFixedControlPlanes } from './endpoint-rules.ts';
 import { isSecretName, looksSecret } from './hidden.ts';
@@ -52,9 +57,12 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
   ...findFixedControlPlanes(resources),
   ...findMissingPrograms(resources),
   ...findOpenStackWarnings(resources),
+  ...findDoubtfulOptions(resources),
+  ...findUnmountedFiles(resources),
+  ...findCloudInitWarnings(resources),
   ...resources.flatMap((resource) =>
-    [...findUnused(resource), ...findIgnoredMetadata(resource), ...findSecrets(resource)].map(({ path, wrong }) =>
-      problemAt(resource.document, path, wrong),
+    [...findUnused(resource), ...findIgnoredMetadata(resource), ...findSecrets(resource), ...findWrongUnits(resource)].map(
+      ({ path, wrong }) => problemAt(resource.document, path, wrong),
     ),
   ),
 ];
@@ -100,10 +108,20 @@ const findUnused = (resource: Resource): readonly Warning[] => {
     ...listKubeletArguments(resource)
       .filter(({ name }) => MACHINE_ARGUMENTS.includes(name))
       .map(({ path }) => ({ path, wrong: notUsed("the machine's container runtime decides it") })),
+    ...findOverriddenSettings(resource, [...config, 'kubeletConfiguration']),
     ...findLockedPasswords(document, [...config, 'users']),
     ...findLongTimeouts(document, config),
   ];
 };
+
+/** Returns warnings for fields of kubeletConfiguration that the manifest also sets by a flag, because the kubelet prefers the flag. */
+const findOverriddenSettings = (resource: Resource, settings: Path): readonly Warning[] =>
+  Object.entries(KUBELET_FLAGS)
+    .filter(
+      ([field, flag]) =>
+        isSet(valueAt(resource.document, [...settings, field])) && listKubeletArguments(resource).some(({ name }) => name === flag),
+    )
+    .map(([field, flag]) => ({ path: [...settings, field], wrong: notUsed(`the kubelet's argument ${flag} wins`, 'keep one of them') }));
 
 const findLockedPasswords = (document: ManifestDocument, users: Path): readonly Warning[] =>
   itemsAt(document, users).flatMap((user, index) => {

@@ -1,10 +1,11 @@
 import { defined } from '../../api/defined.ts';
-import { generateTenant } from '../../api/generate/tenant.ts';
+import { DEFAULT_LIMITS, generateTenant } from '../../api/generate/tenant.ts';
 import { NAME_LENGTHS } from '../../api/limits.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import { TENANT_NAME_LENGTH } from '../../api/tenant.ts';
 import { checkName, checkNamespace } from '../../api/validation/names.ts';
-import type { Check } from '../../api/validation/wrong.ts';
+import { checkUnit } from '../../api/validation/quantities.ts';
+import type { Check, Wrong } from '../../api/validation/wrong.ts';
 import { refuseWrong } from './generate-flags.ts';
 
 export type TenantFlags = Readonly<Record<'cluster' | 'cpu' | 'memory' | 'storage' | 'pods', string>> & {
@@ -13,8 +14,10 @@ export type TenantFlags = Readonly<Record<'cluster' | 'cpu' | 'memory' | 'storag
   readonly targetNamespace?: string;
 };
 
-const checkQuantity: Check<string> = (text) =>
-  parseQuantity(text) === undefined ? { message: 'is not a quantity', expected: 'write a quantity such as 4, 500m or 8Gi' } : undefined;
+const checkQuantity = (resource: string, text: string): Wrong | undefined =>
+  parseQuantity(text) === undefined
+    ? { message: 'is not a quantity', expected: `write a quantity such as ${resource === 'cpu' ? '4 or 500m' : '8Gi or 512Mi'}` }
+    : checkUnit(resource, text);
 
 const checkCount: Check<string> = (text) =>
   /^\d{1,6}$/.test(text) ? undefined : { message: 'is not a whole number', expected: 'write a number such as 50' };
@@ -31,7 +34,7 @@ export function generateTenantFrom(name: string, flags: TenantFlags): string {
   refuseWrong('NAME', checkName(TENANT_NAME_LENGTH)(name));
   refuseWrong('--cluster', checkName(NAME_LENGTHS.cluster)(cluster));
   for (const each of namespace) refuseWrong(flags.namespace === undefined ? 'NAME' : '--namespace', checkOwnNamespace(each));
-  for (const [resource, amount] of Object.entries({ cpu, memory, storage })) refuseWrong(`--${resource}`, checkQuantity(amount));
+  for (const [resource, amount] of Object.entries({ cpu, memory, storage })) refuseWrong(`--${resource}`, checkQuantity(resource, amount));
   refuseWrong('--pods', checkCount(pods));
   if (targetNamespace !== undefined) refuseWrong('--target-namespace', checkNamespace(targetNamespace));
   const quota = { cpu, memory, storage, pods };
@@ -43,4 +46,14 @@ export function generateTenantFrom(name: string, flags: TenantFlags): string {
     hasPool: pool === true,
     ...defined({ targetNamespace }),
   });
+}
+
+/** Returns a warning for each quota that is too small for one container with the LimitRange's defaults. */
+export function warnOfSmallQuotas(flags: TenantFlags): readonly string[] {
+  return (['cpu', 'memory', 'storage'] as const)
+    .filter((resource) => (parseQuantity(flags[resource], 1000) ?? 0) < (parseQuantity(DEFAULT_LIMITS[resource], 1000) ?? 0))
+    .map(
+      (resource) =>
+        `--${resource} ${flags[resource]} is below ${DEFAULT_LIMITS[resource]}, the default limit of a container, so Pods without a lower limit of their own are refused; raise it, or lower the default in the LimitRange`,
+    );
 }

@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import { addGenerateFlags, generateFrom, generatePolicyFrom, type GenerateFlags, type PolicyFlags } from '../arguments/generate-flags.ts';
 import type { TenantFlags } from '../arguments/tenant-flags.ts';
 import { collectArgument } from '../flags.ts';
-import { writeData } from '../terminal.ts';
+import { writeData, writeStory } from '../terminal.ts';
 
 export function register(command: Command): void {
   command.description("Prints manifests of Cluster API's kinds.");
@@ -36,8 +36,9 @@ export function register(command: Command): void {
     .option('--pool', "run the tenant's Pods only on Nodes with its label and taint")
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
     .action(async (name: string, flags: TenantFlags) => {
-      const { generateTenantFrom } = await import('../arguments/tenant-flags.ts');
+      const { generateTenantFrom, warnOfSmallQuotas } = await import('../arguments/tenant-flags.ts');
       writeData(generateTenantFrom(name, flags));
+      for (const warning of warnOfSmallQuotas(flags)) writeStory(`Warning: ${warning}`);
     });
   command
     .command('schema')

@@ -1,8 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { kubernetesMinors, newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs';
-import { code, page, table } from './markdown.ts';
-
-type Dropped = (typeof kubernetesMinors)[string]['dropped'];
+import { page, table } from './markdown.ts';
 
 /** Returns the page that lists each minor version of Kubernetes with its components. */
 export function printReleases(): string {
@@ -16,34 +14,17 @@ export function printReleases(): string {
     row.pause,
     row.containerd ?? "Debian's",
   ]);
-  const removed = rows.flatMap(([minor, { dropped }]) => describeDropped(dropped).map((what) => [minor, what]));
+  const removed = rows.flatMap(([minor, { dropped }]) =>
+    (dropped.etcd ?? []).map((etcd) => `From ${minor} on, Slipway refuses etcd ${etcd}.\n`),
+  );
   return page('Kubernetes versions', {
     from: 'api/kubernetes-releases.mjs',
     parts: [
       'Other patch releases of these minor versions can be built as well: `slipway setup --kubernetes-version vX.Y.Z`.\n',
       table(['minor', 'release', 'supported until', 'etcd', 'CoreDNS', 'pause', 'containerd'], components),
-      '## Dropped\n',
-      'What a version no longer has. A manifest that names it is refused for that version and later ones.\n',
-      table(['version', ''], removed),
+      ...removed,
     ],
   });
-}
-
-const list = (what: string, names: readonly string[]): readonly string[] =>
-  names.length === 0 ? [] : [`${what}: ${names.map(code).join(', ')}`];
-
-function describeDropped({ featureGates = [], kubeadmFeatureGates = [], etcd = [], flags = {} }: Dropped): readonly string[] {
-  return [
-    ...list('feature gates of kubeadm', kubeadmFeatureGates),
-    ...list('feature gates', featureGates),
-    ...list('etcd', etcd),
-    ...Object.entries(flags).flatMap(([program, names]) =>
-      list(
-        `flags of ${program}`,
-        names.map((name) => `--${name}`),
-      ),
-    ),
-  ];
 }
 
 /** Paths, relative to docs/, of the examples and pages that mention Kubernetes versions. */

@@ -1,4 +1,5 @@
 import type { DesiredControlPlane, ExtraArgs, HostPathMount } from '../../api/desired-cluster.ts';
+import { hasOwnAuditLog } from '../../api/safeguards.ts';
 import { auditLogFolder, encryptionConfigPath } from './paths.ts';
 import { renderDocuments } from './render-documents.ts';
 
@@ -71,7 +72,7 @@ const auditArgs: ExtraArgs = {
 
 /**
  * Returns the manifest's API server arguments and mounts plus those for Slipway's safeguards, and the files that the safeguards need. The
- * manifest's arguments take precedence. If the manifest configures its own audit log or admission, Slipway adds no such configuration.
+ * manifest's arguments take precedence. If the manifest has a whole audit log or its own admission file, Slipway adds none.
  */
 export function guardApiServer({ safeguards = {}, clusterConfiguration: { apiServer } }: DesiredControlPlane): {
   readonly extraArgs: ExtraArgs;
@@ -79,7 +80,7 @@ export function guardApiServer({ safeguards = {}, clusterConfiguration: { apiSer
   readonly files: readonly { readonly path: string; readonly content: string }[];
 } {
   const { extraArgs: own, extraVolumes } = apiServer;
-  const audits = safeguards.auditLog === true && !('audit-log-path' in own || 'audit-webhook-config-file' in own);
+  const audits = safeguards.auditLog === true && !hasOwnAuditLog(own);
   const admits = safeguards.podSecurity === true && !('admission-control-config-file' in own);
   const files = [
     ...(audits ? [{ path: auditPolicyPath, content: renderDocuments([auditPolicy]) }] : []),

@@ -1,6 +1,7 @@
 import type { DesiredMachineDeployment, ExtraArgs, NodeRegistration } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import type { KubeletSettings } from '../../api/kubelet-settings.ts';
+import { isKubeletPatch } from '../../api/safeguards.ts';
 import { renderDocuments } from './render-documents.ts';
 
 type Owner = Pick<DesiredMachineDeployment, 'safeguards' | 'bootstrap' | 'infrastructure'>;
@@ -58,7 +59,7 @@ function limitsBySize({ cpu, memory }: HostSize, maxPods = 110): KubeletSettings
  * Slipway's drop-in file would override that patch.
  */
 function hasLimits({ safeguards, bootstrap }: Owner): boolean {
-  return safeguards?.nodeLimits === true && !bootstrap.files.some(({ path }) => /\/kubeletconfiguration[^/]*$/.test(path));
+  return safeguards?.nodeLimits === true && !bootstrap.files.some(isKubeletPatch);
 }
 
 /** True if the kubelet's settings depend on its Machine's cpu and memory. False for containers, which see those of the Docker host. */

@@ -1,4 +1,6 @@
 import type { DesiredControlPlane, ExtraArgs, SecretValue } from '../../api/desired-cluster.ts';
+import { KUBEADM_MOUNTS } from '../../api/validation/arguments.ts';
+import { asFolder } from '../../api/validation/paths.ts';
 
 /** Arguments of the API server that decide where it finds stored objects, and whether it can decrypt them. */
 export const storageArguments = ['encryption-provider-config', 'etcd-prefix', 'etcd-servers-overrides'] as const;
@@ -25,16 +27,7 @@ export type EncryptionFile = {
   readonly parts: readonly SecretValue[];
 };
 
-/** Folders that kubeadm mounts into the API server's Pod, under the same path. */
-const kubeadmMounts = [
-  '/etc/kubernetes/pki',
-  '/etc/ssl/certs',
-  '/etc/pki/ca-trust',
-  '/etc/pki/tls/certs',
-  '/etc/ca-certificates',
-  '/usr/share/ca-certificates',
-  '/usr/local/share/ca-certificates',
-].map((path) => ({ hostPath: path, mountPath: path }));
+const kubeadmMounts = KUBEADM_MOUNTS['kube-apiserver'].map((path) => ({ hostPath: path, mountPath: path }));
 
 /** Returns the control plane's own EncryptionConfiguration; undefined if it has no argument encryption-provider-config. */
 export function findEncryptionFile({ clusterConfiguration: { apiServer }, bootstrap }: DesiredControlPlane): EncryptionFile | undefined {
@@ -54,9 +47,4 @@ export function findEncryptionFile({ clusterConfiguration: { apiServer }, bootst
 /** Returns the command with which a user stores all objects of a resource again, with the provider that writes now. */
 export function rewriteCommand(resource: string): string {
   return `kubectl get ${resource.startsWith('*') ? 'RESOURCE' : resource} --all-namespaces -o json | kubectl replace -f -`;
-}
-
-/** Returns the path with one slash before each part and none at its end. */
-function asFolder(path: string): string {
-  return `/${path}/`.replaceAll(/\/+/g, '/').slice(0, -1);
 }

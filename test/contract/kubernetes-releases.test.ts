@@ -47,9 +47,6 @@ function validate(release: string, texts: readonly string[]): readonly string[] 
   return run(release, 'sh', [`printf '%s' '${discovery}' > /tmp/discovery.conf`, ...checks].join('\n')).split(/(?<=^exit \d+\n)/m);
 }
 
-const flagsOf = (release: string, program: string): readonly string[] =>
-  [...run(release, `${program} --help`).matchAll(/^ +(?:-\w, )?--([a-z0-9-]+)/gm)].map(([, flag = '']) => flag);
-
 describe.each(releases)('Kubernetes %s', (release) => {
   const row = kubernetesMinors[release.replace(/\.\d+$/, '')];
 
@@ -82,14 +79,3 @@ describe.each(releases)('Kubernetes %s', (release) => {
     expect(run(release, 'etcdctl version')).toContain(`etcdctl version: ${releaseOf(release).etcd.slice(1)}`);
   });
 });
-
-describe.each(releases.slice(1).map((release, index) => [releases[index] ?? '', release] as const))(
-  'from Kubernetes %s to %s',
-  (before, release) => {
-    test.each(['kubelet'])('Slipway lists exactly the flags that %s has dropped since the previous minor version', (program) => {
-      const after = new Set(flagsOf(release, program));
-      const dropped = kubernetesMinors[release.replace(/\.\d+$/, '')]?.dropped.flags?.[program] ?? [];
-      expect(flagsOf(before, program).filter((flag) => !after.has(flag))).toEqual(dropped);
-    });
-  },
-);

@@ -50,7 +50,7 @@ export function groupsOfCluster(state: ClusterState, installation: Installation 
         ({ annotation, wrong: { message, expected } }) =>
           `MachineDeployment/${deployment.name}: annotation ${annotation}: ${message}; ${expected}${group === undefined ? '. Until then it is not scaled' : ''}`,
       ),
-      ...notes.map((note) => `MachineDeployment/${deployment.name}: ${note}`),
+      ...notes.map(({ message }) => `MachineDeployment/${deployment.name}: ${message}`),
     ]),
   };
 }

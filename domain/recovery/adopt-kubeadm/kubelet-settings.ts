@@ -1,3 +1,4 @@
+import { KUBELET_FLAGS } from '../../../api/kubelet-settings.ts';
 import { isMap } from '../../../api/read/manifest-document.ts';
 import type { Flags } from './facts.ts';
 
@@ -24,33 +25,6 @@ const usual = [
   'oomScoreAdj',
 ];
 
-/** Maps fields of a KubeletConfiguration to the equivalent kubelet flags, because a manifest can only contain flags. */
-const flagNames: Readonly<Record<string, string>> = {
-  containerLogMaxFiles: 'container-log-max-files',
-  containerLogMaxSize: 'container-log-max-size',
-  cpuManagerPolicy: 'cpu-manager-policy',
-  eventBurst: 'event-burst',
-  eventRecordQPS: 'event-qps',
-  evictionHard: 'eviction-hard',
-  evictionSoft: 'eviction-soft',
-  evictionSoftGracePeriod: 'eviction-soft-grace-period',
-  imageGCHighThresholdPercent: 'image-gc-high-threshold',
-  imageGCLowThresholdPercent: 'image-gc-low-threshold',
-  kubeAPIBurst: 'kube-api-burst',
-  kubeAPIQPS: 'kube-api-qps',
-  kubeReserved: 'kube-reserved',
-  maxOpenFiles: 'max-open-files',
-  maxPods: 'max-pods',
-  podPidsLimit: 'pod-max-pids',
-  podsPerCore: 'pods-per-core',
-  protectKernelDefaults: 'protect-kernel-defaults',
-  registryBurst: 'registry-burst',
-  registryPullQPS: 'registry-qps',
-  serializeImagePulls: 'serialize-image-pulls',
-  systemReserved: 'system-reserved',
-  topologyManagerPolicy: 'topology-manager-policy',
-};
-
 export type KubeletSettings = {
   readonly flags: Flags;
   /** Kubelet settings that a manifest cannot express as flags, for example "featureGates: {…}". */
@@ -60,8 +34,10 @@ export type KubeletSettings = {
 /** Returns the settings that the user has chosen for all kubelets of the cluster. */
 export function ownKubeletSettings(kubelet: Readonly<Record<string, unknown>>): KubeletSettings {
   const chosen = Object.entries(kubelet).filter(([name, value]) => !usual.includes(name) && !saysNothing(value));
-  const flags = chosen.flatMap(([name, value]) => (flagNames[name] === undefined ? [] : [[flagNames[name], toFlag(name, value)] as const]));
-  const others = chosen.filter(([name]) => flagNames[name] === undefined).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
+  const flags = chosen.flatMap(([name, value]) =>
+    KUBELET_FLAGS[name] === undefined ? [] : [[KUBELET_FLAGS[name], toFlag(name, value)] as const],
+  );
+  const others = chosen.filter(([name]) => KUBELET_FLAGS[name] === undefined).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
   return { flags: Object.fromEntries(flags), others };
 }
 

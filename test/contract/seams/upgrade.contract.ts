@@ -1,5 +1,5 @@
 import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { removeStaticPodsOfLostNodes } from '../../../activities/kubernetes/lost-static-pods.ts';
 import { addonsToCome } from '../../../domain/kubeadm/addon-rollout.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
@@ -50,6 +50,15 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       ] as const) {
         await expect(world.uploadConfig(machine, { version: newer, node: old.name, step })).resolves.toBeUndefined();
       }
+    });
+
+    test("an in-place upgrade writes the API server's policy files to a control plane, because its new arguments may name them", async () => {
+      using writeFile = vi.spyOn(world.bootstrapper, 'writeFile');
+      using kubeadm = vi.spyOn(world.bootstrapper, 'runUpgrade').mockResolvedValue({ exitCode: 0, stdout: '', stderr: '' });
+      for (const machine of [old, worker]) await world.upgradeAuditedNode(machine);
+      const written = writeFile.mock.calls.map(([{ machine }, { path }]) => [machine, path]);
+      expect(written).toEqual([[old.name, '/etc/kubernetes/slipway/audit-policy.yaml']]);
+      expect(writeFile).toHaveBeenCalledBefore(kubeadm);
     });
 
     test('kubeadm refuses a configuration that is two minor versions older, and names both versions', async () => {

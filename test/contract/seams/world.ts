@@ -181,6 +181,12 @@ export async function createContractWorld(backend: Backend) {
         upgrade.upgradeAddons({ ...task(machine), desired, generation: addons.step * 10 + 1, retries: 0, ...addons }),
       );
     },
+    /** Runs a Machine's in-place upgrade as if the cluster had the safeguard auditLog. */
+    upgradeAuditedNode: async (machine: Machine): Promise<void> => {
+      const audited = { ...desired, controlPlane: { ...desired.controlPlane, safeguards: { auditLog: true } } };
+      const request = { desired: audited, generation: 1, retries: 0, version: machine.version, step: 1, part: 'node' } as const;
+      await new MockActivityEnvironment().run(() => upgrade.upgradeNode({ ...task(machine), ...request }));
+    },
     readNode: async (node: string): Promise<NodeState> => {
       return (await outside.workload.readNodes(access, signal)).find(({ name }) => name === node) ?? expect.unreachable(`no Node ${node}`);
     },

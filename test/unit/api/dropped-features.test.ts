@@ -1,6 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { kubernetesMinors } from '../../../api/kubernetes-releases.mjs';
-import { findDropped } from '../../../api/validation/versions.ts';
 import { problemsIn } from './support/parse-good.ts';
 import { set } from './support/small-manifest.ts';
 import { writeV1Beta2 } from './support/to-v1beta2.ts';
@@ -18,11 +16,11 @@ describe('features that a Kubernetes version has removed', () => {
       { ControlPlaneKubeletLocalMode: true },
       'v1.35.12',
       'v1.36.0',
-      'kubeadm v1.36 dropped this feature gate',
+      'kubeadm v1.36 dropped the feature gate ControlPlaneKubeletLocalMode',
     ],
     [
       'clusterConfiguration.apiServer.extraArgs',
-      [{ name: 'feature-gates', value: 'RootlessA=true,AnonymousAuthConfigurableEndpoints=true' }],
+      [{ name: 'feature-gates', value: 'AllBeta=true,AnonymousAuthConfigurableEndpoints=true' }],
       'v1.36.8',
       'v1.37.3',
       'Kubernetes v1.37 dropped the feature gate AnonymousAuthConfigurableEndpoints',
@@ -42,10 +40,4 @@ describe('features that a Kubernetes version has removed', () => {
       expect(messagesFor(first, path, value)).toEqual([message]);
     },
   );
-
-  test('every removed feature gate is listed for exactly one minor version', () => {
-    const gates = Object.values(kubernetesMinors).flatMap(({ dropped }) => dropped.featureGates ?? []);
-    expect(new Set(gates).size).toBe(gates.length);
-    expect(findDropped('v1.34.0', ({ featureGates }) => featureGates, 'MemoryManager')).toBeUndefined();
-  });
 });

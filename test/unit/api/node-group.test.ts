@@ -46,7 +46,9 @@ describe('autoscaler annotations that describe the Nodes of a node group', () =>
       'cluster.x-k8s.io/autoscaling-options-scaledownutilizationthreshold': '0.7',
       'cluster.x-k8s.io/autoscaling-options-scaledownunneededtime': '1h30m',
     };
-    expect(readNodeGroup(annotations)).toEqual({
+    const { known, ...read } = readNodeGroup(annotations);
+    expect(known).toEqual(expect.arrayContaining(Object.keys(annotations)));
+    expect(read).toEqual({
       problems: [],
       notes: [],
       group: {
@@ -69,7 +71,7 @@ describe('autoscaler annotations that describe the Nodes of a node group', () =>
     ['a device without its count', capacity({ cpu: '1', memory: '1Gi', 'gpu-type': 'nvidia.com/gpu' }), /gpu-count/],
   ])('%s in the capacity annotations causes a note but no error, and the node group is still autoscaled', (_what, annotations, note) => {
     const { group, notes, problems } = readNodeGroup({ ...sizes('0', '3'), ...annotations });
-    expect([notes.join(), problems]).toEqual([expect.stringMatching(note), []]);
+    expect([notes.map(({ message }) => message).join(), problems]).toEqual([expect.stringMatching(note), []]);
     expect(group).toMatchObject({ maxSize: 3, taints: [], options: {} });
   });
 });

@@ -54,7 +54,7 @@ describe('a manifest in v1beta2', () => {
     const field = 'spec.template.spec.joinConfiguration.nodeRegistration.kubeletExtraArgs';
     const value = [
       { name: 'cgroup-driver', value: 'systemd' },
-      { name: 'bootstrap-token', value: 's3cr3t' },
+      { name: 'storage-driver-password', value: 's3cr3t' },
     ];
     const { warnings } = parseGood(writeV1Beta2(set('KubeadmConfigTemplate', field, value)));
     expect(warnings).toEqual([

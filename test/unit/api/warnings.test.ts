@@ -48,15 +48,15 @@ describe('values that have no effect or are unwise cause a warning', () => {
     ],
     [
       'an argument that is named like a secret',
-      'audit-log-maxage: "7"',
-      'oidc-client-secret: abc123',
-      /oidc-client-secret: Insecure: \(hidden\): looks like a secret/,
+      'heartbeat-interval: "200"',
+      'discovery-password: abc123',
+      /discovery-password: Insecure: \(hidden\): looks like a secret/,
     ],
     [
       'an argument with a password in its URL',
       'audit-log-maxage: "7"',
-      'audit-webhook: https://me:pw@example.com',
-      /audit-webhook: Insecure: \(hidden\): looks like a secret/,
+      'service-account-jwks-uri: https://me:pw@example.com',
+      /service-account-jwks-uri: Insecure: \(hidden\): looks like a secret/,
     ],
   ] as const)('a manifest gets a warning for %s', ([, find, replace, expected]) => {
     expect(warningsOf(find, replace)).toEqual([expect.stringMatching(expected)]);
@@ -69,12 +69,13 @@ describe('values that have no effect or are unwise cause a warning', () => {
     expect(warnings).toEqual([expect.stringMatching(/cgroup-driver: Not used: "cgroupfs": the machine's container runtime decides it/)]);
   });
 
-  test.for(['service-account-max-token-expiration: 24h', 'token-auth-file: /etc/tokens.csv', 'authentication-token-webhook: "true"'])(
-    'an argument whose name only sounds like a secret causes no warning: %s',
-    (argument) => {
-      expect(warningsOf('audit-log-maxage: "7"', argument)).toEqual([]);
-    },
-  );
+  test.for([
+    'service-account-max-token-expiration: 24h',
+    'token-auth-file: /etc/kubernetes/pki/tokens.csv',
+    'enable-bootstrap-token-auth: "true"',
+  ])('an argument whose name only sounds like a secret causes no warning: %s', (argument) => {
+    expect(warningsOf('audit-log-maxage: "7"', argument)).toEqual([]);
+  });
 
   test('the label cluster.x-k8s.io/cluster-name in a manifest causes no warning', () => {
     expect(warningsOf(INFRA, `${INFRA}  labels: {cluster.x-k8s.io/cluster-name: full}\n`)).toEqual([]);

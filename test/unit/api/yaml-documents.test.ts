@@ -245,11 +245,11 @@ describe('invalid YAML', () => {
     ]);
   });
 
-  test('labels and arguments may have names that are special in JavaScript, but a field called __proto__ is refused', () => {
+  test('labels and arguments with names that are special in JavaScript are read like others, but a field called __proto__ is refused', () => {
     const text = FULL.replace('    example.com/team: a', '    constructor: b\n    toString: c');
     expect(parseGood(text).cluster.metadata.labels).toEqual({ constructor: 'b', toString: 'c' });
     expect(problemsIn(text.replace('constructor: b', 'constructor: 1'))).toMatchObject([{ message: 'must be a string' }]);
-    expect(problemsIn(FULL.replace('audit-log-maxage', 'constructor'))).toEqual([]);
+    expect(problemsIn(FULL.replace('audit-log-maxage', 'constructor'))).toMatchObject([{ reason: 'Unsupported value' }]);
     expect(findingsOf('__proto__: {a: b}')).toEqual([[1, 1, 1, 'Forbidden', 'a field must not be called __proto__']]);
   });
 });

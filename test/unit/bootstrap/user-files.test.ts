@@ -4,6 +4,8 @@ import { userFiles } from '../../../activities/kubeadm/bootstrap-files.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { mapSecrets } from '../../../api/secrets/map-secrets.ts';
+import { clusterOf } from '../api/support/parse-good.ts';
+import { set } from '../api/support/small-manifest.ts';
 import { machine } from '../domain/support/clusters.ts';
 
 /** Returns a sample cluster whose secrets are replaced with references, and a function that resolves those references. */
@@ -57,4 +59,25 @@ test('binary files reach the Machine unchanged', async () => {
     resolve: async () => Buffer.from([0xff, 0xfe, 0]).toString('base64'),
   });
   expect(written?.content).toEqual(Buffer.from([0xff, 0xfe, 0]));
+});
+
+test("cloud-init's variables for the host name become the Machine's name, except in an encoded file, and other braces stay", async () => {
+  const text = "echo {{ ds.meta_data.hostname }} {{v1.local_hostname}} {{ local_hostname.split('.')[0] }} {{ .State.Pid }}";
+  const files = [
+    { path: '/etc/plain', content: text },
+    { path: '/etc/encoded', content: btoa(text), encoding: 'base64' },
+  ];
+  const spec = { files, bootCommands: [text], preKubeadmCommands: [text], postKubeadmCommands: [text] };
+  const cluster = mapSecrets(clusterOf(set('KubeadmConfigTemplate', 'spec.template.spec', spec)), (value) => ({
+    ref: 'plain' in value ? value.plain : '',
+  }));
+  const written = await userFiles({
+    desired: cluster,
+    machine: machine('w-1', 'Provisioned', { owner: 'demo-md' }),
+    resolve: async (ref) => ref,
+  });
+  const having = (part: string) =>
+    written.filter(({ content }) => String(content).includes(part)).map(({ path }) => path.split('/').at(-1));
+  expect(having('echo w-1 w-1 w-1 {{ .State.Pid }}')).toEqual(['boot.sh', 'pre-kubeadm.sh', 'post-kubeadm.sh', 'plain']);
+  expect(having(text)).toEqual(['encoded']);
 });

@@ -65,8 +65,19 @@ describe("API server arguments from the user's manifest", () => {
     guardApiServer({ ...controlPlane, clusterConfiguration: { ...configuration, apiServer: { ...configuration.apiServer, extraArgs } } });
 
   test("the manifest's API server arguments replace Slipway's audit log and admission configuration", () => {
-    const { files, extraVolumes, extraArgs } = guarded({ 'audit-log-path': '-', 'admission-control-config-file': '/own.yaml' });
-    expect([files, extraVolumes, extraArgs['audit-policy-file']]).toEqual([[], [], undefined]);
+    const { files, extraVolumes, extraArgs } = guarded({
+      'audit-log-path': '-',
+      'audit-policy-file': '/policy.yaml',
+      'admission-control-config-file': '/own.yaml',
+    });
+    expect([files, extraVolumes, extraArgs['audit-log-maxage']]).toEqual([[], [], undefined]);
+  });
+
+  test.for(['audit-log-path', 'audit-webhook-config-file'])("an own %s without a policy gets Slipway's audit policy", (flag) => {
+    const { files, extraVolumes, extraArgs } = guarded({ [flag]: '/own', 'admission-control-config-file': '/own.yaml' });
+    expect(extraArgs).toMatchObject({ [flag]: '/own', 'audit-policy-file': '/etc/kubernetes/slipway/audit-policy.yaml' });
+    expect(files.map(({ path }) => path)).toEqual([extraArgs['audit-policy-file']]);
+    expect(extraVolumes.map(({ mountPath }) => mountPath)).toContain('/etc/kubernetes/slipway');
   });
 
   test("API server arguments that enable or disable admission plugins are merged with Slipway's default plugins", () => {
