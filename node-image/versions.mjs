@@ -9,11 +9,8 @@ import { kubernetesMinors, newestRelease } from '../api/kubernetes-releases.mjs'
 export const versions = Object.freeze({
   /** Default Kubernetes version of Machines. */
   kubernetes: newestRelease,
-  /**
-   * Version of Temporal's CLI. Do not raise it: the development server does not migrate its SQLite database, so v1.9 would miss tables and
-   * columns in a database created by v1.5.
-   */
-  temporal: 'v1.5.1',
+  /** Version of Temporal's CLI, with server 1.32. If a later one changes the database's schema, adapt cli/local/temporal-database.ts. */
+  temporal: 'v1.9.1',
   /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
   flannel: 'v0.28.4',
   /** Version of kube-network-policies. It must not be raised, because the flannel DaemonSets of existing clusters use this image. */

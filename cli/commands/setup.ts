@@ -1,15 +1,9 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
-import { SetupError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
+import { runSetup } from '../local/run-setup.ts';
 
-const program = fileURLToPath(new URL('../../node-image/setup.mjs', import.meta.url));
 /** Exit codes that the CLI passes on from the set-up program: 0 done, 1 --check found something missing, 2 usage error, 130 interrupted. */
 const shared = [0, 1, 2, 130];
-
-const stay = (): void => undefined;
 
 export function register(command: Command): void {
   command
@@ -24,19 +18,4 @@ export function register(command: Command): void {
       const code = await runSetup(flags);
       process.exitCode = shared.includes(code) ? code : exitCodeOf('setup');
     });
-}
-
-/** Runs the set-up program, which prints its own errors. */
-async function runSetup(flags: readonly string[]): Promise<number> {
-  const child = spawn(process.execPath, [program, ...flags], { stdio: 'inherit' });
-  // The terminal sends Ctrl-C to both the CLI and the set-up program. That program cleans up and chooses the exit code.
-  process.on('SIGINT', stay);
-  try {
-    await once(child, 'close');
-  } catch (cause) {
-    throw new SetupError({ what: 'set-up cannot be started', where: program, unchanged: 'nothing was installed', cause });
-  } finally {
-    process.off('SIGINT', stay);
-  }
-  return child.exitCode ?? exitCodeOf('setup');
 }

@@ -71,7 +71,7 @@ async function copy(flags: CopyFlags): Promise<void> {
 function addressOf(given: string | undefined, flag: string): StoreAddress {
   if (given === undefined) return requireStoreAddress(localHome().store, 'SLIPWAY_STORE');
   const address = requireStoreAddress(given, flag);
-  if (address.kind === 'directory' || !address.hasPassword) return address;
+  if (address.kind === 'directory' || address.parameters.password === undefined) return address;
   throw new UsageError({
     what: `${flag} contains a password, which every user of this host can read in the list of processes`,
     unchanged: 'nothing was copied',

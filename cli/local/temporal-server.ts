@@ -1,16 +1,19 @@
 import { existsSync } from 'node:fs';
-import { toolPath } from '../../node-image/tool-paths.mjs';
+import { join } from 'node:path';
+import { cacheDir, toolPath } from '../../node-image/tool-paths.mjs';
 import { versions } from '../../node-image/versions.mjs';
 import { SetupError } from '../errors.ts';
 import { accepts } from '../temporal/listening.ts';
-import { writeWarning } from '../terminal.ts';
+import { writeStory, writeWarning } from '../terminal.ts';
 import type { LocalHome } from './home.ts';
 import { rememberPorts, requireFreePorts } from './ports.ts';
 import { runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
 import { lastLogLines } from './read-files.ts';
+import { runSetup } from './run-setup.ts';
 import { startProcess, untilReady } from './start-process.ts';
 import { SERVER_GRACE_MS, stopRecorded } from './stop-process.ts';
 import { hasStuckDatabase } from './stuck-database.ts';
+import { migrateTemporalDatabase } from './temporal-database.ts';
 
 /** Search attributes that are registered when the server starts. `slipway get clusters` and columns of the Web UI use them. */
 export const searchAttributes = {
@@ -21,17 +24,11 @@ export const searchAttributes = {
   ClusterBlocked: 'Bool',
 } as const;
 
-/**
- * Performance settings for the Temporal server that Slipway starts; other servers do not need them. Eager activity execution saves requests
- * (default since Temporal 1.32). Caching search attributes stops the development server from constantly rereading their definitions.
- */
-export const dynamicConfigArgs = [
-  '--dynamic-config-value=system.enableActivityEagerExecution=true',
-  '--dynamic-config-value=system.forceSearchAttributesCacheRefreshOnRead=false',
-] as const;
+/** Performance setting for the development server, which otherwise rereads the definitions of search attributes all the time. */
+export const dynamicConfigArgs = ['--dynamic-config-value=system.forceSearchAttributesCacheRefreshOnRead=false'] as const;
 
 /**
- * Starts Temporal's development server, unless a healthy one is already running.
+ * Starts Temporal's development server, unless a healthy one of the pinned version is already running.
  * @throws SetupError if the program is missing, a port is in use, or the server does not start
  */
 export async function ensureTemporalServer(request: {
@@ -41,7 +38,7 @@ export async function ensureTemporalServer(request: {
 }): Promise<{ readonly record: ProcessRecord; readonly started: boolean }> {
   const { home, port, uiPort } = request;
   const running = runningRecord(home, 'temporal');
-  if (running !== undefined) {
+  if (running?.version === versions.temporal) {
     if (!(await accepts(running.address))) {
       throw new SetupError({
         what: `Temporal's server (process ${running.pid}) runs, but ${running.address} does not answer`,
@@ -51,26 +48,34 @@ export async function ensureTemporalServer(request: {
     }
     if (!(await hasStuckDatabase(running.address))) return { record: running, started: false };
     writeWarning("Temporal's server cannot use its database any more, and is being restarted; no data is lost");
-    await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS });
+  } else if (running !== undefined) {
+    writeStory(`Temporal's server of CLI ${running.version} is being replaced by that of ${versions.temporal}`);
   }
+  const command = await requireProgram();
+  if (running !== undefined) await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS });
   await requireFreePorts([
     { port, purpose: "Temporal's server", flag: '--port', variable: 'SLIPWAY_TEMPORAL_PORT' },
     { port: uiPort, purpose: "Temporal's Web UI", flag: '--ui-port', variable: 'SLIPWAY_UI_PORT' },
   ]);
-  return { record: await startServer(request), started: true };
+  if (await migrateTemporalDatabase(command, home.database)) writeStory("Temporal's database was migrated to the new version");
+  return { record: await startServer(command, request), started: true };
 }
 
-async function startServer(request: { home: LocalHome; port: number; uiPort: number }): Promise<ProcessRecord> {
-  const { home, port, uiPort } = request;
+/** Returns the path of Temporal's CLI. Runs set-up if the cache has only another version, as it does after an upgrade of Slipway. */
+async function requireProgram(): Promise<string> {
   const command = toolPath('temporal');
-  if (!existsSync(command)) {
-    throw new SetupError({
-      what: "Temporal's dev server is not built yet",
-      where: command,
-      unchanged: 'nothing was started',
-      next: ['slipway setup'],
-    });
-  }
+  if (!existsSync(command) && existsSync(join(cacheDir(), 'temporal'))) await runSetup(['--only', 'tools']);
+  if (existsSync(command)) return command;
+  throw new SetupError({
+    what: "Temporal's dev server is not installed yet",
+    where: command,
+    unchanged: 'nothing was started or stopped',
+    next: ['slipway setup'],
+  });
+}
+
+async function startServer(command: string, request: { home: LocalHome; port: number; uiPort: number }): Promise<ProcessRecord> {
+  const { home, port, uiPort } = request;
   const log = `${home.logs}/temporal.log`;
   const server = await startProcess({
     command,
@@ -80,6 +85,7 @@ async function startServer(request: { home: LocalHome; port: number; uiPort: num
       '--ip=127.0.0.1',
       `--port=${port}`,
       `--ui-port=${uiPort}`,
+      '--ui-disable-news-fetch',
       ...(process.env['TEMPORAL_CODEC_ENDPOINT'] ? [`--ui-codec-endpoint=${process.env['TEMPORAL_CODEC_ENDPOINT']}`] : []),
       `--db-filename=${home.database}`,
       // WAL mode lowers Temporal's latency, because SQLite then writes to disk only once per transaction. With synchronous=FULL, committed

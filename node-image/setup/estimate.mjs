@@ -22,7 +22,6 @@ export const costs = Object.freeze({
   'flannel/build': { cpu: 10, alone: 5 },
   'kube-network-policies/build': { cpu: 20, alone: 5 },
   'node-problem-detector/build': { cpu: 100, alone: 5 },
-  'temporal/build': { cpu: 380, alone: 20 },
   'temporal/package': { cpu: 5, alone: 10 },
   'kubectl/build': { cpu: 180, alone: 20 },
   base: { cpu: 35, alone: 15 },
@@ -58,7 +57,6 @@ export function estimateSeconds(steps, cores) {
  * @property {readonly string[]} built parts that have to be built because their releases cannot be downloaded
  * @property {readonly string[]} alwaysBuilt parts that are not published with checksums
  * @property {readonly string[]} fetched parts that are downloaded or copied
- * @property {readonly string[]} withPip parts that could be downloaded if pip were installed
  */
 
 /**
@@ -66,14 +64,13 @@ export function estimateSeconds(steps, cores) {
  * @param {number} estimate in seconds
  * @param {Circumstances} here
  */
-export function describeEstimate(estimate, { cores, load, built, alwaysBuilt, fetched, withPip }) {
+export function describeEstimate(estimate, { cores, load, built, alwaysBuilt, fetched }) {
   const time = estimate < 90 ? 'a minute or two' : `${Math.ceil(estimate / 60)} minutes`;
   const busy = load > cores ? ', which other programs keep busy' : '';
   const reasons = [
     ...(built.length > 0 ? [`built here, because the site of their releases does not answer: ${built.join(', ')}`] : []),
     ...(alwaysBuilt.length > 0 ? [`built here, as always: ${alwaysBuilt.join(', ')}`] : []),
     ...(fetched.length > 0 ? [`downloaded or copied: ${fetched.join(', ')}`] : []),
-    ...(withPip.length > 0 ? [`with pip on PATH these would be downloaded, not built: ${withPip.join(', ')}`] : []),
   ];
   return [`about ${time} on this host's ${cores} core${cores === 1 ? '' : 's'}${busy}`, ...reasons];
 }

@@ -65,10 +65,9 @@ export function dockerProblem(what, next) {
 }
 
 /**
- * @param {{found: string | undefined, minimum: string, parts: readonly string[], withPip: readonly string[]}} facts
- *   withPip: parts that need no build if pip is on PATH
+ * @param {{found: string | undefined, minimum: string, parts: readonly string[]}} facts
  */
-export function goProblem({ found, minimum, parts, withPip }) {
+export function goProblem({ found, minimum, parts }) {
   return new SetupProblem({
     code: exitCodes.go,
     what:
@@ -78,7 +77,6 @@ export function goProblem({ found, minimum, parts, withPip }) {
     next: [
       `install Go ${minimum} or later and put it on PATH (check: go version), or`,
       'let Docker pull images: then it is built in a container',
-      ...(withPip.length > 0 ? [`with pip on PATH (python3-pip), no build is needed for: ${withPip.join(', ')}`] : []),
       `then run: ${again}`,
     ],
   });
@@ -109,6 +107,18 @@ export function registryProblem({ registry, evidence }) {
     what: `${registry} refused or did not answer: ${evidence}`,
     unchanged: 'what was built before is kept; nothing else was changed',
     next: ['check the network, the proxy settings and the mirror that this client uses', `then run: ${again}`],
+  });
+}
+
+/**
+ * @param {{name: string, version: string, log: string}} facts
+ */
+export function packageProblem({ name, version, log }) {
+  return new SetupProblem({
+    code: exitCodes.registry,
+    what: `${name} ${version} cannot be downloaded: the site of its releases does not answer, and pip is missing or failed (see ${log})`,
+    unchanged: 'what was built before is kept; nothing else was changed',
+    next: [`install pip (python3-pip) and check its mirror, or put ${name} ${version} on PATH`, `then run: ${again}`],
   });
 }
 

@@ -16,7 +16,7 @@ const callsOfPip = /** @type {const} */ ([['python3', '-m', 'pip'], ['pip3'], ['
 let found;
 
 /** Returns the command that starts pip, or undefined if there is none. Searches only once per run. */
-export function findPip() {
+function findPip() {
   found ??= (async () => {
     for (const call of callsOfPip) {
       const [command, ...args] = call;
@@ -30,7 +30,7 @@ export function findPip() {
 /**
  * Installs a package's programs into a folder. pip compares the file with the pinned digests before it unpacks it.
  * @param {{wanted: PythonPackage, programs: readonly string[], into: string, log: string}} task
- * @returns {Promise<boolean>} false if this host's index does not provide the package; the caller then uses another source
+ * @returns {Promise<boolean>} false if pip is missing, or its index does not provide the package
  * @throws {SetupProblem} if the file does not match the pinned digests
  */
 export async function installPythonPackage({ wanted, programs, into, log }) {

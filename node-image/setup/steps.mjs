@@ -19,7 +19,6 @@ import { measureSlowness } from './measure-speed.mjs';
 import { goProblem } from './problems.mjs';
 import { step } from './step.mjs';
 import { checkout } from './survey.mjs';
-import { comesWithPip } from './part-sources.mjs';
 import { installDebianPackages } from './apt.mjs';
 
 /** @typedef {import('./survey.mjs').Survey} Survey */
@@ -81,7 +80,6 @@ export async function planSteps(found, kubernetesVersion) {
     built: names(toBuild.filter(({ released }) => released.length > 0)),
     alwaysBuilt: names(toBuild.filter(({ released }) => released.length === 0)),
     fetched: names(missing.filter((part) => !toBuild.includes(part))),
-    withPip: names(toBuild.filter(comesWithPip)),
   });
   return { steps, estimate, looksAgain: false };
 }
@@ -125,8 +123,7 @@ async function planGo({ toBuild, engineReady }) {
   const inTurn = buildInTurn(go ?? containerGo(image));
   if (go !== undefined) return async () => inTurn;
   const pullable = toBuild.length > 0 && engineReady && (await findOrPull(image, { timeoutMs: 10 * 60_000 }));
-  const withPip = names(toBuild.filter(comesWithPip));
-  const problem = goProblem({ found, minimum: versions.go.minimum, parts: names(toBuild), withPip });
+  const problem = goProblem({ found, minimum: versions.go.minimum, parts: names(toBuild) });
   if (toBuild.length > 0 && !pullable) throw problem;
   return async () => {
     // A download was unavailable, so the program must be built from source after all. Pulls the Go image for that build.

@@ -51,8 +51,8 @@ describe('supported systems', () => {
 
 describe('error messages of set-up', () => {
   test.each([
-    ['no Go', goProblem({ found: undefined, minimum: '1.25.0', parts: ['flannel', 'temporal'], withPip: ['temporal'] })],
-    ['old Go', goProblem({ found: '1.19.8', minimum: '1.25.0', parts: ['kubernetes'], withPip: [] })],
+    ['no Go', goProblem({ found: undefined, minimum: '1.25.0', parts: ['flannel', 'kubectl'] })],
+    ['old Go', goProblem({ found: '1.19.8', minimum: '1.25.0', parts: ['kubernetes'] })],
     ['registry', registryProblem({ registry: 'the npm registry', evidence: 'E403' })],
     ['step', stepProblem({ step: 'etcd v3.6.5', evidence: 'exit status 1', log: '/c/logs/etcd.log' })],
   ])("set-up's message for the problem %j matches its golden file", async (name, problem) => {

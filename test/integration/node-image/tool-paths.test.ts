@@ -23,7 +23,7 @@ describe('folders of set-up', () => {
   test('the path of a tool contains its name, version and platform', () => {
     const env = { SLIPWAY_CACHE: '/c' };
     const here = platformOf();
-    expect(toolPath('temporal', { env })).toBe(`/c/temporal/v1.5.1/${here}/bin/temporal`);
+    expect(toolPath('temporal', { env })).toBe(`/c/temporal/v1.9.1/${here}/bin/temporal`);
     expect(toolPath('kubectl', { env, kubernetesVersion: 'v1.33.13' })).toBe(`/c/kubectl/v1.33.13/${here}/bin/kubectl`);
     expect(toolPath('kubeadm', { env })).toBe(`/c/kubernetes/${versions.kubernetes}/${here}/bin/kubeadm`);
     expect(toolPath('etcdctl', { env, kubernetesVersion: 'v1.34.4' })).toBe(`/c/etcd/v3.6.5/${here}/bin/etcdctl`);

@@ -57,7 +57,7 @@ describe('parts of the machine images', () => {
   });
 
   test('each part of a machine image can be built from a Go module or from this repository, without a download site', () => {
-    for (const { name, programs, build, source } of allParts) {
+    for (const { name, programs, build, source } of allParts.filter(({ pythonPackage }) => pythonPackage === undefined)) {
       expect(build === undefined ? [source] : Object.keys(build.packages)).toEqual(build === undefined ? [name] : [...programs]);
     }
   });
@@ -73,7 +73,7 @@ describe('parts of the machine images', () => {
   test('the download URL of a release contains version, system and processor', () => {
     const [temporal, kubectl] = hostParts({ release: releaseOf('v1.33.13'), platform: 'darwin-arm64' });
     expect(kubectl?.released[0]?.url).toBe('https://dl.k8s.io/release/v1.33.13/bin/darwin/arm64/kubectl');
-    expect(temporal?.released[0]?.url).toMatch(/\/v1\.5\.1\/temporal_cli_1\.5\.1_darwin_arm64\.tar\.gz$/);
+    expect(temporal?.released[0]?.url).toMatch(/\/v1\.9\.1\/temporal_cli_1\.9\.1_darwin_arm64\.tar\.gz$/);
   });
 });
 

@@ -1,0 +1,24 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { SetupError } from '../errors.ts';
+import { exitCodeOf } from '../exit-codes.ts';
+
+const program = fileURLToPath(new URL('../../node-image/setup.mjs', import.meta.url));
+
+const stay = (): void => undefined;
+
+/** Runs the set-up program, which prints its own errors. */
+export async function runSetup(flags: readonly string[]): Promise<number> {
+  const child = spawn(process.execPath, [program, ...flags], { stdio: 'inherit' });
+  // The terminal sends Ctrl-C to both the CLI and the set-up program. That program cleans up and chooses the exit code.
+  process.on('SIGINT', stay);
+  try {
+    await once(child, 'close');
+  } catch (cause) {
+    throw new SetupError({ what: 'set-up cannot be started', where: program, unchanged: 'nothing was installed', cause });
+  } finally {
+    process.off('SIGINT', stay);
+  }
+  return child.exitCode ?? exitCodeOf('setup');
+}
