@@ -1,12 +1,9 @@
-import { Pool, type QueryResultRow } from 'pg';
+import type { QueryResultRow } from 'pg';
+import type { PostgresParameters } from '../../api/store-address.ts';
 import type { StoreValues } from '../seams/store.ts';
 import { StoreUnavailableError } from './errors.ts';
+import { connectPool } from './postgres-pool.ts';
 import { assertOneLine, assertStoreKey, assertStorePrefix } from './store-keys.ts';
-
-/** Connections of one worker. PostgreSQL allows 100 by default, and a Temporal server takes 30 of them. */
-const CONNECTIONS = 8;
-/** Timeout for connecting to PostgreSQL and for each statement. Shorter than activity timeouts, so that the error names the store. */
-const TIMEOUT_MS = 25_000;
 
 /**
  * SQL that creates the store's tables. Appended lines get their own table, so that an append does not rewrite the value. Collation "C"
@@ -61,21 +58,12 @@ type ValueRow = { readonly value: Buffer; readonly lines: Buffer | null };
  * @throws StoreUnavailableError
  */
 export async function openPostgresValues(
-  { url, shown }: { readonly url: string; readonly shown: string },
+  { parameters, shown }: { readonly parameters: PostgresParameters; readonly shown: string },
   { create }: { readonly create: boolean },
 ): Promise<StoreValues & { readonly close: () => Promise<void> }> {
-  const pool = new Pool({
-    // Gives sslmode the meaning that it has for psql.
-    connectionString: `${url}${url.includes('?') ? '&' : '?'}uselibpqcompat=true`,
-    application_name: 'slipway',
-    max: CONNECTIONS,
-    connectionTimeoutMillis: TIMEOUT_MS,
-    query_timeout: TIMEOUT_MS,
-    keepAlive: true,
-    allowExitOnIdle: true,
+  const pool = await connectPool(parameters).catch((error: unknown) => {
+    throw new StoreUnavailableError(`cannot open the store in ${shown}: ${reasonOf(error)}`);
   });
-  // The pool drops an idle connection that the server has closed. Without a listener that event would end the process.
-  pool.on('error', () => undefined);
 
   const run = async <Row extends QueryResultRow>(action: string, text: string, values: unknown[] = []): Promise<readonly Row[]> => {
     try {
@@ -137,8 +125,13 @@ function joinLines([row]: readonly ValueRow[]): Uint8Array | undefined {
 }
 
 function reasonOf(error: unknown): string {
-  // Node reports a host name with several addresses as an AggregateError without a message.
-  if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
+  // An AggregateError has no message. It stands for attempts at several addresses of a host, or with and without TLS.
+  if (error instanceof AggregateError) {
+    const reasons = [...new Set(error.errors.map(reasonOf))];
+    return reasons.filter((reason) => reasons.length === 1 || !reason.includes('does not support SSL')).join('; ');
+  }
   const message = error instanceof Error ? error.message : String(error);
-  return message.includes('client password must be') ? 'the server asks for a password: set PGPASSWORD' : message;
+  if (message.includes('client password must be')) return 'the server asks for a password: set PGPASSWORD';
+  const isUntrusted = error instanceof Error && 'code' in error && /SELF_SIGNED|^UNABLE_TO_(GET_ISSUER|VERIFY)/.test(String(error.code));
+  return isUntrusted ? "the server's certificate is not signed by a known authority: name that authority's file in sslrootcert" : message;
 }

@@ -15,11 +15,15 @@ export const postgresPassword = 'canary/5e1b@x';
 /** PostgreSQL refuses to run as root, so root runs it as "nobody". */
 const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 
+type ServerOptions = { readonly programs?: string | undefined; readonly files?: Readonly<Record<string, string>> };
+
 export type PostgresServer = Awaited<ReturnType<typeof startPostgres>>;
 
-/** Starts a PostgreSQL server on loopback, with its data in a temporary directory. */
-export async function startPostgres() {
-  const programs = findPostgresql();
+/**
+ * Starts a PostgreSQL server on loopback, with its data and its socket in a temporary directory. `files` are written into the data
+ * directory before the start.
+ */
+export async function startPostgres({ programs = findPostgresql(), files = {} }: ServerOptions = {}) {
   if (programs === undefined) throw new Error('PostgreSQL is not installed. Run: npm run setup -- --only postgresql');
   const folder = await mkdtemp(join(tmpdir(), 'slipway-postgres-'));
   const [data, passwordFile] = [join(folder, 'data'), join(folder, 'password')];
@@ -28,11 +32,15 @@ export async function startPostgres() {
   const options = { ...user, cwd: folder, env: { LC_ALL: 'C' } };
   const settings = ['--username=slipway', `--pwfile=${passwordFile}`, '--auth=scram-sha-256', '--encoding=UTF8', '--no-sync'];
   await promisify(execFile)(join(programs, 'initdb'), [...settings, data], options);
+  for (const [name, text] of Object.entries(files)) {
+    await writeFile(join(data, name), text, { mode: 0o600 });
+    if (user !== undefined) await chown(join(data, name), user.uid, user.gid);
+  }
 
   /** Starts PostgreSQL on `port`. Resolves with undefined if the port is in use. */
   const start = (port: number): Promise<ChildProcess | undefined> =>
     new Promise((resolve, reject) => {
-      const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', '', '-F', '-c', 'shared_buffers=16MB'];
+      const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', folder, '-F', '-c', 'shared_buffers=16MB'];
       const child = spawn(join(programs, 'postgres'), args, { ...options, stdio: ['ignore', 'ignore', 'pipe'] });
       let log = '';
       child.stderr.on('data', (chunk: Buffer) => {
@@ -63,6 +71,8 @@ export async function startPostgres() {
   };
   return {
     query,
+    port,
+    socketFolder: folder,
     /** Returns the address of an empty schema, with the password. A schema is made much faster than a database. */
     newPlace: async () => {
       const schema = `s${randomUUID().replaceAll('-', '')}`;

@@ -10,6 +10,8 @@ test.each([
   ['postgres://me:canary@db:5433/slipway', 'postgres', 'postgres://me@db:5433/slipway'],
   ['postgresql://me:can@ary%2F@[::1]/slipway?sslmode=verify-full', 'postgres', 'postgresql://me@[::1]/slipway?sslmode=verify-full'],
   ['postgres:///slipway?host=/run/postgresql', 'postgres', 'postgres:///slipway?host=/run/postgresql'],
+  ['postgresql://ann:canary@/db?host=/run/postgresql', 'postgres', 'postgresql://ann@/db?host=/run/postgresql'],
+  ['postgres://me:canary@db', 'postgres', 'postgres://me@db'],
 ])('SLIPWAY_STORE=%s is a store of the kind %s, shown as %s', (text, kind, shown) => {
   expect(read({ SLIPWAY_STORE: text }).store).toMatchObject({ kind, shown });
 });
@@ -18,14 +20,20 @@ test.each([
   ['store', 'is not a store address'],
   ['mysql://me:canary@db/x', 'is not a store address'],
   ['postgres:/me:canary@db/x', 'is not a store address'],
-  ['postgres://me:canary@db', 'is not of the form'],
+  ['postgres://me:canary@db:port/x', /is not of the form \S+$/],
+  ['postgres://me:canary@a:1,b:2/x?target_session_attrs=read-write', 'names several hosts'],
+  ['postgres://me:canary@a,b/x', 'names several hosts'],
+  ['postgres:///x?host=a,b', 'names several hosts'],
+  ['postgres://me:1?canary=@db/x', 'percent-encode'],
+  ['postgres://me:a,canary/@db/x', 'percent-encode'],
   ['postgres://me:canary/1@db/x', 'percent-encode'],
   ['postgres://me:1/canary@db/x', 'percent-encode'],
   ['postgres://me:1/x#canary@db/x', 'percent-encode'],
   ['postgres://me:canary%@db/x', 'percent-encode'],
-  ['postgres://me@db/x?password=canary', 'has a parameter that is not one of'],
-  ['postgres://me:canary@db/x?sslmod=require', 'has a parameter that is not one of'],
-  ['postgres://me:canary@db/x?sslmode=prefer', 'has an sslmode that is not one of'],
+  ['postgres://me@db/x?password=canary', 'has the parameter "password"'],
+  ['postgres://me:canary@db/x?sslmod=require', 'has the parameter "sslmod"'],
+  ['postgres://me:canary@db/x?sslmode=on', 'has a value for sslmode that is not one of'],
+  ['postgres://me:canary@db/x?connect_timeout=10s', 'has a value for connect_timeout that is not a number'],
 ])('SLIPWAY_STORE=%s is refused, and the error does not quote the value', (text, message) => {
   const attempt = () => read({ SLIPWAY_STORE: text });
   expect(attempt).toThrow(message);

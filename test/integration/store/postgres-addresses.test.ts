@@ -1,0 +1,89 @@
+import { readFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { connectPool } from '../../../activities/store/postgres-pool.ts';
+import { parseStoreAddress } from '../../../api/store-address.ts';
+import { openStore } from '../../../workers/open-store.ts';
+import { issueCertificate } from '../../workflow/full/temporal-gate.ts';
+import { postgresPassword, startPostgres, type PostgresServer } from './postgres-server.ts';
+
+/** Tries addresses and PG* variables against a server with a certificate of its own authority. Each role has its own way to log in. */
+
+let server: PostgresServer;
+let folder: string;
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'slipway-certificates-'));
+  for (const name of ['ca', 'localhost']) issueCertificate(folder, name);
+  const rules = ['hostssl all tls', 'hostnossl all plain', 'host all slipway'].map((rule) => `${rule} all scram-sha-256`);
+  server = await startPostgres({
+    files: {
+      'server.crt': readFileSync(join(folder, 'localhost.crt'), 'utf8'),
+      'server.key': readFileSync(join(folder, 'localhost.key'), 'utf8'),
+      'postgresql.auto.conf': 'ssl = on\n',
+      'pg_hba.conf': [...rules, 'host all trusted all trust', 'host all cleartext all password', 'local all all trust\n'].join('\n'),
+    },
+  });
+  for (const role of ['tls', 'plain', 'trusted', 'cleartext'])
+    await server.query(`create role ${role} login password '${postgresPassword}'`);
+  return async () => {
+    await server.remove();
+    await rm(folder, { recursive: true });
+  };
+});
+afterEach(() => void vi.unstubAllEnvs());
+
+/** Sets the variables, and parses the address. In both, PORT, SOCKET and CA stand for those of the server. */
+function prepare(address: string, variables: Readonly<Record<string, string>>) {
+  const fillIn = (text: string): string =>
+    text.replace('PORT', `${server.port}`).replace('SOCKET', server.socketFolder).replace('CA', join(folder, 'ca.crt'));
+  for (const name of Object.keys(process.env).filter((key) => key.startsWith('PG'))) vi.stubEnv(name, undefined);
+  for (const [name, value] of Object.entries({ PGPASSWORD: postgresPassword, ...variables })) vi.stubEnv(name, fillIn(value));
+  return parseStoreAddress(fillIn(address), 'the address');
+}
+
+const at = (role: string, query = ''): string => `postgres://${role}@127.0.0.1:PORT/postgres?${query}`;
+
+test.each([
+  ['postgresql://slipway@/postgres?host=SOCKET&port=PORT', {}, { ssl: false }],
+  ['postgresql://slipway@:PORT/postgres?host=SOCKET&sslmode=require', {}, { ssl: false }],
+  ['postgresql://slipway@127.0.0.1:PORT?dbname=postgres', {}, { application: 'slipway' }],
+  ['postgresql://', { PGHOST: 'SOCKET', PGPORT: 'PORT', PGUSER: 'slipway', PGDATABASE: 'postgres', PGAPPNAME: 'y' }, { application: 'y' }],
+  [at('slipway', 'connect_timeout=60&application_name=x&target_session_attrs=read-write'), {}, { application: 'x' }],
+  [at('slipway', 'sslmode=require&channel_binding=require'), {}, { ssl: true }],
+  [at('tls'), {}, { ssl: true }],
+  [at('slipway', 'sslmode=prefer'), {}, { ssl: true }],
+  [at('plain', 'sslmode=prefer'), {}, { ssl: false }],
+  [at('slipway', 'sslmode=allow'), {}, { ssl: false }],
+  [at('tls', 'sslmode=allow'), {}, { ssl: true }],
+  [at('slipway'), { PGSSLMODE: 'require' }, { ssl: true }],
+  [at('slipway'), { PGSSLMODE: 'no-verify' }, { ssl: true }],
+  [at('slipway', 'sslmode=disable'), { PGSSLMODE: 'require' }, { ssl: false }],
+  [at('slipway'), { PGSSLMODE: 'verify-ca', PGSSLROOTCERT: 'CA' }, { ssl: true }],
+  ['postgres://slipway@localhost:PORT/postgres?sslmode=verify-full', { PGSSLROOTCERT: 'CA' }, { ssl: true }],
+])('the store connects to %s with the variables %j as psql does: %j', async (text, variables, session) => {
+  const address = prepare(text, variables);
+  const pool = await connectPool(address.kind === 'postgres' ? address.parameters : {});
+  onTestFinished(() => pool.end());
+  const { rows } = await pool.query(
+    `select ssl, current_setting('application_name') as application from pg_stat_ssl where pid = pg_backend_pid()`,
+  );
+  expect(rows).toMatchObject([session]);
+});
+
+test.each([
+  [at('plain'), { PGSSLMODE: 'require' }, 'no pg_hba.conf entry'],
+  [at('slipway'), { PGSSLMODE: 'verify-full' }, "name that authority's file in sslrootcert"],
+  [at('slipway', 'sslrootcert=system'), {}, "name that authority's file in sslrootcert"],
+  [at('slipway', 'sslrootcert=CA'), {}, 'does not match certificate'],
+  [at('slipway', 'sslmode=verify-ca'), {}, 'sslmode=verify-ca needs sslrootcert'],
+  [at('slipway', 'sslmode=prefer&sslrootcert=/nowhere'), {}, '/nowhere'],
+  [at('slipway'), { PGSSLMODE: 'required' }, 'PGSSLMODE has a value for sslmode that is not one of'],
+  [at('slipway'), { PGHOST: 'unused,unused', PGCHANNELBINDING: 'require', PGSSLMODE: 'disable' }, 'channel_binding=require needs'],
+  [at('trusted', 'sslmode=require&channel_binding=require'), {}, 'channel_binding=require needs'],
+  [at('cleartext', 'sslmode=require&channel_binding=require'), { PGPASSWORD: 'never sent' }, 'channel_binding=require needs'],
+  [at('slipway', 'target_session_attrs=read-write'), { PGOPTIONS: '-cdefault_transaction_read_only=on' }, 'the server is read-only'],
+])('the store refuses to connect to %s with the variables %j: %s', async (text, variables, reason) => {
+  await expect(openStore(prepare(text, variables))).rejects.toThrow(reason);
+});
