@@ -1,4 +1,4 @@
-# Runs Slipway for a team on one host: PostgreSQL, Temporal with its Web UI, and two workers. Needs Docker Compose 2.24
+# Runs Slipway for a team on one host: PostgreSQL, Temporal with its Web UI, and two workers. Needs Docker Compose 2.26
 # or later. docs/production.md explains backups, monitoring and upgrades.
 #
 # The first command builds the machine images. The second writes random passwords to .env, and fails if that file exists.
@@ -19,6 +19,7 @@
 #   SLIPWAY_METRICS_PORT           port of the first worker's Prometheus metrics (default: 9464)
 #   SLIPWAY_SECOND_METRICS_PORT    port of the second worker's metrics (default: 9465)
 #   SLIPWAY_TEMPORAL_METRICS_PORT  port of Temporal's metrics (default: 9466)
+#   SLIPWAY_TEMPORAL_VERSION       version of Temporal's server and tools (default: 1.32.4). See "Upgrades" in docs/production.md
 #   SLIPWAY_CACHE                  folder with the programs that set-up built (default: ~/.cache/slipway)
 #   TEMPORAL_CODEC_ENDPOINT        address at which browsers reach `slipway codec-server` (default: none)
 #   DOCKER_SOCKET                  socket of the Docker engine that runs the machines (default: /var/run/docker.sock)
@@ -46,6 +47,8 @@ services:
     shm_size: 256m
     stop_grace_period: 60s
     environment:
+      # The image of PostgreSQL 18 has another default, and would refuse the volume below.
+      PGDATA: /var/lib/postgresql/data
       POSTGRES_USER: temporal
       POSTGRES_PASSWORD: &password ${SLIPWAY_POSTGRES_PASSWORD:?set it in .env, see the head of docker-compose.yml}
     # Published, because the workers run in the host's network.
@@ -61,14 +64,35 @@ services:
       retries: 12
       start_period: 30s
 
+  # Fails if the databases are those of Temporal 1.29 or 1.30, because Temporal must not skip a minor version.
+  temporal-upgrade-check:
+    <<: *temporal
+    image: *postgres
+    restart: 'no'
+    mem_limit: 128m
+    depends_on:
+      postgresql: { condition: service_healthy }
+    environment:
+      PGHOST: postgresql
+      PGUSER: temporal
+      PGPASSWORD: *password
+    entrypoint: ['/bin/sh', '-euc']
+    command:
+      - |
+        case $$(psql --tuples-only --no-align --command='select curr_version from schema_version' temporal_visibility 2>/dev/null) in
+          1.9 | 1.1[0-3])
+            echo "Temporal's databases are too old for this version, and were left unchanged. To upgrade them, run deploy/start.sh" >&2
+            exit 1
+        esac
+
   # Creates Temporal's two databases, migrates their schemas to this version, and exits. Idempotent.
   temporal-schema:
     <<: *temporal
-    image: temporalio/admin-tools:1.29.1-tctl-1.18.4-cli-1.5.0
+    image: &temporal-tools temporalio/admin-tools:${SLIPWAY_TEMPORAL_VERSION:-1.32.4}
     restart: on-failure:5
     mem_limit: 512m
     depends_on:
-      postgresql: { condition: service_healthy }
+      temporal-upgrade-check: { condition: service_completed_successfully }
     environment:
       SQL_PLUGIN: postgres12
       SQL_HOST: postgresql
@@ -87,7 +111,7 @@ services:
 
   temporal:
     <<: *temporal
-    image: temporalio/server:1.29.1
+    image: temporalio/server:${SLIPWAY_TEMPORAL_VERSION:-1.32.4}
     restart: unless-stopped
     mem_limit: 4g
     depends_on:
@@ -107,6 +131,9 @@ services:
       LOG_LEVEL: warn
       # Temporal cannot change this number after its first start.
       NUM_HISTORY_SHARDS: '512'
+    # The server exits without this file, and its image has none.
+    configs:
+      - { source: temporal-dynamic-config, target: /etc/temporal/config/dynamicconfig/docker.yaml }
     ports:
       - 127.0.0.1:${SLIPWAY_TEMPORAL_PORT:-7233}:7233
       - 127.0.0.1:${SLIPWAY_TEMPORAL_METRICS_PORT:-9466}:9090
@@ -120,7 +147,7 @@ services:
   # Creates the namespace, which keeps finished workflows for 30 days, and Slipway's search attributes. Idempotent.
   temporal-namespace:
     <<: *temporal
-    image: temporalio/admin-tools:1.29.1-tctl-1.18.4-cli-1.5.0
+    image: *temporal-tools
     restart: on-failure:10
     mem_limit: 512m
     depends_on:
@@ -146,7 +173,7 @@ services:
 
   temporal-ui:
     <<: *temporal
-    image: temporalio/ui:2.42.1
+    image: temporalio/ui:2.54.1
     restart: unless-stopped
     mem_limit: 256m
     depends_on:
@@ -155,6 +182,7 @@ services:
       TEMPORAL_ADDRESS: temporal:7233
       TEMPORAL_DEFAULT_NAMESPACE: slipway
       TEMPORAL_NOTIFY_ON_NEW_VERSION: 'false'
+      TEMPORAL_DISABLE_NEWS_FETCH: 'true'
       TEMPORAL_CODEC_ENDPOINT: ${TEMPORAL_CODEC_ENDPOINT:-}
     ports:
       - 127.0.0.1:${SLIPWAY_UI_PORT:-8080}:8080
@@ -274,6 +302,10 @@ services:
     environment:
       <<: *worker-environment
       SLIPWAY_METRICS_ADDRESS: 127.0.0.1:${SLIPWAY_SECOND_METRICS_PORT:-9465}
+
+configs:
+  temporal-dynamic-config:
+    content: '{}'
 
 volumes:
   postgresql-data:

@@ -1,7 +1,26 @@
 #!/bin/sh
-# Starts docker-compose.yml and waits until it is healthy. While a restarted Temporal loads its shards, a worker may exit.
-# Docker restarts it, but Compose stops waiting, so this script asks again.
-cd "$(dirname "$0")/.." || exit
+# Starts docker-compose.yml and waits until it is healthy. Takes the databases of Temporal 1.29 or 1.30 through each later minor version first.
+set -eu
+cd "$(dirname "$0")/.."
+
+docker compose up --detach --wait postgresql
+schema=$(docker compose exec -T postgresql psql --username=temporal --tuples-only --no-align temporal_visibility \
+  --command='select curr_version from schema_version' 2>/dev/null || true)
+# 1.31 and 1.32 have the same schema, so only the container's image shows that an interrupted upgrade still needs 1.31.
+case "$schema $(docker compose ps --all --format '{{.Image}}' temporal)" in
+  '1.9 '* | 1.1[0-3]' '*) versions='1.30.10 1.31.7' ;;
+  *:1.3[01].*) versions=1.31.7 ;;
+  *) versions= ;;
+esac
+for version in $versions; do
+  seconds=${SLIPWAY_TEMPORAL_UPGRADE_SECONDS:-600}
+  echo "Upgrading Temporal to $version. It then runs for $seconds seconds, to load every shard." >&2
+  SLIPWAY_TEMPORAL_VERSION=$version docker compose run --rm --no-deps -T temporal-schema
+  SLIPWAY_TEMPORAL_VERSION=$version docker compose up --detach --wait --no-deps temporal
+  sleep "$seconds"
+done
+
+# While a restarted Temporal loads its shards, a worker may exit. Docker restarts it, but Compose stops waiting, so this loop asks again.
 for attempt in 1 2 3 4 5; do
   docker compose up --detach --wait && exit
   sleep 10

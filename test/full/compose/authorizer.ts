@@ -18,7 +18,7 @@ import { buildTemporal, sourceOf } from './programs.ts';
  * Starts Temporal's real server on loopback, with TLS, its default authorizer and the namespace "slipway". Its database is
  * in memory. Returns the clients' variables and a function that signs tokens.
  */
-export async function startAuthorizingTemporal(folder: string) {
+export async function startAuthorizingTemporal(folder: string, version: string) {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const issueToken = (sub: string, permission: string, seconds = 3600): string => {
     const claims = { sub, permissions: [permission], exp: Math.floor(Date.now() / 1000) + seconds };
@@ -32,7 +32,7 @@ export async function startAuthorizingTemporal(folder: string) {
 
   const ports = await findFreePorts(10);
   const address = `127.0.0.1:${ports[0]}`;
-  const sample = readFileSync(join(await sourceOf('temporal-server'), 'config/development-sqlite.yaml'), 'utf8');
+  const sample = readFileSync(join(await sourceOf('temporal-server', version), 'config/development-sqlite.yaml'), 'utf8');
   const config = {
     ...z.object({ persistence: z.unknown(), clusterMetadata: z.unknown() }).parse(parse(sample.replace('localhost:7233', address))),
     log: { level: 'error' },
@@ -50,7 +50,7 @@ export async function startAuthorizingTemporal(folder: string) {
     ),
   };
   writeFileSync(join(folder, 'development.yaml'), stringify(config));
-  const program = join(await buildTemporal('temporal-server'), 'temporal-server');
+  const program = join(await buildTemporal('temporal-server', version), 'temporal-server');
   const server = spawn(program, ['--config', '.', 'start', ...services.map((name) => `--service=${name}`)], {
     cwd: folder,
     env: { TEMPORAL_VERSION_CHECK_DISABLED: '1' },

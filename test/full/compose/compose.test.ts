@@ -16,8 +16,8 @@ import { note } from '../../e2e/harness/note.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { useBrowser } from '../../workflow/browser/use-browser.ts';
 import { webUi } from '../../workflow/browser/web-ui.ts';
-import { cloneInto, composeFile, makeStandIns, removeStandIns, type Shell } from './compose.ts';
-import { installPrometheus, temporalModules } from './programs.ts';
+import { cloneInto, imagesOf, makeStandIns, removeStandIns, type Shell } from './compose.ts';
+import { composeFile, installPrometheus } from './programs.ts';
 
 /**
  * Starts the real docker-compose.yml in a fresh clone, following the instructions at the top of that file. The tests build on each other.
@@ -33,7 +33,7 @@ let storeId: string | undefined;
 const at = (...path: readonly string[]): string => join(installation.home.root, ...path);
 
 beforeAll(async () => {
-  await makeStandIns();
+  await makeStandIns(imagesOf(composeFile));
   await installPrometheus();
   installation = await createInstallation('compose');
   Object.assign(installation.env, {
@@ -97,7 +97,6 @@ async function noteMemory(when: string): Promise<void> {
 }
 
 test('the Docker Compose installation starts with two healthy Temporal workers and 512 history shards once its passwords are generated', async () => {
-  for (const { version } of Object.values(temporalModules)) expect(composeFile).toContain(`:${version.slice(1)}\n`);
   await expect(sh('docker compose up --detach --wait')).rejects.toThrow(/SLIPWAY_\w+_PASSWORD/);
   await sh(/^# {3}(\(umask.*)$/m.exec(composeFile)?.[1] ?? 'false');
   await sh('docker compose up --detach --wait');

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Makes a stand-in for an image of docker-compose.yml, with the same name, programs, variables and user. compose.ts sets the
-# upper-case variables. The stand-ins of PostgreSQL and Node.js copy this host's programs, so it must run Debian like BASE.
+# upper-case variables. The stand-in of Node.js copies this host's program, so it must run Debian like BASE.
 set -euo pipefail
 image=$1
 root=$(mktemp -d)
@@ -17,16 +17,19 @@ script /entrypoint <<<'exec "$@"'
 script /usr/local/bin/nc <<<'exec 3<>"/dev/tcp/$2/$3"'
 case $image in
   postgres:*)
-    copy "$POSTGRESQL/.." "${POSTGRESQL%/bin}"
-    chmod +x "$root$POSTGRESQL"/*
-    copy /usr/share/postgresql /usr/share/postgresql
-    copy /usr/share/zoneinfo/Etc /usr/share/zoneinfo/Etc
-    ldd "$POSTGRESQL"/{postgres,psql,pg_dump} | awk '$3 ~ /^\// && $1 !~ /^lib[cm]\.so/ { print $3 }' | sort -u |
-      xargs install -D --target-directory="$root/opt/lib"
-    change "ENV LD_LIBRARY_PATH=/opt/lib PGDATA=/var/lib/postgresql/data PATH=$POSTGRESQL:/usr/local/bin:/usr/sbin:/usr/bin"
+    # conda's programs contain the path at which they were installed.
+    cp -a --parents "${PROGRAMS%/bin}" "$root"
+    major=${image#*:}; major=${major%%.*}
+    # As in the official image, 18 and later have another default PGDATA, and refuse a volume at the old one unless PGDATA names it.
+    if ((major < 18)); then data=data; else data=$major/docker; fi
+    change "ENV PGDATA=/var/lib/postgresql/$data PGHOST=/tmp PATH=$PROGRAMS:/usr/local/bin:/usr/sbin:/usr/bin"
     stop=SIGINT
     script /entrypoint <<'SCRIPT'
 run=(setpriv --reuid=nobody --regid=nogroup --clear-groups)
+if [ "$PGDATA" != /var/lib/postgresql/data ] && mountpoint -q /var/lib/postgresql/data; then
+  echo 'Error: /var/lib/postgresql/data is an unused volume' >&2
+  exit 1
+fi
 install -d --owner=nobody --mode=700 "$PGDATA" /var/run/postgresql
 if [ ! -e "$PGDATA/PG_VERSION" ]; then
   "${run[@]}" bash -c 'initdb --username="$POSTGRES_USER" --pwfile=<(echo "$POSTGRES_PASSWORD") --encoding=UTF8 --no-sync'
@@ -37,19 +40,27 @@ exec "${run[@]}" postgres -c listen_addresses='*' -c jit=off
 SCRIPT
     ;;
   temporalio/admin-tools:*)
-    programs "$SERVER/temporal-sql-tool" "$TEMPORAL_CLI"
-    copy "$SERVER_SOURCE/schema" /etc/temporal/schema
+    programs "$PROGRAMS/temporal-sql-tool" "$TEMPORAL_CLI"
+    copy "$SOURCE/schema" /etc/temporal/schema
     unprivileged
     ;;
-  temporalio/server:*)
-    programs "$SERVER/temporal-server"
-    copy "$SERVER_SOURCE/config" /etc/temporal/config
+  temporalio/server:1.29.*)
+    programs "$PROGRAMS/temporal-server"
+    copy "$SOURCE/config" /etc/temporal/config
     script /entrypoint <<<'exec temporal-server --root /etc/temporal --env docker start'
     unprivileged
     ;;
+  temporalio/server:*)
+    # Since 1.30 the image has only the program and a script: docker/targets/server.Dockerfile of Temporal.
+    programs "$PROGRAMS/temporal-server"
+    install -D "$SOURCE/docker/scripts/sh/entrypoint.sh" "$root/etc/temporal/entrypoint.sh"
+    # The script needs pipefail, which Alpine's sh has and Debian's lacks.
+    script /entrypoint <<<'cd /etc/temporal; exec bash entrypoint.sh'
+    unprivileged
+    ;;
   temporalio/ui:*)
-    programs "$UI/ui-server"
-    copy "$UI_SOURCE/config/docker.yaml" /home/ui-server/config/docker.yaml
+    programs "$PROGRAMS/ui-server"
+    copy "$SOURCE/config/docker.yaml" /home/ui-server/config/docker.yaml
     script /entrypoint <<<'cd /home/ui-server; exec ui-server --env docker start'
     unprivileged
     ;;

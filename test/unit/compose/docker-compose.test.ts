@@ -29,6 +29,7 @@ const service = z.strictObject({
   volumes: z
     .array(z.union([z.string(), z.object({ target: z.string(), read_only: z.literal(true) }).transform(({ target }) => target)]))
     .default([]),
+  configs: z.array(z.strictObject({ source: z.string(), target: z.string() })).optional(),
   read_only: z.boolean().optional(),
   init: z.boolean().optional(),
   shm_size: z.string().optional(),
@@ -64,7 +65,7 @@ describe.each(services)('the Docker Compose service $name', (each) => {
   });
 
   test('each Compose service uses an image with a full version, unless it is built from this checkout', () => {
-    expect(each.build === undefined ? each.image : 'built:0.0').toMatch(/:\d+\.\d+/);
+    expect(each.build === undefined ? fillIn(each.image) : 'built:0.0').toMatch(/:\d+\.\d+/);
   });
 
   test('each Compose service reads passwords from required environment variables', () => {
@@ -86,7 +87,7 @@ describe.each(services)('the Docker Compose service $name', (each) => {
 
   test('each Compose service either ends by itself or has a health check', () => {
     const ends = services.some(({ depends_on }) => depends_on[each.name]?.condition === 'service_completed_successfully');
-    expect(ends ? each.restart.startsWith('on-failure:') : each.healthcheck !== undefined && each.restart === 'unless-stopped').toBe(true);
+    expect(ends ? /^(on-failure:|no$)/.test(each.restart) : each.healthcheck !== undefined && each.restart === 'unless-stopped').toBe(true);
   });
 });
 
@@ -148,7 +149,7 @@ describe('the Temporal services in Docker Compose', () => {
 
   test('the Temporal services in Docker Compose use the same version of server and tools', () => {
     expect(serviceNamed('temporal-schema').image).toBe(serviceNamed('temporal-namespace').image);
-    expect(serviceNamed('temporal-schema').image).toContain(`:${serviceNamed('temporal').image.split(':')[1] ?? ''}-`);
+    expect(serviceNamed('temporal-schema').image).toBe(serviceNamed('temporal').image.replace('/server:', '/admin-tools:'));
   });
 });
 
