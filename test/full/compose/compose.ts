@@ -47,7 +47,7 @@ export function imagesOf(composeFile: string): string[] {
 export async function makeStandIns(images: readonly string[]): Promise<void> {
   await removeStandIns();
   const present = new Set((await docker.listImages()).flatMap(({ RepoTags }) => RepoTags ?? []));
-  for (const image of new Set(images).difference(present)) {
+  for (const image of new Set(images.filter((name) => !present.has(name)))) {
     const folder = mkdtempSync(join(tmpdir(), 'slipway-stand-in-'));
     try {
       const env = { ...process.env, BASE: haproxyImage, LABEL: `${standInLabel}=true`, ...(await programsOf(image, folder)) };

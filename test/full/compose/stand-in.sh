@@ -18,11 +18,13 @@ script /usr/local/bin/nc <<<'exec 3<>"/dev/tcp/$2/$3"'
 case $image in
   postgres:*)
     # conda's programs contain the path at which they were installed.
-    cp -a --parents "${PROGRAMS%/bin}" "$root"
+    install -d --mode=1777 "$root/tmp"
+    mkdir -p "$root${PROGRAMS%/bin}"
+    cp -a "$PROGRAMS/../." "$root${PROGRAMS%/bin}"
     major=${image#*:}; major=${major%%.*}
     # As in the official image, 18 and later have another default PGDATA, and refuse a volume at the old one unless PGDATA names it.
     if ((major < 18)); then data=data; else data=$major/docker; fi
-    change "ENV PGDATA=/var/lib/postgresql/$data PGHOST=/tmp PATH=$PROGRAMS:/usr/local/bin:/usr/sbin:/usr/bin"
+    change "ENV PGDATA=/var/lib/postgresql/$data PATH=$PROGRAMS:/usr/local/bin:/usr/sbin:/usr/bin"
     stop=SIGINT
     script /entrypoint <<'SCRIPT'
 run=(setpriv --reuid=nobody --regid=nogroup --clear-groups)
