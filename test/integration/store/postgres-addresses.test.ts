@@ -25,8 +25,9 @@ beforeAll(async () => {
       'pg_hba.conf': [...rules, 'host all trusted all trust', 'host all cleartext all password', 'local all all trust\n'].join('\n'),
     },
   });
-  for (const role of ['tls', 'plain', 'trusted', 'cleartext'])
+  for (const role of ['tls', 'plain', 'trusted', 'cleartext']) {
     await server.query(`create role ${role} login password '${postgresPassword}'`);
+  }
   return async () => {
     await server.remove();
     await rm(folder, { recursive: true });
@@ -34,10 +35,14 @@ beforeAll(async () => {
 });
 afterEach(() => void vi.unstubAllEnvs());
 
-/** Sets the variables, and parses the address. In both, PORT, SOCKET and CA stand for those of the server. */
+/** Replaces PORT, SOCKET and CA by those of the server. */
+function fillIn(text: string): string {
+  const values: Record<string, string> = { PORT: `${server.port}`, SOCKET: server.socketFolder, CA: join(folder, 'ca.crt') };
+  return text.replaceAll(/PORT|SOCKET|CA/g, (word) => values[word] ?? word);
+}
+
+/** Sets the variables, and parses the address. */
 function prepare(address: string, variables: Readonly<Record<string, string>>) {
-  const fillIn = (text: string): string =>
-    text.replace('PORT', `${server.port}`).replace('SOCKET', server.socketFolder).replace('CA', join(folder, 'ca.crt'));
   for (const name of Object.keys(process.env).filter((key) => key.startsWith('PG'))) vi.stubEnv(name, undefined);
   for (const [name, value] of Object.entries({ PGPASSWORD: postgresPassword, ...variables })) vi.stubEnv(name, fillIn(value));
   return parseStoreAddress(fillIn(address), 'the address');
