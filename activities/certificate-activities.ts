@@ -32,8 +32,8 @@ export function createCertificateActivities({ bootstrapper, credentials, now }: 
       }
       if (part === 'etcd') return;
       const endsAt = await bootstrapper.certificatesExpireAt(target, 'control-plane', signal);
-      if (findExpiring([{ kind: 'machine', name: machine.name, endsAt }], desired, now()).length > 0)
-        throw new NotRenewedError(machine.name, endsAt);
+      const isStillDue = findExpiring([{ kind: 'machine', name: machine.name, endsAt }], desired, now()).length > 0;
+      if (isStillDue) throw new NotRenewedError(machine.name, endsAt);
     },
 
     /**

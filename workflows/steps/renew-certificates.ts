@@ -66,8 +66,9 @@ async function renewWorkers(input: StepInput, run: StepRun): Promise<readonly st
         if (isCancellation(error)) throw error;
         failed.push(`the kubelet of ${machine.name}`);
       });
-    for (let from = 0; from < workers.length; from += workersAtOnce)
+    for (let from = 0; from < workers.length; from += workersAtOnce) {
       await Promise.all(workers.slice(from, from + workersAtOnce).map(renew));
+    }
     return failed.toSorted();
   });
 }

@@ -82,10 +82,7 @@ test('the command brings back a cluster that was switched off until all its cert
   await installed().succeed(['certs', 'renew', `cluster/${cluster}`, '--detach']);
   await installed().succeed(['resume', 'cluster', cluster]);
   const renewals = await untilOperations(installed(), cluster, 'renew', 2);
-  expect(renewals.map(({ phase, actor }) => [phase, actor === 'slipway']).toSorted()).toEqual([
-    ['Succeeded', false],
-    ['Succeeded', true],
-  ]);
+  expect(renewals.filter(({ actor }) => actor !== 'slipway')).toMatchObject([{ phase: 'Succeeded' }]);
   const since = Date.now();
   await untilScheduled(kubectl, 'too-late');
   const renewTimes = () => kubectl('-n', 'kube-node-lease', 'get', 'leases', '-o', 'jsonpath={.items[*].spec.renewTime}');

@@ -36,6 +36,13 @@ const pass = (state: ClusterState, at = now): ClusterState => onePass(beginMaint
 const phases = ({ operations }: ClusterState) => operations.slice(1).map(({ verb, phase }) => `${verb} ${phase}`);
 const noticeKinds = (state: ClusterState) => currentNotices(state, now).map(({ kind }) => kind);
 
+/** Returns the next rollout of a single control plane with certificatesExpiryDays. */
+function dueOfOnly(infrastructure: ClusterState['desired']['controlPlane']['infrastructure']) {
+  const state = wholeCluster(1);
+  const desired = withControlPlane({ infrastructure, rollout: { certificatesExpiryDays: 30 } })(state.desired);
+  return nextDue({ ...state, desired, machines: madeFrom(desired, state.machines) }, now);
+}
+
 const renewing = pass(told(whole, { expiring }));
 const blocked = endSteps(renewing, { kind: 'blocked', evidence });
 const defragmentedTo = (etcdBytes: number) => endSteps(pass(told(whole, space(85))), { kind: 'done', etcdBytes });
@@ -85,12 +92,8 @@ describe('a renewal of certificates', () => {
   });
 
   test('takes the place of the rollout of certificatesExpiryDays only if the Machine cannot be replaced', () => {
-    const dueIn = (state: ClusterState, infrastructure: ClusterState['desired']['controlPlane']['infrastructure']) => {
-      const desired = withControlPlane({ infrastructure, rollout: { certificatesExpiryDays: 30 } })(state.desired);
-      return nextDue({ ...state, desired, machines: madeFrom(desired, state.machines) }, now);
-    };
-    expect(dueIn(wholeCluster(1), { extraMounts: [] })).toBeDefined();
-    expect(dueIn(wholeCluster(1), { extraMounts: [], ssh: {} })).toBeUndefined();
+    expect(dueOfOnly({ extraMounts: [] })).toBeDefined();
+    expect(dueOfOnly({ extraMounts: [], ssh: {} })).toBeUndefined();
   });
 
   test('holds remediations, because it may cure what they would restart', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import { assert, infiniteStream, integer, nat, property } from 'fast-check';
 import { expect, test } from 'vitest';
 import { decideDefragmentation } from '../../../../domain/quorum/decide-defragmentation.ts';
 import type { EtcdMember } from '../../../../domain/quorum/etcd-member.ts';
@@ -26,8 +26,8 @@ test.for<readonly [string, readonly EtcdMember[], readonly string[], object]>([
 });
 
 test('wherever the leadership moves meanwhile, each member is defragmented once, and none of several while it leads', () => {
-  fc.assert(
-    fc.property(fc.integer({ min: 2, max: 7 }), fc.infiniteStream(fc.nat()), (count, elections) => {
+  assert(
+    property(integer({ min: 2, max: 7 }), infiniteStream(nat()), (count, elections) => {
       const ids = Array.from({ length: count }, (_, index) => String(index));
       const done: string[] = [];
       for (const elected of elections) {
