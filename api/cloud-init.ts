@@ -4,3 +4,5 @@ const HOST_NAME =
 
 /** Replaces cloud-init's variables for the host name in a command or file, as cloud-init does for Cluster API. Other braces stay. */
 export const fillHostName = (text: string, name: string): string => text.replaceAll(HOST_NAME, () => name);
+
+export const isHostNameVariable = (text: string): boolean => text.match(HOST_NAME)?.[0] === text;

@@ -43,3 +43,7 @@ export const KUBELET_FLAGS: Texts = {
   systemReserved: 'system-reserved',
   topologyManagerPolicy: 'topology-manager-policy',
 };
+
+/** Advice for a setting of the kubelet that the field kubeletConfiguration does not have. */
+export const KUBELET_DROP_IN =
+  'add a KubeletConfiguration with its apiVersion and kind to files, with a path such as /etc/kubernetes/kubelet.conf.d/50-own.conf';

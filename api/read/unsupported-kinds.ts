@@ -1,4 +1,5 @@
 import { GROUPS, KIND_NAMES } from '../kinds.ts';
+import { KUBELET_DROP_IN } from '../kubelet-settings.ts';
 import { findNearest } from '../validation/suggestions.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
@@ -35,10 +36,6 @@ const INSTEAD: Readonly<Record<string, string>> = {
   Namespace: 'leave it out: Slipway needs no Namespace objects',
 };
 
-/** Advice for a setting of the kubelet that the field kubeletConfiguration does not have. */
-export const KUBELET_DROP_IN =
-  'add a KubeletConfiguration with its apiVersion and kind to files, with a path such as /etc/kubernetes/kubelet.conf.d/50-own.conf';
-
 const API_SERVER_FILE =
   "put it into files of the KubeadmControlPlane, mount it with the API server's extraVolumes, and name it in the API server's extraArgs";
 
@@ -56,7 +53,8 @@ const OTHER_TOOLS: Readonly<Record<string, string>> = {
   'kubelet.config.k8s.io': `write its fields into kubeletConfiguration of the kubeadmConfigSpec or KubeadmConfigTemplate; for fields that are not there, ${KUBELET_DROP_IN}`,
   'kubeproxy.config.k8s.io':
     'leave it out: Slipway configures kube-proxy; to run your own, add addon/kube-proxy to initConfiguration.skipPhases',
-  'kubescheduler.config.k8s.io': "leave it out, and set the scheduler's extraArgs in clusterConfiguration",
+  'kubescheduler.config.k8s.io':
+    "add it to files with clientConnection.kubeconfig: /etc/kubernetes/scheduler.conf, and name that file in the scheduler's extraVolumes and in its argument config",
   'apiserver.config.k8s.io': API_SERVER_FILE,
   'audit.k8s.io': API_SERVER_FILE,
   'openstack.k-orc.cloud': 'leave it out: make the resource in OpenStack, and name it by id or filter',

@@ -1,8 +1,8 @@
+import { KUBELET_DROP_IN } from '../kubelet-settings.ts';
 import { newestRelease } from '../kubernetes-releases.mjs';
 import type { z } from 'zod';
 import { isMap, problemAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { KUBELET_DROP_IN } from '../read/unsupported-kinds.ts';
 import { formatPath, isSecretPath, showKey } from '../validation/hidden.ts';
 import { findLookalike } from '../validation/lookalikes.ts';
 import { findOpenStackMove } from '../validation/openstack-moves.ts';

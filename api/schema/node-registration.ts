@@ -1,10 +1,11 @@
 import { z } from 'zod';
+import { isHostNameVariable } from '../cloud-init.ts';
 import { LIMITS } from '../limits.ts';
 import { checkKubeletArgument, CLOUD_ARGUMENTS } from '../validation/arguments.ts';
 import { checkLabelKey, checkLabelValue } from '../validation/labels.ts';
 import { argumentMap, type ArgumentsSchema } from './arguments.ts';
 import { list, notSupported, object, only, text } from './fields.ts';
-import { checkThat } from '../validation/wrong.ts';
+import { checkThat, type Check } from '../validation/wrong.ts';
 
 const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'] as const;
 
@@ -19,18 +20,11 @@ const taint = object({ ...taintFields, timeAdded: notSupported('is written by th
 /** Paths of containerd's socket on the machines, in the forms that Cluster API's templates use. */
 const CRI_SOCKETS = ['/run/containerd/containerd.sock', '/var/run/containerd/containerd.sock'].flatMap((path) => [`unix://${path}`, path]);
 
-/**
- * Matches "", and the cloud-init variables for a machine's own name, also cut at the first dot. With Cluster API they give a Node the name of
- * its Machine, as Slipway does.
- */
-const MACHINE_NAME =
-  /^(\{\{\s*((v1\.)?local_hostname|ds\.meta_data(\.(local_hostname|hostname|name)|\[["'](local[-_]hostname|hostname|name)["']\]))(\.split\(["']\.["']\)\[0\])?\s*\}\})?$/;
-
-const checkNodeName = checkThat(MACHINE_NAME, {
-  reason: 'Unsupported value',
-  message: 'a Node has the name of its Machine',
-  expected: 'leave it out',
-});
+/** Accepts cloud-init's variables for the host name. With Cluster API they give a Node the name of its Machine, as Slipway does. */
+const checkNodeName: Check<string> = (name) =>
+  name === '' || isHostNameVariable(name)
+    ? undefined
+    : { reason: 'Unsupported value', message: 'a Node has the name of its Machine', expected: 'leave it out' };
 
 const checkPreflightError = checkThat(/^[A-Za-z0-9][\w.-]{0,252}$/, {
   message: 'is not the name of a preflight check',

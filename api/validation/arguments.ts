@@ -1,3 +1,4 @@
+import { KUBELET_DROP_IN } from '../kubelet-settings.ts';
 import { parseDuration } from './durations.ts';
 import { checkNodeLabels } from './labels.ts';
 import type { Check, Wrong } from './wrong.ts';
@@ -22,21 +23,17 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
   kubelet: {
     'hostname-override': LEAVE_OUT,
     'node-ip': LEAVE_OUT,
-    'provider-id': LEAVE_OUT,
-    'cloud-provider': LEAVE_OUT,
     kubeconfig: LEAVE_OUT,
     'bootstrap-kubeconfig': LEAVE_OUT,
-    config: 'write a file to /etc/kubernetes and use postKubeadmCommands, or set each option as an argument of its own',
+    config: KUBELET_DROP_IN,
     'container-runtime-endpoint': LEAVE_OUT,
     'register-with-taints': 'use nodeRegistration.taints',
-    'cluster-dns': LEAVE_OUT,
+    'cluster-dns': `for clusterDNS, ${KUBELET_DROP_IN}`,
     'cluster-domain': NETWORK,
     'client-ca-file': LEAVE_OUT,
-    'pod-infra-container-image': LEAVE_OUT,
   },
   'kube-apiserver': {
     'advertise-address': LEAVE_OUT,
-    'anonymous-auth': 'leave it out: the load balancer checks /readyz without credentials',
     'secure-port': NETWORK,
     'service-cluster-ip-range': NETWORK,
     'etcd-servers': LEAVE_OUT,
@@ -60,19 +57,17 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
     'service-account-private-key-file': LEAVE_OUT,
     kubeconfig: LEAVE_OUT,
   },
-  'kube-scheduler': { kubeconfig: LEAVE_OUT, config: 'set single arguments' },
+  'kube-scheduler': { kubeconfig: LEAVE_OUT },
   etcd: Object.fromEntries(
     [
       'name',
       'data-dir',
       'initial-cluster',
       'initial-cluster-state',
-      'initial-cluster-token',
       'initial-advertise-peer-urls',
       'advertise-client-urls',
       'listen-client-urls',
       'listen-peer-urls',
-      'force-new-cluster',
       'cert-file',
       'key-file',
       'trusted-ca-file',
@@ -83,6 +78,18 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
       'peer-client-cert-auth',
     ].map((name) => [name, LEAVE_OUT]),
   ),
+};
+
+/** Flags that nobody else sets but that cannot work, by component, with the reason. */
+const UNUSABLE: Readonly<Partial<Record<Component, Readonly<Record<string, string>>>>> = {
+  kubelet: {
+    'cloud-provider': 'Slipway does not wait for a cloud controller manager to initialize Nodes',
+    'provider-id': 'all Machines of the template would get the same ID',
+    'pod-infra-container-image': "containerd's configuration names the image for the sandboxes of Pods",
+  },
+  'kube-apiserver': { 'anonymous-auth': "the load balancer and kubeadm's probes ask /readyz without credentials" },
+  'kube-controller-manager': { 'node-cidr-mask-size-ipv6': 'the controller manager refuses it in a cluster without IPv6' },
+  etcd: { 'force-new-cluster': 'each member would start a cluster of its own whenever it starts' },
 };
 
 export type Component = 'kubelet' | 'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'etcd';
@@ -118,6 +125,11 @@ export const checkArgument =
         expected: instead,
       };
     }
+    const unusable = UNUSABLE[component] ?? {};
+    const why = Object.hasOwn(unusable, name) ? unusable[name] : undefined;
+    // anonymous-auth=true only repeats the API server's default.
+    if (why !== undefined && `${name}=${value}` !== 'anonymous-auth=true')
+      return { reason: 'Forbidden', message: why, expected: LEAVE_OUT };
     if (CONTROL.test(value) || value.length > 4096) {
       return { message: 'must be one line of at most 4096 characters', expected: 'write the value on one line' };
     }
@@ -127,10 +139,16 @@ export const checkArgument =
 /** kubelet flags for a cloud controller manager. They are ignored with a warning in OpenStack manifests, and refused in all others. */
 export const CLOUD_ARGUMENTS: readonly string[] = ['cloud-provider', 'provider-id'];
 
+/** Refuses a space outside of single quotes. kubeadm writes the kubelet's arguments into one variable, which systemd splits. */
+const checkOneWord: Check<string> = (value) =>
+  value.replaceAll(/'[^']*'/g, '').includes(' ')
+    ? { message: 'the kubelet would not start, because systemd splits its arguments at spaces', expected: 'write the value without spaces' }
+    : undefined;
+
 export const checkKubeletArgument =
   (name: string): Check<string> =>
   (value) =>
-    checkArgument('kubelet')(name)(value) ?? (name === 'node-labels' ? checkNodeLabels(value) : undefined);
+    checkArgument('kubelet')(name)(value) ?? (name === 'node-labels' ? checkNodeLabels(value) : checkOneWord(value));
 
 const NODE_MASK = /^(1[6-9]|2\d|30)$/;
 

@@ -137,7 +137,9 @@ export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warn
         path,
         wrong: notUsed(
           `${path.at(-1)} of ${withArticle(kind)} have no effect`,
-          kind === 'SSHHostPool' ? 'put labels on its hosts' : 'put them on the Cluster or on a Machine template',
+          kind === 'SSHHostPool'
+            ? 'put labels on its hosts'
+            : 'put them on the Cluster, in machineTemplate.metadata of the KubeadmControlPlane, or in template.metadata of a MachineDeployment',
         ),
       }))
   );

@@ -23,6 +23,7 @@ const CANCELS: readonly Cancel[] = [
   ['noProfiling', 'kube-apiserver', 'profiling', isTrue],
   ['noProfiling', 'kube-controller-manager', 'profiling', isTrue],
   ['noProfiling', 'kube-scheduler', 'profiling', isTrue],
+  ['noProfiling', 'kube-scheduler', 'config', isSet],
   ['podSecurity', 'kube-apiserver', 'admission-control-config-file', () => true],
   ['podSecurity', 'kube-apiserver', 'disable-admission-plugins', lists(/^PodSecurity$/)],
   ['tenantPools', 'kube-apiserver', 'disable-admission-plugins', lists(/^Pod(NodeSelector|TolerationRestriction)$/)],
@@ -34,6 +35,12 @@ const CANCELS: readonly Cancel[] = [
   ['nodeLimits', 'kubelet', 'eviction-hard', (value) => !value.includes('memory.available')],
   ['nodeLimits', 'kubelet', 'kube-reserved', isEmpty],
 ];
+
+/** Advice for arguments whose file can do what the safeguard does. */
+const IN_OWN_FILE: Partial<Readonly<Record<string, string>>> = {
+  'admission-control-config-file': 'configure the plugin PodSecurity in your file, and leave podSecurity out',
+  config: 'set enableProfiling: false in your file, and leave noProfiling out',
+};
 
 /** Returns warnings for safeguards that the manifest switches on and also undoes, and for audit arguments that log nothing. */
 export const findCancelledSafeguards = (resources: readonly Resource[], cluster: DesiredCluster): readonly ManifestProblem[] => {
@@ -65,9 +72,7 @@ export const findCancelledSafeguards = (resources: readonly Resource[], cluster:
       ).map(([safeguard]) =>
         notUsed(
           `this argument wins over ${safeguard}: true of the ClusterSafeguards, which then does not do what it says`,
-          name === 'admission-control-config-file'
-            ? 'configure the plugin PodSecurity in your file, and leave podSecurity out'
-            : 'leave out one of them',
+          IN_OWN_FILE[name] ?? 'leave out one of them',
         ),
       );
     }),

@@ -92,7 +92,7 @@ const findUnusedDrainRules = (resources: readonly Resource[]): readonly Manifest
 };
 
 const WITHOUT_EFFECT = {
-  ntp: notUsed('machines use the clock of their host'),
+  ntp: notUsed('Slipway does not set up time synchronisation'),
   useExperimentalRetryJoin: notUsed('Slipway retries a failed join itself'),
 };
 

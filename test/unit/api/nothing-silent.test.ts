@@ -66,6 +66,19 @@ const command = (text: string): Setting => control('preKubeadmCommands', [text])
 const file = (fields: Fields): Setting => control('files', [{ path: '/etc/own', ...fields }]);
 
 describe('arguments', () => {
+  test.for<[Component, Fields, RegExp]>([
+    ['kube-apiserver', { 'anonymous-auth': 'true' }, /^$/],
+    ['kube-apiserver', { 'anonymous-auth': 'false' }, /^refused .*ask \/readyz without credentials/],
+    ['kube-scheduler', { config: '/etc/kubernetes/own.yaml' }, /^warned .*extraVolumes/],
+    ['kube-controller-manager', { 'node-cidr-mask-size-ipv6': '64' }, /^refused .*without IPv6/],
+    ['etcd', { 'initial-cluster-token': 'lab' }, /^(?!refused)/],
+    ['etcd', { 'force-new-cluster': 'true' }, /^refused .*a cluster of its own/],
+    ['kubelet', { 'system-reserved': 'cpu=100m, memory=1Gi' }, /^refused .*splits its arguments at spaces/],
+    ['kubelet', { 'cluster-dns': '169.254.20.10' }, /^refused .*kubelet\.conf\.d/],
+  ])('%s with %j is refused only for a true reason', ([program, given, expected]) => {
+    expect(said(args(program, given))).toMatch(expected);
+  });
+
   const VALUES: Readonly<Record<string, string>> = { bool: 'true', int: '24', duration: '7m' };
 
   test.for<[Component, string, string]>([
