@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import { describeDate } from '../../api/validation/dates.ts';
 import { isApiSilent, type Drift, type HealthReport, type LostMachine, type NodeSignal } from '../state/control-plane-health.ts';
 import { spaceKey } from '../state/etcd-space.ts';
 import type { CertificateEnd } from '../state/expiring.ts';
@@ -6,7 +7,8 @@ import type { CertificateEnd } from '../state/expiring.ts';
 /** Keys that identify the same health finding in successive reports. They omit a Node's message, which may change while the fault lasts. */
 const keyOf = {
   lost: ({ name, state }: LostMachine) => `${name} ${state}`,
-  expiring: ({ kind, name, endsAt }: CertificateEnd) => `${kind} ${name} ${endsAt}`,
+  // Compares only the day, because the expiry of a simulated Machine's certificates moves with the speed of the simulator's clock.
+  expiring: ({ kind, name, endsAt }: CertificateEnd) => `${kind} ${name} ${describeDate(endsAt)}`,
   drift: ({ part, reason }: Drift) => `${part} ${reason}`,
   nodes: ({ machine, signal }: NodeSignal) => `${machine} ${signal}`,
 };

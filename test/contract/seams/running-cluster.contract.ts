@@ -189,7 +189,9 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
         healthy: true,
       };
       expect(await world.members.list(world.target(first), world.signal)).toEqual([member]);
-      expect(await observe()).toEqual([{ ...member, leader: true, version: releaseOf(first.version).etcd.slice(1) }]);
+      expect(await observe()).toMatchObject([
+        { ...member, leader: true, version: releaseOf(first.version).etcd.slice(1), dbBytes: expect.any(Number) },
+      ]);
     });
 
     test('removing an unknown etcd member succeeds, and removing the last one is refused', async () => {
