@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { EtcdAlarm, EtcdMember } from '../../domain/quorum/etcd-member.ts';
 
-/** Parsers for the output of etcdctl 3.5 and 3.6. */
+/** Parsers for the output of etcdctl 3.5 and later. */
 
 /** etcdctl omits empty fields. A member that never started has neither a name nor client URLs. */
 const memberList = z.object({
@@ -84,9 +84,9 @@ export function parseLeader(json: string): string | undefined {
   return leader === undefined ? undefined : BigInt(leader).toString(16);
 }
 
-/** Parses lines like "memberID:10276657743932975437 alarm:NOSPACE". */
+/** Parses lines like "memberID:10276657743932975437 alarm:NOSPACE". Newer versions of etcdctl vary the spaces from build to build. */
 export function parseAlarms(text: string): readonly { readonly memberId: string; readonly alarm: EtcdAlarm }[] {
-  return [...text.matchAll(/memberID:(\d+) alarm:(NOSPACE|CORRUPT)/g)].map(([, id = '0', alarm]) => ({
+  return [...text.matchAll(/memberID:\s*(\d+)\s+alarm:\s*(NOSPACE|CORRUPT)/g)].map(([, id = '0', alarm]) => ({
     memberId: BigInt(id).toString(16),
     alarm: alarm === 'CORRUPT' ? 'CORRUPT' : 'NOSPACE',
   }));

@@ -96,6 +96,11 @@ describe('observing the members before a change', () => {
     expect(observed[1]).not.toHaveProperty('version');
   });
 
+  test('an alarm is read although etcdctl 3.7 prints two spaces before it', async () => {
+    const { members } = runnerOf({ 'alarm list': { stdout: 'memberID:10276657743932975437  alarm:NOSPACE\n' } });
+    expect((await members.observe(via, signal))[0]?.alarms).toEqual(['NOSPACE']);
+  });
+
   test('if an etcd alarm makes etcdctl report all members as unhealthy, the members that answer still count for the quorum', async () => {
     const [own, second, third] = ['10', '11', '12'].map((host) => `https://172.30.1.${host}:2379`);
     const three = `{"members":[{"ID":10276657743932975437,"name":"cp-a","clientURLs":["${own}"]},{"ID":2,"name":"cp-b","clientURLs":["${second}"]},{"ID":3,"name":"cp-c","clientURLs":["${third}"]}]}`;
