@@ -67,10 +67,8 @@ export function etcdNoAlarms(members: readonly EtcdMember[]): Condition {
   return answer('EtcdNoAlarms', 'AlarmRaised', raised);
 }
 
-function describeAlarms({ name, alarms = [] }: EtcdMember): string {
-  const advice = alarms.includes('NOSPACE')
-    ? `; to clear it, free disk space, log in with slipway ssh ${name === '' ? 'MACHINE' : name}, and run etcdctl compact, defrag and alarm disarm (see docs/operations.md)`
-    : '';
+function describeAlarms({ alarms = [] }: EtcdMember): string {
+  const advice = alarms.includes('NOSPACE') ? '; slipway etcd defrag clears it' : '';
   return `its etcd member has the alarm ${alarms.join(', ')}${advice}`;
 }
 

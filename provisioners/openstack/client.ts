@@ -128,6 +128,7 @@ export async function ensure(client: Client, kind: ResourceKind, name: string, f
   return found ?? (await client.read(withID, `${kind} create`, flags, name)).id;
 }
 
+/** Deletes each ID once. A list of several pages can repeat an ID if another request deletes resources meanwhile. */
 export async function remove(client: Client, kind: ResourceKind | 'floating ip', ids: readonly string[]): Promise<void> {
-  if (ids.length > 0) await client.run(`${kind} delete`, {}, ...ids);
+  if (ids.length > 0) await client.run(`${kind} delete`, {}, ...new Set(ids));
 }

@@ -30,7 +30,7 @@ describe('new Machines for a growing control plane', () => {
       expect.objectContaining({
         subject: 'demo-control-plane',
         recheck: true,
-        reasons: [expect.stringMatching(/alarm NOSPACE.*slipway ssh.*alarm disarm/)],
+        reasons: [expect.stringMatching(/alarm NOSPACE.*slipway etcd defrag/)],
       }),
     );
   });

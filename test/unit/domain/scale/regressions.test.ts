@@ -32,7 +32,7 @@ test('while etcd has an alarm, the reason for waiting says how to clear it', () 
   const full = member('cp-1', { leader: true, healthy: false, alarms: ['NOSPACE'] });
   expect(next(view([cp1], { members: [full] }), 3)).toMatchObject({
     action: 'wait',
-    reasons: [expect.stringMatching(/cp-1.*alarm NOSPACE.*slipway ssh cp-1.*alarm disarm/)],
+    reasons: [expect.stringMatching(/cp-1.*alarm NOSPACE.*slipway etcd defrag/)],
   });
 });
 
