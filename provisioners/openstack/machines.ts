@@ -120,7 +120,10 @@ export async function deleteMachine(client: Client, request: Request<'DeleteRequ
   const owner = ofOrder(request);
   const ids = (await findServers(client, request)).map(({ ID }) => ID);
   if (ids.length > 0) await client.run('server delete', { wait: true }, ...ids);
-  await remove(client, 'floating ip', await findFloatingIPs(client, owner));
-  await remove(client, 'port', await findAll(client, 'port', { name: owner.name }));
+  const ports = await findAll(client, 'port', { name: owner.name });
+  // Asks by port first, because the client lists nothing if another request deletes the last floating IP of a page meanwhile.
+  const attached = ports[0] === undefined ? [] : await findFloatingIPs(client, owner, { port: ports[0] });
+  await remove(client, 'floating ip', attached.length > 0 ? attached : await findFloatingIPs(client, owner));
+  await remove(client, 'port', ports);
   await removeVolumes(client, owner);
 }

@@ -29,10 +29,11 @@ const floatingIPs = z.array(
     .transform((row) => ({ id: row.ID, address: row['Floating IP Address'], port: row.Port, description: row.Description })),
 );
 
-export const listFloatingIPs = (client: Client) => client.read(floatingIPs, 'floating ip list', { long: true });
+export const listFloatingIPs = (client: Client, flags: Flags = {}) =>
+  client.read(floatingIPs, 'floating ip list', { ...flags, long: true });
 
-export async function findFloatingIPs(client: Client, { description }: Owner): Promise<readonly string[]> {
-  return (await listFloatingIPs(client)).filter((one) => one.description === description).map(({ id }) => id);
+export async function findFloatingIPs(client: Client, { description }: Owner, flags: Flags = {}): Promise<readonly string[]> {
+  return (await listFloatingIPs(client, flags)).filter((one) => one.description === description).map(({ id }) => id);
 }
 
 /**
