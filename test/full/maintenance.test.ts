@@ -78,7 +78,7 @@ test('the command defragments the leader last and disarms the alarm', async () =
     names.map(async (name) => ({ name, at: Number(await readInside(name, 'stat -c %.3W /var/lib/etcd/member/snap/db')) })),
   );
   expect(born.toSorted((a, b) => a.at - b.at).at(-1)?.name).toBe(leader);
-  expect(await installed().succeed(['history', `cluster/${cluster}`])).toContain('disarmed NOSPACE');
+  expect(await installed().succeed(['history', `cluster/${cluster}`, '-o', 'json'])).toContain('disarmed NOSPACE');
 });
 
 test('three control planes whose etcd members no longer trust each other get new certificates, and no Machine is replaced', async () => {
