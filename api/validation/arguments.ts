@@ -112,7 +112,7 @@ export const KUBEADM_MOUNTS = {
   etcd: ['/etc/kubernetes/pki/etcd', '/var/lib/etcd'],
 };
 
-/** Checks the value of a component's argument. Refuses arguments that kubeadm or Slipway sets. */
+/** Checks the value of a component's argument. Refuses arguments that kubeadm or Slipway sets, or that cannot work. */
 export const checkArgument =
   (component: Component) =>
   (name: string): Check<string> =>
@@ -127,9 +127,8 @@ export const checkArgument =
     }
     const unusable = UNUSABLE[component] ?? {};
     const why = Object.hasOwn(unusable, name) ? unusable[name] : undefined;
-    // anonymous-auth=true only repeats the API server's default.
-    if (why !== undefined && `${name}=${value}` !== 'anonymous-auth=true')
-      return { reason: 'Forbidden', message: why, expected: LEAVE_OUT };
+    const isDefault = name === 'anonymous-auth' && value === 'true';
+    if (why !== undefined && !isDefault) return { reason: 'Forbidden', message: why, expected: LEAVE_OUT };
     if (CONTROL.test(value) || value.length > 4096) {
       return { message: 'must be one line of at most 4096 characters', expected: 'write the value on one line' };
     }
