@@ -49,8 +49,8 @@ test("one filter in Temporal's Web UI lists a cluster with its state and its ste
     Type: 'clusterWorkflow',
     ClusterPhase: 'Provisioned',
     KubernetesVersion: 'v1.34.4',
-    ClusterHealthy: 'true',
-    ClusterBlocked: 'false',
+    ClusterHealthy: 'TRUE',
+    ClusterBlocked: 'FALSE',
   };
   expect(rows.get('cluster/demo')).toMatchObject(entity);
   const types = [...rows.values()].map((row) => row['Type'] ?? '').toSorted();
@@ -62,7 +62,7 @@ test("one filter in Temporal's Web UI lists a cluster with its state and its ste
 test('a Blocked cluster is found by its search attribute, and shows where and why it is Blocked and how to resume it', async () => {
   const rows = await ui().list('ClusterBlocked=true', 1);
   expect([...rows.keys()]).toEqual(['cluster/stuck']);
-  expect(rows.get('cluster/stuck')).toMatchObject({ ClusterPhase: 'Provisioning', ClusterHealthy: 'false', ClusterBlocked: 'true' });
+  expect(rows.get('cluster/stuck')).toMatchObject({ ClusterPhase: 'Provisioning', ClusterHealthy: 'FALSE', ClusterBlocked: 'TRUE' });
   await ui().open('cluster/stuck', 'user-metadata');
   const details = ui().metadata('Current Details');
   await details.getByRole('heading', { name: 'Blocked' }).waitFor();
