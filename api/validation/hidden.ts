@@ -26,6 +26,9 @@ const HARMLESS_FIELDS = new Set(['path', 'owner', 'permissions', 'encoding', 'ap
  */
 const SHORT_WORD = /^[\w./:@+-]{1,64}$/;
 
+/** Matches a value that has taken in the items of a list below it, such as commands, because the list's key is missing. */
+const FOLDED_LIST = /\S\s+-\s+\S/;
+
 const LOOKS_SECRET = [
   /-----BEGIN/,
   /PRIVATE KEY/,
@@ -76,7 +79,7 @@ export const showValue = (path: readonly PropertyKey[], value: unknown): string 
   if (typeof value === 'string') {
     // The name of a Secret is not secret, so fields ending in SecretRef are shown.
     const named = path.some((part) => typeof part === 'string' && isSecretName(part) && !part.endsWith('SecretRef'));
-    if (named || looksSecret(value)) return HIDDEN;
+    if (named || looksSecret(value) || FOLDED_LIST.test(value)) return HIDDEN;
     return toPrintable(JSON.stringify(value.length > 80 ? `${value.slice(0, 77)}...` : value), 500);
   }
   if (typeof value === 'number' || typeof value === 'boolean' || value === null) return String(value);
