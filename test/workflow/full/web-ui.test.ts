@@ -74,7 +74,7 @@ test('a Blocked cluster is found by its search attribute, and shows where and wh
   expect(commands).toContain('slipway resume cluster/stuck --retry');
   const step = details.getByRole('link', { name: /^cluster\/stuck\/machine\/.*\/init$/ });
   const [stepPage] = await Promise.all([page().waitForEvent('popup'), step.click()]);
-  await stepPage.getByRole('heading', { name: /^cluster\/stuck\/machine\/.*\/init$/ }).waitFor();
+  await stepPage.getByRole('heading', { name: await step.innerText() }).waitFor();
 });
 
 test("a cluster's page in Temporal's Web UI shows its operation, who started it, and each Machine", async () => {
