@@ -7,7 +7,7 @@ export type ScheduleStart = {
   readonly workflowType: string;
   readonly taskQueue: string;
   readonly scheduleId: (cluster: string) => string;
-  /** Beginning of the workflow ID of its runs. Temporal appends the time. */
+  /** Prefix of the IDs of the workflows that the schedule starts. Temporal appends the scheduled time. */
   readonly workflowId: (cluster: string) => string;
   readonly searchAttributes: (cluster: string) => SearchAttributePair[];
 };

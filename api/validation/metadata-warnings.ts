@@ -69,7 +69,7 @@ const judgeOfTemplate = (key: string): Wrong | undefined => {
 
 const nameOf = (key: string): string => key.slice(key.indexOf('/') + 1);
 
-/** True if Slipway acts on an annotation with this key somewhere. As a label it does nothing. */
+/** True if the key is one of the annotations that Slipway reads. Slipway ignores a label with such a key. */
 const isAnnotation = (key: string): boolean =>
   [...OF_CLUSTER, ...OF_OWNER, ...OF_GROUP, EXTENDED_RESOURCES_ANNOTATION, PAUSED_ANNOTATION].includes(key) || isMachineAnnotation(key);
 

@@ -34,7 +34,7 @@ const listReferences = (resources: readonly Resource[]): readonly Reference[] =>
 /**
  * Reports ConfigMaps and Secrets that are referenced but missing, or present but unused. Secrets with the cluster's certificates need no
  * reference. Call it only if all documents of the manifest could be read.
- * @param unusedTemplates templates without effect: their Secrets may be in the manifest, and need not be
+ * @param unusedTemplates templates that nothing refers to; their Secrets are reported neither as missing nor as unused
  */
 export const checkProvidedReferences = (
   resources: readonly Resource[],

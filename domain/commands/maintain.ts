@@ -34,7 +34,7 @@ export type MaintenanceDecision =
   | { readonly action: 'start' | 'none'; readonly reasons: readonly string[] }
   | { readonly action: 'wait'; readonly reasons: readonly string[]; readonly until: number };
 
-/** Decides whether the findings of the health watch start this maintenance. */
+/** Decides whether Slipway renews certificates or defragments etcd by itself, from the findings in `state.health`. */
 export function decideMaintenance(state: ClusterState, verb: MaintenanceVerb, now: number): MaintenanceDecision {
   const reasons = verb === 'renew' ? whyRenew(state) : whyDefragment(state);
   if (reasons.length === 0) return { action: 'none', reasons: ['the health watch has found no need'] };

@@ -13,7 +13,10 @@ const keyOf = {
   nodes: ({ machine, signal }: NodeSignal) => `${machine} ${signal}`,
 };
 
-/** Debounces the periodic health checks of a cluster: a finding enters or leaves the report only if two successive checks agree on it. etcd's size is reported at once, because the database may be growing fast. */
+/**
+ * Debounces the periodic health checks of a cluster: a finding enters or leaves the report only if two successive checks agree on it.
+ * `etcdSpace` is not debounced, because the database may reach its quota before the next check.
+ */
 export function confirmHealth(
   told: HealthReport,
   { before, seen }: { readonly before: HealthReport; readonly seen: HealthReport },

@@ -22,7 +22,7 @@ export function judgeReading([{ at, ends, space }, before]: Readings, desired: D
 }
 
 const longestPauseMs = 5 * 60_000;
-/** A rate of growth that few clusters exceed: 4 MB a second. */
+/** Growth of etcd's database that `readAgainAfterMs` assumes, to read its size again before it can be full: 4 MB a second. */
 const fastGrowthBytesPerMs = 4000;
 
 /**
