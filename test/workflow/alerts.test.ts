@@ -42,7 +42,8 @@ test("a confirmed alert restarts its Machine, and the remediation continues even
 
   await world.call('control/stopKubelet', { cluster, machine: silent });
   await alert('firing', silent, Date.now());
-  await world.lookUntil(name, ({ health }) => health?.nodes?.some(({ machine }) => machine === silent) === true);
+  // Waits for the remediation and not for the unhealthy Node, because the restart can cure that between two polls.
+  await world.lookUntil(name, ({ remediations }) => remediations !== undefined);
   const restarted = await until(name, repaired(1));
   expect(restarted.remediations).toMatchObject([
     {
