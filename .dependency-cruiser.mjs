@@ -4,7 +4,7 @@
  */
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 const only = (folder, allowed) => ({
-  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|workflows|activities|simulator|workers|provisioners|cli|node-image|test|bench)/`,
+  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|workflows|activities|simulator|workers|provisioners|cli|config|setup|test|bench)/`,
 });
 
 const packagesBut = (allowed) => ({ path: `node_modules/(?!(${allowed.join('|')})/)` });
@@ -35,7 +35,7 @@ export default {
       'activities-see-domain',
       'Activities do not depend on the workflows that call them.',
       { path: '^activities/' },
-      only('activities/', ['domain/', 'api/', 'node-image/versions\\.mjs', 'simulator/protocol\\.ts']),
+      only('activities/', ['domain/', 'api/', 'simulator/protocol\\.ts']),
     ),
     forbid(
       'simulator-stands-alone',
@@ -47,7 +47,7 @@ export default {
       'cli-is-thin',
       'The CLI knows messages, contracts, the types of workflows and what set-up made; never effects.',
       { path: '^cli/' },
-      { path: '^(activities|simulator|workers|test|bench)/|^workflows/(?!contracts/|all\\.ts)' },
+      { path: '^(activities|simulator|workers|setup|test|bench)/|^workflows/(?!contracts/|all\\.ts)' },
     ),
     forbid(
       'provisioners-stand-alone',
@@ -55,7 +55,14 @@ export default {
       { path: '^provisioners/' },
       only('provisioners/', ['api/']),
     ),
-    forbid('workers-do-not-see-cli', 'A worker runs without a terminal.', { path: '^workers/' }, { path: '^(cli|test|bench)/' }),
+    forbid('workers-do-not-see-cli', 'A worker runs without a terminal.', { path: '^workers/' }, { path: '^(cli|setup|test|bench)/' }),
+    forbid('config-sees-api', 'The CLI, the worker and set-up all read it.', { path: '^config/' }, only('config/', ['api/'])),
+    forbid(
+      'setup-is-plain-javascript',
+      'Set-up runs on Node.js 20, before any package is installed.',
+      { path: '^setup/' },
+      only('setup/', ['config/', 'api/[a-z-]+\\.mjs']),
+    ),
     forbid(
       'pure-has-no-builtins',
       'Pure code uses no clock, disk or network.',

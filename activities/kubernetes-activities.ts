@@ -3,7 +3,7 @@ import { readObjects } from '../api/delivered-objects.ts';
 import type { DesiredCluster, ResourceSet, SecretValue } from '../api/desired-cluster.ts';
 import { nodeMetadata, nodeTaints, type NodeMetadata } from '../domain/node/node-labels.ts';
 import type { Machine } from '../domain/state/machine.ts';
-import { flannelImage, networkPoliciesImage } from '../node-image/versions.mjs';
+import { flannelImage, networkPoliciesImage } from '../api/versions.mjs';
 import { flannelObjects } from './addons/flannel.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import type { MachineTask } from './infrastructure-activities.ts';

@@ -4,7 +4,7 @@ import { mapSecrets } from '../api/secrets/map-secrets.ts';
 import { keepTemplates } from '../domain/recovery/keep-templates.ts';
 import { sshReach } from '../domain/network/reach.ts';
 import { versionsAhead, type LostCluster } from '../domain/recovery/lost-cluster.ts';
-import { sayingsOf } from '../domain/state/standing.ts';
+import { userSettingsOf } from '../domain/state/standing.ts';
 import { BackupDamagedError } from './backup/errors.ts';
 import { readBackup, type ReadBackup } from './backup/read-backup.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
@@ -82,7 +82,7 @@ export function createSeedActivities(deps: Services & RestoreDeps) {
         revision: record.revision,
         version: record.version + versionsAhead,
         createdAt,
-        ...(record.standing === undefined ? {} : { sayings: sayingsOf(record.standing) }),
+        ...(record.standing === undefined ? {} : { sayings: userSettingsOf(record.standing) }),
         machines,
         found: found.map(({ machine, machineUid, state: _state, ...facts }) => ({ name: machine, uid: machineUid, ...facts })),
       };

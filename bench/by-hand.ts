@@ -5,7 +5,7 @@ import Docker from 'dockerode';
 import { flannelObjects } from '../activities/addons/flannel.ts';
 import { machineRights, type EngineLimits } from '../activities/docker/container-spec.ts';
 import { createEngineLimits } from '../activities/docker/engine-limits.ts';
-import { flannelImage, haproxyImage, nodeImage, releaseOf, versions } from '../node-image/versions.mjs';
+import { flannelImage, haproxyImage, nodeImage, releaseOf, versions } from '../api/versions.mjs';
 import { runCommand } from './run-command.ts';
 import type { Size } from './size.ts';
 

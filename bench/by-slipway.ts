@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { type ClusterState, currentOperation } from '../domain/state/cluster-state.ts';
-import { versions } from '../node-image/versions.mjs';
+import { versions } from '../api/versions.mjs';
 import { clusterQuery, clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import type { Installation } from './installation.ts';
 import type { Interval } from './intervals.ts';

@@ -8,7 +8,7 @@ import { Client, Connection } from '@temporalio/client';
 import { compactPayloads } from '../api/compact-payloads.ts';
 import { dynamicConfigArgs, searchAttributes } from '../cli/local/temporal-server.ts';
 import { allocatorSettings, withoutCallStacks, workerProgram } from '../cli/local/worker.ts';
-import { toolPath } from '../node-image/tool-paths.mjs';
+import { toolPath } from '../config/tool-paths.mjs';
 import { findFreePorts } from '../test/e2e/harness/free-ports.ts';
 import { untilTrue } from '../test/e2e/harness/until.ts';
 import { startPostgres } from '../test/integration/store/postgres-server.ts';

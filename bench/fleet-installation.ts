@@ -10,7 +10,7 @@ import { compactPayloads } from '../api/compact-payloads.ts';
 import { localHome } from '../cli/local/home.ts';
 import { runningRecord, type LocalProcessName } from '../cli/local/process-record.ts';
 import { dynamicConfigArgs } from '../cli/local/temporal-server.ts';
-import { toolPath } from '../node-image/tool-paths.mjs';
+import { toolPath } from '../config/tool-paths.mjs';
 import { runCommand, type Timed } from './run-command.ts';
 
 const bin = fileURLToPath(new URL('../cli/bin.mjs', import.meta.url));

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { versions } from '../node-image/versions.mjs';
+import { versions } from '../api/versions.mjs';
 import { docker, readInside } from '../test/e2e/harness/docker.ts';
 import { startTestHosts } from '../test/full/hosts/test-hosts.ts';
 import { applyManifest, scaleBySlipway } from './by-slipway.ts';

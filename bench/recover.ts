@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { joinedControlPlanes } from '../domain/state/machine.ts';
-import { toolPath } from '../node-image/tool-paths.mjs';
+import { toolPath } from '../config/tool-paths.mjs';
 import { untilTrue } from '../test/e2e/harness/until.ts';
 import { applyGenerated, deleteAtEnd, readState } from './by-slipway.ts';
 import { startInstallation, type Installation } from './installation.ts';

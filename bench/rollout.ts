@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os';
 import type { Client } from '@temporalio/client';
 import { releaseBefore } from '../api/kubernetes-releases.mjs';
-import { versions } from '../node-image/versions.mjs';
+import { versions } from '../api/versions.mjs';
 import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import { applyGenerated, applyManifest, deleteAtEnd, lastOperation, readState } from './by-slipway.ts';
 import { startInstallation, type Installation } from './installation.ts';

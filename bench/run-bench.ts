@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import Docker from 'dockerode';
 import { renderTable } from '../cli/render/table.ts';
-import { versions } from '../node-image/versions.mjs';
+import { versions } from '../api/versions.mjs';
 
 /**
  * Reads a benchmark's flags. A flag whose default is a number takes a whole number.

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
-import { versions } from '../node-image/versions.mjs';
+import { versions } from '../api/versions.mjs';
 import type { Size } from './size.ts';
 
 const example = readFileSync(new URL('../examples/in-memory.yaml', import.meta.url), 'utf8');

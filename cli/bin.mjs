@@ -3,7 +3,7 @@
 import nodeModule from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { cacheDir } from '../node-image/tool-paths.mjs';
+import { cacheDir } from '../config/tool-paths.mjs';
 import { commandsBundle, readBundle } from '../packaging/kept-bundle.mjs';
 import { runWithNode24 } from '../packaging/node-24.mjs';
 

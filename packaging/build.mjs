@@ -18,9 +18,8 @@ rmSync(dist, { recursive: true, force: true });
 const { status, error } = spawnSync('tsc', ['-p', join(root, 'packaging')], { stdio: 'inherit' });
 if (status !== 0) throw new Error(`tsc made no package: ${error?.message ?? `exit status ${status}`}`);
 
-// Copies node-image and examples unchanged. Set-up runs from node-image before any dependency is installed, and a changed file there could
-// make set-up treat existing node images as outdated.
-for (const folder of ['node-image', 'examples']) cpSync(join(root, folder), join(dist, folder), { recursive: true });
+// Copies these folders unchanged, because a changed file could make set-up treat existing Machine images as outdated.
+for (const folder of ['setup', 'config', 'node-image', 'examples']) cpSync(join(root, folder), join(dist, folder), { recursive: true });
 
 // Bundles the CLI, and removes the modules that the bundle contains from dist/cli.
 const commands = join(dist, 'commands');

@@ -20,7 +20,7 @@ const slowest = [
   'test/integration/ssh/command-runner',
   'test/integration/simulator/seams',
   'test/integration/hosts/restart',
-  'test/integration/node-image/circumstances',
+  'test/integration/setup/circumstances',
   'test/unit/cli/command-line',
   'test/unit/api/yaml-documents',
   'test/unit/api/fields-in-all-versions',

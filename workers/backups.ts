@@ -9,7 +9,7 @@ import type { BackupDestination } from '../activities/seams/backup-destination.t
 import type { Store } from '../activities/seams/store.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
 import { createBackupSchedules } from '../activities/temporal/backup-schedules.ts';
-import { toolPath } from '../node-image/tool-paths.mjs';
+import { toolPath } from '../config/tool-paths.mjs';
 import { backupScheduleId } from '../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../workflows/contracts/messages.ts';

@@ -7,9 +7,9 @@ import { parseStoreAddress, type StoreAddress } from '../api/store-address.ts';
 import type { ListenAddress } from '../activities/alerts/alert-receiver.ts';
 import { parseDestination, type DestinationConfig } from '../activities/backup/destination-config.ts';
 import type { KeySource } from '../activities/store/key-source.ts';
-import { variables, type VariableName } from '../node-image/environment.mjs';
-import { readVariableFile } from '../node-image/temporal-config.mjs';
-import { slipwayHome } from '../node-image/tool-paths.mjs';
+import { variables, type VariableName } from '../api/environment.mjs';
+import { readVariableFile } from '../config/temporal-config.mjs';
+import { slipwayHome } from '../config/tool-paths.mjs';
 
 /** Refuses URLs with user or password, because error messages in logs contain the URL. */
 const webAddress = z

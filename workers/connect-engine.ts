@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { dockerEndpoint } from '../node-image/docker-endpoint.mjs';
+import { dockerEndpoint } from '../config/docker-endpoint.mjs';
 
 const USUAL_SOCKET = '/var/run/docker.sock';
 

@@ -19,7 +19,7 @@ import { describeEngine, identifyEngine } from '../activities/docker/describe-en
 import { createEtcdActivities } from '../activities/etcd-activities.ts';
 import { createHistoryActivities } from '../activities/history-activities.ts';
 import { createForgetNode } from '../activities/hosts/forget-node.ts';
-import { tendHosts } from '../activities/hosts/tend-hosts.ts';
+import { maintainHosts } from '../activities/hosts/maintain-hosts.ts';
 import { createInfrastructureActivities } from '../activities/infrastructure-activities.ts';
 import { createInventoryActivities } from '../activities/inventory-activities.ts';
 import { createKubernetesActivities } from '../activities/kubernetes-activities.ts';
@@ -35,7 +35,7 @@ import { createCredentials } from '../activities/pki/cluster-credentials.ts';
 import { createPlanActivities } from '../activities/plan-activities.ts';
 import { createJoinActivities, joinInstallation, listProviderHosts } from '../activities/provider-hosts/join.ts';
 import { routeToHosts } from '../activities/provider-hosts/route.ts';
-import { tendPools } from '../activities/provisioner/tend-pools.ts';
+import { reconcilePools } from '../activities/provisioner/reconcile-pools.ts';
 import { createRecordActivities } from '../activities/record-activities.ts';
 import { createRecoverOntoActivities } from '../activities/recover-onto-activities.ts';
 import { createRecoveryActivities } from '../activities/recovery-activities.ts';
@@ -65,7 +65,7 @@ import { createMeasureControlPlane } from '../activities/watch/measure-control-p
 import { defined } from '../api/defined.ts';
 import { providerOf } from '../api/provider-name.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
-import { describeEndpoint, dockerEndpoint } from '../node-image/docker-endpoint.mjs';
+import { describeEndpoint, dockerEndpoint } from '../config/docker-endpoint.mjs';
 import packageJson from '../package.json' with { type: 'json' };
 import {
   controlTaskQueue,
@@ -223,10 +223,10 @@ export async function composeActivities({ config, client }: { readonly config: W
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
     /** Runs until aborted: cleans up SSH hosts that are reachable again, and has provisioners create and delete machines. */
-    tendHosts: async (signal: AbortSignal) => {
+    maintainHosts: async (signal: AbortSignal) => {
       await Promise.all([
-        tendHosts({ ...hosts, forgetNode, signal, warn }),
-        tendPools({ ...hosts, store, records, signal, now, log: (level, message, facts) => logger[level](message, facts) }),
+        maintainHosts({ ...hosts, forgetNode, signal, warn }),
+        reconcilePools({ ...hosts, store, records, signal, now, log: (level, message, facts) => logger[level](message, facts) }),
       ]);
     },
     takeAlerts: composeAlerts({ client, records }),

@@ -5,7 +5,7 @@ import type { CommandRunner } from '../activities/seams/command-runner.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
-import { cacheDir } from '../node-image/tool-paths.mjs';
+import { cacheDir } from '../config/tool-paths.mjs';
 
 /** Access to the SSH hosts of the inventory. `runner` always logs in with the user's key, even after a host has joined a cluster. */
 export type HostAccess = { readonly inventory: Inventory; readonly runner: CommandRunner; readonly software: HostSoftware };

@@ -18,7 +18,7 @@ import type { SshKeys } from '../activities/ssh/connection-pool.ts';
 import { waitForSsh } from '../activities/ssh/wait-for-ssh.ts';
 import type { ClusterRecords } from '../activities/store/cluster-records.ts';
 import type { ClusterSecrets } from '../activities/store/cluster-secrets.ts';
-import { releaseOf, supportedMinors } from '../node-image/versions.mjs';
+import { releaseOf, supportedMinors } from '../api/versions.mjs';
 import type { WorkerConfig } from './config.ts';
 import type { HostAccess } from './hosts.ts';
 

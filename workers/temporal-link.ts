@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Connection } from '@temporalio/client';
 import { NativeConnection, Runtime, type Worker } from '@temporalio/worker';
-import { loadTemporalConfig } from '../node-image/temporal-config.mjs';
+import { loadTemporalConfig } from '../config/temporal-config.mjs';
 
 /** How often the worker reads its token and certificates again. */
 const RENEW_EVERY_MS = 5_000;

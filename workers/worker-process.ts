@@ -93,7 +93,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const listening = activities.ends.map((ends) =>
     listenForEnds(watch, { ends, signal, failed: warnOf('Docker events are unavailable; stopped machines are found by polling') }),
   );
-  const tending = activities.tendHosts(signal);
+  const tending = activities.maintainHosts(signal);
   const workers = [control, ...host];
   const keeping = config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${store.id}, host ${config.host}\n`);

@@ -3,7 +3,7 @@ import type { BackupManifest, BackupPart, BackupPool, BackupSecrets } from '../.
 import { BACKUP_FORMAT_VERSION } from '../../domain/backup/backup-manifest.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
-import { sayingsOf } from '../../domain/state/standing.ts';
+import { userSettingsOf } from '../../domain/state/standing.ts';
 import { oldestVersion } from '../../domain/version/oldest-version.ts';
 import { ClusterNotFoundError } from '../request-errors.ts';
 import type { TakenSnapshot } from '../seams/etcd-snapshots.ts';
@@ -38,7 +38,7 @@ export async function collectContents(request: {
   const [held, pools] = await Promise.all([collectSecrets(uid, record.machines, request.secrets), request.poolsOf(record)]);
   const secrets = Buffer.from(JSON.stringify({ ...held, ...(pools.length === 0 ? {} : { pools }) } satisfies BackupSecrets));
   const { identity: cluster, desired, allocation, machines, revision, version: recordVersion, createdAt: clusterCreatedAt } = record;
-  const sayings = sayingsOf(record.standing ?? {});
+  const sayings = userSettingsOf(record.standing ?? {});
   const parts: readonly BackupPart[] = [
     measure('revisions.json', revisions),
     measure('secrets.json', secrets),

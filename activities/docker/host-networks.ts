@@ -6,7 +6,7 @@ import { callEngine } from './engine.ts';
 import { type Labels, clusterLabels } from './labels.ts';
 import { runThrowaway } from './throwaway-container.ts';
 import { listSubnetCandidates, withoutOverlaps } from '../../domain/network/allocation.ts';
-import { haproxyImage } from '../../node-image/versions.mjs';
+import { haproxyImage } from '../../api/versions.mjs';
 import type { AllocationRequest } from '../seams/addresses.ts';
 import type { DockerContext } from './alive-clusters.ts';
 import { claimValue, listClaims, type ClaimScope } from './claims.ts';

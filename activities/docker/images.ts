@@ -1,7 +1,7 @@
 import { pipeline } from 'node:stream/promises';
 import type Dockerode from 'dockerode';
 import { imagesToCarry } from '../../domain/node/images-to-carry.ts';
-import { haproxyImage } from '../../node-image/versions.mjs';
+import { haproxyImage } from '../../api/versions.mjs';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Images } from '../seams/images.ts';
 import type { MachineReference } from '../seams/machines.ts';

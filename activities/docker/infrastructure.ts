@@ -1,4 +1,4 @@
-import { haproxyImage } from '../../node-image/versions.mjs';
+import { haproxyImage } from '../../api/versions.mjs';
 import type { Infrastructure } from '../seams/provider.ts';
 import { createDockerAddresses } from './addresses.ts';
 import { createAliveClusters, type DockerContext, type DockerDeps } from './alive-clusters.ts';

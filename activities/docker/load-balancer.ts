@@ -2,10 +2,10 @@ import type Dockerode from 'dockerode';
 import { dirname } from 'node:path/posix';
 import { haproxyPaths, renderHaproxyConfig, renderHaproxyServerState, type SlotAssignment } from '../../domain/network/haproxy-config.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { haproxyImage } from '../../node-image/versions.mjs';
+import { haproxyImage } from '../../api/versions.mjs';
 import { backendStates, changeBackends, type RunningHaproxy } from '../haproxy/backends.ts';
 import { LoadBalancerError } from '../haproxy/errors.ts';
-import { readAnswer, talkScript, talkVariables } from '../haproxy/talk.ts';
+import { readAnswer, runtimeApiScript, runtimeApiVariables } from '../haproxy/runtime-api.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
 import type { DockerContext } from './alive-clusters.ts';
@@ -32,7 +32,7 @@ export function createDockerEndpoint({ docker, alive }: DockerContext): Endpoint
     return {
       name,
       async talk(commands) {
-        const [command, variables] = [['/bin/sh', '-c', talkScript], talkVariables(haproxyPaths, commands)];
+        const [command, variables] = [['/bin/sh', '-c', runtimeApiScript], runtimeApiVariables(haproxyPaths, commands)];
         const output = await execInContainer({
           docker,
           container,

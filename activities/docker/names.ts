@@ -1,5 +1,5 @@
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { nodeImage } from '../../node-image/versions.mjs';
+import { nodeImage } from '../../api/versions.mjs';
 
 /**
  * Returns the image of a Machine: `customImage` if set, else the one that `slipway setup` built for this Kubernetes

@@ -3,7 +3,7 @@ import { planBackends } from '../../domain/network/haproxy-backends.ts';
 import type { SlotAssignment } from '../../domain/network/haproxy-config.ts';
 import type { Backend, BackendState } from '../seams/endpoint.ts';
 import { LoadBalancerError } from './errors.ts';
-import type { HaproxyObservation } from './talk.ts';
+import type { HaproxyObservation } from './runtime-api.ts';
 
 /** A HAProxy with Slipway's configuration, in a container or on a host. */
 export type RunningHaproxy = {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { askStandingScript, tryAddressScript } from '../../domain/hosts/balancer-scripts.ts';
-import { explainHolders, explainStandings, mergeBackends, parseStanding } from '../../domain/hosts/balancer-state.ts';
+import { balancerStatusScript, tryAddressScript } from '../../domain/hosts/balancer-scripts.ts';
+import { explainHolders, explainBalancerStatus, mergeBackends, parseStanding } from '../../domain/hosts/balancer-state.ts';
 import { balancerPaths } from '../../domain/hosts/balancer-units.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
@@ -9,7 +9,7 @@ import { apiAddress, type HostAndPort } from '../../domain/network/reach.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { backendStates, changeBackends, type RunningHaproxy } from '../haproxy/backends.ts';
 import { LoadBalancerError } from '../haproxy/errors.ts';
-import { readAnswer, talkScript, talkVariables } from '../haproxy/talk.ts';
+import { readAnswer, runtimeApiScript, runtimeApiVariables } from '../haproxy/runtime-api.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { RunOptions } from '../seams/command-runner.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
@@ -52,8 +52,8 @@ export function createHostLoadBalancer(
   const haproxyOn = (host: Host, { port }: HostAndPort, options: Pick<RunOptions, 'signal' | 'timeoutMs'>): RunningHaproxy => ({
     name: `host ${host.name}`,
     async talk(commands) {
-      const variables = Object.entries(talkVariables(balancerPaths, commands)).map(([name, value]) => `${name}=${quote(value)}\n`);
-      const { stdout } = await run(host, 'sending commands to HAProxy', `${variables.join('')}${talkScript}`, options);
+      const variables = Object.entries(runtimeApiVariables(balancerPaths, commands)).map(([name, value]) => `${name}=${quote(value)}\n`);
+      const { stdout } = await run(host, 'sending commands to HAProxy', `${variables.join('')}${runtimeApiScript}`, options);
       return readAnswer(stdout, { name: `host ${host.name}`, log: 'journalctl --unit slipway-haproxy' });
     },
     async write(slots) {
@@ -78,7 +78,7 @@ export function createHostLoadBalancer(
           ),
         ),
       );
-      const problem = explainStandings(standings, { address: endpoint.host, port: endpoint.port });
+      const problem = explainBalancerStatus(standings, { address: endpoint.host, port: endpoint.port });
       if (problem === undefined) return;
       if (performance.now() > until) throw new LoadBalancerError(`${problem}. The load balancer is unchanged, and Slipway retries.`);
       await delay(500, undefined, { signal });
@@ -112,7 +112,7 @@ export function createHostLoadBalancer(
       const endpoint = heldAddress(allocation);
       const options = { signal, timeoutMs: lookTimeoutMs };
       const { answers, silent } = await askAll(await findOwn({ cluster, allocation }), async (host) => {
-        const { stdout } = await run(host, 'checking the load balancer', askStandingScript(endpoint.host), options);
+        const { stdout } = await run(host, 'checking the load balancer', balancerStatusScript(endpoint.host), options);
         const standing = parseStanding(host.name, stdout);
         return { ...standing, backends: standing.running ? backendStates(await haproxyOn(host, endpoint, options).talk([])) : [] };
       });

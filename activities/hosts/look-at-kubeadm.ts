@@ -6,7 +6,7 @@ import type { KubeadmCluster, KubeadmFacts, KubeadmHost } from '../../domain/rec
 import { describeAddress } from '../../domain/network/reach.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
-import type { Whereabouts } from '../seams/workload-cluster.ts';
+import type { ApiServerLocation } from '../seams/workload-cluster.ts';
 import { SshError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { HostNotFoundError } from './errors.ts';
@@ -24,7 +24,7 @@ export type KubeadmLook = {
   readonly inventory: Pick<Inventory, 'list'>;
   /** Runs commands on hosts. Logs in with the inventory's SSH keys. */
   readonly runner: CommandRunner;
-  readonly isServing: (where: Pick<Whereabouts, 'servers' | 'caCertificate'>, signal: AbortSignal) => Promise<boolean>;
+  readonly isServing: (where: Pick<ApiServerLocation, 'servers' | 'caCertificate'>, signal: AbortSignal) => Promise<boolean>;
 };
 
 /** Result of inspecting one host for a kubeadm cluster. `caCertificate` is only needed to check the API server's certificate. */

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { HostPower } from '../../api/host-pool.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import { saysOff } from '../../domain/hosts/power-status.ts';
+import { isPoweredOff } from '../../domain/hosts/power-status.ts';
 import { HostPowerError } from './errors.ts';
 
 const timeoutMs = 30_000;
@@ -13,7 +13,7 @@ const timeoutMs = 30_000;
  * disconnected, but still running.
  */
 export async function isOff(host: Host, signal: AbortSignal): Promise<boolean> {
-  return saysOff(await runPower(host, 'status', signal));
+  return isPoweredOff(await runPower(host, 'status', signal));
 }
 
 /**

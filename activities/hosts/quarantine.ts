@@ -29,7 +29,7 @@ export async function endQuarantine(
 }
 
 /**
- * Cleans an unused host. The host stays in quarantine until it is clean; after a failure, tendHosts tries again
+ * Cleans an unused host. The host stays in quarantine until it is clean; after a failure, maintainHosts tries again
  * periodically. @throws HostNotFoundError, HostInUseError
  */
 export async function cleanFreeHost(

@@ -6,7 +6,7 @@ import {
   connectScript,
   listenScript,
   parseConnected,
-  parseHeard,
+  parseReceivedPackets,
   parseServed,
   reachSeconds,
 } from '../../domain/hosts/reach-scripts.ts';
@@ -47,7 +47,7 @@ export async function testReachBetween(
         site,
         served: served[index] ?? [],
         ...defined({ connected: parseConnected(site.host.name, connected[index], sites) }),
-        heard: parseHeard(site, heard[index]),
+        heard: parseReceivedPackets(site, heard[index]),
       })),
       ports,
     );

@@ -3,7 +3,7 @@ import { pipeline } from 'node:stream/promises';
 import type Dockerode from 'dockerode';
 import { extract } from 'tar-stream';
 import { hostPrograms } from '../../domain/hosts/install-script.ts';
-import { nodeImage } from '../../node-image/versions.mjs';
+import { nodeImage } from '../../api/versions.mjs';
 import { callEngine, findInEngine, repeatUntil } from '../docker/engine.ts';
 import { DockerRequestError, VersionNotAvailableError } from '../docker/errors.ts';
 import { label } from '../docker/labels.ts';

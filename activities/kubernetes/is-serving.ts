@@ -1,5 +1,5 @@
 import { request } from 'node:https';
-import type { Whereabouts } from '../seams/workload-cluster.ts';
+import type { ApiServerLocation } from '../seams/workload-cluster.ts';
 
 /** Timeout for probing one API server: long enough for a busy server, short enough for a user who is waiting. */
 const timeoutMs = 3_000;
@@ -9,7 +9,7 @@ const timeoutMs = 3_000;
  * ready or requires a login is running too.
  */
 export async function isServing(
-  { servers, caCertificate }: Pick<Whereabouts, 'servers' | 'caCertificate'>,
+  { servers, caCertificate }: Pick<ApiServerLocation, 'servers' | 'caCertificate'>,
   signal: AbortSignal,
 ): Promise<boolean> {
   const answers = await Promise.all(servers.map((server) => answersAt(new URL('/readyz', server), { caCertificate, signal })));

@@ -7,7 +7,7 @@ import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import { removalOf } from '../../domain/hosts/host-state.ts';
 import { findSpec, isOrderOf, removalOrder } from '../../domain/hosts/order.ts';
-import type { ListedMachine, Order, PoolState, PoolUse, Setback } from '../../domain/hosts/order.ts';
+import type { ListedMachine, Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
 import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Inventory } from '../hosts/inventory.ts';
@@ -210,8 +210,8 @@ async function remove(order: Order, context: PoolContext): Promise<void> {
 async function noteFailure(
   work: Promise<void>,
   { now }: PoolContext,
-  before: Setback | undefined,
-  save: (setback: Setback) => Promise<void>,
+  before: FailedCall | undefined,
+  save: (setback: FailedCall) => Promise<void>,
 ): Promise<void> {
   const since = now();
   try {
@@ -222,11 +222,11 @@ async function noteFailure(
   }
 }
 
-function nextSetback(before: Setback | undefined, message: string, since: number, at: number): Setback {
+function nextSetback(before: FailedCall | undefined, message: string, since: number, at: number): FailedCall {
   return { at, since, times: (before?.times ?? 0) + 1, message };
 }
 
-function refusedSetback({ reason, message }: ProvisionerRefusal, before: Setback | undefined, { pool, now }: PoolContext): Setback {
+function refusedSetback({ reason, message }: ProvisionerRefusal, before: FailedCall | undefined, { pool, now }: PoolContext): FailedCall {
   const what = reason === 'NoCapacity' ? 'no capacity' : 'quota exceeded';
   return { ...nextSetback(before, `pool ${pool.name}: ${what}: ${message}`, now(), now()), isUndone: true };
 }

@@ -4,7 +4,7 @@ import type { ProvisionedPool } from '../../api/host-pool.ts';
 import type { BackupOrder, BackupPool } from '../../domain/backup/backup-manifest.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import { removalOrder, type NewStoredOrder } from '../../domain/hosts/order.ts';
-import { decideFate, hasLostMachine, nodeNameScript, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
+import { decideRestoredOrder, hasLostMachine, nodeNameScript, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -112,7 +112,7 @@ async function findMachines({ inventory, cluster, signal }: Context, saved: Back
 async function restoreHost(context: Context, saved: BackupOrder, isListed: boolean): Promise<NewStoredOrder> {
   const { inventory, runner, signal } = context;
   const { id, spec, machine } = saved.order;
-  const { action } = decideFate(saved, isListed);
+  const { action } = decideRestoredOrder(saved, isListed);
   if (action === 'delete' || saved.entry === undefined) return removalOrder(id);
   const { host, claim, privateKey } = saved.entry;
   await inventory.save(host, privateKey);

@@ -17,7 +17,7 @@ export type ApiAccess = {
 };
 
 /** What is needed to check whether a cluster's API server still answers, even if the store has no record of the cluster. */
-export type Whereabouts = {
+export type ApiServerLocation = {
   readonly uid: string;
   /** Candidate URLs of the cluster's API server, such as "https://172.30.4.2:6443". All of them are tried. */
   readonly servers: readonly string[];
@@ -106,7 +106,7 @@ export interface WorkloadCluster {
   /** Returns the given ClusterResourceSet objects that have drifted: they were deleted, or a field that Slipway set was changed. */
   findChanged(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<readonly ChangedObject[]>;
   /** True if an API server of exactly this cluster answers, even if it only refuses the request. */
-  isServing(where: Whereabouts, signal: AbortSignal): Promise<boolean>;
+  isServing(where: ApiServerLocation, signal: AbortSignal): Promise<boolean>;
   /**
    * Points clients inside the cluster to the API server's new address: kube-proxy, and Pods that use
    * KUBERNETES_SERVICE_HOST. Idempotent.

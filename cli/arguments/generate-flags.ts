@@ -3,7 +3,7 @@ import { defined } from '../../api/defined.ts';
 import { NAME_LENGTHS } from '../../api/limits.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
-import { versions } from '../../node-image/versions.mjs';
+import { versions } from '../../api/versions.mjs';
 import { UsageError } from '../errors.ts';
 import { countArgument, endpointArgument } from '../flags.ts';
 

@@ -7,7 +7,7 @@ import { providerOf } from '../../api/provider-name.ts';
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import { toolPath } from '../../node-image/tool-paths.mjs';
+import { toolPath } from '../../config/tool-paths.mjs';
 import { controlTaskQueue, workflowTypes, type ClusterWorkflowInput } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
 import { currentCaller } from '../actor.ts';

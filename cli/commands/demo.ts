@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
-import { toolPath } from '../../node-image/tool-paths.mjs';
+import { toolPath } from '../../config/tool-paths.mjs';
 import { createCluster } from '../change/apply-cluster.ts';
 import { parseOrExplain, readManifests } from '../change/manifest-input.ts';
 import { createKubectl } from '../demo/kubectl.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { readVariable, variables } from '../../node-image/environment.mjs';
+import { readVariable, variables } from '../../api/environment.mjs';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { UsageError } from '../errors.ts';
 import { localHome, prepareHome, requireStoreAddress, type LocalHome } from '../local/home.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { versions } from '../../node-image/versions.mjs';
+import { versions } from '../../api/versions.mjs';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { renderTable } from '../render/table.ts';
 import { writeData } from '../terminal.ts';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { toolPath } from '../../node-image/tool-paths.mjs';
+import { toolPath } from '../../config/tool-paths.mjs';
 import { GeneralError, SetupError } from '../errors.ts';
 
 const run = promisify(execFile);

@@ -1,8 +1,8 @@
 import { accessSync, chmodSync, constants, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseStoreAddress, StoreAddressError, type StoreAddress } from '../../api/store-address.ts';
-import { readVariable } from '../../node-image/environment.mjs';
-import { slipwayHome } from '../../node-image/tool-paths.mjs';
+import { readVariable } from '../../api/environment.mjs';
+import { slipwayHome } from '../../config/tool-paths.mjs';
 import { messageOf, SetupError, UsageError } from '../errors.ts';
 
 /** Folders in which the local Temporal server and worker keep records, logs and data. */

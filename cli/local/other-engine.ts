@@ -1,4 +1,4 @@
-import { describeEndpoint, dockerEndpoint } from '../../node-image/docker-endpoint.mjs';
+import { describeEndpoint, dockerEndpoint } from '../../config/docker-endpoint.mjs';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { messageOf } from '../errors.ts';
 

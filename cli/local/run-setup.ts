@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { SetupError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 
-const program = fileURLToPath(new URL('../../node-image/setup.mjs', import.meta.url));
+const program = fileURLToPath(new URL('../../setup/main.mjs', import.meta.url));
 
 const stay = (): void => undefined;
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheDir, toolPath } from '../../node-image/tool-paths.mjs';
-import { versions } from '../../node-image/versions.mjs';
+import { cacheDir, toolPath } from '../../config/tool-paths.mjs';
+import { versions } from '../../api/versions.mjs';
 import { SetupError } from '../errors.ts';
 import { accepts } from '../temporal/listening.ts';
 import { writeStory, writeWarning } from '../terminal.ts';

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { defined } from '../../api/defined.ts';
-import { readVariable, variables } from '../../node-image/environment.mjs';
+import { readVariable, variables } from '../../api/environment.mjs';
 import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
 import { takeOverWorkflowId, workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';

@@ -1,4 +1,4 @@
-import { slipwayCommand } from '../../node-image/checkout.mjs';
+import { slipwayCommand } from '../../config/checkout.mjs';
 
 /** Returns the commands to run next, one per line; "" if there are none. */
 export function renderNext(commands: readonly string[]): string {

@@ -1,5 +1,5 @@
 import { parsePayloadKeys, type PayloadKeys } from '../../api/encrypted-payloads.ts';
-import { readVariableFile } from '../../node-image/temporal-config.mjs';
+import { readVariableFile } from '../../config/temporal-config.mjs';
 import { messageOf, SetupError } from '../errors.ts';
 
 /**

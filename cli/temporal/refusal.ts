@@ -48,7 +48,7 @@ export function isDenied(error: unknown): boolean {
 /** Returns the token's subject if the token is a JWT that has not expired and grants only the read role. Does not check the signature. */
 async function findReader(): Promise<{ readonly user: string; readonly namespace: string } | undefined> {
   // Imported lazily, because every command loads this file and Temporal's packages are slow to load.
-  const { loadTemporalConfig } = await import('../../node-image/temporal-config.mjs');
+  const { loadTemporalConfig } = await import('../../config/temporal-config.mjs');
   try {
     const { connectionOptions, namespace = 'default' } = loadTemporalConfig();
     const [, payload = ''] = String(connectionOptions.apiKey).split('.');

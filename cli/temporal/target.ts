@@ -1,5 +1,5 @@
 import type { ClientConnectConfig } from '@temporalio/envconfig';
-import { loadTemporalConfig } from '../../node-image/temporal-config.mjs';
+import { loadTemporalConfig } from '../../config/temporal-config.mjs';
 import { messageOf, SetupError, TemporalUnreachableError } from '../errors.ts';
 import { localHome } from '../local/home.ts';
 import { isRunning, readRecord } from '../local/process-record.ts';

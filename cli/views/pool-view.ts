@@ -1,5 +1,5 @@
 import type { HostEntry } from '../../domain/hosts/host.ts';
-import { describePhase, setbackOf, type PoolState } from '../../domain/hosts/order.ts';
+import { describePhase, failedCallOf, type PoolState } from '../../domain/hosts/order.ts';
 
 /**
  * Returns a host pool for JSON and YAML output. `machines` lists only machines that are not in the host inventory, for example because the
@@ -22,7 +22,7 @@ export function viewPool(pool: PoolState, entries: readonly HostEntry[]) {
       .filter(({ order }) => !ordered.has(order))
       .map(({ order, id, address = null, createdAt }) => ({ name: order, id, address, state: 'unknown', cluster: null, since: createdAt })),
   ];
-  const setbacks = [...orders.map((order) => setbackOf(order, pool)), ...uses.map(({ setback }) => setback)];
+  const setbacks = [...orders.map((order) => failedCallOf(order, pool)), ...uses.map(({ setback }) => setback)];
   return {
     kind: 'HostPool',
     name,

@@ -1,11 +1,11 @@
-import { variables } from '../../node-image/environment.mjs';
+import { variables } from '../../api/environment.mjs';
 import { cell, code, page, table } from './markdown.ts';
 
 /** Returns the reference of Slipway's environment variables, and of other tools' variables that it reads. */
 export function printEnvironment(): string {
   const groups = Map.groupBy(Object.entries(variables), ([, variable]) => variable.for);
   return page('Environment variables', {
-    from: 'node-image/environment.mjs',
+    from: 'api/environment.mjs',
     parts: [
       '`slipway up` hands its own environment to the worker that it starts. A worker takes its variables when it starts.\n',
       ...[...groups].flatMap(([group, members]) => [

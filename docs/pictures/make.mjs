@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
-import { findBrowser } from '../../node-image/setup/browser.mjs';
-import { slipwayHome } from '../../node-image/tool-paths.mjs';
+import { findBrowser } from '../../setup/browser.mjs';
+import { slipwayHome } from '../../config/tool-paths.mjs';
 import { screenHtml } from './terminal-screen.mjs';
 
 const folder = fileURLToPath(new URL('.', import.meta.url));

@@ -5,7 +5,7 @@ import type { Order, PoolUse } from '../hosts/order.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { Machine } from '../state/machine.ts';
-import type { Sayings } from '../state/standing.ts';
+import type { UserSettings } from '../state/standing.ts';
 
 /** Version of the backup format. It increases when older versions of Slipway would misread a backup, so that they refuse it. */
 export const BACKUP_FORMAT_VERSION = 1;
@@ -94,9 +94,9 @@ export type BackupManifest = Pick<BackupHeader, 'formatVersion' | 'id' | 'cluste
   readonly clusterCreatedAt: number;
   /**
    * Settings that CLI commands have made: pauses, approvals, overridden fields and a backup schedule. undefined if there were none, or if
-   * the Slipway release that made the backup did not store them.
+   * the Slipway release that made the backup did not store them. The key's name is part of backup format 1.
    */
-  readonly sayings?: Sayings;
+  readonly sayings?: UserSettings;
   readonly parts: readonly BackupPart[];
 };
 

@@ -91,14 +91,14 @@ serve ${holder} "$keepalived"
 export const askServingScript = `! systemctl is-active --quiet ${balancerUnits.haproxy} || ! ${isHolderActive} || echo running`;
 
 /** Prints whether the load balancer's services run on this host, and whether the host holds the virtual IP address. */
-export function askStandingScript(address: string): string {
+export function balancerStatusScript(address: string): string {
   return `${askServingScript}
 [ -z "$(ip -4 -o address show to ${quote(address)})" ] || echo holds`;
 }
 
 /** Prints whether the load balancer's services run on this host, and whether the host holds the virtual IP address and can reach it. */
 export function tryAddressScript({ address, port }: { readonly address: string; readonly port: number }): string {
-  return `${askStandingScript(address)}
+  return `${balancerStatusScript(address)}
 ! socat -u OPEN:/dev/null TCP4:${quote(address)}:${port},connect-timeout=2 2>/dev/null || echo reaches`;
 }
 

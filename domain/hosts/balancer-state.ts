@@ -60,7 +60,7 @@ export type Standing = {
   readonly reaches: boolean;
 };
 
-/** Parses the output of askStandingScript and tryAddressScript. */
+/** Parses the output of balancerStatusScript and tryAddressScript. */
 export function parseStanding(host: string, stdout: string): Standing {
   const said = stdout.split('\n');
   return { host, running: said.includes('running'), holds: said.includes('holds'), reaches: said.includes('reaches') };
@@ -77,7 +77,7 @@ export function explainHolders(standings: readonly Standing[], virtualAddress: s
 }
 
 /** Returns why the load balancer does not work yet; undefined if it does. */
-export function explainStandings(
+export function explainBalancerStatus(
   standings: readonly Standing[],
   { address, port }: { readonly address: string; readonly port: number },
 ): string | undefined {

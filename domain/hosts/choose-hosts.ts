@@ -31,7 +31,7 @@ export type HostChoice = {
  */
 export function chooseHosts(requests: readonly HostRequest[], entries: readonly HostEntry[]): HostChoice {
   const free = entries
-    .filter((entry) => refuseAnybody(entry) === undefined)
+    .filter((entry) => whyUnavailable(entry) === undefined)
     .map(({ host }) => host)
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const holders = new Map<string, HostRequest>();
@@ -60,7 +60,7 @@ export function chooseHosts(requests: readonly HostRequest[], entries: readonly 
 
 /** Returns how many Machines with these requirements could get a host now. */
 export function countHostsFor(request: Omit<HostRequest, 'machine'>, entries: readonly HostEntry[]): number {
-  return entries.filter((entry) => refuseAnybody(entry) === undefined && refuseRequest(request, entry.host) === undefined).length;
+  return entries.filter((entry) => whyUnavailable(entry) === undefined && refuseRequest(request, entry.host) === undefined).length;
 }
 
 /**
@@ -75,7 +75,7 @@ export function describeLack(without: HostChoice['without']): string {
 }
 
 /** Returns why no Machine can get a host now; undefined if one can. */
-export function refuseAnybody({ host, claim }: HostEntry): string | undefined {
+export function whyUnavailable({ host, claim }: HostEntry): string | undefined {
   if (claim !== undefined) return `in use by cluster ${claim.cluster.name}`;
   if (isQuarantined(host)) return 'in quarantine';
   if (host.cordoned !== undefined) return 'cordoned';
@@ -99,7 +99,7 @@ function explainLack(request: HostRequest, entries: readonly HostEntry[]): strin
   if (entries.length === 0) return 'the inventory has no host';
   const counts = new Map<string, number>();
   for (const entry of entries) {
-    const reason = refuseRequest(request, entry.host) ?? refuseAnybody(entry) ?? 'taken by another Machine of this cluster';
+    const reason = refuseRequest(request, entry.host) ?? whyUnavailable(entry) ?? 'taken by another Machine of this cluster';
     counts.set(reason, (counts.get(reason) ?? 0) + 1);
   }
   const parts = [...counts].toSorted(([, a], [, b]) => b - a).map(([reason, count]) => `${count} ${count === 1 ? 'is' : 'are'} ${reason}`);

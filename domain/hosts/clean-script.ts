@@ -1,7 +1,7 @@
 import { removeDetector } from '../kubeadm/detector-folder.ts';
 import { auditLogFolder } from '../kubeadm/paths.ts';
 import { restoreContainerd, restoreImagesTimer } from './containerd-scripts.ts';
-import { dismissClusterScript, hostFolder, softwarePath } from './machine-scripts.ts';
+import { removeClusterKeyScript, hostFolder, softwarePath } from './machine-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
 
 /** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
@@ -69,7 +69,7 @@ ${removeDetector}
 ${removeLeases()}
 ${removeNetworks()}
 ${restoreContainerd}
-${dismissClusterScript(user)}
+${removeClusterKeyScript(user)}
 find /var/lib/slipway -mindepth 1 -maxdepth 1 ! -path ${hostFolder} -exec rm -rf {} +
 find ${hostFolder} -mindepth 1 ! -path ${softwarePath} ! -name clean.lock -exec rm -rf {} +
 ${verify}

@@ -3,8 +3,8 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { chooseHosts, describeLack, type HostRequest } from './choose-hosts.ts';
 import { isQuarantined } from './host-state.ts';
 import type { HostEntry } from './host.ts';
-import { findSpec, isComing, isLasting, setbackOf, withSpec } from './order.ts';
-import type { Order, OrderSpec, PoolState, PoolUse, Setback } from './order.ts';
+import { findSpec, isComing, isLasting, failedCallOf, withSpec } from './order.ts';
+import type { Order, OrderSpec, PoolState, PoolUse, FailedCall } from './order.ts';
 
 export type NewOrder = { readonly pool: PoolState; readonly spec: OrderSpec };
 
@@ -64,7 +64,7 @@ export function decideSupply(
 
 /** @param idle the cluster's idle machines that none of its requests can use */
 function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly Order[]): SupplyDecision {
-  const isHeld = (order: Order): boolean => isLasting(setbackOf(order, pool));
+  const isHeld = (order: Order): boolean => isLasting(failedCallOf(order, pool));
   const coming = pool.orders.filter(isComing).toSorted((a, b) => Number(isHeld(a)) - Number(isHeld(b)));
   const bySpec = [...Map.groupBy(wanted, ({ spec }) => spec.hash)].map(([hash, all]) => {
     const awaited = coming.filter(({ spec }) => spec.hash === hash).slice(0, all.length);
@@ -79,7 +79,7 @@ function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly
   }
   const order = missing.slice(0, Math.max(0, pool.maxMachines - pool.orders.length));
   const blocking = order.length < missing.length ? pool.orders.filter(({ phase }) => phase === 'leaving') : [];
-  const setbacks = [...new Set([...awaited, ...blocking].flatMap((each) => setbackOf(each, pool)?.message ?? []))];
+  const setbacks = [...new Set([...awaited, ...blocking].flatMap((each) => failedCallOf(each, pool)?.message ?? []))];
   // Reports a provisioner's failure only after all pending machines have failed, so that the autoscaler knows how many were delivered.
   if (missing.length === 0 && awaited.every(isHeld)) return { action: 'held', ...nothing, reasons: setbacks };
   return {
@@ -178,7 +178,7 @@ function isPrepared({ preparedFor }: PoolUse, { parameters }: PoolState): boolea
 /**
  * True if the back-off after a failed provisioner attempt is over. Changing the pool ends the back-off, because the change may be the fix.
  */
-function isDue(setback: Setback | undefined, { savedAt }: PoolState, now: number): boolean {
+function isDue(setback: FailedCall | undefined, { savedAt }: PoolState, now: number): boolean {
   if (setback === undefined || savedAt > setback.at) return true;
   const [firstMs, longestMs] = setback.isUndone === true ? [120_000, 30 * 60_000] : [2_000, 60_000];
   return now - setback.at >= Math.min(longestMs, firstMs * 2 ** (setback.times - 1));

@@ -34,7 +34,7 @@ ${Object.entries(updateGuards)
 }
 
 /** Removes the cluster's key from authorized_keys, and allows automatic updates again. */
-export function dismissClusterScript(user: string): string {
+export function removeClusterKeyScript(user: string): string {
   return `rm -f ${Object.keys(updateGuards).join(' ')}
 if [ -s ${keyPath} ]; then
 ${withKeysFile(user)}

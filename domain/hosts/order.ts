@@ -31,7 +31,7 @@ export type OrderSpec = {
 export type OrderPhase = 'ordered' | 'sent' | 'made' | 'ready' | 'undoing' | 'leaving';
 
 /** The latest failed attempt of a provisioner, with the number of failures. Times are epoch milliseconds. */
-export type Setback = {
+export type FailedCall = {
   readonly at: number;
   readonly since: number;
   readonly times: number;
@@ -54,7 +54,7 @@ export type Order = {
   readonly phase: OrderPhase;
   readonly orderedAt: number;
   readonly machine?: { readonly id: string; readonly address: string; readonly port: number; readonly at: number };
-  readonly setback?: Setback;
+  readonly setback?: FailedCall;
 };
 
 /** The fields that a caller gives for a new order. Without `id` and `phase`, the order gets a random ID and the phase `ordered`. */
@@ -75,7 +75,7 @@ export type PoolUse = {
   readonly preparedFor?: string;
   /** Set once the provisioner has failed to clean up after the cluster. While unset, a recorded failure is that of a PrepareRequest. */
   readonly phase?: 'leaving';
-  readonly setback?: Setback;
+  readonly setback?: FailedCall;
 };
 
 /** A machine that a provisioner lists. `cluster` is set if the machine has the tags of a cluster that was recovered from another installation. */
@@ -165,7 +165,7 @@ export function nodeLabelsOf({ parameters, failureDomain }: Omit<OrderSpec, 'has
 }
 
 /** Returns the provisioner error that delays an ordered machine: either from creating it, or from preparing for its cluster. */
-export function setbackOf(order: Order, { uses }: PoolState): Setback | undefined {
+export function failedCallOf(order: Order, { uses }: PoolState): FailedCall | undefined {
   if (order.phase === 'made') return undefined;
   if (order.setback !== undefined || order.phase !== 'ordered') return order.setback;
   const { setback } = uses.find(({ cluster }) => cluster.uid === order.cluster.uid) ?? {};
@@ -174,7 +174,7 @@ export function setbackOf(order: Order, { uses }: PoolState): Setback | undefine
 }
 
 /** True if a provisioner's failure is lasting enough to block the operation. A provisioner that fails quickly gets three attempts first. */
-export function isLasting(setback: Setback | undefined): setback is Setback {
+export function isLasting(setback: FailedCall | undefined): setback is FailedCall {
   return setback !== undefined && (setback.isUndone === true || setback.times >= 3 || setback.at - setback.since > 60_000);
 }
 

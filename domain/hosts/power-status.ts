@@ -3,6 +3,6 @@
  * "false" or "stopped". Unclear output counts as on, because a host that is only unreachable must not be treated as
  * stopped.
  */
-export function saysOff(printed: string): boolean {
+export function isPoweredOff(printed: string): boolean {
   return /\b(off|false|stopped|exited|down|poweredoff|terminated)\b/i.test(printed);
 }

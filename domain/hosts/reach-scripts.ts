@@ -89,7 +89,7 @@ export function parseConnected(from: string, stdout: string | undefined, sites: 
 }
 
 /** Returns the UDP packets that arrived, from the output of the listener. */
-export function parseHeard({ host, opened }: ReachSite, stdout = ''): readonly Way[] {
+export function parseReceivedPackets({ host, opened }: ReachSite, stdout = ''): readonly Way[] {
   const names = new Set([...stdout.matchAll(/^heard=(\S+)$/gm)].flatMap(([, name]) => name ?? []));
   return opened.filter((port) => port.startsWith('UDP ')).flatMap((port) => [...names].map((from) => ({ from, to: host.name, port })));
 }

@@ -1,9 +1,9 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isOpen, type Operation } from '../state/operation.ts';
-import { forgetSaid } from '../state/update-state.ts';
+import { forgetSavedRequests } from '../state/update-state.ts';
 import { plannedOperations } from '../state/operations-of.ts';
-import type { RolloutSaying } from '../state/rollout-control.ts';
+import type { RolloutRequest } from '../state/rollout-control.ts';
 import type { PhaseRecord, Step } from '../state/step.ts';
 
 /** An entry of a cluster's append-only journal: an accepted command, or a step that has ended. */
@@ -39,16 +39,16 @@ const keptChanges = 40;
 
 /** Returns the journal entries for the commands and ended steps in the cluster workflow's state that are not stored yet, oldest first. */
 export function journalOf(state: ClusterState, isJournaled: (id: string) => boolean = () => false): readonly JournalEntry[] {
-  const words = wordsOf(state).filter(({ id }) => !isJournaled(id));
+  const requests = requestEntries(state).filter(({ id }) => !isJournaled(id));
   const ended = state.steps.filter((step) => step.state !== 'Running' && !isJournaled(stepEntryId(step)));
-  return [...words, ...ended.map((step) => stepEntry(state, step))].toSorted((a, b) => a.at - b.at);
+  return [...requests, ...ended.map((step) => stepEntry(state, step))].toSorted((a, b) => a.at - b.at);
 }
 
 /** Returns the journal entries for users' commands and decisions, without those for steps. */
-export function wordsOf(state: ClusterState): readonly JournalEntry[] {
+export function requestEntries(state: ClusterState): readonly JournalEntry[] {
   return [
     ...state.operations.flatMap((operation) => commandEntries(state, operation)),
-    ...(state.rollouts?.said?.unsaved ?? []).map(wordEntry),
+    ...(state.rollouts?.said?.unsaved ?? []).map(rolloutRequestEntry),
   ];
 }
 
@@ -85,7 +85,7 @@ function commandEntries(state: ClusterState, operation: Operation): readonly Jou
   return [accepted, ...decisions, ...cancel, ended];
 }
 
-function wordEntry({ reason = '', ...saying }: RolloutSaying): JournalEntry {
+function rolloutRequestEntry({ reason = '', ...saying }: RolloutRequest): JournalEntry {
   return { ...saying, kind: 'command', reason, startedAt: saying.at, outcome: 'accepted' };
 }
 
@@ -124,7 +124,7 @@ function stepEntryId({ operation, id, generation }: Step): string {
 export function forgetJournaled(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
   const kept = new Set([...plannedOperations(state), ...state.operations.slice(-1)].map(({ id }) => id));
   const steps = state.steps.filter((step) => step.state === 'Running' || kept.has(step.operation) || !isJournaled(stepEntryId(step)));
-  return forgetSaid(steps.length === state.steps.length ? state : { ...state, steps }, isJournaled);
+  return forgetSavedRequests(steps.length === state.steps.length ? state : { ...state, steps }, isJournaled);
 }
 
 function stepEntry(state: ClusterState, step: Step): JournalEntry {

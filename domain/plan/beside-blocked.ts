@@ -6,7 +6,7 @@ import { operationOfOwner } from '../state/operations-of.ts';
 import { ownerOfControlPlane, mapOwners, ownerOf, type Owner } from '../state/owner.ts';
 import { controlPlaneRollout, planUploadConfig } from '../rollout/control-plane-rollout.ts';
 import { outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
-import { heedSpareHosts } from '../rollout/spare-hosts.ts';
+import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { defined } from '../../api/defined.ts';
 import type { LanePlan, PlannedStep } from '../state/plan-parts.ts';
@@ -59,7 +59,7 @@ function isStuck(state: ClusterState, operation: Operation, { name }: Machine): 
  * MachineDeployment gets 0 unless its operation is in the given phase.
  */
 export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'): DesiredCluster {
-  return mapOwners(heedSpareHosts(state), (wanted, owner) => {
+  return mapOwners(withoutSurgeIfNoHosts(state), (wanted, owner) => {
     const operation = operationOfOwner(state, owner);
     if (operation?.phase !== phase) return { ...wanted, replicas: 0 };
     return phase === 'Running' ? wanted : { ...wanted, replicas: replicasToRestore(state, operation, owner) ?? 0 };

@@ -57,7 +57,7 @@ export type PlanFacts = {
  * Treats Machines that were created while the provider was being queried as running. Otherwise the planner would miss them in the
  * provider's answer and conclude that they are gone.
  */
-export function withNewcomers(facts: PlanFacts, lookedFor: readonly Machine[], now: readonly Machine[]): PlanFacts {
+export function withNewMachines(facts: PlanFacts, lookedFor: readonly Machine[], now: readonly Machine[]): PlanFacts {
   const { infrastructure } = facts;
   if (!infrastructure.known) return facts;
   const newcomers = now.filter((machine) => isMade(machine) && !lookedFor.some((before) => before.name === machine.name && isMade(before)));

@@ -1,6 +1,6 @@
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner, plannedOperations, unfinishedOperations } from '../state/operations-of.ts';
-import { heedSpareHosts } from '../rollout/spare-hosts.ts';
+import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -35,7 +35,7 @@ export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: reado
       ({ subject: name, role = 'worker' }) => state.allocation === undefined || operationOfOwner(state, { role, name })?.id === id,
     );
   const held = waitingPlan([], 'hosts are ordered');
-  const heeded = { ...state, desired: heedSpareHosts(state) };
+  const heeded = { ...state, desired: withoutSurgeIfNoHosts(state) };
   const planOf = (operation: Operation): StepPlan => (isHeld(operation) ? held : planOperation(heeded, operation, facts));
   const plans = new Map(plannedOperations(state).map((operation) => [operation.id, planOf(operation)]));
   return joinPlans(maintenanceFirst(state, plans), state);

@@ -3,7 +3,7 @@ import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { SshReach } from '../network/reach.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
-import type { Sayings } from '../state/standing.ts';
+import type { UserSettings } from '../state/standing.ts';
 import { hasJoined, type Machine, type MachineRole } from '../state/machine.ts';
 import { withoutReturn } from '../progress/take-back.ts';
 
@@ -24,7 +24,7 @@ export type LostCluster = {
   readonly version: number;
   /** When the cluster was created (epoch milliseconds). */
   readonly createdAt: number;
-  readonly sayings?: Sayings;
+  readonly sayings?: UserSettings;
   /** The cluster's Machines as the backup lists them, or as a cluster record lists them that is newer than the backup. */
   readonly machines: readonly Machine[];
   /** Machines whose infrastructure exists, running or not. */

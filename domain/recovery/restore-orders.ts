@@ -9,13 +9,13 @@ import type { Machine } from '../state/machine.ts';
  *   clean   the machine is cleaned, and a new Machine can claim it
  *   delete  the provisioner removes the machine, or what is left of it
  */
-export type OrderFate = 'keep' | 'check' | 'clean' | 'delete';
+export type RestoredOrderAction = 'keep' | 'check' | 'clean' | 'delete';
 
 /** Decides the fate of an order from a backup. `isListed` is true if the provisioner still lists its machine. */
-export function decideFate(
+export function decideRestoredOrder(
   { order, entry }: BackupOrder,
   isListed: boolean,
-): { readonly action: OrderFate; readonly reasons: readonly string[] } {
+): { readonly action: RestoredOrderAction; readonly reasons: readonly string[] } {
   if (order.phase !== 'ready' || entry === undefined) return fate('delete', 'it was not a host when the backup was taken');
   const { claim } = entry;
   if (claim !== undefined && claim.cluster.uid !== order.cluster.uid) return fate('delete', 'its removal had begun');
@@ -27,7 +27,7 @@ export function decideFate(
   return fate('clean', 'the recovery replaces all control-plane Machines');
 }
 
-function fate(action: OrderFate, reason: string) {
+function fate(action: RestoredOrderAction, reason: string) {
   return { action, reasons: [reason] };
 }
 

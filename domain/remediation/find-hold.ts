@@ -9,7 +9,7 @@ import { isBeingPatched } from '../state/patch.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
 import type { Wait } from '../state/wait.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
-import { limitsFor, calmAt, type UnhealthyLimit } from './pool-health.ts';
+import { limitsFor, coolDownEndsAt, type UnhealthyLimit } from './pool-health.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
 
 type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
@@ -143,7 +143,7 @@ function forUnhealthy(state: ClusterState, { machine, signal, rung }: Wanted, no
   const limits = limitsFor(state, owner).filter(({ isFromManifest }) => isFromManifest || !isGone(signal));
   const exceeded = limits.find((limit) => isOutside(limit, rung));
   if (exceeded !== undefined) return describeLimit(exceeded, { machine, rung });
-  const until = isGone(signal) ? undefined : calmAt(state, owner, now);
+  const until = isGone(signal) ? undefined : coolDownEndsAt(state, owner, now);
   if (until === undefined) return undefined;
   return {
     reasons: [`more Machines of ${describeOwner(owner)} were unhealthy a moment ago, and get time to recover: ${goAhead(machine)}`],

@@ -71,7 +71,7 @@ const coolDownMs = 5 * 60_000;
  * Returns until when remediations of a pool wait, because too many of its Machines were unhealthy a short time ago (epoch
  * milliseconds). Undefined: they do not wait.
  */
-export function calmAt({ storms = [] }: Pick<ClusterState, 'storms'>, owner: Owner, now: number): number | undefined {
+export function coolDownEndsAt({ storms = [] }: Pick<ClusterState, 'storms'>, owner: Owner, now: number): number | undefined {
   const last = storms.find((storm) => isSameOwner(storm.owner, owner));
   const until = (last?.endedAt ?? Number.NEGATIVE_INFINITY) + coolDownMs;
   return until > now ? until : undefined;

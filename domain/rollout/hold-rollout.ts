@@ -1,7 +1,7 @@
 import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
 import { APPROVAL_GATES, approvalGates, type ApprovalGate } from '../../api/approval-gates.ts';
 import type { Owner } from '../state/owner.ts';
-import type { RolloutPause, RolloutSaying, RolloutControl } from '../state/rollout-control.ts';
+import type { RolloutPause, RolloutRequest, RolloutControl } from '../state/rollout-control.ts';
 import { bump } from '../state/update-state.ts';
 import { type Wait, causeOf } from '../state/wait.ts';
 import { rolloutId } from './wanted-templates.ts';
@@ -61,11 +61,11 @@ export function gatesAhead(state: ClusterState): readonly string[] {
  */
 export function recordRolloutControl(
   state: ClusterState,
-  word: { readonly change?: Pick<RolloutControl, 'paused' | 'approvals'>; readonly saying: Omit<RolloutSaying, 'id' | 'operation'> },
+  word: { readonly change?: Pick<RolloutControl, 'paused' | 'approvals'>; readonly saying: Omit<RolloutRequest, 'id' | 'operation'> },
 ): ClusterState {
   const { said = { count: 0, unsaved: [] } } = state.rollouts ?? {};
   const operation = currentOperation(state)?.id ?? '';
   const count = said.count + 1;
-  const saying: RolloutSaying = { ...word.saying, operation, id: `${operation}/word-${count}` };
+  const saying: RolloutRequest = { ...word.saying, operation, id: `${operation}/word-${count}` };
   return bump({ ...state, rollouts: { ...state.rollouts, ...word.change, said: { count, unsaved: [...said.unsaved, saying] } } });
 }

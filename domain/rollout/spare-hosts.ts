@@ -20,7 +20,7 @@ function noteFor(state: ClusterState, owner: Owner): ClusterState {
 }
 
 /** Returns `desired` with maxSurge 0 for the owners that found no free host. */
-export function heedSpareHosts(state: Pick<ClusterState, 'desired' | 'operations'>): DesiredCluster {
+export function withoutSurgeIfNoHosts(state: Pick<ClusterState, 'desired' | 'operations'>): DesiredCluster {
   const { desired, operations } = state;
   if (operations.every(({ withoutSpareHost }) => withoutSpareHost === undefined)) return desired;
   return mapOwners(desired, (wanted, owner) => {

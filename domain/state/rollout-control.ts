@@ -21,7 +21,7 @@ export type RolloutApproval = {
 };
 
 /** Journal entry for a user's pause, resume, approval or annotation. `at` is epoch milliseconds, workflow time. */
-export type RolloutSaying = {
+export type RolloutRequest = {
   /** ID of the journal entry, made of the current operation's ID and a per-cluster counter, for example "demo-apply-3/word-2". */
   readonly id: string;
   readonly operation: string;
@@ -45,5 +45,5 @@ export type RolloutControl = {
    */
   readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[]; readonly preferred?: readonly string[] };
   /** Users' commands to pause, resume, approve or annotate: `count` is their number so far, `unsaved` lists those not yet in the journal. */
-  readonly said?: { readonly count: number; readonly unsaved: readonly RolloutSaying[] };
+  readonly said?: { readonly count: number; readonly unsaved: readonly RolloutRequest[] };
 };

@@ -14,9 +14,9 @@ export type Standing = Pick<
  * Users' settings, such as pauses and schedules, that are restored when a cluster is recovered into an empty store. Alerts and remediations
  * are left out, because unhealthy Machines are detected again.
  */
-export type Sayings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
+export type UserSettings = Pick<Standing, 'overrides' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule'>;
 
-export function sayingsOf({ overrides, rollouts, paused, backupSchedule, patchSchedule }: Standing): Sayings {
+export function userSettingsOf({ overrides, rollouts, paused, backupSchedule, patchSchedule }: Standing): UserSettings {
   return defined({ overrides, rollouts, paused, backupSchedule, patchSchedule });
 }
 

@@ -28,7 +28,7 @@ export function blockOperation(state: ClusterState, id: string, evidence: Eviden
 }
 
 /** Drops pending journal entries (pauses, resumes, approvals, annotations) from the cluster state once they are saved. */
-export function forgetSaid(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
+export function forgetSavedRequests(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
   const { said } = state.rollouts ?? {};
   if (said === undefined) return state;
   const unsaved = said.unsaved.filter(({ id }) => !isJournaled(id));

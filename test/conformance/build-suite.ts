@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { cp, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { kubernetesPart } from '../../node-image/part-kubernetes.mjs';
-import { kubernetesModule } from '../../node-image/part-modules.mjs';
-import { buildFromModules, compileFlags, forCompiler, goEnvironment } from '../../node-image/setup/go-build.mjs';
-import { findGo } from '../../node-image/setup/go-toolchain.mjs';
-import { cacheDir, partDir, platformOf } from '../../node-image/tool-paths.mjs';
-import { releaseOf, versions } from '../../node-image/versions.mjs';
+import { kubernetesPart } from '../../setup/part-kubernetes.mjs';
+import { kubernetesModule } from '../../setup/part-modules.mjs';
+import { buildFromModules, compileFlags, forCompiler, goEnvironment } from '../../setup/go-build.mjs';
+import { findGo } from '../../setup/go-toolchain.mjs';
+import { cacheDir, partDir, platformOf } from '../../config/tool-paths.mjs';
+import { releaseOf, versions } from '../../api/versions.mjs';
 
 const packages = {
   ginkgo: 'github.com/onsi/ginkgo/v2/ginkgo',

@@ -1,10 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeDebianImage } from '../../node-image/setup/debian-image.mjs';
-import { docker, imageContent } from '../../node-image/setup/docker-cli.mjs';
-import { runCommand } from '../../node-image/setup/run-command.mjs';
-import { cacheDir } from '../../node-image/tool-paths.mjs';
-import { versions } from '../../node-image/versions.mjs';
+import { makeDebianImage } from '../../setup/debian-image.mjs';
+import { docker, imageContent } from '../../setup/docker-cli.mjs';
+import { runCommand } from '../../setup/run-command.mjs';
+import { cacheDir } from '../../config/tool-paths.mjs';
+import { versions } from '../../api/versions.mjs';
 import { readInside } from '../e2e/harness/docker.ts';
 import { describeOwner, ownerLabel } from '../e2e/harness/owner.ts';
 

@@ -6,7 +6,7 @@ import { findDropped } from '../../api/validation/versions.ts';
 import { initPhases } from '../../domain/kubeadm/init-phases.ts';
 import { joinPhases } from '../../domain/kubeadm/join-phases.ts';
 import { discoveryPath } from '../../domain/kubeadm/paths.ts';
-import { nodeImage, releaseOf } from '../../node-image/versions.mjs';
+import { nodeImage, releaseOf } from '../../api/versions.mjs';
 
 /**
  * Checks api/kubernetes-releases.mjs against the programs of each Kubernetes release. A new row is correct if this

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { cacheDir } from '../../node-image/tool-paths.mjs';
+import { cacheDir } from '../../config/tool-paths.mjs';
 import type { CliOptions, CliResult } from './harness/cli.ts';
 import { findFreePorts } from './harness/free-ports.ts';
 import { createInstallation, type Installation } from './harness/installation.ts';

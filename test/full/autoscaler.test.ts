@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { isMap, parseAllDocuments, stringify } from 'yaml';
-import { nodeImage } from '../../node-image/versions.mjs';
+import { nodeImage } from '../../api/versions.mjs';
 import { docker } from '../e2e/harness/docker.ts';
 import type { Installation } from '../e2e/harness/installation.ts';
 import { kubectlFor } from '../e2e/harness/kubectl.ts';

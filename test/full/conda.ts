@@ -1,6 +1,6 @@
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCommand } from '../../node-image/setup/run-command.mjs';
+import { runCommand } from '../../setup/run-command.mjs';
 
 /**
  * Installs a package of conda-forge, such as "postgresql=18", into `folder`, and returns the folder of its programs. micromamba keeps the

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { createCertificateAuthority, createServiceAccountKeys } from '../../activities/pki/certificate-authority.ts';
-import { haproxyImage } from '../../node-image/versions.mjs';
+import { haproxyImage } from '../../api/versions.mjs';
 import { docker, readInside } from '../e2e/harness/docker.ts';
 import { expectSound } from '../e2e/harness/expect-sound.ts';
 import { kubectlFor } from '../e2e/harness/kubectl.ts';

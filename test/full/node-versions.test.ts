@@ -18,7 +18,7 @@ test.each(['20.1', '24.3', '26'])('with Node.js %s, set-up runs and `slipway up`
   const sh = shellIn(checkout, { ...installation.env, PATH: `${programs}${delimiter}${process.env['PATH']}` });
 
   expect(await sh('command -v node')).toContain(join(programs, 'node'));
-  await sh('node node-image/setup.mjs --check --only tools');
+  await sh('node setup/main.mjs --check --only tools');
   await sh('node cli/slipway.mjs up --port "$1" --ui-port "$2"', ...(await findFreePorts(2)).map(String));
   expect(await sh('node cli/slipway.mjs get clusters -o name')).toContain('rested');
 });

@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { toolPath } from '../../node-image/tool-paths.mjs';
+import { toolPath } from '../../config/tool-paths.mjs';
 import { askService } from '../e2e/harness/ask-service.ts';
 import { expectGone, expectSound } from '../e2e/harness/expect-sound.ts';
 import type { Interruption } from '../e2e/harness/interruptions.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, onTestFinished, test } from 'vitest';
-import { toolPath } from '../../node-image/tool-paths.mjs';
+import { toolPath } from '../../config/tool-paths.mjs';
 import { docker, installationObjects } from '../e2e/harness/docker.ts';
 import { expectSound, type SoundCluster } from '../e2e/harness/expect-sound.ts';
 import { listOpenWorkflows } from '../e2e/harness/histories.ts';

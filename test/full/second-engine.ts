@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { finished, pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
 import Docker from 'dockerode';
-import { findDaemon } from '../../node-image/setup/docker-daemon.mjs';
+import { findDaemon } from '../../setup/docker-daemon.mjs';
 import { docker } from '../e2e/harness/docker.ts';
 import { until } from '../e2e/harness/until.ts';
 

@@ -6,7 +6,7 @@ import { prepareHome } from '../../cli/local/home.ts';
 import { isRunning, writeRecord } from '../../cli/local/process-record.ts';
 import { startProcess } from '../../cli/local/start-process.ts';
 import { accepts } from '../../cli/temporal/listening.ts';
-import { cacheDir, partDir } from '../../node-image/tool-paths.mjs';
+import { cacheDir, partDir } from '../../config/tool-paths.mjs';
 import { installPythonPackages } from '../contract/backup/moto-server.ts';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';
 import { createInstallation } from '../e2e/harness/installation.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { localHome } from '../../cli/local/home.ts';
-import { haproxyImage, nodeImage, versions } from '../../node-image/versions.mjs';
+import { haproxyImage, nodeImage, versions } from '../../api/versions.mjs';
 import { startCli, type CliResult } from '../e2e/harness/cli.ts';
 import { docker, removeInstallation } from '../e2e/harness/docker.ts';
 import { createInstallation, type Installation } from '../e2e/harness/installation.ts';

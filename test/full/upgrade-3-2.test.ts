@@ -1,4 +1,4 @@
-import { releaseOf } from '../../node-image/versions.mjs';
+import { releaseOf } from '../../api/versions.mjs';
 import { newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';

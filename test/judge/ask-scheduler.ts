@@ -2,12 +2,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { kubernetesPart } from '../../node-image/part-kubernetes.mjs';
-import { buildFromModules } from '../../node-image/setup/go-build.mjs';
-import { containerGo, findGo } from '../../node-image/setup/go-toolchain.mjs';
-import { runCommand } from '../../node-image/setup/run-command.mjs';
-import { cacheDir, platformOf } from '../../node-image/tool-paths.mjs';
-import { releaseOf, versions } from '../../node-image/versions.mjs';
+import { kubernetesPart } from '../../setup/part-kubernetes.mjs';
+import { buildFromModules } from '../../setup/go-build.mjs';
+import { containerGo, findGo } from '../../setup/go-toolchain.mjs';
+import { runCommand } from '../../setup/run-command.mjs';
+import { cacheDir, platformOf } from '../../config/tool-paths.mjs';
+import { releaseOf, versions } from '../../api/versions.mjs';
 import type { SchedulerAnswer } from './compare.ts';
 import type { Question } from './questions.ts';
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { OptionKind } from '../../api/program-options.ts';
 import { listOptions } from '../../api/validation/known-options.ts';
 import { kubernetesMinors } from '../../api/kubernetes-releases.mjs';
-import { partDir, platformOf } from '../../node-image/tool-paths.mjs';
-import { nodeImage, releaseOf } from '../../node-image/versions.mjs';
+import { partDir, platformOf } from '../../config/tool-paths.mjs';
+import { nodeImage, releaseOf } from '../../api/versions.mjs';
 
 /** Runs a shell script with a release's programs from set-up's cache, in a container without a network. Returns stdout and stderr. */
 export function runPrograms(release: string, script: string): string {

@@ -1,7 +1,7 @@
 import { expect, test, onTestFinished } from 'vitest';
 import { generateManifest } from '../../api/generate/manifest.ts';
 import { parseManifest } from '../../api/read/parse-manifest.ts';
-import { versions } from '../../node-image/versions.mjs';
+import { versions } from '../../api/versions.mjs';
 import { planOf } from './agreed-plan.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { countCalls, desiredCluster, withWorkers } from './cluster-fixture.ts';

@@ -5,7 +5,7 @@ import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { afterAll, afterEach, beforeAll, expect, inject } from 'vitest';
 import { dynamicConfigArgs, searchAttributes } from '../../cli/local/temporal-server.ts';
-import { toolPath } from '../../node-image/tool-paths.mjs';
+import { toolPath } from '../../config/tool-paths.mjs';
 import { isFull } from '../how-many.ts';
 import { fetchHistories, isNewPath, replay } from './replay-histories.ts';
 import { economizeSandbox } from './sandbox.ts';

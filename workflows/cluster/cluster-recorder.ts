@@ -1,7 +1,7 @@
 import { isCancellation, log, proxyActivities } from '@temporalio/workflow';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { forgetJournaled, journalOf, wordsOf, type JournalEntry } from '../../domain/journal/journal.ts';
+import { forgetJournaled, journalOf, requestEntries, type JournalEntry } from '../../domain/journal/journal.ts';
 import { mustBeRecorded } from '../../domain/journal/must-be-recorded.ts';
 import { persistent } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
@@ -23,8 +23,8 @@ export class ClusterRecorder {
   }
 
   /** True if a user's request, such as a command, a pause or an approval, is not yet in the cluster's journal in the store. */
-  owesWord(): boolean {
-    return wordsOf(this.#inbox.current()).some(({ id }) => !this.#journaled.has(id));
+  hasUnsavedRequest(): boolean {
+    return requestEntries(this.#inbox.current()).some(({ id }) => !this.#journaled.has(id));
   }
 
   /**
@@ -32,7 +32,7 @@ export class ClusterRecorder {
    * save costs a workflow task and a file.
    */
   async keepUp(): Promise<void> {
-    if (this.owesWord() || mustBeRecorded(this.#inbox.current(), this.#saved)) await this.save();
+    if (this.hasUnsavedRequest() || mustBeRecorded(this.#inbox.current(), this.#saved)) await this.save();
   }
 
   async save(): Promise<void> {

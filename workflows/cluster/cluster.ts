@@ -45,10 +45,10 @@ import {
 } from '../contracts/messages.ts';
 import { handleCommands } from './handle-commands.ts';
 import { PatchScheduleKeeper } from './patch-schedule.ts';
-import { Restlessness } from './restlessness.ts';
+import { BusyLoopDetector } from './busy-loop-detector.ts';
 import { ShortSteps } from './short-steps.ts';
 import { reconcileSteps } from './interrupted-steps.ts';
-import { SkipMessenger } from './start-steps.ts';
+import { SkipSignaller } from './start-steps.ts';
 import { reconcile } from './reconcile.ts';
 import { Failures } from './failures.ts';
 
@@ -91,7 +91,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
   if (!(await condition(() => inbox.hasState(), '10 seconds'))) return { outcome: 'refused' };
 
   const recorder = new ClusterRecorder(inbox);
-  const skips = new SkipMessenger();
+  const skips = new SkipSignaller();
   const backupSchedule = new BackupScheduleKeeper(inbox);
   const patchSchedule = new PatchScheduleKeeper(inbox);
   const failures = new Failures(inbox);
@@ -100,7 +100,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
   // recorded.
   await recorder.save();
   let isReconciled = input.state === undefined;
-  let untilDue: UntilDue = { seen: -1, rechecks: [], turns: new Restlessness() };
+  let untilDue: UntilDue = { seen: -1, rechecks: [], busyLoop: new BusyLoopDetector() };
 
   for (;;) {
     if (!isReconciled) {
@@ -124,7 +124,7 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
     const seen = inbox.current().version;
     // Saves users' commands and approvals to the store immediately, in parallel with planning. Reports of steps are saved later, together
     // with the steps that follow from them.
-    const early = recorder.owesWord() ? recorder.save() : undefined;
+    const early = recorder.hasUnsavedRequest() ? recorder.save() : undefined;
     // Saves a schedule to the store before changing it in Temporal, so that it survives a loss of Temporal's database.
     const keep = (task: Chore, keeper: { sync: () => Promise<void> }) =>
       failures.attempt(task, async () => {
@@ -165,17 +165,17 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
 type UntilDue = {
   /** Version of the cluster's state when the main loop's last pass began. */ readonly seen: number;
   readonly rechecks: readonly (number | undefined)[];
-  readonly turns: Restlessness;
+  readonly busyLoop: BusyLoopDetector;
 };
 
 const restMs = 10_000;
 
 /** Suspends the main loop until a signal arrives, the cluster's state changes, or it is time for a poll or a scheduled action. */
-async function untilChanged(inbox: ClusterInbox, { seen, rechecks, turns }: UntilDue): Promise<void> {
+async function untilChanged(inbox: ClusterInbox, { seen, rechecks, busyLoop }: UntilDue): Promise<void> {
   const isChanged = (): boolean => inbox.signals.isWaiting() || inbox.current().version !== seen;
   const now = Date.now();
   if (isChanged()) {
-    if (inbox.signals.isWaiting() || !turns.isEndless(now)) return;
+    if (inbox.signals.isWaiting() || !busyLoop.isEndless(now)) return;
     log.error("a cluster's reconcile loop does not settle, so it is paused briefly", {
       cluster: inbox.current().identity.name,
       version: seen,

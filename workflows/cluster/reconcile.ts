@@ -4,7 +4,7 @@ import { withinRoom } from '../../domain/plan/begin-at-once.ts';
 import { concludeOperations } from '../../domain/plan/conclude-operation.ts';
 import { forgetQuorumLost } from '../../domain/health/record-health.ts';
 import { recordHoldUps, withWaits } from '../../domain/plan/hold-ups.ts';
-import { type PlanFacts, withNewcomers } from '../../domain/plan/plan-facts.ts';
+import { type PlanFacts, withNewMachines } from '../../domain/plan/plan-facts.ts';
 import { joinPlans, type ClusterStepPlan, planSteps } from '../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../domain/plan/step-plan.ts';
 import { plannedOperations } from '../../domain/state/operations-of.ts';
@@ -21,8 +21,8 @@ import type { ClusterRecorder } from './cluster-recorder.ts';
 import { followAgreed } from './follow-agreed.ts';
 import type { ShortSteps } from './short-steps.ts';
 import { cancelSteps } from './interrupted-steps.ts';
-import { type SkipMessenger, startSteps } from './start-steps.ts';
-import { tellOfNews } from './tell-people.ts';
+import { type SkipSignaller, startSteps } from './start-steps.ts';
+import { sendNewNotices } from './tell-people.ts';
 import type { Failures } from './failures.ts';
 import { proxyActivities } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
@@ -44,7 +44,7 @@ export async function reconcile(
     skips,
     shortSteps,
     failures,
-  }: { readonly recorder: ClusterRecorder; readonly skips: SkipMessenger; readonly shortSteps: ShortSteps; readonly failures: Failures },
+  }: { readonly recorder: ClusterRecorder; readonly skips: SkipSignaller; readonly shortSteps: ShortSteps; readonly failures: Failures },
 ): Promise<StepPlan | undefined> {
   inbox.update((state) => beginMaintenance(state, Date.now()));
   inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
@@ -65,7 +65,7 @@ export async function reconcile(
   const stopping = stepsToStop(inbox.current());
   if (stopping.length > 0) await failures.attempt('find steps', () => cancelSteps(inbox, stopping, shortSteps));
   inbox.update((state) => forgetWhatIsOver(state, facts));
-  await tellOfNews(inbox);
+  await sendNewNotices(inbox);
   return plan;
 }
 
@@ -97,7 +97,7 @@ async function planWithFacts(
   if (plan.action !== 'observe' || allocation === undefined) return { plan };
   const { machines } = inbox.current();
   const seen = await observePlanFacts(factsRequest(inbox.current(), allocation));
-  const facts = withNewcomers(seen, machines, inbox.current().machines);
+  const facts = withNewMachines(seen, machines, inbox.current().machines);
   inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts));
   // A command may have changed the cluster's state while Nodes and etcd were being read. The observations are still valid, so the planner
   // combines them with the newest state.

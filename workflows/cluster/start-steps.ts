@@ -119,7 +119,7 @@ export function machinesFor(
 }
 
 /** Signals to running steps which of their phases a user wants to skip. A repeated signal does no harm. */
-export class SkipMessenger {
+export class SkipSignaller {
   readonly #told = new Set<string>();
 
   async deliver(state: ClusterState): Promise<void> {

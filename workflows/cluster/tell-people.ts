@@ -11,13 +11,13 @@ import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
 import type { createNoticeActivities } from '../../activities/notice-activities.ts';
 import { currentNotices, decideNotices, recordNotices } from '../../domain/notices/decide-notices.ts';
 import type { DeliveryReport, Notice, NoticeKind } from '../../domain/state/notice.ts';
-import { stubborn } from '../contracts/activity-options.ts';
+import { webhook } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import type { NoticeInput } from '../contracts/contracts.ts';
 import { clusterWorkflowId, deliverySignal } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
 
-const { sendNotice } = proxyActivities<ReturnType<typeof createNoticeActivities>>({ ...stubborn, summary: 'send the notice' });
+const { sendNotice } = proxyActivities<ReturnType<typeof createNoticeActivities>>({ ...webhook, summary: 'send the notice' });
 
 /**
  * Sends one notice about a cluster to the webhook. It is a separate workflow, so that the cluster workflow does not wait for the delivery
@@ -48,7 +48,7 @@ async function tell(input: NoticeInput): Promise<Pick<DeliveryReport, 'delivery'
 }
 
 /** Notifies people of the cluster's problems that have appeared since the last call. */
-export async function tellOfNews(inbox: ClusterInbox): Promise<void> {
+export async function sendNewNotices(inbox: ClusterInbox): Promise<void> {
   const state = inbox.current();
   const { tell: news, notices } = decideNotices(state.notices ?? [], currentNotices(state, Date.now()));
   inbox.update((current) => recordNotices(current, notices));

@@ -118,10 +118,10 @@ export const boot = profile('6 minutes', { maximumAttempts: 3 });
 export const wait = profile('5 minutes', { maximumAttempts: 4 });
 
 /** Activity options for draining a Node. PodDisruptionBudgets may delay that for days. */
-export const patient = profile('30 days', { maximumAttempts: 20 });
+export const draining = profile('30 days', { maximumAttempts: 20 });
 
 /** Activity options for sending a notice to the webhook. The cluster workflow does not wait for it. Retried for about 25 minutes. */
-export const stubborn = profile('30 seconds', { initialInterval: '1 second', maximumInterval: '1 minute', maximumAttempts: 30 });
+export const webhook = profile('30 seconds', { initialInterval: '1 second', maximumInterval: '1 minute', maximumAttempts: 30 });
 
 /** Activity options for a single attempt of up to a minute, for callers that can do without the result or that retry themselves. */
 export const once = profile('60 seconds', { maximumAttempts: 1 });

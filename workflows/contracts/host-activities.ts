@@ -7,7 +7,7 @@ import type { createDetectorActivities } from '../../activities/detector-activit
 import type { createEtcdActivities } from '../../activities/etcd-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
-import { boot, brief, delivery, making, patient, quick, remote, wait } from './activity-options.ts';
+import { boot, brief, delivery, making, draining, quick, remote, wait } from './activity-options.ts';
 import type { createNetworkActivities } from '../../activities/network-activities.ts';
 import type { createPatchActivities } from '../../activities/patch-activities.ts';
 import type { createRemovalActivities } from '../../activities/removal-activities.ts';
@@ -61,7 +61,7 @@ export function onHost(host: string, name: ActivityName, toldAtOnce: readonly st
     making: proxyActivities<HostActivities>({ ...making, ...beingMade }),
     remote: proxyActivities<HostActivities>({ ...decided(remote), ...working }),
     delivery: proxyActivities<HostActivities>({ ...decided(delivery), ...working }),
-    patient: proxyActivities<HostActivities>({ ...patient, ...waiting }),
+    draining: proxyActivities<HostActivities>({ ...draining, ...waiting }),
     wait: proxyActivities<HostActivities>({ ...decided(wait), ...waiting }),
   };
 }

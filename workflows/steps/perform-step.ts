@@ -7,7 +7,7 @@ import type { Milestone, PhaseRecord, StepOutcome, StepReport, StepView } from '
 import { type StepInput, controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
-import { findMachine, outlastFailures } from './outlast-failures.ts';
+import { findMachine, retryTransientFailures } from './retry-transient-failures.ts';
 import { SkippedPhases } from './skipped-phases.ts';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
 import type { createRecordActivities } from '../../activities/record-activities.ts';
@@ -121,7 +121,7 @@ export async function performStep(
         // If the cluster workflow runs the step itself, it does not wait out an outage (ADR 13). The planner starts the step again.
         const result = await (run.isOneActivity
           ? attempt(0)
-          : outlastFailures(attempt, {
+          : retryTransientFailures(attempt, {
               patience,
               machine: input.machine,
               lookAtMachine: () => findMachine(input, activities(`${name}: look at the machine`)),

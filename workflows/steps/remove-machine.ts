@@ -93,12 +93,12 @@ export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean
   const task = machineTask(input);
   const { exists } = await run.phase('cordon', ({ quick }) => quick.cordonNode(task));
   if (!exists) return true;
-  const drained = await waitAndReport(run, { phase: 'drain', input }, ({ patient }, drainTimeoutMs) =>
-    patient.drainNode({ ...task, drainTimeoutMs, ...defined({ drainRules: input.drainRules }) }),
+  const drained = await waitAndReport(run, { phase: 'drain', input }, ({ draining }, drainTimeoutMs) =>
+    draining.drainNode({ ...task, drainTimeoutMs, ...defined({ drainRules: input.drainRules }) }),
   );
   if (drained?.outcome === 'timeout') run.gaveUp(drained.left);
-  const detached = await waitAndReport(run, { phase: 'volumes detached', input }, ({ patient }, volumeDetachTimeoutMs) =>
-    patient.waitForVolumesDetached({ ...task, volumeDetachTimeoutMs }),
+  const detached = await waitAndReport(run, { phase: 'volumes detached', input }, ({ draining }, volumeDetachTimeoutMs) =>
+    draining.waitForVolumesDetached({ ...task, volumeDetachTimeoutMs }),
   );
   run.gaveUp(detached?.left ?? []);
   return drained?.outcome === 'drained' && detached?.left.length === 0;

@@ -1,7 +1,7 @@
 import { ActivityFailure, ApplicationFailure } from '@temporalio/workflow';
 import type { AttemptSuffix } from '../../domain/state/phase.ts';
 import type { StepInput } from '../contracts/contracts.ts';
-import { isMachineDown } from './outlast-failures.ts';
+import { isMachineDown } from './retry-transient-failures.ts';
 import type { StepRun } from './perform-step.ts';
 
 /** Maximum number of kubeadm runs. kubeadm is not atomic, so a failed run starts again from the beginning. */

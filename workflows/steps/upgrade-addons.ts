@@ -25,6 +25,6 @@ export async function upgradeAddons(input: StepInput): Promise<StepReport> {
         remote.upgradeAddons({ ...clusterScope(input), machine, desired, version, step, generation, retries }),
       ),
     );
-    await run.skippable(addonsRolledOut, ({ patient }) => patient.waitForAddons(clusterScope(input)));
+    await run.skippable(addonsRolledOut, ({ draining }) => draining.waitForAddons(clusterScope(input)));
   });
 }

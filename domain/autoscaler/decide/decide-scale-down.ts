@@ -7,7 +7,7 @@ import { setOpen, type Snapshot } from '../place/snapshot.ts';
 import { isMovable, isOfDaemonSet } from '../pod-class.ts';
 import type { Stay } from '../refusal.ts';
 import { Budgets, findDrainRule, isLongTerminating } from './drain-rules.ts';
-import { NodeEmptier, type Leaver } from './empty-node.ts';
+import { NodeDrainSimulator, type Leaver } from './empty-node.ts';
 import type { GroupView } from './group-views.ts';
 import { findGpu, isGpu, lacksGpus, standingOf } from '../place/node-standing.ts';
 import { selectLeavers, type Unneeded } from './select-leavers.ts';
@@ -47,7 +47,7 @@ export function decideScaleDown(
 
   // The scale-down simulation must not move Pods onto Nodes that are still being created, so it marks those Nodes as unavailable.
   for (const { slots } of snapshot.pools) for (const slot of slots) if (slot.like.name === undefined) slot.isOpen = false;
-  const emptier = new NodeEmptier(input, snapshot);
+  const emptier = new NodeDrainSimulator(input, snapshot);
   const mark = snapshot.mark();
   const unneeded = candidates.sort(byPrecedence).flatMap((candidate): readonly Unneeded[] => {
     const { node, leaver, moving } = candidate;
@@ -67,7 +67,7 @@ export function decideScaleDown(
   for (const { leaver } of unneeded) setOpen(leaver.slot, true);
 
   const { leaving, held } = selectLeavers(input, unneeded, { placed, isGrowing });
-  const going = keepPlaceable(new NodeEmptier(input, snapshot), leaving);
+  const going = keepPlaceable(new NodeDrainSimulator(input, snapshot), leaving);
   for (const { node } of leaving.slice(going.length)) stays.set(node.name, { code: 'NextTurn', atOnce: going.length });
   const since = new Map(unneeded.map(({ node, since: at }) => [node.name, at]));
   const staying = input.nodes.toSorted(compareNames).flatMap(({ name }): readonly Staying[] => {
@@ -88,7 +88,7 @@ export function decideScaleDown(
  * Returns the unneeded Nodes that can be removed together. Simulates moving the Pods of all these Nodes at once, because so far each Node's
  * removal was only simulated separately.
  */
-function keepPlaceable(emptier: NodeEmptier, leaving: readonly Unneeded[]): readonly Unneeded[] {
+function keepPlaceable(emptier: NodeDrainSimulator, leaving: readonly Unneeded[]): readonly Unneeded[] {
   let going = leaving;
   while (going.length > 0 && emptier.empty(going.map(({ leaver }) => leaver)) !== undefined) going = going.slice(0, -1);
   return going;

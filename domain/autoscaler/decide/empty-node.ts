@@ -14,7 +14,7 @@ export type Leaver = { readonly slot: Slot; readonly pool: Pool; readonly names:
  * Tests whether Nodes can be removed, by simulating the move of their Pods to other Nodes. A failed test changes nothing. After a
  * successful test the Pods stay on their new Nodes, so later tests have less room.
  */
-export class NodeEmptier {
+export class NodeDrainSimulator {
   readonly #input: AutoscalerInput;
   readonly #snapshot: Snapshot;
   /** Classes of Pods that fit on no other Node. They are not tested again, because each simulated removal only reduces free room. */

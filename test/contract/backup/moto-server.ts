@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { partDir } from '../../../node-image/tool-paths.mjs';
+import { partDir } from '../../../config/tool-paths.mjs';
 import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 
 const version = '5.2.5';

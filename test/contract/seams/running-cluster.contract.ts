@@ -7,7 +7,7 @@ import { createCertificateAuthority } from '../../../activities/pki/certificate-
 import type { SnapshotPart } from '../../../activities/seams/etcd-snapshots.ts';
 import { addonsToCome } from '../../../domain/kubeadm/addon-rollout.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
-import { releaseOf, versions } from '../../../node-image/versions.mjs';
+import { releaseOf, versions } from '../../../api/versions.mjs';
 import { quiet, type ContractWorld } from './world.ts';
 
 /** An image that every real machine contains, so that nothing is pulled. */

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { removeStaticPodsOfLostNodes } from '../../../activities/kubernetes/lost-static-pods.ts';
 import { addonsToCome } from '../../../domain/kubeadm/addon-rollout.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
-import { releaseOf, versions } from '../../../node-image/versions.mjs';
+import { releaseOf, versions } from '../../../api/versions.mjs';
 import type { ContractWorld } from './world.ts';
 
 const etcdOf = (version: string): string => releaseOf(version).etcd.slice(1);

@@ -14,7 +14,7 @@ import { apiAccess } from '../../../activities/kubernetes/api-access.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
 import type { SshTarget } from '../../../activities/seams/command-runner.ts';
 import type { Infrastructure } from '../../../activities/seams/provider.ts';
-import type { Whereabouts } from '../../../activities/seams/workload-cluster.ts';
+import type { ApiServerLocation } from '../../../activities/seams/workload-cluster.ts';
 import { sshTarget } from '../../../activities/ssh/ssh-target.ts';
 import { directoryAddress } from '../../../api/store-address.ts';
 import { createUpgradeActivities } from '../../../activities/upgrade-activities.ts';
@@ -28,7 +28,7 @@ import { kubeadmOptions } from '../../../domain/kubeadm/kubeadm-options.ts';
 import type { BootstrapRole, KubeadmStage } from '../../../domain/kubeadm/scripts.ts';
 import type { Machine, MachineRole } from '../../../domain/state/machine.ts';
 import type { NodeState } from '../../../domain/node/node-update.ts';
-import { flannelImage, versions } from '../../../node-image/versions.mjs';
+import { flannelImage, versions } from '../../../api/versions.mjs';
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { createProviderLookup, createProviders, overSsh, etcdImageTag } from '../../../workers/providers.ts';
 import { openTestStore } from '../../integration/store/open-store.ts';
@@ -191,7 +191,7 @@ export async function createContractWorld(backend: Backend) {
       return (await outside.workload.readNodes(access, signal)).find(({ name }) => name === node) ?? expect.unreachable(`no Node ${node}`);
     },
     /** Returns the cluster's UID, API addresses, CA and infrastructure: what Slipway needs to find the cluster after losing its store. */
-    whereabouts: async (): Promise<Whereabouts> => {
+    whereabouts: async (): Promise<ApiServerLocation> => {
       const { infrastructure } = desired.controlPlane;
       const { ca } = await secrets.loadPki(cluster.uid);
       const servers = ['https://127.0.0.1:1', access.server];

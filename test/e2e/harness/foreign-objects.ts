@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { haproxyImage } from '../../../node-image/versions.mjs';
+import { haproxyImage } from '../../../api/versions.mjs';
 import { docker, listObjects, removeObjects } from './docker.ts';
 
 /** Docker label that names the test which created an object. Slipway ignores this label. */

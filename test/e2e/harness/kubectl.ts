@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { z } from 'zod';
-import { toolPath } from '../../../node-image/tool-paths.mjs';
+import { toolPath } from '../../../config/tool-paths.mjs';
 import type { Installation } from './installation.ts';
 
 export type Kubectl = (...args: readonly string[]) => Promise<string>;

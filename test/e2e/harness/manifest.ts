@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isMap, parseAllDocuments, type Document } from 'yaml';
 import { generateManifest } from '../../../api/generate/manifest.ts';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import type { Installation } from './installation.ts';
 
 export type ManifestRequest = {

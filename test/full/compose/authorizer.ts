@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { z } from 'zod';
-import { toolPath } from '../../../node-image/tool-paths.mjs';
+import { toolPath } from '../../../config/tool-paths.mjs';
 import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { listen } from '../../listen.ts';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { searchAttributes } from '../../../cli/local/temporal-server.ts';
-import { compileFlags } from '../../../node-image/setup/go-build.mjs';
-import { toolPath } from '../../../node-image/tool-paths.mjs';
+import { compileFlags } from '../../../setup/go-build.mjs';
+import { toolPath } from '../../../config/tool-paths.mjs';
 import { readInside } from '../../e2e/harness/docker.ts';
 import { until } from '../../e2e/harness/until.ts';
 import { scratchOfTest } from '../../scratch.ts';

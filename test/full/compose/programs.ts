@@ -2,12 +2,12 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { Part } from '../../../node-image/parts.mjs';
-import { installDebianPackages } from '../../../node-image/setup/apt.mjs';
-import { buildFromModules } from '../../../node-image/setup/go-build.mjs';
-import type { Go } from '../../../node-image/setup/go-toolchain.mjs';
-import { runCommand, tryCommand } from '../../../node-image/setup/run-command.mjs';
-import { cacheDir, partDir, platformOf } from '../../../node-image/tool-paths.mjs';
+import type { Part } from '../../../setup/parts.mjs';
+import { installDebianPackages } from '../../../setup/apt.mjs';
+import { buildFromModules } from '../../../setup/go-build.mjs';
+import type { Go } from '../../../setup/go-toolchain.mjs';
+import { runCommand, tryCommand } from '../../../setup/run-command.mjs';
+import { cacheDir, partDir, platformOf } from '../../../config/tool-paths.mjs';
 import { note } from '../../e2e/harness/note.ts';
 
 /** Installs the programs that docker-compose.yml runs, such as Temporal's server, into set-up's cache at their first use. */

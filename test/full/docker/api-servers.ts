@@ -2,7 +2,7 @@ import { onTestFinished } from 'vitest';
 import { buildTarArchive } from '../../../activities/docker/tar-archive.ts';
 import type { Backend } from '../../../activities/seams/endpoint.ts';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
-import { haproxyImage } from '../../../node-image/versions.mjs';
+import { haproxyImage } from '../../../api/versions.mjs';
 import { apiServerPort, lookInside, type TestCluster } from './test-cluster.ts';
 
 /** A fake API server. It answers /readyz with 200 or 503 depending on `setReady`, and other HTTPS requests with its name. */

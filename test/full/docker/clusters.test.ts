@@ -8,7 +8,7 @@ import Docker from 'dockerode';
 import { expect, onTestFinished, test } from 'vitest';
 import { listNetworksInUse } from '../../../activities/docker/host-networks.ts';
 import { createDockerInfrastructure } from '../../../activities/docker/infrastructure.ts';
-import { haproxyImage } from '../../../node-image/versions.mjs';
+import { haproxyImage } from '../../../api/versions.mjs';
 import { listIds } from '../../e2e/harness/docker.ts';
 import { apiServerPort, createTestCluster, listObjects } from './test-cluster.ts';
 import { subnetOf } from '../../../domain/network/cluster-network.ts';

@@ -11,7 +11,7 @@ import type { Store } from '../../../activities/seams/store.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import type { ClusterAllocation } from '../../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../../domain/state/identity.ts';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import { createKeyPair } from '../../integration/ssh/in-process-server.ts';
 import { subnetOf } from '../../../domain/network/cluster-network.ts';
 

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { z } from 'zod';
 import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { probeApi } from '../../e2e/harness/api-probe.ts';
 import { collectSources } from '../../e2e/harness/collect-sources.ts';

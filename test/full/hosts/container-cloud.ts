@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll } from 'vitest';
 import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import { docker } from '../../e2e/harness/docker.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 

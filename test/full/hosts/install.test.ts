@@ -7,7 +7,7 @@ import { createSecretBox } from '../../../activities/store/secret-box.ts';
 import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { PackageRepository } from '../../../api/host-pool.ts';
 import { readSigningKey } from '../../../api/read/openpgp-key.ts';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../../domain/hosts/install-script.ts';
 import { renderDocuments } from '../../../domain/kubeadm/render-documents.ts';
 import { describeAddress, type HostAndPort } from '../../../domain/network/reach.ts';
-import { flannelImage, releaseOf } from '../../../node-image/versions.mjs';
+import { flannelImage, releaseOf } from '../../../api/versions.mjs';
 import type { HostAccess } from '../../../workers/hosts.ts';
 
 /** Creates a cluster by hand with kubeadm, on hosts that have no trace of Slipway. */

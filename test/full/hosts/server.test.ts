@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import { kubectlFor, type Kubectl } from '../../e2e/harness/kubectl.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getMachines } from '../../e2e/harness/views.ts';

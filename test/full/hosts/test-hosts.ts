@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import { machineRights, kernelModulesMount } from '../../../activities/docker/container-spec.ts';
 import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
 import { createSshKey, type SshKey } from '../../../activities/store/ssh-keys.ts';

@@ -5,7 +5,7 @@ import type { ContainerCreateOptions } from 'dockerode';
 import { z } from 'zod';
 import { kernelModulesMount, machineRights } from '../../../activities/docker/container-spec.ts';
 import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
-import { versions } from '../../../node-image/versions.mjs';
+import { versions } from '../../../api/versions.mjs';
 import { docker } from '../../e2e/harness/docker.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 import type { Cloud } from './cloud.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
-import { runCommand } from '../../../node-image/setup/run-command.mjs';
-import { partDir } from '../../../node-image/tool-paths.mjs';
+import { runCommand } from '../../../setup/run-command.mjs';
+import { partDir } from '../../../config/tool-paths.mjs';
 import { installPythonPackages } from '../../contract/backup/moto-server.ts';
 
 const PACKAGES = [

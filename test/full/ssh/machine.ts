@@ -11,7 +11,7 @@ import { vi } from 'vitest';
 import type { CommandRunner, SshTarget } from '../../../activities/seams/command-runner.ts';
 import { createSshCommandRunner, type SshLimits } from '../../../activities/ssh/command-runner.ts';
 import { waitForSsh } from '../../../activities/ssh/wait-for-ssh.ts';
-import { nodeImage, versions } from '../../../node-image/versions.mjs';
+import { nodeImage, versions } from '../../../api/versions.mjs';
 import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 import { describeOwner, ownerLabel } from '../../e2e/harness/owner.ts';
 import { createKeyPair, type KeyPair } from '../../integration/ssh/in-process-server.ts';

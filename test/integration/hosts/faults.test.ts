@@ -3,7 +3,7 @@ import { requireHostOf } from '../../../activities/hosts/host-of-machine.ts';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
 import { createHostMachines } from '../../../activities/hosts/machines.ts';
 import { beingCleaned, quarantineActor, setQuarantine } from '../../../activities/hosts/quarantine.ts';
-import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
+import { maintainHosts } from '../../../activities/hosts/maintain-hosts.ts';
 import type { CommandRunner } from '../../../activities/seams/command-runner.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
@@ -47,7 +47,7 @@ test('a host whose cleaning was interrupted is given to no Machine until another
   await expect(claim()).rejects.toThrow('of 1 host 1 is in quarantine');
   const tending = new AbortController();
   const warned = Promise.withResolvers<string>();
-  const ended = tendHosts({ ...quickly, inventory, runner, signal: tending.signal, warn: warned.resolve });
+  const ended = maintainHosts({ ...quickly, inventory, runner, signal: tending.signal, warn: warned.resolve });
   expect(await warned.promise).toBe('a host answers again, was cleaned, and is free');
   tending.abort();
   await ended;
@@ -67,7 +67,7 @@ test.each([
     if (lists > 4) tending.abort();
     return inventory.list();
   };
-  await tendHosts({ ...quickly, inventory: { ...inventory, list }, runner, signal: tending.signal });
+  await maintainHosts({ ...quickly, inventory: { ...inventory, list }, runner, signal: tending.signal });
   expect(await host.cleaned()).toBe(cleans);
 });
 

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { tendHosts } from '../../../activities/hosts/tend-hosts.ts';
+import { maintainHosts } from '../../../activities/hosts/maintain-hosts.ts';
 import { stateOfHost } from '../../../domain/hosts/host-state.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { createKeyPair } from '../ssh/in-process-server.ts';
@@ -62,7 +62,7 @@ test('a host that was off when its Machine was removed is switched on to be clea
     quarantined: { at: 0, actor: 'slipway', reason: 'it could not be cleaned' },
   }));
   const tending = new AbortController();
-  const ended = tendHosts({ ...open, signal: tending.signal, everyMs: 10, forgetNode: async () => undefined, warn: () => undefined });
+  const ended = maintainHosts({ ...open, signal: tending.signal, everyMs: 10, forgetNode: async () => undefined, warn: () => undefined });
   await expect.poll(open.readSwitch).toBe('on');
   tending.abort();
   await ended;

@@ -5,7 +5,7 @@ import { collectPools } from '../../../activities/backup/collect-pools.ts';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
 import { restorePools } from '../../../activities/provisioner/restore-pools.ts';
-import { tendPools } from '../../../activities/provisioner/tend-pools.ts';
+import { reconcilePools } from '../../../activities/provisioner/reconcile-pools.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import { createInventory } from '../../../activities/hosts/inventory.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
@@ -116,7 +116,7 @@ async function openNew() {
     inventory,
     store,
     run,
-    start: () => void (worker = tendPools({ inventory, store, records, signal, now: Date.now, log: () => undefined, everyMs: 10 })),
+    start: () => void (worker = reconcilePools({ inventory, store, records, signal, now: Date.now, log: () => undefined, everyMs: 10 })),
     restore: (backup: Backup, { through = store, carriers = [] }: { through?: Store; carriers?: readonly string[] } = {}) => {
       const loadBalancer = { hosts: carriers, virtualAddress: '192.0.2.9', virtualRouterID: 9 };
       return restorePools({ inventory: createInventory({ store: through, box }), runner, store }, { ...backup, loadBalancer, signal });

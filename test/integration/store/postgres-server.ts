@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Client } from 'pg';
-import { findPostgresql } from '../../../node-image/setup/postgresql.mjs';
+import { findPostgresql } from '../../../setup/postgresql.mjs';
 
 /** The database's password. It has characters that a URL must escape. */
 export const postgresPassword = 'canary/5e1b@x';

@@ -1,11 +1,11 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { variables } from '../../../node-image/environment.mjs';
+import { variables } from '../../../api/environment.mjs';
 
 const root = new URL('../../../', import.meta.url);
 
-test('node-image/environment.mjs lists every environment variable that the source uses', () => {
-  const files = globSync('{api,domain,workflows,activities,simulator,workers,cli,node-image,packaging}/**/*.{ts,mjs}', { cwd: root });
+test('api/environment.mjs lists every environment variable that the source uses', () => {
+  const files = globSync('{api,domain,workflows,activities,simulator,workers,cli,config,setup,packaging}/**/*.{ts,mjs}', { cwd: root });
   expect(files.length).toBeGreaterThan(500);
   const named = files.flatMap((file) => readFileSync(new URL(file, root), 'utf8').match(/\bSLIPWAY_[A-Z_]+/g) ?? []);
   expect([...new Set(named)].filter((name) => !Object.hasOwn(variables, name))).toEqual([]);

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { connectEngine } from '../../../workers/connect-engine.ts';
-import { describeEndpoint, dockerEndpoint } from '../../../node-image/docker-endpoint.mjs';
+import { describeEndpoint, dockerEndpoint } from '../../../config/docker-endpoint.mjs';
 import { scratchOfTest } from '../../scratch.ts';
 
 let folder: string;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
-import { findBrowser } from '../../../node-image/setup/browser.mjs';
+import { findBrowser } from '../../../setup/browser.mjs';
 
 const output = fileURLToPath(new URL('../../../test-output', import.meta.url));
 

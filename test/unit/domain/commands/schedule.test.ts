@@ -4,7 +4,7 @@ import { wantedSchedule } from '../../../../domain/backup/wanted-schedule.ts';
 import { schedule as scheduleCommand } from '../../../../domain/commands/schedule.ts';
 import type { ScheduleRequest } from '../../../../domain/backup/backup-view.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { sayingsOf, standingOf } from '../../../../domain/state/standing.ts';
+import { userSettingsOf, standingOf } from '../../../../domain/state/standing.ts';
 import { recovering, running } from '../recovery/recoveries.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted } from '../support/clusters.ts';
@@ -72,7 +72,7 @@ describe('a backup schedule that is set by a CLI command, not by the manifest', 
     expect(wantedSchedule(inManifest(commanded, '7 * * * *'))).toMatchObject({ source: 'manifest', schedule: { cron: '7 * * * *' } });
     const state = accepted(decide(plain, { kind: 'set', schedule: kept.schedule }));
     expect(state.version).toBe(plain.version + 1);
-    expect(sayingsOf(standingOf(state))).toEqual({ backupSchedule: kept });
+    expect(userSettingsOf(standingOf(state))).toEqual({ backupSchedule: kept });
     expect(accepted(decide(state, { kind: 'remove' }, 2))).not.toHaveProperty('backupSchedule');
     expect(recovering(state).backupSchedule).toEqual(kept);
   });

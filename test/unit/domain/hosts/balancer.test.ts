@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { configureBalancerScript, removeBalancerScript } from '../../../../domain/hosts/balancer-scripts.ts';
 import {
   chooseLinks,
-  explainStandings,
+  explainBalancerStatus,
   mergeBackends,
   parseBalancerLook,
   parseStanding,
@@ -140,7 +140,7 @@ describe('whether a load balancer on SSH hosts works', () => {
       'lb-1 cannot connect to 10.0.0.100:443. Open TCP port 443 there',
     ],
   ])('Slipway checks that a load balancer on SSH hosts works: %s', (_, standings, expected) => {
-    expect(explainStandings(standings, { address: '10.0.0.100', port: 443 })).toBe(expected);
+    expect(explainBalancerStatus(standings, { address: '10.0.0.100', port: 443 })).toBe(expected);
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { saysOff } from '../../../../domain/hosts/power-status.ts';
+import { isPoweredOff } from '../../../../domain/hosts/power-status.ts';
 
 test.each([
   ['Chassis Power is off\n', true],
@@ -11,4 +11,6 @@ test.each([
   ['PoweredOff', true],
   ['', false],
   ['Error: Unable to establish IPMI v2 session', false],
-])('whether the output %j of a power status command means that the host is off: %s', (printed, off) => expect(saysOff(printed)).toBe(off));
+])('whether the output %j of a power status command means that the host is off: %s', (printed, off) =>
+  expect(isPoweredOff(printed)).toBe(off),
+);

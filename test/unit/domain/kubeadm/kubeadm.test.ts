@@ -15,7 +15,7 @@ import { skipAllBut } from '../../../../domain/kubeadm/join-phases.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../../../domain/kubeadm/scripts.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../../../../domain/kubeadm/render-upgrade.ts';
 import { upgradeScript } from '../../../../domain/kubeadm/upgrade-scripts.ts';
-import { releaseOf } from '../../../../node-image/versions.mjs';
+import { releaseOf } from '../../../../api/versions.mjs';
 import { scratchOfTest } from '../../../scratch.ts';
 import { desired, machine, allocation } from '../support/clusters.ts';
 

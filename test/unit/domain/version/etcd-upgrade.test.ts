@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { etcdMinorOf, etcdOf, etcdUpgradeSafe, membersTooOld } from '../../../../domain/version/etcd-upgrade.ts';
-import { releaseOf, supportedMinors } from '../../../../node-image/versions.mjs';
+import { releaseOf, supportedMinors } from '../../../../api/versions.mjs';
 
 const members = (...versions: readonly (string | undefined)[]) =>
   versions.map((version, index) => ({ id: `id-${index + 1}`, name: `cp-${index + 1}`, ...(version === undefined ? {} : { version }) }));

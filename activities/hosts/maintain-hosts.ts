@@ -1,0 +1,49 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { HostEntry } from '../../domain/hosts/host.ts';
+import { cleanHost, cleanTimeoutMs } from './clean-host.ts';
+import type { HostDeps } from './inventory.ts';
+import { lookAtUsedHosts } from './look-at-used-hosts.ts';
+import { switchOnAgain } from './power.ts';
+import { beingCleaned, endQuarantine, quarantineActor, type ForgetNode } from './quarantine.ts';
+
+type Deps = HostDeps & {
+  readonly forgetNode: ForgetNode;
+  readonly signal: AbortSignal;
+  readonly everyMs?: number;
+  readonly warn: (message: string, facts: Readonly<Record<string, string>>) => void;
+};
+
+/**
+ * Periodically checks the hosts in use, and cleans and releases hosts that Slipway quarantined because they were unreachable when their
+ * Machine was removed. When such a host returns, its kubelet registers the old Node again. Quarantines set by users stay.
+ */
+export async function maintainHosts(deps: Deps): Promise<void> {
+  const { inventory, signal, warn, everyMs = 60_000 } = deps;
+  while (!signal.aborted) {
+    await delay(everyMs, undefined, { signal }).catch(() => undefined);
+    if (signal.aborted) return;
+    try {
+      const waiting = (await inventory.list()).filter(isWaiting);
+      await Promise.all([...waiting.map((entry) => tend(deps, entry)), lookAtUsedHosts(deps, signal)]);
+    } catch (error) {
+      if (!signal.aborted) warn('the periodic check of hosts failed', { reason: String(error) });
+    }
+  }
+}
+
+/**
+ * True if a quarantined host needs cleaning. False while it is being cleaned, because a second run could wipe the host after a new Machine
+ * has claimed it.
+ */
+function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolean {
+  if (claim !== undefined || ordered !== undefined || quarantined?.actor !== quarantineActor) return false;
+  return quarantined.reason !== beingCleaned || Date.now() - quarantined.at > cleanTimeoutMs;
+}
+
+async function tend({ inventory, runner, forgetNode, signal, warn }: Deps, { host }: HostEntry): Promise<void> {
+  const reason = await cleanHost(runner, host, signal);
+  // If cleaning failed because the host is off, switches it on for the next attempt.
+  if (reason !== undefined) return switchOnAgain(host, signal);
+  await endQuarantine({ inventory, forgetNode }, host, signal);
+  warn('a host answers again, was cleaned, and is free', { host: host.name });
+}

@@ -1,0 +1,103 @@
+// @ts-check
+/**
+ * Versions of everything that Slipway builds, downloads or installs, except those that depend on the Kubernetes version
+ * (api/kubernetes-releases.mjs). package.json bundles Node.js 24, the oldest supported version, so that tests catch the use of newer
+ * features. A host's own Node.js 24 or 26 takes precedence.
+ */
+import { kubernetesMinors, newestRelease } from './kubernetes-releases.mjs';
+
+export const versions = Object.freeze({
+  /** Default Kubernetes version of Machines. */
+  kubernetes: newestRelease,
+  /** Version of Temporal's CLI, with server 1.32. If a later one changes the database's schema, adapt cli/local/temporal-database.ts. */
+  temporal: 'v1.9.1',
+  /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
+  flannel: 'v0.28.4',
+  /** Version of kube-network-policies. It must not be raised, because the flannel DaemonSets of existing clusters use this image. */
+  networkPolicies: 'v0.8.0',
+  nodeProblemDetector: 'v1.36.0',
+  /** This Debian release has runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
+  debian: 'bookworm',
+  /** Branch of HAProxy that Debian provides and patches. Only used as an image tag. */
+  haproxy: '2.6',
+  /** Version of node-image/probe. Increment it when the program changes. */
+  probe: '1',
+  go: Object.freeze({
+    /** Oldest Go version that builds all programs. containerd's go.mod requires it. */
+    minimum: '1.26.8',
+    /** Container image for builds if the host has no suitable Go and Docker can pull images. */
+    image: 'golang:1.26-bookworm',
+  }),
+});
+
+/**
+ * @typedef {object} KubernetesRelease
+ * @property {string} kubernetes for example v1.34.4
+ * @property {string} etcd release of etcd, etcdctl and etcdutl
+ * @property {string} etcdImageTag tag of registry.k8s.io/etcd in the image: kubeadm's `etcd.local.imageTag`
+ * @property {boolean} etcdImageTagIsDefault true if kubeadm uses this tag by default
+ * @property {string} coredns
+ * @property {string} pause
+ * @property {string} [containerd] release of containerd; undefined: Debian's
+ * @property {string} goDefaults `godebug default` of the official build
+ */
+
+/**
+ * Lists the minor versions for which Machines can be built, such as `v1.34`, oldest first.
+ * @returns {string[]}
+ */
+export function supportedMinors() {
+  return Object.keys(kubernetesMinors);
+}
+
+/**
+ * Returns the versions of the components, such as etcd and CoreDNS, that Slipway uses with a Kubernetes version.
+ * @param {string} [kubernetes] full version such as v1.34.4; defaults to versions.kubernetes
+ * @returns {Readonly<KubernetesRelease>}
+ * @throws {RangeError} if the text is not a full version, or its minor version is not supported
+ */
+export function releaseOf(kubernetes = versions.kubernetes) {
+  const minor = /^(v1\.\d+)\.\d+$/.exec(kubernetes)?.[1];
+  if (minor === undefined) {
+    throw new RangeError(`Kubernetes version "${kubernetes}": must be a full release such as ${versions.kubernetes}`);
+  }
+  const found = kubernetesMinors[minor];
+  if (found === undefined) {
+    throw new RangeError(
+      `Kubernetes version "${kubernetes}": no etcd, CoreDNS and pause versions are pinned for ${minor}; ` +
+        `known minors are ${supportedMinors().join(', ')} (api/kubernetes-releases.mjs)`,
+    );
+  }
+  const { etcd, kubeadmEtcd, coredns, pause, containerd, goDefaults } = found;
+  const etcdImageTag = `${etcd.slice(1)}-0`;
+  return Object.freeze({
+    kubernetes,
+    etcd,
+    etcdImageTag,
+    etcdImageTagIsDefault: etcd === kubeadmEtcd,
+    coredns,
+    pause,
+    goDefaults,
+    ...(containerd === undefined ? {} : { containerd }),
+  });
+}
+
+/**
+ * Returns the Machine image for a Kubernetes version.
+ * @param {string} [kubernetes]
+ */
+export function nodeImage(kubernetes = versions.kubernetes) {
+  return `slipway/node:${kubernetes}`;
+}
+
+/** Image of load balancers, with HAProxy and socat. */
+export const haproxyImage = `slipway/haproxy:${versions.haproxy}`;
+
+/** Image of the demo workload. Every Machine image contains it. */
+export const probeImage = `slipway.dev/probe:${versions.probe}`;
+
+/** Image of the network add-on. Every Machine image contains it. */
+export const flannelImage = `ghcr.io/flannel-io/flannel:${versions.flannel}`;
+
+/** Image of the program that enforces NetworkPolicies beside flannel. Every Machine image contains it. */
+export const networkPoliciesImage = `registry.k8s.io/networking/kube-network-policies:${versions.networkPolicies}`;

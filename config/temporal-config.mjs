@@ -1,0 +1,58 @@
+// @ts-check
+import { readFileSync, statSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { loadClientConnectConfig } from '@temporalio/envconfig';
+import { readVariable } from '../api/environment.mjs';
+
+/** Largest file with a token or keys, in bytes. */
+const largestFile = 64 * 1024;
+
+/**
+ * Reads how to connect to Temporal: its own configuration, and the token of SLIPWAY_TEMPORAL_TOKEN_FILE. Each call reads
+ * the files again.
+ * @returns {ReturnType<typeof loadClientConnectConfig>}
+ */
+export function loadTemporalConfig() {
+  const config = loadProfile();
+  const apiKey = readVariableFile('SLIPWAY_TEMPORAL_TOKEN_FILE');
+  if (apiKey === undefined) return config;
+  if (!/^[!-~]+$/.test(apiKey)) throw new Error('SLIPWAY_TEMPORAL_TOKEN_FILE must hold one token and nothing else');
+  return { ...config, connectionOptions: { ...config.connectionOptions, apiKey } };
+}
+
+/**
+ * Returns the trimmed text of the file that a variable names; undefined if the variable is not set. Errors do not quote
+ * the variable, because a user may have put the secret itself there.
+ * @param {'SLIPWAY_TEMPORAL_TOKEN_FILE' | 'SLIPWAY_PAYLOAD_KEYS_FILE'} variable
+ * @param {NodeJS.ProcessEnv} [env]
+ */
+export function readVariableFile(variable, env = process.env) {
+  const path = readVariable(variable, env);
+  if (path === undefined) return undefined;
+  // Requires an absolute path, because the worker that `slipway up` starts has another working directory than the CLI.
+  if (!isAbsolute(path)) throw new Error(`${variable} must be the absolute path of a file`);
+  let reason = 'it is no file of at most 64 KiB';
+  try {
+    const file = statSync(path);
+    if (file.isFile() && file.size <= largestFile) return readFileSync(path, 'utf8').trim();
+  } catch (error) {
+    reason = error instanceof Error && 'code' in error ? String(error.code) : 'an unknown error';
+  }
+  throw new Error(`the file that ${variable} names cannot be read: ${reason}`);
+}
+
+/**
+ * Loads Temporal's client settings from the environment and its configuration file. A file without profiles is treated as missing, because
+ * Temporal's library would fail on it.
+ * @returns {ReturnType<typeof loadClientConnectConfig>}
+ */
+function loadProfile() {
+  const profile = process.env['TEMPORAL_PROFILE'];
+  try {
+    return loadClientConnectConfig();
+  } catch (error) {
+    if (!(error instanceof TypeError && error.message.endsWith(`(reading '${profile ?? 'default'}')`))) throw error;
+    if (profile) throw new Error(`Profile '${profile}' not found in config data`, { cause: error });
+    return loadClientConnectConfig({ disableFile: true });
+  }
+}

@@ -1,0 +1,85 @@
+#!/usr/bin/env node
+// @ts-check
+// Prepares a host for Slipway. Runs on Node 20 before any package is installed, so it is plain JavaScript without
+// dependencies.
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parseSetupArguments, usage } from './arguments.mjs';
+import { withLock } from './lock.mjs';
+import { checkSystem } from './preflight.mjs';
+import { exitCodes, SetupProblem } from './problems.mjs';
+import { Progress, seconds } from './progress.mjs';
+import { endAllCommands } from './run-command.mjs';
+import { runSteps } from './run-steps.mjs';
+import { planSteps, removeLeftWork } from './steps.mjs';
+import { isComplete, survey } from './survey.mjs';
+import { cacheDir } from '../config/tool-paths.mjs';
+
+/** Milliseconds to wait for the lock that another set-up holds. A first set-up can take this long on two cores. */
+const lockWaitMs = 60 * 60_000;
+
+/** @param {number} holder */
+function onWait(holder) {
+  process.stderr.write(`set-up: waiting for another set-up (process ${holder})\n`);
+}
+
+/** @param {readonly string[]} argv */
+async function main(argv) {
+  const wanted = parseSetupArguments(argv);
+  if (wanted.help) {
+    process.stdout.write(`${usage}\n`);
+    return exitCodes.ok;
+  }
+  checkSystem({ platform: process.platform, arch: process.arch, node: process.versions.node });
+  const started = performance.now();
+  /** @type {readonly Pick<typeof wanted, 'only' | 'kubernetesVersion'>[]} */
+  const targets = [
+    wanted,
+    ...wanted.otherVersions.map((kubernetesVersion) => ({ only: new Set(/** @type {const} */ (['image'])), kubernetesVersion })),
+  ];
+  const found = await Promise.all(targets.map(survey));
+  if (wanted.check) {
+    const lines = found.flatMap((one) =>
+      one.lines.map(({ name, present, detail }) => `${present ? 'present' : 'missing'}  ${name.padEnd(20)} ${detail}\n`),
+    );
+    // Removes duplicate lines from the report, because all Kubernetes versions share the load balancer's image.
+    process.stdout.write([...new Set(lines)].join(''));
+    return found.every(isComplete) ? exitCodes.ok : exitCodes.incomplete;
+  }
+  if (found.every(isComplete)) {
+    process.stderr.write(`set-up: everything is there (${seconds(performance.now() - started)})\n`);
+    return exitCodes.ok;
+  }
+  await mkdir(cacheDir(), { recursive: true });
+  await withLock({ path: join(cacheDir(), 'setup.lock'), waitMs: lockWaitMs, onWait }, async () => {
+    await removeLeftWork();
+    for (const target of targets) {
+      for (let looksAgain = true; looksAgain;) {
+        // Checks again what is missing, because another set-up that held the lock may have installed everything.
+        const plan = await planSteps(await survey(target), target.kubernetesVersion);
+        const progress = new Progress({ total: plan.steps.length });
+        for (const line of plan.steps.length === 0 ? [] : plan.estimate) progress.line(`set-up: ${line}`);
+        await runSteps(plan.steps, { run: ({ title, run }) => progress.step(title, run), endOthers: endAllCommands });
+        ({ looksAgain } = plan);
+      }
+    }
+    process.stderr.write(`set-up: done in ${seconds(performance.now() - started)}\n`);
+  });
+  return exitCodes.ok;
+}
+
+for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM'])) {
+  process.once(signal, () => {
+    endAllCommands();
+    process.stderr.write('\nset-up: stopped; finished parts are kept, run it again to go on\n');
+    process.exit(exitCodes.cancelled);
+  });
+}
+
+try {
+  process.exitCode = await main(process.argv.slice(2));
+} catch (error) {
+  if (!(error instanceof SetupProblem)) throw error;
+  process.stderr.write(`${error.render()}\n`);
+  process.exitCode = error.code;
+}

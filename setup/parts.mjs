@@ -1,0 +1,87 @@
+// @ts-check
+/**
+ * The programs that Slipway needs, grouped into parts. A part is a set of programs that are downloaded or built together, such as etcd's.
+ * part-kubernetes.mjs and part-companions.mjs say how each is obtained.
+ */
+import {
+  containerdPart,
+  coreDnsPart,
+  etcdPart,
+  flannelPart,
+  networkPoliciesPart,
+  problemDetectorPart,
+  temporalPart,
+} from './part-companions.mjs';
+import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
+
+/** @typedef {import('../api/versions.mjs').KubernetesRelease} KubernetesRelease */
+/** @typedef {import('./part-modules.mjs').ModuleSet} ModuleSet */
+
+/**
+ * @typedef {object} ReleasedFile
+ * @property {string} url address of a program, or of a .tar.gz with programs
+ * @property {string} checksumUrl address of a file with a single sha256, or with lines of `<sha256>  <file name>`
+ * @property {Readonly<Record<string, string>>} programs path in the archive by program name; '' if the file itself is the program
+ */
+
+/**
+ * @typedef {object} ModuleBuild
+ * @property {ModuleSet} set
+ * @property {Readonly<Record<string, string>>} packages main package of each program
+ * @property {readonly string[]} linkerFlags
+ * @property {readonly string[]} [tags] Go's build tags
+ * @property {readonly string[]} [leaveOut] packages to replace by empty ones
+ * @property {readonly {file: string, from: string, to: string}[]} [changes] texts to replace in source files, whose names begin with the path of their module
+ * @property {string} [main] folder of this repository whose main package replaces the module's own
+ */
+
+/**
+ * @typedef {object} PythonPackage
+ * @property {string} name name in the Python package index
+ * @property {string} version
+ * @property {Readonly<Record<string, string>>} sha256 checksum of the package file by platform, such as linux-amd64
+ */
+
+/**
+ * @typedef {object} Part
+ * @property {string} name
+ * @property {string} version
+ * @property {string} platform platform of the programs with Go's names, such as linux-amd64
+ * @property {readonly string[]} programs
+ * @property {readonly ReleasedFile[]} released official releases; empty if none has a checksum
+ * @property {PythonPackage} [pythonPackage] Python package that contains the released programs
+ * @property {ModuleBuild} [build]
+ * @property {string} [source] folder of this repository with the program's source
+ * @property {readonly string[]} [versionCommand] arguments with which the program prints its version
+ * @property {string} [alsoIn] another part of the same version that also contains the program
+ */
+
+/**
+ * Returns the programs that a Machine image needs, apart from Debian's packages.
+ * @param {{release: KubernetesRelease, arch: string, probe: string, pause: string}} wanted `arch` is a GOARCH value;
+ *   `probe` and `pause` are the versions of the two Go programs in this repository
+ * @returns {Part[]}
+ */
+export function machineParts({ release, arch, probe, pause }) {
+  const platform = `linux-${arch}`;
+  return [
+    kubernetesPart(release, platform),
+    etcdPart(release, platform),
+    coreDnsPart(release, platform),
+    ...(release.containerd === undefined ? [] : [containerdPart(release.containerd, platform)]),
+    flannelPart(platform),
+    networkPoliciesPart(platform),
+    problemDetectorPart(platform),
+    { name: 'pause', version: pause, platform, programs: ['pause'], released: [], source: 'pause' },
+    { name: 'probe', version: probe, platform, programs: ['probe'], released: [], source: 'probe' },
+  ];
+}
+
+/**
+ * Returns the tools that set-up installs on the host itself: Temporal's CLI and kubectl.
+ * @param {{release: KubernetesRelease, platform: string}} wanted
+ * @returns {Part[]}
+ */
+export function hostParts({ release, platform }) {
+  return [temporalPart(platform), kubectlPart(release, platform)];
+}

@@ -1,0 +1,115 @@
+// @ts-check
+/**
+ * Finds out what is installed and what is missing. Changes nothing, and takes a fraction of a second if nothing is
+ * missing.
+ */
+import { fileURLToPath } from 'node:url';
+import { hostParts, machineParts } from './parts.mjs';
+import { platformOf } from '../config/tool-paths.mjs';
+import { haproxyImage, nodeImage, releaseOf } from '../api/versions.mjs';
+import { findBrowser } from './browser.mjs';
+import { contentHash } from './content-hash.mjs';
+import { engineState, imageContent } from './docker-cli.mjs';
+import { loadBalancerContent } from './load-balancer-image.mjs';
+import { machineContent } from './machine-image.mjs';
+import { packagesPresent } from './npm-packages.mjs';
+import { isPresent } from './part-sources.mjs';
+import { findPostgresql } from './postgresql.mjs';
+
+/** @typedef {import('./parts.mjs').Part} Part */
+
+export const checkout = fileURLToPath(new URL('..', import.meta.url)).replace(/\/$/, '');
+
+/**
+ * @typedef {object} Survey
+ * @property {boolean} packages true if the npm packages are installed
+ * @property {import('./docker-cli.mjs').EngineState | undefined} engine undefined if this set-up needs no engine
+ * @property {readonly Part[]} missingTools
+ * @property {boolean} postgresql true if installed or not requested
+ * @property {boolean} browser true if installed or not requested
+ * @property {boolean} machineImage true if up to date or not requested
+ * @property {boolean} loadBalancerImage true if up to date or not requested
+ * @property {readonly Part[]} machineParts all parts of the Machine image
+ * @property {readonly Part[]} missingMachineParts empty if the Machine image is up to date
+ * @property {readonly {name: string, present: boolean, detail: string}[]} lines output of --check
+ */
+
+/**
+ * @param {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'kubernetesVersion'>} wanted
+ * @returns {Promise<Survey>}
+ */
+export async function survey({ only, kubernetesVersion }) {
+  const release = releaseOf(kubernetesVersion);
+  const engineNeeded = only.has('docker') || only.has('image');
+  const [packages, engine] = await Promise.all([
+    only.has('packages') ? packagesPresent(checkout) : true,
+    engineNeeded ? engineState() : undefined,
+  ]);
+  const tools = only.has('tools') ? describeParts(hostParts({ release, platform: platformOf() })) : [];
+  const postgresql = only.has('postgresql') ? findPostgresql() : undefined;
+  const browser = only.has('browser') ? findBrowser() : undefined;
+  const ready = engine?.state === 'ready';
+  const arch = ready ? engine.arch : (platformOf().split('-')[1] ?? 'amd64');
+  const images = only.has('image');
+  const [machineImage, loadBalancerImage] = images
+    ? await Promise.all([
+        ready ? isCurrent(nodeImage(kubernetesVersion), machineContent(release, arch)) : Promise.resolve(false),
+        ready ? isCurrent(haproxyImage, loadBalancerContent()) : Promise.resolve(false),
+      ])
+    : [true, true];
+  const parts = images ? machineParts({ release, arch, ...(await ownParts()) }) : [];
+  const described = machineImage ? [] : describeParts(parts);
+  return {
+    packages,
+    engine,
+    postgresql: postgresql !== undefined || !only.has('postgresql'),
+    browser: browser !== undefined || !only.has('browser'),
+    missingTools: tools.filter(({ present }) => !present).map(({ part }) => part),
+    machineImage,
+    loadBalancerImage,
+    machineParts: parts,
+    missingMachineParts: described.filter(({ present }) => !present).map(({ part }) => part),
+    lines: [
+      ...(only.has('packages') ? [{ name: 'npm packages', present: packages, detail: 'node_modules' }] : []),
+      ...(engine === undefined ? [] : [{ name: 'Docker engine', present: ready, detail: describeEngine(engine) }]),
+      ...[...tools, ...described].map(({ part, present }) => ({ name: part.name, present, detail: part.version })),
+      ...(images ? [{ name: 'machine image', present: machineImage, detail: nodeImage(kubernetesVersion) }] : []),
+      ...(images ? [{ name: 'load balancer image', present: loadBalancerImage, detail: haproxyImage }] : []),
+      ...(only.has('postgresql')
+        ? [{ name: 'PostgreSQL for tests', present: postgresql !== undefined, detail: postgresql ?? 'postgresql' }]
+        : []),
+      ...(only.has('browser') ? [{ name: 'browser for tests', present: browser !== undefined, detail: browser ?? 'chromium' }] : []),
+    ],
+  };
+}
+
+/**
+ * @param {string} reference
+ * @param {Promise<string>} expected
+ */
+async function isCurrent(reference, expected) {
+  return (await imageContent(reference)) === (await expected);
+}
+
+/** @param {Survey} found */
+export function isComplete(found) {
+  return found.lines.every(({ present }) => present);
+}
+
+/** @param {readonly Part[]} parts */
+function describeParts(parts) {
+  return parts.map((part) => ({ part, present: isPresent(part) }));
+}
+
+/** Returns digests of the sources of probe and pause, the two Go programs in this repository. The digests serve as their versions. */
+async function ownParts() {
+  const base = fileURLToPath(new URL('../node-image', import.meta.url));
+  const [probe, pause] = await Promise.all(['probe', 'pause'].map((folder) => contentHash({ base, paths: [folder], values: 1 })));
+  return { probe: probe ?? '', pause: pause ?? '' };
+}
+
+/** @param {import('./docker-cli.mjs').EngineState} engine */
+function describeEngine(engine) {
+  if (engine.state === 'ready') return `${engine.version}, ${engine.os}-${engine.arch}`;
+  return engine.state === 'no-client' ? 'the docker command is not installed' : engine.evidence;
+}

@@ -1,0 +1,172 @@
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
+import { lead } from '../../../activities/provisioner/lead.ts';
+import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
+import { reconcilePools } from '../../../activities/provisioner/reconcile-pools.ts';
+import { openFileStore } from '../../../activities/store/file-store.ts';
+import type { DesiredCluster } from '../../../api/desired-cluster.ts';
+import type { Provisioner } from '../../../api/host-pool.ts';
+import { viewPool } from '../../../cli/views/pool-view.ts';
+import { wholeCluster } from '../../unit/domain/rollout/support/rolling.ts';
+import { lendHost } from '../hosts/support/lent-host.ts';
+import { openInventory } from '../hosts/support/open-inventory.ts';
+import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { poolOf } from './pool-of.ts';
+
+/**
+ * A provisioner script for a fake cloud whose machines are files. To inject a fault, a test writes a shell file named after a request's
+ * kind, which the script runs before it answers.
+ */
+const script = String.raw`cd "$CLOUD"; request=$(cat)
+get() { printf %s "$request" | sed -n "s/.*\"$1\":\"\([^\"]*\)\".*/\1/p"; }
+answer() { echo "{\"apiVersion\": \"provisioner.slipway.dev/v1alpha1\", \"kind\": $1}"; exit; }
+kind=$(get kind); order=$(get order)
+[ "$kind" = ListRequest ] || echo "$kind" >>calls
+[ "$kind" != CreateRequest ] || touch "machines/$order"
+[ ! -e "$kind" ] || . "./$kind"
+case $kind in
+CreateRequest) answer '"CreateAnswer", "id": "i-1", "address": "127.0.0.1", "port": '"$PORT" ;;
+DeleteRequest) rm -f "machines/$order"; answer '"DeleteAnswer"' ;;
+ListRequest) answer '"ListAnswer", "machines": ['"$(ls machines | sed 's/.*/{"order": "&", "id": "i-1", "createdAt": "2026-01-02T03:04:05Z"}/' | paste -sd, -)]" ;;
+*) answer "\"$(echo "$kind" | sed s/Request/Answer/)\"" ;;
+esac`;
+
+const { identity: cluster, desired } = wholeCluster(1, 1);
+const patient = { timeout: 20_000, interval: 20 };
+
+/** Starts two workers on one store. Every machine answers SSH with a host key that Slipway has not made. */
+async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredCluster, 'endpoint'> = {}) {
+  const [{ inventory, folder, run }, cloud, { port }] = await Promise.all([openInventory(), temporaryDirectory(), lendHost()]);
+  await mkdir(`${cloud}/machines`);
+  const env = Object.entries({ CLOUD: cloud, PORT: String(port) }).map(([name, value]) => ({ name, value }));
+  const world = { isDeleted: false, skippedMs: 0 };
+  const record = {
+    schemaVersion: 1,
+    version: 1,
+    revision: 1,
+    identity: cluster,
+    desired: { ...desired, ...own },
+    machines: [],
+    createdAt: 0,
+  } as const;
+  const records = { isDeleted: async () => world.isDeleted, load: async () => record };
+  const [store, stopped] = [await openFileStore(folder), new AbortController()];
+  const { signal } = stopped;
+  const workers: Promise<void>[] = [];
+  onTestFinished(async () => {
+    stopped.abort();
+    await Promise.all(workers);
+  });
+  const addresses = createHostAddresses({ inventory, host: 'local', isDeleted: records.isDeleted });
+  const now = (): number => Date.now() + world.skippedMs;
+  return {
+    world,
+    inventory,
+    run,
+    start: async () => {
+      await inventory.pools.save(poolOf(script, { env, ...change }));
+      workers.push(...[1, 2].map(() => reconcilePools({ inventory, store, records, signal, now, log: () => undefined, everyMs: 10 })));
+    },
+    /** Asks for hosts as the cluster workflow does, and returns the error. */
+    claim: (count: number) => {
+      const names = Array.from({ length: count }, (_, index) => `w-${index}`);
+      const hosts = Object.fromEntries(names.map((name) => [name, { requirements: { pool: 'cloud' } }]));
+      return addresses.claimPlaces({ cluster, names, hosts, ...own }).catch(String);
+    },
+    write: (path: string, text = '') => writeFile(`${cloud}/${path}`, text),
+    remove: (path: string) => rm(`${cloud}/${path}`),
+    machines: () => readdir(`${cloud}/machines`),
+    calls: async () => (await readFile(`${cloud}/calls`, 'utf8')).trim().split('\n'),
+    view: async () => (await inventory.pools.list()).map((pool) => viewPool(pool, []))[0],
+    cleanedUp: () => untilCleanedUp(inventory, cluster, signal),
+  };
+}
+
+test('a provisioner that is killed while it creates a machine gets the same request again, and deleting the cluster removes that machine', async () => {
+  const cloud = await openCloud();
+  await cloud.write('CreateRequest', 'kill -9 $$');
+  await cloud.start();
+  expect(await cloud.claim(1)).toBe('HostsOrderedError: pool cloud is making 1 machine');
+  await expect.poll(() => cloud.claim(1), patient).toContain('CreateRequest: sh was killed by SIGKILL');
+  await cloud.remove('CreateRequest');
+  cloud.world.skippedMs = 5_000;
+  await expect.poll(cloud.view, patient).toMatchObject({ machines: [{ state: 'starting', id: 'i-1' }], problems: [] });
+  expect(await cloud.machines()).toHaveLength(1);
+
+  cloud.world.isDeleted = true;
+  await cloud.cleanedUp();
+  expect(await cloud.machines()).toEqual([]);
+  expect([...new Set(await cloud.calls())]).toEqual(['PrepareRequest', 'CreateRequest', 'DeleteRequest', 'CleanUpRequest']);
+  expect(await cloud.inventory.pools.listKeys()).toEqual(['pools/cloud/listing.json', 'pools/cloud/pool']);
+});
+
+test('if the cloud refuses a machine, its message is reported, the partly created machine is removed, and retries end when no cluster needs the machine', async () => {
+  const cloud = await openCloud();
+  await cloud.write('CreateRequest', `answer '"Refusal", "reason": "QuotaExceeded", "message": "20 of 20 cores"'`);
+  await cloud.start();
+  await expect.poll(() => cloud.claim(2), patient).toMatch(/^NotProvisionedError: pool cloud: quota exceeded: 20 of 20 cores\./);
+  await expect.poll(cloud.machines, patient).toEqual([]);
+  cloud.world.skippedMs = 61_000;
+  await expect.poll(cloud.view, patient).toMatchObject({ machines: [] });
+  expect((await cloud.calls()).filter((kind) => kind === 'CreateRequest')).toHaveLength(2);
+});
+
+test('a provisioned machine whose SSH host key differs from the one in its user data never becomes a host, and is removed', async () => {
+  const cloud = await openCloud({ timeoutMs: 20_000 });
+  await cloud.start();
+  await cloud.claim(1);
+  await expect.poll(cloud.view, patient).toMatchObject({ machines: [{ state: 'starting' }] });
+  cloud.world.skippedMs = 20_000;
+  await expect
+    .poll(() => cloud.claim(1), patient)
+    .toMatch(/^NotProvisionedError: .*not ready within 20s.*not the one that Slipway put into its user data/);
+  await expect.poll(cloud.machines, patient).toEqual([]);
+  expect(await cloud.inventory.list()).toEqual([]);
+});
+
+test("a request that would exceed a pool's maxMachines creates no machine, and minMachines creates spare machines", async () => {
+  const cloud = await openCloud({ minMachines: 2, maxMachines: 2 });
+  await cloud.start();
+  expect(await cloud.claim(3)).toMatch(/^NoHostError: .*has 0 of at most 2 machines \(maxMachines\), and 3 more are needed/);
+  expect(await cloud.view()).toMatchObject({ machines: [] });
+  await cloud.claim(1);
+  await expect.poll(cloud.machines, patient).toHaveLength(2);
+  await expect(cloud.run((activities) => activities.removePool({ name: 'cloud' }))).rejects.toThrow(
+    'still has machines or networks of demo',
+  );
+});
+
+test("a provisioner's machine that belongs to no cluster is listed with its age, and is kept until a user removes it", async () => {
+  const cloud = await openCloud();
+  await cloud.write('machines/stray');
+  await cloud.start();
+  await expect.poll(cloud.view, patient).toMatchObject({ machines: [{ name: 'stray', state: 'unknown', since: '2026-01-02T03:04:05Z' }] });
+  expect(await cloud.run((activities) => activities.removeHost({ name: 'stray' }))).toEqual({ pool: 'cloud' });
+  await expect.poll(cloud.view, patient).toMatchObject({ machines: [] });
+  expect(await cloud.machines()).toEqual([]);
+});
+
+test('a Temporal worker takes over the provisioning lease that another worker has stopped renewing', async () => {
+  const store = await openFileStore(await temporaryDirectory());
+  await store.put('provisioning/lease/7', Buffer.from('last beat'));
+  let terms: readonly string[] = [];
+  await lead({ store, signal: new AbortController().signal, leaseMs: 150 }, async () => {
+    terms = await store.list('provisioning/');
+  });
+  expect(terms).toEqual(['provisioning/lease/8']);
+});
+
+test("a provisioner creates a cluster's machines, including those for its load balancer, only after it has prepared the API endpoint", async () => {
+  const cloud = await openCloud({}, { endpoint: { port: 443, ordered: { pool: 'cloud', replicas: 2 } } });
+  await cloud.start();
+  expect(await cloud.claim(1)).toBe('HostsOrderedError: pool cloud is making 3 machines');
+  await expect.poll(() => cloud.claim(1), patient).toContain('answered without the endpoint that loadBalancer.pool');
+  expect(await cloud.machines()).toEqual([]);
+
+  await cloud.write('PrepareRequest', `answer '"PrepareAnswer", "endpoint": {"host": "127.0.0.2", "virtualAddress": "127.0.0.3"}'`);
+  cloud.world.skippedMs = 5_000;
+  await expect.poll(cloud.machines, patient).toHaveLength(3);
+  const [pool] = await cloud.inventory.pools.list();
+  expect(pool?.orders.map(({ spec }) => spec.role).toSorted()).toEqual(['load-balancer', 'load-balancer', 'worker']);
+});
