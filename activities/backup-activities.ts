@@ -11,7 +11,7 @@ import { decodeHeader, HEADER_LIMIT_BYTES } from './backup/object-header.ts';
 import { packBackup, type PackedBackup, type PartSource } from './backup/pack-backup.ts';
 import { askServing } from './etcd/ask-serving.ts';
 import type { Inventory } from './hosts/inventory.ts';
-import { cancellationSignal, currentAttempt, reportProgress } from './progress.ts';
+import { cancellationSignal, currentAttempt, reportProgress, reportOutput } from './progress.ts';
 import type { SnapshotPart, TakenSnapshot } from './seams/etcd-snapshots.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
@@ -68,8 +68,9 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     /** @throws SnapshotFailedError */
     async takeSnapshot(task: SnapshotTask & { files: readonly string[] }): Promise<TakenSnapshot> {
       const { id, files } = task;
-      reportProgress({ phase: `etcd snapshot on ${task.machine.name}` });
-      const onOutput = (line: string): void => reportProgress({ phase: `etcd snapshot on ${task.machine.name}: ${line.slice(0, 120)}` });
+      const phase = `etcd snapshot on ${task.machine.name}`;
+      reportProgress({ phase });
+      const onOutput = reportOutput(phase);
       return snapshots.take(sshTarget(task), { id, attempt: currentAttempt(), files }, { signal: cancellationSignal(), onOutput });
     },
 

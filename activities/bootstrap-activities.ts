@@ -8,7 +8,7 @@ import { createBootstrapDataWriter, credentialMinutes, type BootstrapData, type 
 import { KubeadmFailedError, SettingRefusedError } from './kubeadm/errors.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { lastLines } from './ssh/last-lines.ts';
-import { cancellationSignal, currentAttempt, reportProgress, attemptGeneration, type CommandTask } from './progress.ts';
+import { cancellationSignal, currentAttempt, reportProgress, attemptGeneration, type CommandTask, reportOutput } from './progress.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 import { askKubelet, whileWatchingKubelet } from './watch/watch-kubelet.ts';
 
@@ -64,10 +64,11 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
       // Filters secrets from the output, because the manifest's own commands run together with kubeadm and may print them.
       const withoutSecrets = createKnownSecretFilter(await secrets.listInterned(task.cluster.uid));
       let said = '';
-      const tell = (line: string): void => reportProgress({ phase: command, waitingFor: withoutSecrets(line).slice(0, 300) });
-      const onOutput = (line: string): void => tell((said = line));
+      const onOutput = (line: string): void => reportOutput(command)(withoutSecrets((said = line)));
       const kubelet = { bootstrapper, target, signal };
-      const onProblem = (problem: string): void => (waitsForKubelet.test(said) ? tell(problem) : undefined);
+      const onProblem = (problem: string): void => {
+        if (waitsForKubelet.test(said)) reportProgress({ phase: command, waitingFor: withoutSecrets(problem).slice(0, 300) });
+      };
       const result = await whileWatchingKubelet({ ...kubelet, onProblem }, () =>
         bootstrapper.run(target, { stage, machine, options, generation, ...defined({ backup }) }, { signal, onOutput }),
       );
@@ -88,7 +89,7 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
       const { exitCode, stdout, stderr } = await bootstrapper.reset(
         sshTarget(task),
         { step: task.generation, generation: attemptGeneration(task) },
-        { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase: 'kubeadm reset', waitingFor: line.slice(0, 200) }) },
+        { signal: cancellationSignal(), onOutput: reportOutput('kubeadm reset') },
       );
       if (exitCode !== 0) throw new KubeadmFailedError({ machine: task.machine.name, command: 'kubeadm reset', exitCode, output: stderr });
       const failed = (['before', 'after'] as const).find((when) => stdout.includes(nothingUndone[when]));

@@ -5,7 +5,7 @@ import { findExpiring } from '../domain/state/expiring.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { credentialMinutes } from './kubeadm/bootstrap-data.ts';
 import { KubeadmFailedError, NotRenewedError } from './kubeadm/errors.ts';
-import { attemptGeneration, cancellationSignal, reportProgress, type CommandTask } from './progress.ts';
+import { attemptGeneration, cancellationSignal, type CommandTask, reportOutput } from './progress.ts';
 import type { Services } from './services.ts';
 import { CommandFailedError } from './ssh/command-errors.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
@@ -20,7 +20,7 @@ export function createCertificateActivities({ bootstrapper, credentials, now }: 
       const { exitCode, stdout, stderr } = await bootstrapper.renewCertificates(
         target,
         { part, desired, machine, step, generation: attemptGeneration(task) },
-        { signal, onOutput: (line) => reportProgress({ phase: line.slice(0, 200) }) },
+        { signal, onOutput: reportOutput('renewing certificates') },
       );
       if (exitCode !== 0) {
         throw new KubeadmFailedError({

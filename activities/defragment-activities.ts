@@ -28,7 +28,7 @@ export function createDefragmentActivities({ members }: Services) {
       for (;;) {
         const decision = decideDefragmentation(await askServing({ ...task, signal }, (via) => members.observe(via, signal)), task.done);
         if (decision.action !== 'wait' || performance.now() > deadline) return decision;
-        reportProgress({ phase: 'etcd members', waitingFor: decision.reasons.join('; ') });
+        reportProgress({ phase: 'etcd members', waitingFor: 'healthy etcd members', detail: decision.reasons.join('; ') });
         await sleep(pollMs, undefined, { signal });
       }
     },

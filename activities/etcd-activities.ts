@@ -26,7 +26,7 @@ export function createEtcdActivities({ members }: Services) {
       for (;;) {
         const decision = decideJoin(await observe(task), task.machine);
         if (decision.action === 'join') return;
-        reportProgress({ phase: 'etcd members', waitingFor: decision.reasons.join('; ') });
+        reportProgress({ phase: 'etcd members', waitingFor: 'healthy etcd members', detail: decision.reasons.join('; ') });
         await sleep(pollMs, undefined, { signal });
       }
     },
@@ -39,7 +39,7 @@ export function createEtcdActivities({ members }: Services) {
       const { cluster, machine: joining, machines } = task;
       const signal = cancellationSignal();
       const asked = machines.filter((machine) => machine.role === 'control-plane' && (hasJoined(machine) || machine.name === joining.name));
-      reportProgress({ phase: 'etcd member lists', waitingFor: asked.map(({ name }) => name).join(', ') });
+      reportProgress({ phase: 'etcd member lists', waitingFor: `the answers of ${asked.map(({ name }) => name).join(', ')}` });
       const lists = await Promise.all(
         asked.map(async (machine) => ({ machine: machine.name, members: await members.list(sshTarget({ cluster, machine }), signal) })),
       );

@@ -1,6 +1,6 @@
 import type { SystemUpdates } from '../domain/hosts/update-scripts.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
-import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask } from './progress.ts';
+import { cancellationSignal, attemptGeneration, type CommandTask, reportOutput } from './progress.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
 
@@ -15,7 +15,7 @@ export function createPatchActivities({ bootstrapper }: Services) {
       return bootstrapper.installUpdates(
         sshTarget(task),
         { step: task.generation, generation: attemptGeneration(task) },
-        { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase: `apt: ${line}` }) },
+        { signal: cancellationSignal(), onOutput: reportOutput('apt') },
       );
     },
   };

@@ -2,9 +2,14 @@ import { Context } from '@temporalio/activity';
 
 /** Heartbeat details that `slipway watch` and Temporal's Web UI show for a running activity. */
 export type Progress = {
-  /** What the activity does now: "waiting for SSH", "kubeadm: [etcd] Creating static Pod manifest". */
+  /** What the activity does now, for example "kubeadm init". */
   readonly phase: string;
+  /** Completes "waits for …", so it names a thing: "Node cp-1 to register". */
   readonly waitingFor?: string;
+  /** Why the wait goes on, or how far it is. */
+  readonly detail?: string;
+  /** The last line that the running program has printed. */
+  readonly lastLine?: string;
   /** True while a PodDisruptionBudget refuses an eviction of the drain. */
   readonly evictionRefused?: boolean;
 };
@@ -14,6 +19,13 @@ const latest = new WeakMap<Context, Progress>();
 
 export function reportProgress(progress: Progress): void {
   latest.set(Context.current(), progress);
+}
+
+/** Returns a function that reports each line of a program's output as its last one. Blank lines are ignored. */
+export function reportOutput(phase: string): (line: string) => void {
+  return (line) => {
+    if (line.trim() !== '') reportProgress({ phase, lastLine: line.trim().slice(0, 300) });
+  };
 }
 
 export function latestProgress(context: Context): Progress | undefined {

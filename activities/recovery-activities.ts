@@ -82,7 +82,11 @@ export function createRecoveryActivities(deps: {
       const { bytes, sha256 } = manifest.etcd;
       const content = (): AsyncIterable<Uint8Array> =>
         snapshotOf(parts, (sent) =>
-          reportProgress({ phase: 'snapshot delivered', waitingFor: `${percent(sent, bytes)} of ${bytes} bytes` }),
+          reportProgress({
+            phase: 'snapshot delivered',
+            waitingFor: 'the snapshot to be copied',
+            detail: `${percent(sent, bytes)} of ${bytes} bytes`,
+          }),
         );
       await snapshots.deliver(sshTarget(task), { id, bytes, sha256, content }, signal);
     },

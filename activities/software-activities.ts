@@ -35,7 +35,7 @@ export function createSoftwareActivities({ provider }: Services) {
       const carried = new Set<string>();
       const carryTo = async (target: Machine): Promise<void> => {
         for (const source of oneOfEachVersion(from)) {
-          reportProgress({ phase: 'add-on images', waitingFor: `${source.name} to ${target.name}` });
+          reportProgress({ phase: 'add-on images', waitingFor: `the images of ${source.name} to be copied to ${target.name}` });
           const images = await provider.images.carry(
             { cluster, allocation, from: machineReference(source), to: machineReference(target), repositories: addonRepositories },
             signal,

@@ -20,7 +20,7 @@ import { KubeadmFailedError } from './kubeadm/errors.ts';
 import { removeStaticPodsOfLostNodes } from './kubernetes/lost-static-pods.ts';
 import { waitForAddons } from './kubernetes/wait-for-addons.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
-import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask } from './progress.ts';
+import { cancellationSignal, reportProgress, attemptGeneration, type CommandTask, reportOutput } from './progress.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
@@ -64,7 +64,7 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     const result = await bootstrapper.runUpgrade(
       sshTarget(task),
       { part, version, step, generation: attemptGeneration(task), ...defined({ verbosity }), ...options },
-      { signal: cancellationSignal(), onOutput: (line) => reportProgress({ phase, waitingFor: line.slice(0, 200) }) },
+      { signal: cancellationSignal(), onOutput: reportOutput(phase) },
     );
     if (result.exitCode === 0) return;
     const output = `${result.stdout}\n${result.stderr}`;

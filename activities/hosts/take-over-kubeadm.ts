@@ -86,7 +86,7 @@ export async function takeOverKubeadm(
     await createSendToHost(runner)(host, "installing etcd's tools", bringToolsScript, { signal, input });
   };
   for (let start = 0; start < machines.length; start += sideBySide) {
-    onProgress(`hosts: ${start} of ${machines.length}`);
+    onProgress(`${machines.length - start} of ${machines.length} hosts to be prepared`);
     await untilAllEnded(machines.slice(start, start + sideBySide).map(prepare));
   }
   const { apiServerPort, podCIDR, serviceCIDR } = desired.network;

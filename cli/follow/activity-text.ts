@@ -31,8 +31,8 @@ export function describeAttempts(progress: StepProgress | undefined): readonly s
 }
 
 /**
- * Returns what the activities of a step wait for: "waits for Pod default/web-10: PodDisruptionBudget web allows no
- * disruption now".
+ * Returns what the activities of a step wait for ("waits for Pod default/web-10: PodDisruptionBudget web allows no disruption now"), or
+ * what their programs have printed last.
  */
 export function describeWaits(progress: StepProgress | undefined): readonly string[] {
   return heartbeatsOf(progress)
@@ -44,6 +44,7 @@ function heartbeatsOf(progress: StepProgress | undefined): readonly HeartbeatDet
   return (progress?.activities ?? []).flatMap(({ heartbeat }) => heartbeat ?? []);
 }
 
-function describeWait({ waitingFor, detail }: HeartbeatDetails): string | undefined {
-  return waitingFor === undefined ? undefined : `waits for ${waitingFor}${detail === undefined ? '' : ` (${detail})`}`;
+function describeWait({ waitingFor = '', detail, lastLine }: HeartbeatDetails): string | undefined {
+  if (lastLine !== undefined) return `last output: ${lastLine}`;
+  return waitingFor === '' ? undefined : `waits for ${waitingFor}${detail === undefined ? '' : ` (${detail})`}`;
 }

@@ -23,6 +23,7 @@ export type HeartbeatDetails = {
   readonly phase: string;
   readonly waitingFor?: string;
   readonly detail?: string;
+  readonly lastLine?: string;
   /** True while a PodDisruptionBudget refuses an eviction of the drain. */
   readonly evictionRefused?: boolean;
 };
@@ -149,6 +150,6 @@ async function fetchActivities(session: TemporalSession, workflowId: string): Pr
 function isHeartbeat(value: unknown): value is HeartbeatDetails {
   if (typeof value !== 'object' || value === null) return false;
   const details: Partial<Record<keyof HeartbeatDetails, unknown>> = value;
-  const optional = [details.waitingFor, details.detail];
+  const optional = [details.waitingFor, details.detail, details.lastLine];
   return typeof details.phase === 'string' && optional.every((text) => text === undefined || typeof text === 'string');
 }

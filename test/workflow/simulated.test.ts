@@ -81,5 +81,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no acknowledged
 /** Returns what each running activity of a cluster waits for. */
 async function waitsOf(name: string): Promise<readonly string[]> {
   const { steps } = await fetchProgress(sessionOf(env()), name);
-  return Object.values(steps).flatMap(({ activities }) => activities.map(({ heartbeat }) => heartbeat?.waitingFor ?? ''));
+  return Object.values(steps).flatMap(({ activities }) =>
+    activities.map(({ heartbeat }) => heartbeat?.waitingFor ?? heartbeat?.lastLine ?? ''),
+  );
 }

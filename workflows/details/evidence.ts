@@ -35,7 +35,8 @@ function attemptOf(details: unknown): number {
 /** Returns what an activity was waiting for, read from the details of its last heartbeat. */
 function waitingForOf(details: unknown): string | undefined {
   if (typeof details !== 'object' || details === null) return undefined;
-  const { phase, waitingFor }: { phase?: unknown; waitingFor?: unknown } = details;
-  if (typeof waitingFor === 'string') return waitingFor;
-  return typeof phase === 'string' ? phase : undefined;
+  const { phase, waitingFor = phase, detail, lastLine }: Partial<Record<'phase' | 'waitingFor' | 'detail' | 'lastLine', unknown>> = details;
+  if (typeof waitingFor !== 'string') return undefined;
+  if (typeof lastLine === 'string') return `${waitingFor} (last output: ${lastLine})`;
+  return typeof detail === 'string' ? `${waitingFor} (${detail})` : waitingFor;
 }

@@ -24,9 +24,7 @@ function creating(): Progress {
           { name: 'bootstrap data', startedAt: at(4), endedAt: at(5) },
           { name: 'kubeadm init', startedAt: at(5) },
         ],
-        activities: [
-          { name: 'runKubeadm', attempt: 1, heartbeat: { phase: 'kubeadm init', waitingFor: 'kubeadm', detail: '[control-plane-check]' } },
-        ],
+        activities: [{ name: 'runKubeadm', attempt: 1, heartbeat: { phase: 'kubeadm init', lastLine: '[control-plane-check] Checking' } }],
       },
       [provision]: {
         phases: [{ name: 'machine', startedAt: at(2) }],

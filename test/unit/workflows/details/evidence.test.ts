@@ -15,6 +15,11 @@ const timedOut = (details: unknown) =>
 test.each([
   { details: { phase: 'Node ready', waitingFor: 'Node cp-1 to register' }, message: 'still waiting for: Node cp-1 to register' },
   { details: { phase: 'kubeadm init' }, message: 'still waiting for: kubeadm init' },
+  {
+    details: { phase: 'kubeadm init', lastLine: '[etcd] Creating' },
+    message: 'still waiting for: kubeadm init (last output: [etcd] Creating)',
+  },
+  { details: { phase: 'join', waitingFor: 'etcd', detail: 'cp-2 is down' }, message: 'still waiting for: etcd (cp-2 is down)' },
   { details: undefined, message: 'activity StartToClose timeout' },
 ])(
   "an activity's timeout error says what the activity was waiting for, or else repeats Temporal's message: $message",
