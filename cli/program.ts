@@ -2,7 +2,7 @@ import { Command, Help, Option } from 'commander';
 import { setReason } from './actor.ts';
 import { helpAfter } from './arguments/other-names.ts';
 import { setVerbosity } from './terminal.ts';
-import { verbs } from './verbs.ts';
+import { verbGroups } from './verbs.ts';
 import { cliVersion } from './version.ts';
 
 /**
@@ -15,7 +15,6 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
   program
     .description('Creates, scales, remediates, upgrades, backs up and recovers Kubernetes clusters with durable workflows.')
     .version(cliVersion(), '--version', 'print the version')
-    .helpCommand('help [command]', "show a command's arguments and flags; `help exit-codes` lists the exit codes")
     .showSuggestionAfterError()
     .showHelpAfterError(helpAfter(first))
     .configureHelp({ showGlobalOptions: false, boxWrap: (text, width) => new Help().boxWrap(joinLines(text), width) })
@@ -30,11 +29,14 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
     .hook('preAction', (_program, command) => setReason(command.opts<{ reason?: string }>().reason))
     .exitOverride();
   const named = first === 'help' ? second : first;
-  for (const { verb, summary, load } of verbs) {
-    const command = program.command(verb).summary(summary);
-    if (verb === named) (await load()).register(command);
+  for (const [heading, verbs] of Object.entries(verbGroups)) {
+    program.commandsGroup(`${heading}:`);
+    for (const { verb, summary, load } of verbs) {
+      const command = program.command(verb).summary(summary);
+      if (verb === named) (await load()).register(command);
+    }
   }
-  return program;
+  return program.helpCommand('help [command]', "show a command's arguments and flags; `help exit-codes` lists the exit codes");
 }
 
 /**

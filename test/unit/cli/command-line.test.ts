@@ -90,6 +90,8 @@ describe('slipway help', () => {
 
   it('slipway help lists every command and every exit code once', async () => {
     const overview = await slipway(['--help']);
+    expect(overview.stdout).toMatch(/^Backups and maintenance:\n {2}backup /m);
+    expect(overview.stdout).not.toMatch(/^Commands:/m);
     for (const { verb, summary } of verbs) expect(overview.stdout).toMatch(new RegExp(`^ {2}${verb} .*${summary.slice(0, 12)}`, 'm'));
     const codes = await slipway(['help', 'exit-codes']);
     const numbers = [...codes.stdout.matchAll(/^ +(\d+) {2}/gm)].map(([, code]) => code);
