@@ -29,6 +29,7 @@ const login = (): readonly string[] => ['--user', lent.user, '--key-file', pathO
 const describeCluster = (): Promise<string> => slipway('describe', 'cluster', cluster, '--show-conditions', 'all');
 const ofNode = (path: string): Promise<string> => kubectl('get', 'node', worker, '-o', `jsonpath={${path}}`);
 const conditionOf = (type: string) => (): Promise<string> => ofNode(`.status.conditions[?(@.type=="${type}")].status`);
+const readConntrackSize = (): Promise<string> => vm.run('sysctl --values net.netfilter.nf_conntrack_max');
 const readOwnersFiles = (): Promise<string> =>
   vm.run(
     'sha256sum /root/.kube/config /var/lib/etcd/default/own /etc/node-problem-detector*/* /etc/containerd/* /etc/apt/apt.conf.d/* /etc/needrestart/conf.d/* ~lender/.ssh/*',
@@ -102,6 +103,7 @@ test("creating a cluster on SSH hosts shows apt's last error lines if apt fails,
   expect(plan).not.toContain('load balancer');
 
   await vm.run('cp /usr/sbin/ethtool /root; dpkg --purge ethtool');
+  expect(await vm.run('modprobe nf_conntrack').then(readConntrackSize)).not.toBe('131072');
   const create = installed().start(['apply', '-f', pathOf('lab.yaml'), '--yes']);
   await expect.poll(create.story).toMatch(/installing ethtool failed with exit code 100: E: .*ethtool/);
   await vm.run('mv /root/ethtool /usr/sbin');
@@ -115,6 +117,10 @@ test("creating a cluster on SSH hosts shows apt's last error lines if apt fails,
   await expect
     .poll(readConditions, seldom)
     .toMatchObject({ conditions: expect.arrayContaining([expect.objectContaining({ type: 'Available', status: 'True' })]) });
+});
+
+test("the conntrack table has kube-proxy's default size", async () => {
+  expect(await readConntrackSize()).toBe('131072');
 });
 
 test('AppArmor confines Pods, whether or not they ask for it', async () => {
@@ -212,6 +218,7 @@ test('a reboot that takes minutes keeps the Machine and its Node', async () => {
   expect(await conditionOf('Ready')()).toBe('Unknown');
   await vm.boot(100);
   await expectPodServes('after-reboot');
+  expect(await readConntrackSize()).toBe('131072');
   expect(await ofNode('.metadata.uid')).toBe(uid);
   await expect.poll(() => slipway('get', 'operations'), seldom).not.toMatch(/Running|Blocked/);
   expect((await getMachines(installed(), cluster)).slice(1)).toMatchObject([{ name: worker, phase: 'Running' }]);
