@@ -101,6 +101,12 @@ export function createRequestActivities(
 }
 
 /** Checks that the provider can create Machines of each version in the specification. @throws VersionNotAvailableError */
-export async function checkImages({ images }: Infrastructure, { controlPlane, machineDeployments }: DesiredCluster): Promise<void> {
-  for (const { version, infrastructure } of [controlPlane, ...machineDeployments]) await images.check({ version, infrastructure });
+export async function checkImages(
+  { images }: Infrastructure,
+  { controlPlane, machineDeployments, remediation }: DesiredCluster,
+): Promise<void> {
+  const needsDetector = remediation?.problemDetector !== undefined;
+  for (const { version, infrastructure } of [controlPlane, ...machineDeployments]) {
+    await images.check({ version, infrastructure, needsDetector });
+  }
 }

@@ -90,6 +90,9 @@ export function nodeImage(kubernetes = versions.kubernetes) {
   return `slipway/node:${kubernetes}`;
 }
 
+/** Label of a Machine image that set-up has built for the demo, without node-problem-detector. */
+export const demoImageLabel = 'slipway.dev/demo-image';
+
 /** Image of load balancers, with HAProxy and socat. */
 export const haproxyImage = `slipway/haproxy:${versions.haproxy}`;
 

@@ -4,9 +4,9 @@ import { knownReleases, releaseBefore } from '../api/kubernetes-releases.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
-/** What set-up can install. PostgreSQL and the browser are only needed by Slipway's own tests. */
-export const scopes = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'postgresql', 'browser']);
-const usual = scopes.filter((scope) => scope !== 'postgresql' && scope !== 'browser');
+/** What set-up can install. The tools are Temporal and kubectl. PostgreSQL and the browser are only needed by Slipway's own tests. */
+export const scopes = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'temporal', 'postgresql', 'browser']);
+const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image']);
 
 /** @typedef {typeof scopes[number]} Scope */
 
@@ -15,6 +15,7 @@ const usual = scopes.filter((scope) => scope !== 'postgresql' && scope !== 'brow
  * @property {boolean} help
  * @property {boolean} check
  * @property {ReadonlySet<Scope>} only what to install or check
+ * @property {boolean} forDemo true if a Machine image without node-problem-detector is enough
  * @property {string} kubernetesVersion
  * @property {readonly string[]} otherVersions further Kubernetes versions whose Machine images are needed
  */
@@ -27,6 +28,7 @@ usage: ${withFlags} [flags]
   --only WHAT                   one of ${scopes.join(', ')}; may be given several times
   --kubernetes-version VERSION  the machines' version (default ${versions.kubernetes}); may be given several times,
                                 as for an upgrade over several minor versions
+  --for-demo                    only what the demo needs: no node-problem-detector in the machine image
   --for-tests                   also what Slipway's own tests need: PostgreSQL, and machines of ${releaseBefore} to upgrade; with
                                 SLIPWAY_TEST_FULL=1 machines of every minor version, and a browser for the Web UI
   -h, --help
@@ -48,6 +50,7 @@ export function parseSetupArguments(argv, env = process.env) {
         help: { type: 'boolean', short: 'h', default: false },
         check: { type: 'boolean', default: false },
         only: { type: 'string', multiple: true, default: [] },
+        'for-demo': { type: 'boolean', default: false },
         'for-tests': { type: 'boolean', default: false },
         'kubernetes-version': { type: 'string', multiple: true, default: [versions.kubernetes] },
       },
@@ -61,7 +64,7 @@ export function parseSetupArguments(argv, env = process.env) {
     if (isFull) only.add('browser');
     const tested = isFull ? knownReleases : forTests ? [releaseBefore] : [];
     const otherVersions = only.has('image') ? [...new Set([...others, ...tested])].filter((release) => release !== kubernetesVersion) : [];
-    return { help: values.help, check: values.check, only, kubernetesVersion, otherVersions };
+    return { help: values.help, check: values.check, only, forDemo: values['for-demo'], kubernetesVersion, otherVersions };
   } catch (error) {
     throw new SetupProblem({
       code: exitCodes.usage,

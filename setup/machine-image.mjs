@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
 import { containerdPrograms } from './part-companions.mjs';
 import { cacheDir } from '../config/tool-paths.mjs';
-import { nodeImage, versions } from '../api/versions.mjs';
+import { demoImageLabel, nodeImage, versions } from '../api/versions.mjs';
 import { baseContent, makeBaseImage } from './base-image.mjs';
 import { contentHash } from './content-hash.mjs';
 import { containerName, contentLabel, docker } from './docker-cli.mjs';
@@ -17,23 +17,26 @@ import { programPath } from './part-sources.mjs';
 
 const sources = fileURLToPath(new URL('../node-image', import.meta.url));
 
-/**
- * Returns the programs for a Machine's /usr/bin, by the component that provides them, such as Kubernetes or etcd.
- * @param {KubernetesRelease} release
- */
-const machinePrograms = ({ containerd }) => ({
+/** Name of the part that the demo's image leaves out, because it is always built from source and the demo does not run it. */
+export const problemDetector = 'node-problem-detector';
+
+/** Programs for a Machine's /usr/bin, by the part that provides them. */
+const programsOfParts = {
   kubernetes: ['kubeadm', 'kubelet', 'kubectl'],
   etcd: ['etcdctl', 'etcdutl'],
-  'node-problem-detector': ['node-problem-detector'],
-  ...(containerd === undefined ? {} : { containerd: containerdPrograms }),
-});
+  [problemDetector]: ['node-problem-detector'],
+  containerd: containerdPrograms,
+};
+
+/** @param {readonly Part[]} parts */
+const machinePrograms = (parts) =>
+  Object.fromEntries(Object.entries(programsOfParts).filter(([part]) => parts.some(({ name }) => name === part)));
 
 /**
- * Returns the digest of all inputs of this release's Machine image. An image with this digest in its label is up to date.
- * @param {KubernetesRelease} release
- * @param {string} arch
+ * Returns the digest of all inputs of a Machine image. An image with this digest in its label is up to date.
+ * @param {{release: KubernetesRelease, arch: string, parts: readonly Part[]}} image
  */
-export async function machineContent(release, arch) {
+export async function machineContent({ release, arch, parts }) {
   const images = imageRecipes(release).map((image) => ({ name: image.name, config: imageConfig(image, arch), image }));
   return contentHash({
     base: sources,
@@ -41,7 +44,7 @@ export async function machineContent(release, arch) {
     values: {
       release,
       images,
-      machinePrograms: machinePrograms(release),
+      machinePrograms: machinePrograms(parts),
       base: await baseContent(),
       detector: versions.nodeProblemDetector,
     },
@@ -53,7 +56,7 @@ export async function machineContent(release, arch) {
  *   detail: (text: string) => void}} task
  */
 export async function makeMachineImage({ release, arch, parts, log, detail }) {
-  const content = await machineContent(release, arch);
+  const content = await machineContent({ release, arch, parts });
   const base = await makeBaseImage({ log, detail });
   const work = await mkdtemp(join(cacheDir(), '.work-'));
   const options = [
@@ -82,6 +85,7 @@ export async function makeMachineImage({ release, arch, parts, log, detail }) {
       'VOLUME /var',
       `LABEL slipway.dev/kubernetes-version=${release.kubernetes} slipway.dev/etcd-version=${release.etcd}`,
       `LABEL ${contentLabel}=${content}`,
+      ...(problemDetector in machinePrograms(parts) ? [] : [`LABEL ${demoImageLabel}=true`]),
     ].flatMap((change) => ['--change', change]);
     await docker(['commit', ...changes, id, nodeImage(release.kubernetes)], { log });
   } finally {
@@ -106,7 +110,7 @@ async function stage({ folder, release, arch, parts }) {
   await copyFile(join(sources, 'install-machine.sh'), join(folder, 'install-machine.sh'));
   const config = join(folder, 'rootfs/etc/containerd/config.toml');
   await writeFile(config, (await readFile(config, 'utf8')).replace('@PAUSE@', release.pause));
-  for (const [part, programs] of Object.entries(machinePrograms(release))) {
+  for (const [part, programs] of Object.entries(machinePrograms(parts))) {
     for (const program of programs) await place(part, program, join(folder, 'bin', program));
   }
   for (const [index, image] of imageRecipes(release).entries()) {

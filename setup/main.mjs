@@ -32,10 +32,10 @@ async function main(argv) {
   }
   checkSystem({ platform: process.platform, arch: process.arch, node: process.versions.node });
   const started = performance.now();
-  /** @type {readonly Pick<typeof wanted, 'only' | 'kubernetesVersion'>[]} */
+  /** @type {readonly (typeof wanted)[]} */
   const targets = [
     wanted,
-    ...wanted.otherVersions.map((kubernetesVersion) => ({ only: new Set(/** @type {const} */ (['image'])), kubernetesVersion })),
+    ...wanted.otherVersions.map((kubernetesVersion) => ({ ...wanted, only: new Set(/** @type {const} */ (['image'])), kubernetesVersion })),
   ];
   const found = await Promise.all(targets.map(survey));
   if (wanted.check) {

@@ -11,7 +11,7 @@ import { findBrowser } from './browser.mjs';
 import { contentHash } from './content-hash.mjs';
 import { engineState, imageContent } from './docker-cli.mjs';
 import { loadBalancerContent } from './load-balancer-image.mjs';
-import { machineContent } from './machine-image.mjs';
+import { machineContent, problemDetector } from './machine-image.mjs';
 import { packagesPresent } from './npm-packages.mjs';
 import { isPresent } from './part-sources.mjs';
 import { findPostgresql } from './postgresql.mjs';
@@ -35,29 +35,34 @@ export const checkout = fileURLToPath(new URL('..', import.meta.url)).replace(/\
  */
 
 /**
- * @param {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'kubernetesVersion'>} wanted
+ * @param {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'kubernetesVersion'>} wanted
  * @returns {Promise<Survey>}
  */
-export async function survey({ only, kubernetesVersion }) {
+export async function survey({ only, forDemo, kubernetesVersion }) {
   const release = releaseOf(kubernetesVersion);
   const engineNeeded = only.has('docker') || only.has('image');
   const [packages, engine] = await Promise.all([
     only.has('packages') ? packagesPresent(checkout) : true,
     engineNeeded ? engineState() : undefined,
   ]);
-  const tools = only.has('tools') ? describeParts(hostParts({ release, platform: platformOf() })) : [];
+  const tools = describeParts(
+    hostParts({ release, platform: platformOf() }).filter(({ name }) => only.has('tools') || (name === 'temporal' && only.has(name))),
+  );
   const postgresql = only.has('postgresql') ? findPostgresql() : undefined;
   const browser = only.has('browser') ? findBrowser() : undefined;
   const ready = engine?.state === 'ready';
   const arch = ready ? engine.arch : (platformOf().split('-')[1] ?? 'amd64');
   const images = only.has('image');
+  const allParts = images ? machineParts({ release, arch, ...(await ownParts()) }) : [];
+  const parts = allParts.filter(({ name }) => !forDemo || name !== problemDetector);
+  // The demo takes the complete image too.
+  const machineContents = () => [allParts, parts].map((each) => machineContent({ release, arch, parts: each }));
   const [machineImage, loadBalancerImage] = images
     ? await Promise.all([
-        ready ? isCurrent(nodeImage(kubernetesVersion), machineContent(release, arch)) : Promise.resolve(false),
-        ready ? isCurrent(haproxyImage, loadBalancerContent()) : Promise.resolve(false),
+        ready ? isCurrent(nodeImage(kubernetesVersion), machineContents()) : Promise.resolve(false),
+        ready ? isCurrent(haproxyImage, [loadBalancerContent()]) : Promise.resolve(false),
       ])
     : [true, true];
-  const parts = images ? machineParts({ release, arch, ...(await ownParts()) }) : [];
   const described = machineImage ? [] : describeParts(parts);
   return {
     packages,
@@ -85,10 +90,11 @@ export async function survey({ only, kubernetesVersion }) {
 
 /**
  * @param {string} reference
- * @param {Promise<string>} expected
+ * @param {readonly Promise<string>[]} accepted digests of the image's inputs
  */
-async function isCurrent(reference, expected) {
-  return (await imageContent(reference)) === (await expected);
+async function isCurrent(reference, accepted) {
+  const [content, ...digests] = await Promise.all([imageContent(reference), ...accepted]);
+  return digests.some((digest) => digest === content);
 }
 
 /** @param {Survey} found */

@@ -1,5 +1,6 @@
 import type Dockerode from 'dockerode';
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
+import { demoImageLabel } from '../../api/versions.mjs';
 import { unknownReason } from '../../domain/version/known-versions.ts';
 import { callEngine, findInEngine } from './engine.ts';
 import { VersionNotAvailableError } from './errors.ts';
@@ -27,11 +28,18 @@ export async function listNodeVersions(docker: Dockerode, signal?: AbortSignal):
  */
 export async function checkMachineImage(
   docker: Dockerode,
-  request: { readonly version: string; readonly customImage?: string; readonly preLoadImages?: readonly string[] },
+  request: {
+    readonly version: string;
+    readonly customImage?: string;
+    readonly preLoadImages?: readonly string[];
+    readonly needsDetector?: boolean;
+  },
 ): Promise<void> {
   const image = machineImage(request);
   await checkPreLoaded(docker, request.preLoadImages ?? []);
-  if (await hasImage(docker, image)) return;
+  const found = await findImage(docker, image);
+  if (found !== undefined && request.needsDetector === true) refuseDemoImage(found, request.version, 'the RemediationPolicy asks for');
+  if (found !== undefined) return;
   if (request.customImage !== undefined) {
     throw new VersionNotAvailableError(
       `customImage ${image}: the Docker engine has no such image, and Slipway pulls none by itself. Nothing was started. ` +
@@ -50,7 +58,7 @@ export async function checkMachineImage(
 /** @throws VersionNotAvailableError */
 export async function checkPreLoaded(docker: Dockerode, images: readonly string[]): Promise<void> {
   for (const wanted of images) {
-    if (await hasImage(docker, wanted)) continue;
+    if ((await findImage(docker, wanted)) !== undefined) continue;
     throw new VersionNotAvailableError(
       `preLoadImages ${wanted}: the Docker engine has no such image, and Slipway pulls none by itself. Nothing was started. ` +
         `Run: docker pull ${wanted} – or take it out of preLoadImages.`,
@@ -60,10 +68,19 @@ export async function checkPreLoaded(docker: Dockerode, images: readonly string[
 
 /** @throws VersionNotAvailableError */
 export async function checkLoadBalancerImage(docker: Dockerode, image: string): Promise<void> {
-  if (await hasImage(docker, image)) return;
+  if ((await findImage(docker, image)) !== undefined) return;
   throw new VersionNotAvailableError(`${image}: the load balancer's image is not on this host. Nothing was started. Run: slipway setup`);
 }
 
-async function hasImage(docker: Dockerode, image: string): Promise<boolean> {
-  return (await findInEngine(`look for the image ${image}`, undefined, () => docker.getImage(image).inspect())) !== undefined;
+/** @throws VersionNotAvailableError if set-up has built this Machine image for the demo. `need` says who needs node-problem-detector. */
+export function refuseDemoImage({ Config }: Dockerode.ImageInspectInfo, version: string, need: string): void {
+  if (Config.Labels?.[demoImageLabel] === undefined) return;
+  throw new VersionNotAvailableError(
+    `Kubernetes ${version}: its Machine image was built for the demo, without node-problem-detector, which ${need}. Nothing was started. ` +
+      `Run: slipway setup --kubernetes-version ${version}`,
+  );
+}
+
+export function findImage(docker: Dockerode, image: string): Promise<Dockerode.ImageInspectInfo | undefined> {
+  return findInEngine(`look for the image ${image}`, undefined, () => docker.getImage(image).inspect());
 }

@@ -54,8 +54,8 @@ export function createDockerImages(docker: Dockerode): Images {
   };
 
   return {
-    async check({ version, infrastructure }) {
-      await checkMachineImage(docker, { version, ...infrastructure });
+    async check({ infrastructure, ...request }) {
+      await checkMachineImage(docker, { ...request, ...infrastructure });
       await checkLoadBalancerImage(docker, haproxyImage);
     },
     async load(request, signal) {

@@ -4,7 +4,8 @@ import type Dockerode from 'dockerode';
 import { extract } from 'tar-stream';
 import { hostPrograms } from '../../domain/hosts/install-script.ts';
 import { nodeImage } from '../../api/versions.mjs';
-import { callEngine, findInEngine, repeatUntil } from '../docker/engine.ts';
+import { findImage, refuseDemoImage } from '../docker/check-images.ts';
+import { callEngine, repeatUntil } from '../docker/engine.ts';
 import { DockerRequestError, VersionNotAvailableError } from '../docker/errors.ts';
 import { label } from '../docker/labels.ts';
 import { createEngineImages, type EngineImages } from './engine-images.ts';
@@ -33,12 +34,13 @@ export function createImageSoftware({ docker, folder }: { readonly docker: Docke
 
   const identify = async (version: string): Promise<string> => {
     const image = nodeImage(version);
-    const found = await findInEngine(`look for the image ${image}`, undefined, () => docker.getImage(image).inspect());
+    const found = await findImage(docker, image);
     if (found === undefined) {
       throw new VersionNotAvailableError(
         `Kubernetes ${version}: the software for hosts comes from the image ${image}, which is missing. Nothing was changed. Run: slipway setup --kubernetes-version ${version}`,
       );
     }
+    refuseDemoImage(found, version, 'belongs to the software for hosts');
     return `${version}-${found.Id.replace(/^sha256:/, '').slice(0, 12)}`;
   };
 

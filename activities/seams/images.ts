@@ -5,7 +5,11 @@ import type { MachineReference } from './machines.ts';
 /** Machine images, and container images inside Machines. Every call is idempotent. */
 export interface Images {
   /** @throws VersionNotAvailableError if no Machine of this version can be created; its message says how to change that */
-  check(request: { readonly version: string; readonly infrastructure: MachineInfrastructure }): Promise<void>;
+  check(request: {
+    readonly version: string;
+    readonly infrastructure: MachineInfrastructure;
+    readonly needsDetector?: boolean;
+  }): Promise<void>;
   /** Loads container images from the provider's host into the Machine's container runtime, which must be running. */
   load(request: ClusterScope & MachineReference & { readonly images: readonly string[] }, signal: AbortSignal): Promise<void>;
   /**

@@ -4,11 +4,14 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { createCluster } from '../change/apply-cluster.ts';
 import { parseOrExplain, readManifests } from '../change/manifest-input.ts';
 import { createKubectl } from '../demo/kubectl.ts';
 import { proveNetwork, type NetworkProof } from '../demo/prove-network.ts';
+import { runSimulatedDemo, simulatedCluster } from '../demo/simulated-demo.ts';
 import { addApplyFlags, type ApplyFlags } from '../flags.ts';
+import { listViews } from '../get/list-views.ts';
 import { fetchKubeconfig } from '../kubeconfig/get-kubeconfig.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { localHome } from '../local/home.ts';
@@ -28,20 +31,36 @@ export function register(command: Command): void {
       'Starts what is missing, creates the cluster of examples/demo.yaml, deploys a small workload on it that tests its\n' +
         'network, and leaves everything running. Can be run again.',
     )
-    .action(async (flags: ApplyFlags) => {
-      const { webUi } = await bringUp({});
-      const { cluster: desired } = parseOrExplain(await readManifests({ paths: [join(examples, 'demo.yaml')] }));
-      const { detach: _, ...followed } = flags;
-      const applied = await createCluster(desired, { ...followed, yes: true });
-      if (applied?.result === 'unchanged') await tellTimings(desired.name);
-      const kubeconfig = await storeKubeconfig(desired.name);
-      const kubectl = createKubectl(kubeconfig);
-      writeStory('deploying examples/demo-workload.yaml: two Pods on two machines, and a Service');
-      tellProof(await proveNetwork(kubectl, join(examples, 'demo-workload.yaml')));
-      writeStory('');
-      writeData(await kubectl(['get', 'nodes', '-o', 'wide']));
-      tellNext({ cluster: desired.name, kubeconfig, webUi });
+    .option('--simulated', 'without Docker: create a simulated cluster, stop a Machine, show its remediation, and upgrade')
+    .action(async ({ detach: _, simulated, ...flags }: ApplyFlags & { readonly simulated?: true }) => {
+      await (simulated === true ? showSimulated(flags) : showReal(flags));
     });
+}
+
+async function showReal(flags: ApplyFlags): Promise<void> {
+  const { webUi } = await bringUp({});
+  const { cluster: desired } = parseOrExplain(await readManifests({ paths: [join(examples, 'demo.yaml')] }));
+  const applied = await createCluster(desired, { ...flags, yes: true });
+  if (applied?.result === 'unchanged') await tellTimings(desired.name);
+  const kubeconfig = await storeKubeconfig(desired.name);
+  const kubectl = createKubectl(kubeconfig);
+  writeStory('deploying examples/demo-workload.yaml: two Pods on two machines, and a Service');
+  tellProof(await proveNetwork(kubectl, join(examples, 'demo-workload.yaml')));
+  writeStory('');
+  writeData(await kubectl(['get', 'nodes', '-o', 'wide']));
+  tellNext(desired.name, webUi, [
+    'slipway get clusters -o wide',
+    `${shellWord(toolPath('kubectl'))} --kubeconfig ${shellWord(kubeconfig)} get pods -A -o wide`,
+  ]);
+}
+
+async function showSimulated(flags: ApplyFlags): Promise<void> {
+  const { webUi } = await bringUp({ simulator: true }, { usesDocker: false });
+  await runSimulatedDemo(join(examples, 'in-memory.yaml'), flags);
+  writeStory('');
+  await listViews({ kind: 'operation', names: [], cluster: simulatedCluster, format: { output: 'table', headers: true } });
+  const page = `/namespaces/default/workflows/${encodeURIComponent(clusterWorkflowId(simulatedCluster))}`;
+  tellNext(simulatedCluster, webUi && `${webUi}${page}`, [`slipway history cluster ${simulatedCluster}`, 'slipway get remediations']);
 }
 
 async function tellTimings(cluster: string): Promise<void> {
@@ -64,16 +83,7 @@ function tellProof({ service, requests, from, answeredBy }: NetworkProof): void 
   writeStory(`${check} Pod-to-Pod traffic across machines: ${answeredBy.join(' and ')} answered it, after ${requests} requests`);
 }
 
-function tellNext(facts: { readonly cluster: string; readonly kubeconfig: string; readonly webUi: string | undefined }): void {
-  const { cluster, kubeconfig, webUi } = facts;
-  writeStory('');
-  writeStory(`Everything is left running.  Web UI: ${webUi ?? 'use the Web UI of your own Temporal server'}`);
-  const commands = [
-    `slipway describe cluster ${cluster}`,
-    `slipway get clusters -o wide`,
-    `${shellWord(toolPath('kubectl'))} --kubeconfig ${shellWord(kubeconfig)} get pods -A -o wide`,
-    `slipway delete cluster ${cluster}`,
-    `slipway down`,
-  ];
-  writeStory(renderNext(commands));
+function tellNext(cluster: string, webUi: string | undefined, more: readonly string[]): void {
+  writeStory(`\nEverything is left running.  Web UI: ${webUi ?? 'use the Web UI of your own Temporal server'}`);
+  writeStory(renderNext([`slipway describe cluster ${cluster}`, ...more, `slipway delete cluster ${cluster}`, 'slipway down']));
 }

@@ -42,7 +42,7 @@ export function register(command: Command): void {
 export type RunningInstallation = { readonly installation: InstallationDescription; readonly webUi: string | undefined };
 
 /** Starts Temporal and a worker, waits until both answer, and prints to stderr what it started. */
-export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
+export async function bringUp(flags: UpFlags, { usesDocker = true } = {}): Promise<RunningInstallation> {
   const home = localHome();
   requireStoreAddress(home.store, 'SLIPWAY_STORE');
   prepareHome(home);
@@ -59,7 +59,7 @@ export async function bringUp(flags: UpFlags): Promise<RunningInstallation> {
         tell('simulator', await ensureSimulator(home, parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed)));
       }
       const { installation } = worker;
-      tellDocker(installation);
+      if (usesDocker) tellDocker(installation);
       if (installation.hosts !== undefined) {
         writeStory(`  provider host ${installation.host}, one of ${installation.hosts.map(({ name }) => name).join(', ')}`);
       }

@@ -23,7 +23,7 @@ export async function ensureSimulator(
   const running = runningRecord(home, 'simulator');
   if (running !== undefined) return { record: running, started: false };
   const log = join(home.logs, 'simulator.log');
-  const accessFile = join(home.run, 'simulator-access.json');
+  const accessFile = accessFileOf(home);
   const simulator = await startProcess({
     command: process.execPath,
     args: [ownProgram('simulator'), '--access-file', accessFile, '--state-file', stateFile(home), '--speed', speed],
@@ -56,6 +56,24 @@ export async function ensureSimulator(
 /** Returns whether the simulator has saved clusters to disk, so that it must be started again. */
 export function hasSavedClusters(home: LocalHome): boolean {
   return existsSync(stateFile(home));
+}
+
+/**
+ * Switches a simulated Machine off, as a power failure would. `cluster` is the cluster's UID.
+ * @throws SetupError if the simulator refuses
+ */
+export async function switchOff(home: LocalHome, target: { readonly cluster: string; readonly machine: string }): Promise<void> {
+  const { address, token } = readJsonFields(accessFileOf(home));
+  const response = await fetch(`${String(address)}/v1/control/setPower`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${String(token)}` },
+    body: JSON.stringify({ ...target, on: false }),
+  });
+  if (!response.ok) throw new SetupError({ what: `the simulator did not switch ${target.machine} off: ${await response.text()}` });
+}
+
+function accessFileOf(home: LocalHome): string {
+  return join(home.run, 'simulator-access.json');
 }
 
 function stateFile(home: LocalHome): string {

@@ -64,7 +64,7 @@ export async function ensureTemporalServer(request: {
 /** Returns the path of Temporal's CLI. Runs set-up if the cache has only another version, as it does after an upgrade of Slipway. */
 async function requireProgram(): Promise<string> {
   const command = toolPath('temporal');
-  if (!existsSync(command) && existsSync(join(cacheDir(), 'temporal'))) await runSetup(['--only', 'tools']);
+  if (!existsSync(command) && existsSync(join(cacheDir(), 'temporal'))) await runSetup(['--only', 'temporal']);
   if (existsSync(command)) return command;
   throw new SetupError({
     what: "Temporal's dev server is not installed yet",

@@ -20,13 +20,19 @@ type Spec = {
 export type Refuse = (spec: Spec) => { readonly at: 'create' | 'start'; readonly message: string } | undefined;
 
 /** Starts the part of a Docker engine's API that temporary containers need, on a socket. */
-export async function startFakeEngine(engine: { readonly refuse: Refuse; readonly output?: string; readonly info?: object }) {
+export async function startFakeEngine(engine: {
+  readonly refuse: Refuse;
+  readonly output?: string;
+  readonly info?: object;
+  readonly image?: object;
+}) {
   const folder = scratchOfTest();
   const containers = new Map<string, Spec>();
   const started: Spec[] = [];
   const answer = async (request: IncomingMessage): Promise<readonly [number, unknown]> => {
     const [, kind, id = '', verb = ''] = (request.url ?? '').split('?')[0]?.split('/') ?? [];
     if (kind === 'info') return [200, { ID: 'ENGINE', SecurityOptions: ['name=seccomp,profile=default'], ...engine.info }];
+    if (kind === 'images') return [200, engine.image];
     if (id === 'create') {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the code under test wrote it
       const spec = JSON.parse(await text(request)) as Spec;

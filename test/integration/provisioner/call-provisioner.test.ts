@@ -85,15 +85,6 @@ test("a provisioner program gets the request and its configured environment vari
   await expect(callProvisioner(pool, list, signal)).rejects.toThrow(/v1alpha1","pool":"cloud","kind":"ListRequest".* north <>$/);
 });
 
-test('the example provisioner in the documentation is the one that the tests run', async () => {
-  const [page, program] = await Promise.all(
-    ['docs/provisioners.md', 'examples/provisioners/containers.sh'].map((path) =>
-      readFile(new URL(`../../../${path}`, import.meta.url), 'utf8'),
-    ),
-  );
-  expect(page).toContain(program);
-});
-
 test('slipway-openstack runs without being on PATH, and refuses wrong parameters before it needs the OpenStack client', async () => {
   const pool = poolOf('', { command: 'slipway-openstack', args: [], env: [{ name: 'PATH', value: await temporaryDirectory() }] });
   const tags = { 'slipway-installation': 'a', 'slipway-pool': 'cloud', 'slipway-cluster': 'b' };

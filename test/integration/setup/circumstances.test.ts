@@ -125,6 +125,17 @@ describe('set-up', () => {
     expect((await host.run(['--check', '--only', 'tools'])).code).toBe(0);
   });
 
+  test("set-up installs Temporal's CLI alone without Go and Docker, as the simulated demo needs it", async () => {
+    expect((await host.run(['--only', 'temporal'])).code).toBe(0);
+    expect((await readdir(host.cache)).toSorted()).toEqual(['logs', 'temporal']);
+  });
+
+  test('set-up for the demo needs every part but node-problem-detector', async () => {
+    const missing = async (...flags: readonly string[]) => (await host.run(['--check', '--only', 'image', ...flags])).stdout.split('\n');
+    const [all, forDemo] = await Promise.all([missing(), missing('--for-demo')]);
+    expect(all.filter((line) => !forDemo.includes(line))).toEqual([`missing  node-problem-detector ${versions.nodeProblemDetector}`]);
+  });
+
   test('set-up uses a program in PATH only if it has the right version', async () => {
     await host.install('temporal', 'echo "temporal version 1.9.1 (Server 1.32.0)"');
     await host.install('kubectl', `echo '{"clientVersion":{"gitVersion":"v1.30.0"}}'`);

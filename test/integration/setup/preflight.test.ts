@@ -1,6 +1,6 @@
 import { versions } from '../../../api/versions.mjs';
 import { describe, expect, test } from 'vitest';
-import { parseSetupArguments, scopes } from '../../../setup/arguments.mjs';
+import { parseSetupArguments } from '../../../setup/arguments.mjs';
 import { buildBytes, checkDisks, checkSystem, imageBytes, neededBytes, toolBytes } from '../../../setup/preflight.mjs';
 import { exitCodes, goProblem, registryProblem, stepProblem } from '../../../setup/problems.mjs';
 
@@ -70,7 +70,7 @@ describe('arguments of set-up', () => {
   test('without arguments, set-up prepares everything that Slipway needs for the default Kubernetes version', () => {
     const wanted = parseSetupArguments([]);
     expect(wanted.otherVersions).toEqual([]);
-    expect([...wanted.only]).toEqual(scopes.filter((scope) => scope !== 'postgresql' && scope !== 'browser'));
+    expect([...wanted.only]).toEqual(['packages', 'tools', 'docker', 'image']);
     expect(wanted).toMatchObject({ check: false, help: false, kubernetesVersion: versions.kubernetes });
   });
 
