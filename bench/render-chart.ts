@@ -38,12 +38,7 @@ export function renderChart(results: CreateResults): string {
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" font-family="system-ui, sans-serif" font-size="13">`,
     `<rect width="${width}" height="${height}" rx="8" fill="#ffffff"/>`,
     text(20, 30, 'Seconds until all Nodes are Ready: kubeadm by hand, and slipway', 'font-size="16" font-weight="600"'),
-    text(
-      20,
-      50,
-      `Medians, in turns on one machine (${cores} cores, ${memoryGiB} GiB), Kubernetes ${results.kubernetes}, ${results.date.slice(0, 10)}`,
-      'fill="#555"',
-    ),
+    text(20, 50, `Medians, in turns on one machine (${cores} cores, ${memoryGiB} GiB), Kubernetes ${results.kubernetes}`, 'fill="#555"'),
     ...results.sizes.map((size, index) => group(size, { y: top + index * groupHeight, scale, colours })),
     ...legend(colours, legendTop + 10),
     '</svg>',

@@ -17,7 +17,7 @@ const round = z.object({
   load: z.number(),
 });
 
-/** Results of `npm run bench:create`, stored as bench/results/DATE-create.json. */
+/** Results of `npm run bench:create`, stored as bench/results/create.json. */
 export const createResultsSchema = z.object({
   date: z.string(),
   machine: z.object({ cores: z.number(), memoryGiB: z.number(), kernel: z.string(), docker: z.string() }),

@@ -1,7 +1,7 @@
 import type { BenchRun } from './run-bench.ts';
 import { formatSeconds, formatShare, median } from './statistics.ts';
 
-/** Results of `npm run bench:rollout`, stored as bench/results/DATE-rollout.json. */
+/** Results of `npm run bench:rollout`, stored as bench/results/rollout.json. */
 export type RolloutResults = BenchRun & {
   /** Results of the benchmark's rounds with Docker containers, in the order in which they ran. */
   readonly rounds: readonly RolloutRound[];

@@ -67,9 +67,9 @@ export async function describeRun() {
   return { date: new Date().toISOString(), machine, kubernetes };
 }
 
-/** Writes the results to bench/results/DATE-NAME.json. */
+/** Writes the results to bench/results/NAME.json, replacing those of the previous run. */
 export async function writeResults(results: Readonly<Record<string, unknown>> & { readonly date: string }, name: string): Promise<void> {
-  const file = join(import.meta.dirname, 'results', `${results.date.slice(0, 10)}-${name}.json`);
+  const file = join(import.meta.dirname, 'results', `${name}.json`);
   await writeFile(file, `${JSON.stringify(results, undefined, 2)}\n`);
   say(`written: ${file}`);
 }

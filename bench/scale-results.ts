@@ -1,7 +1,7 @@
 import type { BenchRun } from './run-bench.ts';
 import { formatSeconds, median } from './statistics.ts';
 
-/** Results of `npm run bench:scale`, stored as bench/results/DATE-scale.json. */
+/** Results of `npm run bench:scale`, stored as bench/results/scale.json. */
 export type ScaleResults = BenchRun & {
   readonly rounds: readonly ScaleRound[];
   readonly growth: GrowthResults;
