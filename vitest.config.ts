@@ -26,7 +26,7 @@ const sharing = {
   ...patient,
 };
 
-/** What `npm run test:full` adds; docs/testing.md lists it. */
+/** What `npm run test:full` adds; docs/testing.md says what it needs. */
 const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
 const full = isFull ? ['test/full/**/*.test.ts'] : [];
 /** These files mock Temporal's session, so they cannot share modules with other files. */
