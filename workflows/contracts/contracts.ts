@@ -16,7 +16,7 @@ import { anyHost } from '../../domain/state/serving-host.ts';
 /**
  * Generation of the workflow code. It increases with every change after which Temporal could not replay older histories. Each generation
  * has its own task queues, so a worker never gets tasks of an older generation. Instead it restarts the workflows of that generation's
- * clusters from their recorded state (docs/adr/0014-taken-over-not-replayed.md).
+ * clusters from their recorded state (docs/adr/0014-new-versions-restart-workflows.md).
  */
 export const workflowGeneration = 17;
 
