@@ -1,10 +1,10 @@
 import { defined } from '../api/defined.ts';
-import { kubeletBootstrapPath } from '../domain/kubeadm/paths.ts';
 import type { KubeadmOptions } from '../domain/kubeadm/kubeadm-options.ts';
 import { judgeLastWords } from '../domain/kubeadm/last-words.ts';
 import { nothingUndone, stageNames, type KubeadmStage } from '../domain/kubeadm/scripts.ts';
+import { writeKubeletCredential } from './kubeadm/kubelet-credential.ts';
 import { createKnownSecretFilter } from './store/known-secrets.ts';
-import { createBootstrapDataWriter, credentialMinutes, type BootstrapData, type BootstrapDataSources } from './kubeadm/bootstrap-data.ts';
+import { createBootstrapDataWriter, type BootstrapData, type BootstrapDataSources } from './kubeadm/bootstrap-data.ts';
 import { KubeadmFailedError, SettingRefusedError } from './kubeadm/errors.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { lastLines } from './ssh/last-lines.ts';
@@ -40,9 +40,7 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
      * bootstrap resumes. A kubelet that has its certificate ignores it.
      */
     async renewKubeletCredential(task: MachineTask & { readonly apiServerPort: number }): Promise<void> {
-      const server = `https://${task.machine.address}:${task.apiServerPort}`;
-      const content = await credentials.bootstrapKubeconfig(task.cluster.uid, { server, ttlMinutes: credentialMinutes });
-      await bootstrapper.writeFile(sshTarget(task), { path: kubeletBootstrapPath, content, mode: '0600' }, cancellationSignal());
+      await writeKubeletCredential({ bootstrapper, credentials }, task, `${task.machine.address}:${task.apiServerPort}`);
     },
 
     /**

@@ -1,10 +1,9 @@
 import type { Renewal } from '../domain/kubeadm/certificate-scripts.ts';
-import { kubeletBootstrapPath } from '../domain/kubeadm/paths.ts';
 import { clusterEndpoint } from '../domain/network/reach.ts';
 import { findExpiring } from '../domain/state/expiring.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
-import { credentialMinutes } from './kubeadm/bootstrap-data.ts';
 import { KubeadmFailedError, NotRenewedError } from './kubeadm/errors.ts';
+import { writeKubeletCredential } from './kubeadm/kubelet-credential.ts';
 import { attemptGeneration, cancellationSignal, type CommandTask, reportOutput } from './progress.ts';
 import type { Services } from './services.ts';
 import { CommandFailedError } from './ssh/command-errors.ts';
@@ -41,12 +40,11 @@ export function createCertificateActivities({ bootstrapper, credentials, now }: 
      * not while it or the API server is down.
      */
     async renewExpiredKubelet(task: MachineTask & CommandTask & { readonly apiServerPort: number }): Promise<void> {
-      const { cluster, allocation, machine, apiServerPort } = task;
+      const { allocation, machine, apiServerPort } = task;
       const [target, signal] = [sshTarget(task), cancellationSignal()];
       if ((await bootstrapper.certificatesExpireAt(target, 'kubelet', signal)) > now()) return;
-      const server = `https://${machine.role === 'worker' ? clusterEndpoint(allocation, apiServerPort) : `${machine.address}:${apiServerPort}`}`;
-      const content = await credentials.bootstrapKubeconfig(cluster.uid, { server, ttlMinutes: credentialMinutes });
-      await bootstrapper.writeFile(target, { path: kubeletBootstrapPath, content, mode: '0600' }, signal);
+      const endpoint = machine.role === 'worker' ? clusterEndpoint(allocation, apiServerPort) : `${machine.address}:${apiServerPort}`;
+      await writeKubeletCredential({ bootstrapper, credentials }, task, endpoint);
       const result = await bootstrapper.restartServices(target, attemptGeneration(task), signal);
       if (result.exitCode === 0) return;
       throw new CommandFailedError({ target, what: 'restarting the kubelet', result, next: 'Its certificate is still expired.' });

@@ -14,7 +14,8 @@ import { defined } from '../../api/defined.ts';
 import type { BackupFailure } from '../../domain/backup/backup-health.ts';
 import type { BackupScheduleView, ScheduleSource } from '../../domain/backup/backup-view.ts';
 import { isPauseOfPerson } from '../../domain/backup/pause-of-person.ts';
-import { ifThere, startsAs, type ScheduleStart } from './schedules.ts';
+import { ifFound } from './lookups.ts';
+import { startsAs, type ScheduleStart } from './schedules.ts';
 
 const argsSchema = z.looseObject({
   uid: z.string(),
@@ -97,11 +98,11 @@ export function createBackupSchedules({
     },
 
     async remove(cluster: string): Promise<void> {
-      await ifThere(handleOf(cluster).delete());
+      await ifFound(handleOf(cluster).delete());
     },
 
     async find(cluster: string): Promise<BackupScheduleView | undefined> {
-      const found = await ifThere(handleOf(cluster).describe());
+      const found = await ifFound(handleOf(cluster).describe());
       const input = found === undefined ? undefined : readInput(found);
       if (found === undefined || input === undefined) return undefined;
       return {
@@ -143,7 +144,7 @@ function readInput({ action }: ScheduleDescription): z.infer<typeof argsSchema> 
 }
 
 async function succeeds(call: Promise<void>): Promise<boolean> {
-  return (await ifThere(call.then(() => true))) ?? false;
+  return (await ifFound(call.then(() => true))) ?? false;
 }
 
 function noteOf({ keep, paused, ...schedule }: BackupSchedule, actor: string): string {

@@ -1,13 +1,13 @@
-import { WorkflowNotFoundError, type WorkflowClient } from '@temporalio/client';
+import { ScheduleNotFoundError, WorkflowNotFoundError, type WorkflowClient } from '@temporalio/client';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 
-/** Returns the result of a call about a workflow, or undefined if Temporal has no such workflow. */
+/** Returns the result of a call about a workflow or a schedule, or undefined if Temporal does not have it. */
 export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call;
   } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return undefined;
+    if (error instanceof WorkflowNotFoundError || error instanceof ScheduleNotFoundError) return undefined;
     throw error;
   }
 }

@@ -4,7 +4,8 @@ import { toTemporalCron } from '../../api/cron-times.ts';
 import { defined } from '../../api/defined.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { patchCatchUpMs, type PatchSchedule, type ScheduledPatch } from '../../domain/state/schedules.ts';
-import { ifThere, startsAs, type ScheduleStart } from './schedules.ts';
+import { ifFound } from './lookups.ts';
+import { startsAs, type ScheduleStart } from './schedules.ts';
 
 export type PatchSchedules = ReturnType<typeof createPatchSchedules>;
 
@@ -49,12 +50,12 @@ export function createPatchSchedules({ client, start }: { readonly client: Pick<
     },
 
     async remove(cluster: string): Promise<void> {
-      await ifThere(handleOf(cluster).delete());
+      await ifFound(handleOf(cluster).delete());
     },
 
     /** Returns undefined unless Temporal has exactly this schedule. */
     async find(cluster: Cluster, schedule: PatchSchedule): Promise<PatchRuns | undefined> {
-      if ((await ifThere(isAsStored(cluster, schedule))) !== true) return undefined;
+      if ((await ifFound(isAsStored(cluster, schedule))) !== true) return undefined;
       const { state, info } = await handleOf(cluster.name).describe();
       return { paused: state.paused, next: info.nextActionTimes.map((time) => time.getTime()) };
     },

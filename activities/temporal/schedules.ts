@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ScheduleNotFoundError, type ScheduleHandle } from '@temporalio/client';
+import type { ScheduleHandle } from '@temporalio/client';
 import type { SearchAttributePair } from '@temporalio/common';
 
 /** Workflow type, task queue and IDs of a kind of schedule. The worker passes them in, because activities must not import workflows. */
@@ -23,13 +23,4 @@ export async function startsAs(
   const { action } = await handle.describe();
   const args: readonly unknown[] = action.args ?? [];
   return action.taskQueue === taskQueue && isDeepStrictEqual(args[0], input);
-}
-
-export async function ifThere<T>(call: Promise<T>): Promise<T | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (error instanceof ScheduleNotFoundError) return undefined;
-    throw error;
-  }
 }

@@ -6,6 +6,7 @@ import { quotaOf } from '../../domain/state/etcd-space.ts';
 import type { CertificateEnd } from '../../domain/state/expiring.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { ClusterCache } from '../cluster-cache.ts';
+import { askFirstServing } from '../etcd/ask-serving.ts';
 import { certificateExpiry } from '../pki/certificate-authority.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
@@ -57,12 +58,8 @@ export function createMeasureControlPlane(deps: {
   };
 
   const readSpace = async ({ cluster, machines, desired }: Request, signal: AbortSignal): Promise<Reading['space']> => {
-    // Asks one Machine after the other, because each answer has the sizes of all members.
-    for (const machine of joinedControlPlanes(machines)) {
-      const found = await members.observe(sshTarget({ cluster, machine }), signal).catch(() => undefined);
-      if (found !== undefined) return measureSpace(found, quotaOf(desired));
-    }
-    return undefined;
+    const found = await askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal)).catch(() => undefined);
+    return found && measureSpace(found, quotaOf(desired));
   };
 
   const read = async (request: Request, signal: AbortSignal): Promise<void> => {
