@@ -1,7 +1,6 @@
 // @ts-check
 /**
- * Estimates how long set-up takes; docs/setup.md shows the same numbers. Compiling a shared library is counted only for the first program
- * that needs it.
+ * Estimates how long set-up takes. Compiling a shared library is counted only for the first program that needs it.
  */
 
 /**
