@@ -11,19 +11,20 @@
 
 /** @type {Readonly<Record<string, Cost>>} */
 export const costs = Object.freeze({
-  npm: { cpu: 35, alone: 25 },
+  npm: { cpu: 40, alone: 25 },
   docker: { cpu: 15, alone: 10 },
   postgresql: { cpu: 15, alone: 10 },
-  'kubernetes/build': { cpu: 540, alone: 20 },
-  'etcd/build': { cpu: 70, alone: 5 },
-  'coredns/build': { cpu: 35, alone: 10 },
-  'containerd/build': { cpu: 45, alone: 5 },
-  'flannel/build': { cpu: 10, alone: 5 },
+  'kubernetes/build': { cpu: 550, alone: 20 },
+  'etcd/build': { cpu: 75, alone: 5 },
+  'coredns/build': { cpu: 55, alone: 10 },
+  'containerd/build': { cpu: 55, alone: 5 },
+  // flannel is always built, so it stands for the first build: Go's own library, and Kubernetes' client with its download.
+  'flannel/build': { cpu: 300, alone: 15 },
   'kube-network-policies/build': { cpu: 20, alone: 5 },
   'node-problem-detector/build': { cpu: 100, alone: 5 },
   'temporal/package': { cpu: 5, alone: 10 },
   'kubectl/build': { cpu: 180, alone: 20 },
-  base: { cpu: 35, alone: 15 },
+  base: { cpu: 40, alone: 15 },
   'machine-image': { cpu: 35, alone: 15 },
   'load-balancer-image': { cpu: 1 },
 });
