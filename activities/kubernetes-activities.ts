@@ -1,13 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readObjects } from '../api/delivered-objects.ts';
 import type { DesiredCluster, ResourceSet, SecretValue } from '../api/desired-cluster.ts';
+import type { WorkloadReference } from '../domain/addons/workloads.ts';
 import { nodeMetadata, nodeTaints, type NodeMetadata } from '../domain/node/node-labels.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { flannelImage, networkPoliciesImage } from '../api/versions.mjs';
 import { flannelObjects } from './addons/flannel.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
+import { waitForWorkloads } from './kubernetes/wait-for-workloads.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
-import { cancellationSignal, reportProgress } from './progress.ts';
+import { activityStartedAt, cancellationSignal, reportProgress } from './progress.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
@@ -18,7 +20,7 @@ const pollMs = 250;
 const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */
-export function createKubernetesActivities({ workload, bootstrapper, secrets }: Services) {
+export function createKubernetesActivities({ workload, bootstrapper, secrets, now }: Services) {
   const reveal = async (value: SecretValue): Promise<string> => {
     if ('ref' in value) return secrets.resolveSecret(value.ref);
     throw new Error('the objects of a ClusterResourceSet were not stored when its manifest was accepted');
@@ -97,6 +99,26 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets }: 
         const objects = readObjects(await reveal(resource.content)) ?? [];
         await workload.deliver(apiAccess(request), { objects, strategy }, cancellationSignal());
       }
+    },
+
+    /**
+     * Waits until the workloads are rolled out and available. Gives up after `timeoutMs`, which includes earlier attempts, or as soon as one
+     * workload is hopeless. `left` then has a line with the reason for each workload that is not available, hopeless ones first.
+     */
+    async waitForWorkloads(
+      request: ClusterScope & { workloads: readonly WorkloadReference[]; timeoutMs: number },
+    ): Promise<{ readonly left: readonly string[] }> {
+      const left = await waitForWorkloads(
+        { workload, access: apiAccess(request), signal: cancellationSignal() },
+        {
+          workloads: request.workloads,
+          deadline: activityStartedAt() + request.timeoutMs,
+          giveUpOn: 'any',
+          now,
+          onProgress: (progress) => reportProgress({ phase: 'workloads available', ...progress }),
+        },
+      );
+      return { left };
     },
   };
 }

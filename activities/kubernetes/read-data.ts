@@ -13,10 +13,10 @@ type Reader = Pick<WorkloadCluster, 'readObjects' | 'readNodes'>;
 /** Timeout in milliseconds for `readData` while a user or the planner waits. Thousands of volumes take several seconds. */
 export const dataPatienceMs = 15_000;
 
-type Reading = { readonly workload: Reader; readonly access: ApiAccess; readonly signal: AbortSignal };
+type Reading = { readonly workload: Pick<WorkloadCluster, 'readObjects'>; readonly access: ApiAccess; readonly signal: AbortSignal };
 
 /** Lists objects, and returns what `keep` makes of each, so that no more than a page of whole objects is in memory. */
-async function list<T, Kept = T>({ workload, access, signal }: Reading, query: ObjectQuery, keep: (object: T) => readonly Kept[]) {
+export async function list<T, Kept = T>({ workload, access, signal }: Reading, query: ObjectQuery, keep: (object: T) => readonly Kept[]) {
   const kept: Kept[] = [];
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API server has validated the objects of this kind
   const onPage = (objects: readonly unknown[]): void => void kept.push(...objects.flatMap((object) => keep(object as T)));

@@ -10,6 +10,7 @@ const phaseSchema = z.object({
   endedAt: z.number().exactOptional(),
   failed: z.literal(true).exactOptional(),
   gaveUp: z.array(z.string()).exactOptional(),
+  warnings: z.array(z.string()).exactOptional(),
 });
 
 // looseObject keeps fields that a later Slipway version adds.

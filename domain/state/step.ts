@@ -68,7 +68,18 @@ export type PhaseRecord<Name extends string = PhaseName> = {
    * step continued without it.
    */
   readonly gaveUp?: readonly string[];
+  /** What users should know although the phase succeeded, one line each. */
+  readonly warnings?: readonly string[];
 };
+
+const [mostWarnings, longestWarning] = [20, 1000];
+
+/** Drops repeated warnings and bounds the rest, because the cluster's state and journal keep them. */
+export function limitWarnings(lines: readonly string[]): readonly string[] {
+  const unique = [...new Set(lines.map((line) => line.slice(0, longestWarning)))];
+  if (unique.length <= mostWarnings) return unique;
+  return [...unique.slice(0, mostWarnings - 1), `${unique.length - mostWarnings + 1} more warnings are not shown`];
+}
 
 /** What a removal does with the claims whose data is on its Machine. Each claim is "namespace/name". */
 export type RemovalData = {

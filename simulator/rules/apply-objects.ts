@@ -48,12 +48,26 @@ function idOf({ apiVersion, kind, metadata }: StoredObject): string {
 /** Returns the stored objects of a kind. A custom kind is unknown until an object of it, or a CRD of its API group, is applied. */
 export function listObjects(cluster: SimulatedCluster, { apiVersion, kind }: RequestOf<'listObjects'>): Outcome<readonly StoredObject[]> {
   const { stored = [], applied } = cluster.workloads;
-  const found = stored.filter((object) => object.apiVersion === apiVersion && object.kind === kind);
+  const found = stored.filter((object) => object.apiVersion === apiVersion && object.kind === kind).map(withStatus);
   const [group = ''] = apiVersion.split('/');
   const isBuiltIn = !group.includes('.') || group.endsWith('.k8s.io');
   const isDefined = applied.some((id) => id.startsWith('CustomResourceDefinition/') && id.endsWith(`.${group}`));
   if (found.length > 0 || isBuiltIn || isDefined) return answer(cluster, found);
   return refuse(cluster, 'UnknownKindError', `the API server does not know ${kind} of ${apiVersion}`);
+}
+
+const withoutStatus = z.object({
+  apiVersion: z.literal('apps/v1'),
+  spec: z.object({ replicas: z.number().default(1) }),
+  status: z.strictObject({ replicas: z.literal(0).optional(), availableReplicas: z.literal(0).optional() }).nullish(),
+});
+
+/** Reports a workload as available, because the simulator pulls no images and admits all Pods. A test can apply its own status instead. */
+function withStatus(object: StoredObject): StoredObject {
+  const replicas = withoutStatus.safeParse(object).data?.spec.replicas;
+  if (replicas === undefined) return object;
+  const status = { replicas, updatedReplicas: replicas, readyReplicas: replicas, availableReplicas: replicas };
+  return { ...object, status: { observedGeneration: object.metadata['generation'] ?? 1, ...(object.kind !== 'DaemonSet' && status) } };
 }
 
 const boundVolume = z.object({ claimRef: z.object({ namespace: z.string(), name: z.string() }) });

@@ -199,6 +199,7 @@ function hostActivities(act: Act): HostActivities {
     upgradeNode: onMachine('upgradeNode'),
     waitForUpgrade: async () => ({}),
     waitForAddons: () => act('waitForAddons'),
+    waitForWorkloads: () => act('waitForWorkloads').then(() => ({ left: [] })),
     stopControlPlane: answering('stopControlPlane', { stopped: true }),
     deliverSnapshot: onMachine('deliverSnapshot'),
     moveEndpoint: () => act('moveEndpoint'),

@@ -3,7 +3,14 @@ import { defined } from '../../api/defined.ts';
 import type { SkippablePhase } from '../../domain/commands/skippable-phase.ts';
 import { type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
 import type { PhaseName } from '../../domain/state/phase.ts';
-import type { Milestone, PhaseRecord, StepOutcome, StepReport, StepView } from '../../domain/state/step.ts';
+import {
+  limitWarnings,
+  type Milestone,
+  type PhaseRecord,
+  type StepOutcome,
+  type StepReport,
+  type StepView,
+} from '../../domain/state/step.ts';
 import { type StepInput, controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
@@ -30,6 +37,8 @@ export type StepRun = {
   readonly skippable: <T>(name: SkippablePhase, work: PhaseWork<T>) => Promise<T | undefined>;
   /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
   readonly gaveUp: (left: readonly string[]) => void;
+  /** Adds warnings to the step's latest phase. The CLI prints them and the history keeps them; the step still succeeds. */
+  readonly warn: (lines: readonly string[]) => void;
   /**
    * Records that the Machine has joined, even if the step fails later. 'at once' notifies the cluster workflow immediately, so that other
    * Machines can continue.
@@ -141,6 +150,12 @@ export async function performStep(
       const last = progress.phases.at(-1);
       if (last === undefined || left.length === 0) return;
       progress.phases = [...progress.phases.slice(0, -1), { ...last, gaveUp: left }];
+      show();
+    },
+    warn: (lines) => {
+      const last = progress.phases.at(-1);
+      if (last === undefined || lines.length === 0) return;
+      progress.phases = [...progress.phases.slice(0, -1), { ...last, warnings: limitWarnings([...(last.warnings ?? []), ...lines]) }];
       show();
     },
     tried: (attempt) => progress.tried(attempt),

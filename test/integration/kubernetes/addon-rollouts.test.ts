@@ -1,7 +1,7 @@
-import type { V1DaemonSet, V1Deployment, V1Node, V1Pod } from '@kubernetes/client-node';
+import type { V1DaemonSet, V1Deployment, V1Pod } from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
-import { daemonSetRollout, deploymentRollout } from '../../../activities/kubernetes/addon-rollouts.ts';
 import { waitForAddons } from '../../../activities/kubernetes/wait-for-addons.ts';
+import { daemonSetRollout, deploymentRollout } from '../../../domain/addons/count-pods.ts';
 import { addonsToCome, type AddonRollout } from '../../../domain/kubeadm/addon-rollout.ts';
 
 const generation = 'deprecated.daemonset.template.generation';
@@ -19,11 +19,6 @@ function kubeProxy(desired: number, observed = 3): V1DaemonSet {
     },
   };
 }
-
-const node = (name: string, ready = true): V1Node => ({
-  metadata: { name },
-  status: { conditions: [{ type: 'Ready', status: ready ? 'True' : 'Unknown' }] },
-});
 
 /** Makes a Pod from a shorthand: "n1:3" is on Node n1 with template generation 3. A suffix "!" means not Ready, "-" terminating. */
 function pod(text: string): V1Pod {
@@ -45,16 +40,16 @@ describe('the upgrade of kube-proxy', () => {
     ['has a Node without a Pod for a moment', 'n1:3 n3:2', 3, { wanted: 3, updated: 1, available: 1 }],
     ['is complete', 'n1:3 n2:3 n3:3', 3, { wanted: 3, updated: 3, available: 3 }],
   ])('progress is reported for a kube-proxy rollout that %s', (_name, pods, observed, counts) => {
-    const nodes = ['n1', 'n2', 'n3'].map((name) => node(name));
-    expect(daemonSetRollout(kubeProxy(3, observed), { pods: pods.split(' ').map(pod), nodes })).toMatchObject({
+    const reachable = ['n1', 'n2', 'n3'];
+    expect(daemonSetRollout(kubeProxy(3, observed), { pods: pods.split(' ').map(pod), reachable })).toMatchObject({
       name: 'kube-proxy',
       ...counts,
     });
   });
 
   test('an upgrade waits for kube-proxy only on Nodes that are Ready', () => {
-    const nodes = [node('n1'), node('n2', false), node('windows')];
-    expect(daemonSetRollout(kubeProxy(2), { pods: [pod('n1:3'), pod('n2:2')], nodes })).toMatchObject({
+    const reachable = ['n1', 'windows'];
+    expect(daemonSetRollout(kubeProxy(2), { pods: [pod('n1:3'), pod('n2:2')], reachable })).toMatchObject({
       wanted: 1,
       updated: 1,
       available: 1,

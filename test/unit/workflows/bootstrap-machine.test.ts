@@ -55,6 +55,7 @@ function stepThat(failures: readonly string[], reset: unknown) {
     phase: async (_name, work) => work(activities, 0),
     skippable: async (_name, work) => work(activities, 0),
     gaveUp: () => undefined,
+    warn: () => undefined,
     tried: () => undefined,
     reached: async () => undefined,
     joined: async () => undefined,
