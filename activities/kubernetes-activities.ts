@@ -1,13 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readObjects } from '../api/delivered-objects.ts';
+import { bringsNetwork, readObjects } from '../api/delivered-objects.ts';
 import type { DesiredCluster, ResourceSet, SecretValue } from '../api/desired-cluster.ts';
-import type { WorkloadReference } from '../domain/addons/workloads.ts';
+import { describeUnavailable } from '../domain/addons/judge-workload.ts';
+import { describeWarning } from '../domain/addons/api-warnings.ts';
+import { describeWorkload, workloadsOf, type WorkloadReference } from '../domain/addons/workloads.ts';
+import { limitWarnings } from '../domain/state/step.ts';
 import { nodeMetadata, nodeTaints, type NodeMetadata } from '../domain/node/node-labels.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { flannelImage, networkPoliciesImage } from '../api/versions.mjs';
 import { flannelObjects } from './addons/flannel.ts';
+import { createSetWorkloads } from './addons/set-workloads.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
-import { waitForWorkloads } from './kubernetes/wait-for-workloads.ts';
+import { waitForWorkloads, type WorkloadsWait } from './kubernetes/wait-for-workloads.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from './progress.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
@@ -25,6 +29,17 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, no
     if ('ref' in value) return secrets.resolveSecret(value.ref);
     throw new Error('the objects of a ClusterResourceSet were not stored when its manifest was accepted');
   };
+  const workloadsIn = createSetWorkloads(secrets);
+  const waitFor = (request: ClusterScope & { timeoutMs: number }, how: Omit<WorkloadsWait, 'deadline' | 'now' | 'onProgress'>) =>
+    waitForWorkloads(
+      { workload, access: apiAccess(request), signal: cancellationSignal() },
+      {
+        ...how,
+        deadline: activityStartedAt() + request.timeoutMs,
+        now,
+        onProgress: (progress) => reportProgress({ phase: 'workloads available', ...progress }),
+      },
+    );
   return {
     async waitForApiServer(scope: ClusterScope): Promise<void> {
       const signal = cancellationSignal();
@@ -92,13 +107,46 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, no
      * Applies the objects of one ClusterResourceSet in the order of its resources.
      * @throws DeliveryError, ObjectsNotAcceptedError
      */
-    async applyResourceSet(request: ClusterScope & { set: ResourceSet }): Promise<void> {
+    async applyResourceSet(
+      request: ClusterScope & { set: ResourceSet },
+    ): Promise<{ readonly warnings: readonly string[]; readonly hasWorkloads: boolean; readonly hasNetwork: boolean }> {
       const { name, strategy, resources } = request.set;
+      const warnings: string[] = [];
+      let [hasWorkloads, hasNetwork] = [false, false];
       for (const resource of resources) {
         reportProgress({ phase: `ClusterResourceSet ${name}`, waitingFor: `the objects of ${resource.kind} ${resource.name}` });
         const objects = readObjects(await reveal(resource.content)) ?? [];
-        await workload.deliver(apiAccess(request), { objects, strategy }, cancellationSignal());
+        const warned = await workload.deliver(apiAccess(request), { objects, strategy }, cancellationSignal());
+        warnings.push(...warned.map((warning) => `ClusterResourceSet ${name}: ${describeWarning(warning, resource.kind)}`));
+        hasWorkloads ||= workloadsOf(objects, 'default').length > 0;
+        hasNetwork ||= objects.some(bringsNetwork);
       }
+      return { warnings: limitWarnings(warnings), hasWorkloads, hasNetwork };
+    },
+
+    /**
+     * Waits until each workload of the sets is available or hopeless, or for `timeoutMs`. With `untilNodeReady`, only while no Node is Ready.
+     * `left` has a line for each workload that is not available.
+     */
+    async waitForResourceSets(
+      request: ClusterScope & { sets: readonly ResourceSet[]; timeoutMs: number; hasWorkers: boolean; untilNodeReady: boolean },
+    ): Promise<{ readonly left: readonly string[] }> {
+      const sets = await Promise.all(request.sets.map(async ({ name, resources }) => ({ name, workloads: await workloadsIn(resources) })));
+      const setOf = new Map(sets.flatMap(({ name, workloads }) => workloads.map((each) => [describeWorkload(each), name])));
+      const isNodeReady = async (): Promise<boolean> =>
+        (await workload.listNodes(apiAccess(request), cancellationSignal())).some(({ ready }) => ready === 'True');
+      const left = await waitFor(request, {
+        workloads: sets.flatMap(({ workloads }) => workloads),
+        giveUpOn: 'all',
+        // Until a Node is Ready, all Nodes have a taint, with or without workers.
+        ...(request.untilNodeReady ? { isNeedless: isNodeReady } : { lacksWorkers: !request.hasWorkers }),
+      });
+      return {
+        left: left.map(
+          (status) =>
+            `ClusterResourceSet ${setOf.get(describeWorkload(status.workload))} is not available: ${describeUnavailable([status]).join('')}`,
+        ),
+      };
     },
 
     /**
@@ -108,17 +156,7 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, no
     async waitForWorkloads(
       request: ClusterScope & { workloads: readonly WorkloadReference[]; timeoutMs: number },
     ): Promise<{ readonly left: readonly string[] }> {
-      const left = await waitForWorkloads(
-        { workload, access: apiAccess(request), signal: cancellationSignal() },
-        {
-          workloads: request.workloads,
-          deadline: activityStartedAt() + request.timeoutMs,
-          giveUpOn: 'any',
-          now,
-          onProgress: (progress) => reportProgress({ phase: 'workloads available', ...progress }),
-        },
-      );
-      return { left };
+      return { left: describeUnavailable(await waitFor(request, { workloads: request.workloads, giveUpOn: 'any' })) };
     },
   };
 }

@@ -1,10 +1,14 @@
 import { defined } from '../api/defined.ts';
+import type { Addon } from '../domain/addons/addons.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
+import { createSetWorkloads } from './addons/set-workloads.ts';
 import { OwnersEndpointError } from './hosts/errors.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { dataPatienceMs, readData } from './kubernetes/read-data.ts';
+import { readWorkloads } from './kubernetes/read-workloads.ts';
+import type { ClusterSecrets } from './store/cluster-secrets.ts';
 import { createObserver } from './watch/observer.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
 import type { BackendState, Endpoint } from './seams/endpoint.ts';
@@ -19,9 +23,11 @@ type ApiServer = Pick<BackendState, 'name' | 'state'>;
 export function createObserveActivities(deps: {
   readonly provider: { readonly machines: Pick<Machines, 'list'>; readonly endpoint: Pick<Endpoint, 'listBackends'> };
   readonly workload: Pick<WorkloadCluster, 'isReady' | 'listNodes' | 'listComponents' | 'readObjects' | 'readNodes'>;
+  readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
   readonly now: () => number;
 }) {
   const { provider, workload } = deps;
+  const workloadsIn = createSetWorkloads(deps.secrets);
 
   const observe = createObserver({ now: deps.now, patienceMs });
   const observeAll = createObserver({ now: deps.now, patienceMs: dataPatienceMs });
@@ -46,11 +52,19 @@ export function createObserveActivities(deps: {
     async observeCluster(request: {
       cluster: { identity: ClusterIdentity; allocation: ClusterAllocation };
       data?: boolean;
+      addons?: readonly Addon[];
     }): Promise<ClusterObservation> {
       const { identity, allocation } = request.cluster;
       const scope = { cluster: identity, allocation };
       const access = apiAccess(scope);
-      const [apiServer, nodes, machines, backends, data] = await Promise.all([
+      const observeAddon = async (addon: Addon) => ({
+        kind: addon.kind,
+        name: addon.name,
+        workloads: await observe(async (signal) =>
+          readWorkloads({ workload, access, signal }, 'workloads' in addon ? addon.workloads : await workloadsIn(addon.resources)),
+        ),
+      });
+      const [apiServer, nodes, machines, backends, data, addons] = await Promise.all([
         observe(async (signal) => {
           if (!(await workload.isReady(access, signal))) throw new Error(`no answer from ${access.server}`);
           return 'ready' as const;
@@ -65,8 +79,9 @@ export function createObserveActivities(deps: {
         ),
         observe((signal) => listApiServers(scope, signal)),
         request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
+        request.addons && Promise.all(request.addons.map(observeAddon)),
       ]);
-      return { apiServer, nodes, machines, backends, ...defined({ data }) };
+      return { apiServer, nodes, machines, backends, ...defined({ data, addons }) };
     },
   };
 }

@@ -2,6 +2,7 @@
 export { adoptCluster } from './cluster/adopt-cluster.ts';
 export { adoptKubeadm } from './cluster/adopt-kubeadm.ts';
 export { autoscaleCluster } from './cluster/autoscale-cluster.ts';
+export { awaitResourceSets } from './steps/await-resource-sets.ts';
 export { backupCluster } from './backup/backup-cluster.ts';
 export { clusterWorkflow } from './cluster/cluster.ts';
 export { planCluster } from './requests/plan-cluster.ts';

@@ -1,4 +1,5 @@
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
+import type { ApiWarning } from '../../domain/addons/api-warnings.ts';
 import type { ChangedObject } from '../../domain/health/find-drift.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
 import { ApiUnreachableError, DeliveryError, ObjectsNotAcceptedError, statusOf } from './errors.ts';
@@ -28,18 +29,20 @@ function rank({ kind }: DeliveredObject): number {
 /**
  * Creates the missing objects of a ClusterResourceSet; the strategy 'Reconcile' also updates existing ones. Continues after an object
  * fails, because it may depend on a later object and succeed on a retry.
+ * @returns the API server's warnings, also for objects that exist, because an earlier attempt may have created them
  * @throws ApiUnreachableError
  * @throws ObjectsNotAcceptedError if a retry may create all failed objects
  * @throws DeliveryError with the names of all failed objects, but not their contents
  */
 export async function deliverObjects(request: {
-  readonly api: Pick<ObjectApi, 'send'>;
+  readonly api: Pick<ObjectApi, 'send' | 'takeWarnings'>;
   readonly objects: readonly DeliveredObject[];
   readonly strategy: 'ApplyOnce' | 'Reconcile';
   readonly signal: AbortSignal;
-}): Promise<void> {
+}): Promise<readonly ApiWarning[]> {
   const { api, strategy, signal } = request;
   const failed: string[] = [];
+  const warnings: ApiWarning[] = [];
   let mayPass = true;
   for (const object of request.objects.toSorted((a, b) => rank(a) - rank(b))) {
     signal.throwIfAborted();
@@ -52,9 +55,12 @@ export async function deliverObjects(request: {
       if (error instanceof ApiUnreachableError) throw error;
       failed.push(`${object.kind} ${object.metadata.name}: ${describe(error)}`);
       mayPass &&= isForNow(error);
+    } finally {
+      warnings.push(...api.takeWarnings().map((text) => ({ kind: object.kind, name: object.metadata.name, text })));
     }
   }
   if (failed.length > 0) throw mayPass ? new ObjectsNotAcceptedError(failed) : new DeliveryError(failed);
+  return warnings;
 }
 
 /**

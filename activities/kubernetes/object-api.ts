@@ -50,6 +50,13 @@ const pageSchema = z.object({
  * newer than the library. They also change the names of objects to lower case.
  */
 export class ObjectApi extends KubernetesObjectApi {
+  readonly #warnings: string[] = [];
+
+  /** Returns the texts of the `Warning` headers that the API server has sent since the last call, also with its refusals. */
+  takeWarnings(): readonly string[] {
+    return this.#warnings.splice(0);
+  }
+
   async send(object: PlainObject, how: Sending): Promise<void> {
     const request = await this.requestFor(object, how);
     if (how === 'apply') request.setQueryParam('force', 'true');
@@ -92,6 +99,10 @@ export class ObjectApi extends KubernetesObjectApi {
   }
 
   protected override async processResponse<T extends KubernetesObject>(response: ResponseContext, type?: string): Promise<T> {
+    // Several headers arrive as one: 299 - "first", 299 - "second".
+    for (const [, text = ''] of (response.headers['warning'] ?? '').matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
+      this.#warnings.push(text.replaceAll(/\\(.)/g, '$1'));
+    }
     if (type !== rawJson || response.httpStatusCode !== 200) return super.processResponse(response, type);
     const answer: T = JSON.parse(await response.body.text());
     return answer;

@@ -1,7 +1,7 @@
 import type { ObjectQuery } from '../../api/cluster-check.ts';
-import { judgeWorkload, type WorkloadStatus } from '../../domain/addons/judge-workload.ts';
+import { judgeWorkload } from '../../domain/addons/judge-workload.ts';
 import type { SelectingWorkload, WorkloadEvent, WorkloadPod } from '../../domain/addons/workload-objects.ts';
-import type { WorkloadReference } from '../../domain/addons/workloads.ts';
+import type { WorkloadReference, WorkloadStatus } from '../../domain/addons/workloads.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 import { list } from './read-data.ts';

@@ -1,44 +1,48 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { decideWait } from '../../domain/addons/decide-wait.ts';
-import { describeWorkload, type WorkloadReference } from '../../domain/addons/workloads.ts';
-import { scrub } from '../../domain/secrets/scrub.ts';
+import { decideWait, type WaitRules } from '../../domain/addons/decide-wait.ts';
+import { describeUnavailable } from '../../domain/addons/judge-workload.ts';
+import { describeWorkload, type WorkloadReference, type WorkloadStatus } from '../../domain/addons/workloads.ts';
 import type { Progress } from '../progress.ts';
 import { readWorkloads, type WorkloadReading } from './read-workloads.ts';
 
 /** The pause between two polls doubles from the first value to the second. Pods whose images are there start within a second. */
 const [firstPollMs, longestPollMs] = [125, 1000];
 
-/** Polls workloads until `decideWait` ends the wait. Returns a line for each workload that is not available by then. */
-export async function waitForWorkloads(
-  reading: WorkloadReading,
-  request: {
-    readonly workloads: readonly WorkloadReference[];
-    /** Epoch milliseconds. */
-    readonly deadline: number;
-    readonly giveUpOn: 'any' | 'all';
-    readonly now: () => number;
-    readonly onProgress: (progress: Omit<Progress, 'phase'>) => void;
-  },
-): Promise<readonly string[]> {
-  const { deadline, giveUpOn, now, onProgress } = request;
+export type WorkloadsWait = WaitRules & {
+  readonly workloads: readonly WorkloadReference[];
+  /** Epoch milliseconds. */
+  readonly deadline: number;
+  /** Ends the wait as if all workloads were available. */
+  readonly isNeedless?: () => Promise<boolean>;
+  readonly now: () => number;
+  readonly onProgress: (progress: Omit<Progress, 'phase'>) => void;
+};
+
+/** Polls workloads until `decideWait` ends the wait. Returns those that are not available by then. */
+export async function waitForWorkloads(reading: WorkloadReading, request: WorkloadsWait): Promise<readonly WorkloadStatus[]> {
+  const { deadline, isNeedless, now, onProgress } = request;
   let { workloads } = request;
   let since = new Map<string, number>();
-  for (let pollMs = firstPollMs; ; pollMs = Math.min(2 * pollMs, longestPollMs)) {
-    const left = (await readWorkloads(reading, workloads)).filter(({ lacks }) => lacks !== undefined);
+  for (let pollMs = firstPollMs; (await isNeedless?.()) !== true; pollMs = Math.min(2 * pollMs, longestPollMs)) {
+    const statuses = await readWorkloads(reading, workloads);
     const [at, before] = [now(), since];
-    since = new Map();
-    const timed = left.map((status) => {
-      const key = `${describeWorkload(status.workload)} ${status.problem?.cause}`;
-      const began = before.get(key) ?? at;
-      since.set(key, began);
-      return { ...status, lastedMs: at - began };
+    since = new Map(statuses.map(causeKey).map((key) => [key, before.get(key) ?? at]));
+    const timed = statuses.map((status) => ({ ...status, lastedMs: at - (before.get(causeKey(status)) ?? at) }));
+    const { action, left } = decideWait(timed, { ...request, isTimeUp: at >= deadline });
+    const [first, ...others] = left;
+    if (action !== 'wait' || first === undefined) return left;
+    onProgress({
+      waitingFor: `${describeWorkload(first.workload)}${others.length === 0 ? '' : ` and ${others.length} more`}`,
+      detail: [first.problem?.message ?? first.lacks, ...describeUnavailable(others.slice(0, 2).filter(({ problem }) => problem))].join(
+        '; ',
+      ),
     });
-    const { action, reasons } = decideWait(timed, { isTimeUp: at >= deadline, giveUpOn });
-    const shown = left.find(({ problem }) => problem !== undefined) ?? left[0];
-    if (action !== 'wait' || shown === undefined) return reasons.map((reason) => scrub(reason));
-    const others = left.length > 1 ? ` and ${left.length - 1} more` : '';
-    onProgress({ waitingFor: `${describeWorkload(shown.workload)}${others}`, detail: scrub(shown.problem?.message ?? shown.lacks ?? '') });
     workloads = left.map(({ workload }) => workload);
     await sleep(pollMs, undefined, { signal: reading.signal });
   }
+  return [];
+}
+
+function causeKey({ workload, problem }: WorkloadStatus): string {
+  return `${describeWorkload(workload)} ${problem?.cause ?? ''}`;
 }

@@ -160,7 +160,7 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
 
     async deliver(access, { objects, strategy }, signal) {
       const clients = await clientsOf(access);
-      await deliverObjects({ api: clients.objects(signal), objects, strategy, signal });
+      return deliverObjects({ api: clients.objects(signal), objects, strategy, signal });
     },
 
     async findChanged(access, objects, signal) {

@@ -1,5 +1,6 @@
 import type { ObjectQuery } from '../../api/cluster-check.ts';
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
+import type { ApiWarning } from '../../domain/addons/api-warnings.ts';
 import type { ChangedObject } from '../../domain/health/find-drift.ts';
 import type { MachineInfrastructure } from '../../api/desired-cluster.ts';
 import type { AddonRollout } from '../../domain/kubeadm/addon-rollout.ts';
@@ -102,7 +103,7 @@ export interface WorkloadCluster {
     access: ApiAccess,
     delivery: { readonly objects: readonly DeliveredObject[]; readonly strategy: 'ApplyOnce' | 'Reconcile' },
     signal: AbortSignal,
-  ): Promise<void>;
+  ): Promise<readonly ApiWarning[]>;
   /** Returns the given ClusterResourceSet objects that have drifted: they were deleted, or a field that Slipway set was changed. */
   findChanged(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<readonly ChangedObject[]>;
   /** True if an API server of exactly this cluster answers, even if it only refuses the request. */

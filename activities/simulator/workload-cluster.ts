@@ -47,7 +47,7 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
     approveServingRequests: async (_access, machines) => machines.map(({ name }) => name),
     rewriteSecrets: async () => undefined,
     apply,
-    deliver: (access, { objects }, signal) => apply(access, objects, signal),
+    deliver: (access, { objects }, signal) => apply(access, objects, signal).then(() => []),
     // In a simulated cluster only Slipway changes the objects of ClusterResourceSets, so they never drift.
     findChanged: async () => [],
     async isServing({ uid }, signal) {

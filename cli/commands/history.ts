@@ -8,7 +8,7 @@ import type { ClusterHistory } from '../history/history.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatTime } from '../render/age.ts';
-import { renderHistory } from '../render/history.ts';
+import { renderHistory, renderWarnings } from '../render/history.ts';
 import { renderTimelinePage } from '../render/timeline-page.ts';
 import { renderWaits } from '../render/waits.ts';
 import { withTemporal } from '../temporal/session.ts';
@@ -61,6 +61,8 @@ async function print(history: ClusterHistory, { timeline, output }: HistoryFlags
   if (output === 'json' || output === 'yaml') return writeValue(viewHistory(history), output);
   const colors = colorsFor(process.stdout);
   writeData(renderHistory(history, { wide: output === 'wide', colors }));
+  const warnings = renderWarnings(history, colors);
+  if (warnings.length > 0) writeData(['', ...warnings].join('\n'));
   const { waits = [], at } = history;
   if (waits.length > 0) writeData(`\n${renderWaits(waits, { now: at, colors })}`);
 }

@@ -1,3 +1,4 @@
+import { addonConditions, addonsOf } from '../../domain/addons/addons.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { operationsToTell } from '../../domain/state/operations-of.ts';
@@ -34,17 +35,22 @@ export async function describeCluster(asked: {
     const { state } = fetched;
     return [
       fetched,
-      ...(await Promise.all([observeCluster(session, state), observeBackups(session, state.identity), observeCarriers(session, state)])),
+      ...(await Promise.all([
+        observeCluster(session, state, { addons: addonsOf(state) }),
+        observeBackups(session, state.identity),
+        observeCarriers(session, state),
+      ])),
     ] as const;
   });
   const progress = { ...seen, infrastructure: observation.machines, backups };
   const all = clusterConditions(progress.state, observation);
   const conditions = { ...all, conditions: [...all.conditions, ...carriers] };
+  const addons = addonConditions(progress.state, observation);
   if (output === 'json' || output === 'yaml') {
-    return writeValue(viewDescription(progress.state, conditions, { backups, waits: allWaits(progress) }), output);
+    return writeValue(viewDescription(progress.state, conditions, { backups, addons, waits: allWaits(progress) }), output);
   }
   const colors = colorsFor(process.stdout);
-  writeData(paintLines(renderDescription({ name, conditions, backups, show: showConditions, grouping, now: Date.now() }), colors));
+  writeData(paintLines(renderDescription({ name, conditions, addons, backups, show: showConditions, grouping, now: Date.now() }), colors));
   return writeData(describeOperations(progress, colors));
 }
 

@@ -5,9 +5,10 @@ import { nextForWaiting } from '../describe/waiting-next.ts';
 import { OperationBlockedError, OperationCancelledError, OperationFailedError } from '../errors.ts';
 import { formatDuration } from '../render/age.ts';
 import { renderTimings } from '../render/timings.ts';
-import { writeStory, writeSuccess } from '../terminal.ts';
+import { writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import type { Closed, Followed } from './follow-operation.ts';
 import type { Progress } from './progress.ts';
+import { operationWarnings } from './shown-steps.ts';
 
 type Subject = { readonly cluster: string; readonly operationId: string };
 
@@ -20,13 +21,14 @@ export function concludeFollowed(followed: Followed, subject: Subject): void {
   else concludeClosed(followed, subject);
 }
 
-function tellTimings(operation: Operation, progress: Progress): void {
+function tellTimingsAndWarnings(operation: Operation, progress: Progress): void {
   writeStory('');
   writeStory(renderTimings({ operation, steps: progress.state.steps, now: progress.at }));
+  for (const warning of operationWarnings(progress, operation.id)) writeWarning(warning);
 }
 
 function concludeRested(operation: Operation, progress: Progress, { cluster }: Subject): void {
-  tellTimings(operation, progress);
+  tellTimingsAndWarnings(operation, progress);
   const evidence = operation.evidence;
   const removal = removalAfter(operation, progress);
   if (removal !== undefined) {
@@ -89,7 +91,7 @@ function removalAfter(operation: Operation, { state }: Progress): Operation | un
 function concludeClosed(followed: Closed, { cluster, operationId }: Subject): void {
   const { last } = followed;
   const operation = last?.state.operations.find(({ id }) => id === operationId);
-  if (operation !== undefined && last !== undefined) tellTimings(operation, last);
+  if (operation !== undefined && last !== undefined) tellTimingsAndWarnings(operation, last);
   switch (followed.outcome) {
     case 'deleted':
       if (operation !== undefined && operation.verb !== 'delete') {

@@ -2,7 +2,7 @@ import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import type { Step } from '../../domain/state/step.ts';
 import { formatDuration } from '../render/age.ts';
-import { describeGaveUp, stepLabel } from '../render/step-label.ts';
+import { describeGaveUp, stepLabel, warningsOf } from '../render/step-label.ts';
 import { firstLine } from '../render/text.ts';
 import { describeAttempts, describeStepWork } from './activity-text.ts';
 import type { Progress, StepProgress } from './progress.ts';
@@ -48,6 +48,10 @@ function describeStepChanges(before: Look | undefined, after: Look): readonly st
   const givenUp = new Set(before === undefined ? [] : describeGaveUp(phasesOf(before)));
   for (const line of describeGaveUp(phasesOf(after))) {
     if (!givenUp.has(line)) lines.push(`${label}: ${line}`);
+  }
+  const warned = new Set(before === undefined ? [] : warningsOf(phasesOf(before)));
+  for (const warning of warningsOf(phasesOf(after))) {
+    if (!warned.has(warning)) lines.push(`${label}: warning: ${warning}`);
   }
   const told = new Set(describeAttempts(before?.progress));
   for (const attempt of describeAttempts(after.progress)) {

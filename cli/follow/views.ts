@@ -6,6 +6,7 @@ import { colorsFor, currentVerbosity, isLiveTerminal, writeStory } from '../term
 import { describeChanges } from './operation-lines.ts';
 import { renderOperationTree } from './operation-tree.ts';
 import type { Progress } from './progress.ts';
+import { operationWarnings } from './shown-steps.ts';
 import { describeSilence, SilenceLines, type Silence } from './silence.ts';
 import { WaitLines } from './wait-lines.ts';
 
@@ -34,8 +35,14 @@ function createLiveView(): ProgressView {
     const tree = last === undefined ? '' : paintLines(renderOperationTree(last), colors, width);
     // Suggested commands are not truncated to the terminal's width, because the user must be able to copy them.
     const next = last === undefined ? '' : renderNext(nextForWaiting(last).map(({ command }) => command));
+    // Shows only the newest warnings, so that the tree stays on the screen. All of them are printed when the operation ends.
+    const warnings = last === undefined ? [] : operationWarnings(last, last.operation).slice(-3);
     const hint = colors.dim('Ctrl-C detaches; the work continues');
-    update([tree, next, note === undefined ? hint : colors.yellow(note)].filter((part) => part !== '').join('\n'));
+    update(
+      [tree, ...warnings.map((warning) => `${colors.yellow('!')} ${warning}`), next, note === undefined ? hint : colors.yellow(note)]
+        .filter((part) => part !== '')
+        .join('\n'),
+    );
   };
   return {
     show: (progress) => {

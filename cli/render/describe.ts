@@ -1,3 +1,4 @@
+import type { AddonConditions } from '../../domain/addons/addons.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
 import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
 import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
@@ -29,6 +30,7 @@ const header = ['NAME', 'READY', 'STATUS', 'REASON', 'SINCE', 'MESSAGE'];
 export function renderDescription(described: {
   readonly name: string;
   readonly conditions: ClusterConditions;
+  readonly addons?: readonly AddonConditions[];
   /** Whether the cluster could be recovered from its backups; undefined if this was not checked. */
   readonly backups?: Condition;
   /** Which conditions to show: "none", "all", or those of one object such as "Machine/demo-cp-x2f9k". */
@@ -36,7 +38,7 @@ export function renderDescription(described: {
   readonly grouping: boolean;
   readonly now: number;
 }): readonly Line[] {
-  const { name, conditions, backups, show, grouping, now } = described;
+  const { name, conditions, addons = [], backups, show, grouping, now } = described;
   const toNode = (label: string, facts: { ready: string; conditions: readonly Condition[]; children: readonly TreeNode[] }): TreeNode => {
     const [summary, ...rest] = facts.conditions;
     const shown = rest
@@ -70,8 +72,14 @@ export function renderDescription(described: {
       ],
     });
   const owners = [conditions.controlPlane, ...conditions.machineDeployments].map(ownerNode);
+  const added = addons.map(({ kind, name: addon, pods, conditions: own }) =>
+    toNode(`${kind}/${addon}`, { ready: pods === undefined ? '' : `${pods.available}/${pods.wanted}`, conditions: own, children: [] }),
+  );
   const kept = backups === undefined ? [] : [toNode('Backups', { ready: '', conditions: [backups], children: [] })];
-  return renderTree([toNode(`Cluster/${name}`, { ready: '', conditions: conditions.conditions, children: [...owners, ...kept] })], header);
+  return renderTree(
+    [toNode(`Cluster/${name}`, { ready: '', conditions: conditions.conditions, children: [...owners, ...added, ...kept] })],
+    header,
+  );
 }
 
 /** Groups Machines whose summary conditions are equal. A group takes the place of its first Machine in the tree. */

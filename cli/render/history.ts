@@ -2,7 +2,7 @@ import type { ClusterHistory, HistoryItem } from '../history/history.ts';
 import type { Colors } from '../terminal.ts';
 import { formatDuration, formatTime } from './age.ts';
 import { printableLine } from './printable.ts';
-import { describeGaveUp, historyVerb } from './step-label.ts';
+import { describeGaveUp, historyVerb, warningsOf } from './step-label.ts';
 import { renderColumns } from './table.ts';
 import { firstLine } from './text.ts';
 
@@ -24,6 +24,11 @@ export function renderHistory(history: ClusterHistory, options: { readonly wide:
         printableLine(evidence === undefined ? describeGaveUp(phases).join('; ') : firstLine(evidence)) || '-',
     }),
   });
+}
+
+/** Returns a line for each warning in a history. They are too long for a column of its table. */
+export function renderWarnings({ items }: ClusterHistory, colors: Colors): readonly string[] {
+  return items.flatMap(({ operation, phases }) => warningsOf(phases).map((warning) => `${colors.yellow('!')} ${operation}: ${warning}`));
 }
 
 function durationOf({ startedAt, endedAt, outcome }: HistoryItem, now: number): string {

@@ -79,6 +79,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   JoinControlPlane: { mark: '+', style: 'green', verb: 'join the control plane' },
   JoinWorker: { mark: '+', style: 'green', verb: 'join' },
   InstallAddons: { mark: '+', style: 'green', verb: 'apply the add-ons' },
+  AwaitResourceSets: { mark: '~', style: 'yellow', verb: 'wait for the workloads of ClusterResourceSets' },
   StopControlPlane: { mark: '-', style: 'red', verb: 'stop the remains of the old control plane' },
   RestoreControlPlane: { mark: '+', style: 'green', verb: 'restore the control plane from the backup' },
   TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },

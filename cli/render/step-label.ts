@@ -1,4 +1,5 @@
 import type { PhaseRecord, Step, StepKind } from '../../domain/state/step.ts';
+import { printableLine } from './printable.ts';
 
 /** Display names for each kind of step: `progress` is shown while the step runs, and `history` in `slipway history`. */
 const names: Readonly<Record<StepKind, { readonly progress: string; readonly history: string }>> = {
@@ -16,6 +17,7 @@ const names: Readonly<Record<StepKind, { readonly progress: string; readonly his
   DefragmentEtcd: { progress: 'defragment etcd', history: 'defragment etcd' },
   RemoveEtcdMember: { progress: 'remove etcd member', history: 'remove etcd member' },
   InstallAddons: { progress: 'add-ons', history: 'install' },
+  AwaitResourceSets: { progress: 'ClusterResourceSets', history: 'wait' },
   StopControlPlane: { progress: 'stop the old control plane', history: 'stop' },
   RestoreControlPlane: { progress: 'restore', history: 'restore' },
   TakeBackup: { progress: 'backup', history: 'back up' },
@@ -51,4 +53,9 @@ export function historyVerb(kind: string): string {
 /** Returns a line for each phase of a step that gave up waiting, for example for Pods to be evicted, and continued. */
 export function describeGaveUp(phases: readonly PhaseRecord<string>[]): readonly string[] {
   return phases.flatMap(({ name, gaveUp }) => (gaveUp === undefined ? [] : [`${name} gave up waiting for ${gaveUp.join('; ')}`]));
+}
+
+/** Returns the warnings of these phases, each once and safe to print. */
+export function warningsOf(phases: readonly PhaseRecord<string>[]): readonly string[] {
+  return [...new Set(phases.flatMap(({ warnings = [] }) => warnings))].map((warning) => printableLine(warning, Infinity));
 }

@@ -1,3 +1,4 @@
+import type { AddonConditions } from '../../domain/addons/addons.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
 import type { ToldNotice } from '../../domain/state/notice.ts';
@@ -10,7 +11,11 @@ import type { ExplainedWait } from '../../domain/status/waiting.ts';
 export function viewDescription(
   state: ClusterState,
   conditions: ClusterConditions,
-  { backups, waits = [] }: { readonly backups?: Condition; readonly waits?: readonly ExplainedWait[] } = {},
+  {
+    backups,
+    addons = [],
+    waits = [],
+  }: { readonly backups?: Condition; readonly addons?: readonly AddonConditions[]; readonly waits?: readonly ExplainedWait[] } = {},
 ): object {
   const viewOwner = (owner: OwnerConditions): object => ({
     kind: owner.kind,
@@ -29,6 +34,7 @@ export function viewDescription(
     waits: waits.map(viewWaiting),
     controlPlane: viewOwner(conditions.controlPlane),
     machineDeployments: conditions.machineDeployments.map(viewOwner),
+    addons: addons.map(({ kind, name, pods, conditions: own }) => ({ kind, name, pods: pods ?? null, conditions: own.map(viewCondition) })),
   };
 }
 

@@ -37,6 +37,7 @@ function viewItem(item: HistoryItem): object {
     attempts: attempts ?? null,
     outcome,
     evidence: evidence ?? null,
+    warnings: phases.flatMap(({ warnings = [] }) => warnings),
     phases: phases.map((phase) => ({
       name: phase.name,
       startedAt: isoTimeOrNull(phase.startedAt),

@@ -1,27 +1,34 @@
-import { describeUnavailable, type WorkloadStatus } from './judge-workload.ts';
+import { describeUnavailable } from './judge-workload.ts';
+import type { WorkloadStatus } from './workloads.ts';
 
 /**
  * Milliseconds for which a problem must last before waiting is hopeless. Even a refusal is confirmed, because a workload that was just
  * corrected still shows the refusal of its old template for a moment.
  */
-const patienceMs = { refused: 1500, pull: 60_000 };
+const patienceMs = { final: 1500, pull: 60_000, taint: 10_000 };
 
 export type TimedStatus = WorkloadStatus & {
   /** Milliseconds since the workload's problem first had its present cause. */
   readonly lastedMs: number;
 };
 
-/**
- * Decides whether to go on waiting for workloads. `reasons` has a line for each workload that is not available.
- * @param giveUpOn `any`: one hopeless workload ends the wait. `all`: the wait goes on for the others.
- */
+export type WaitRules = {
+  /** `any`: one hopeless workload ends the wait. `all`: the wait goes on for the others. */
+  readonly giveUpOn: 'any' | 'all';
+  /** True if the cluster is to have no workers, so that no Node without taints will join. */
+  readonly lacksWorkers?: boolean;
+};
+
+/** Decides whether to go on waiting for workloads. `left` has those that are not available, the ones with the clearest problems first. */
 export function decideWait(
   statuses: readonly TimedStatus[],
-  { isTimeUp, giveUpOn }: { readonly isTimeUp: boolean; readonly giveUpOn: 'any' | 'all' },
-): { readonly action: 'done' | 'wait' | 'give up'; readonly reasons: readonly string[] } {
-  const left = statuses.filter(({ lacks }) => lacks !== undefined);
-  if (left.length === 0) return { action: 'done', reasons: [] };
-  const hopeless = left.filter(({ problem, lastedMs }) => problem?.cause !== undefined && lastedMs >= patienceMs[problem.cause]);
+  { isTimeUp, giveUpOn, lacksWorkers = false }: WaitRules & { readonly isTimeUp: boolean },
+): { readonly action: 'done' | 'wait' | 'give up'; readonly reasons: readonly string[]; readonly left: readonly WorkloadStatus[] } {
+  const unavailable = statuses.filter(({ lacks }) => lacks !== undefined);
+  const hopeless = unavailable.filter(
+    ({ problem: { cause } = {}, lastedMs }) => cause !== undefined && (cause !== 'taint' || lacksWorkers) && lastedMs >= patienceMs[cause],
+  );
+  const left = [...new Set([...hopeless, ...unavailable.filter(({ problem }) => problem !== undefined), ...unavailable])];
   const isOver = isTimeUp || hopeless.length >= (giveUpOn === 'any' ? 1 : left.length);
-  return { action: isOver ? 'give up' : 'wait', reasons: describeUnavailable([...new Set([...hopeless, ...left])]) };
+  return { action: left.length === 0 ? 'done' : isOver ? 'give up' : 'wait', reasons: describeUnavailable(left), left };
 }

@@ -1,13 +1,7 @@
+import { scrub } from '../secrets/scrub.ts';
 import { allows, ENFORCE_LABEL, readRefusal } from './pod-security.ts';
 import { isPodReady, type ContainerStatus, type WorkloadEvent, type WorkloadObject, type WorkloadPod } from './workload-objects.ts';
-import type { WorkloadReference } from './workloads.ts';
-
-/** Why the Pods of a workload do not run. */
-export type Problem = {
-  readonly message: string;
-  /** `refused`: only a changed workload or Namespace helps. `pull`: a retry may pull the image. Undefined: it may pass at any time. */
-  readonly cause?: 'refused' | 'pull';
-};
+import type { Problem, WorkloadReference } from './workloads.ts';
 
 /** What is read in addition about a workload that is not available. */
 export type Surroundings = {
@@ -34,14 +28,16 @@ export function findCreateProblem(
   if (refusal === undefined) return { message: `its Pods cannot be created: ${quote(message)}` };
   // Events and conditions outlive their cause, and controllers retry with a backoff of up to 17 minutes.
   if (allows(namespaceLabels[ENFORCE_LABEL], refusal)) {
-    return { message: `Namespace ${namespace} allows its Pods now, but its controller has not retried yet` };
+    return {
+      message: `Namespace ${namespace} allows its Pods now, but its controller has not retried yet; kubectl rollout restart makes it retry`,
+    };
   }
   // Pod Security treats all Pods of a template alike. If one of the newest template exists, the refusal may be that of an older template.
   const { updatedReplicas, updatedNumberScheduled } = object.status ?? {};
   const hasNewPods = pods.length > 0 && (updatedReplicas ?? updatedNumberScheduled ?? 0) > 0;
   return {
     message: `Pod Security "${refusal.level}" refuses its Pods: ${quote(refusal.violations)}. To allow them, give Namespace ${namespace} the label ${ENFORCE_LABEL}=${refusal.needed}`,
-    ...(!hasNewPods && { cause: 'refused' }),
+    ...(!hasNewPods && { cause: 'final' }),
   };
 }
 
@@ -54,7 +50,11 @@ export function findPodProblems(object: WorkloadObject, { pods, events }: Surrou
       const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = pod.status ?? {};
       const name = `Pod ${pod.metadata?.name ?? ''}`;
       const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False');
-      if (unscheduled !== undefined) return { message: `${name} cannot be scheduled: ${quote(unscheduled.message ?? '')}` };
+      if (unscheduled !== undefined) {
+        // Omits the scheduler's remarks on preemption, which only repeat its reasons.
+        const [why = ''] = (unscheduled.message ?? '').split(' preemption: ');
+        return { message: `${name} cannot be scheduled: ${quote(why)}`, ...(why.includes('untolerated taint') && { cause: 'taint' }) };
+      }
       for (const status of [...initContainerStatuses, ...containerStatuses]) {
         const image = containersOf(pod).find((container) => container.name === status.name)?.image;
         const problem = containerProblem(status, { pod: name, image: image ?? '' });
@@ -69,7 +69,7 @@ export function findPodProblems(object: WorkloadObject, { pods, events }: Surrou
 function containerProblem(status: ContainerStatus, { pod, image }: { readonly pod: string; readonly image: string }): Problem | undefined {
   const { name, state, lastState } = status;
   const { reason = '', message = reason } = state?.waiting ?? {};
-  if (reason === 'InvalidImageName') return { message: `"${quote(image)}" is not a valid image name`, cause: 'refused' };
+  if (reason === 'InvalidImageName') return { message: `"${quote(image)}" is not a valid image name`, cause: 'final' };
   if (['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull'].includes(reason)) {
     // The kubelet repeats the image's name several times before it gives the runtime's reason.
     const why = message.split(`${image}": `).at(-1) ?? message;
@@ -98,6 +98,6 @@ function latestEvent(events: readonly WorkloadEvent[], uid: string | undefined, 
 
 /** Shortens a message of Kubernetes to one line without a final full stop. */
 function quote(message: string): string {
-  const line = message.replaceAll(/\s+/g, ' ').trim().replace(/\.$/, '');
+  const line = scrub(message).replaceAll(/\s+/g, ' ').trim().replace(/\.$/, '');
   return line.length > longestQuote ? `${line.slice(0, longestQuote)}…` : line;
 }

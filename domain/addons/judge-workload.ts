@@ -1,18 +1,9 @@
 import type { AddonRollout } from '../kubeadm/addon-rollout.ts';
 import type { ObservedNode } from '../state/observation.ts';
 import { daemonSetRollout, deploymentRollout, reportedDaemonSetRollout, statefulSetRollout } from './count-pods.ts';
-import { findCreateProblem, findPodProblems, type Problem, type Surroundings } from './find-problem.ts';
+import { findCreateProblem, findPodProblems, type Surroundings } from './find-problem.ts';
 import type { WorkloadObject } from './workload-objects.ts';
-import { describeWorkload, type WorkloadReference } from './workloads.ts';
-
-export type WorkloadStatus = {
-  readonly workload: WorkloadReference;
-  readonly wanted: number;
-  readonly available: number;
-  /** What the rollout lacks, for example "0 of 2 Pods available". Undefined: the workload is rolled out and available. */
-  readonly lacks?: string;
-  readonly problem?: Problem;
-};
+import { describeWorkload, type WorkloadReference, type WorkloadStatus } from './workloads.ts';
 
 export type WorkloadFacts = Surroundings & { readonly nodes: readonly Pick<ObservedNode, 'name' | 'ready'>[] };
 
@@ -24,7 +15,9 @@ const rolloutOf = { Deployment: deploymentRollout, DaemonSet: reportedDaemonSetR
  * @param object undefined if the workload does not exist
  */
 export function judgeWorkload(workload: WorkloadReference, object: WorkloadObject | undefined, facts?: WorkloadFacts): WorkloadStatus {
-  if (object === undefined) return { workload, wanted: 0, available: 0, lacks: 'it does not exist' };
+  if (object === undefined) {
+    return { workload, wanted: 0, available: 0, lacks: 'no Pods', problem: { message: 'it does not exist', cause: 'final' } };
+  }
   const reachable = workload.kind === 'DaemonSet' ? readyNodesIfSomeAreNot(facts?.nodes ?? []) : undefined;
   const pods = facts?.pods ?? [];
   const rollout = reachable === undefined ? rolloutOf[workload.kind](object) : daemonSetRollout(object, { pods, reachable });
@@ -53,12 +46,12 @@ function readyNodesIfSomeAreNot(nodes: WorkloadFacts['nodes']): readonly string[
 }
 
 function describeLack({ wanted, updated, available, old }: AddonRollout): string | undefined {
-  if (available < wanted) return `${available} of ${wanted} Pods available`;
+  if (available < wanted) return `${available} of ${wanted} ${old > 0 ? 'new ' : ''}Pods available`;
   if (updated < wanted) return `${updated} of ${wanted} Pods updated`;
   return old > 0 ? `${old} old ${old === 1 ? 'Pod has' : 'Pods have'} not ended` : undefined;
 }
 
-/** Returns a line for each workload that is not available, for example "Deployment shop/web: 0 of 1 Pods available: image … ". */
+/** Returns a line for each workload that is not available, for example "Deployment shop/web: 0 of 1 Pods available: image …". */
 export function describeUnavailable(statuses: readonly WorkloadStatus[]): readonly string[] {
   return statuses.flatMap(({ workload, lacks, problem }) =>
     lacks === undefined ? [] : [`${describeWorkload(workload)}: ${lacks}${problem === undefined ? '' : `: ${problem.message}`}`],

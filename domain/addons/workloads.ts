@@ -18,3 +18,22 @@ export function workloadsOf(objects: readonly DeliveredObject[], defaultNamespac
 export function describeWorkload({ kind, namespace, name }: WorkloadReference): string {
   return `${kind} ${namespace}/${name}`;
 }
+
+/** Why the Pods of a workload do not run. */
+export type Problem = {
+  readonly message: string;
+  /**
+   * `final`: only a change of the workload or its Namespace helps. `pull`: a retry may pull the image. `taint`: a Pod needs a Node without
+   * taints. Undefined: the problem may pass at any time.
+   */
+  readonly cause?: 'final' | 'pull' | 'taint';
+};
+
+export type WorkloadStatus = {
+  readonly workload: WorkloadReference;
+  readonly wanted: number;
+  readonly available: number;
+  /** What the rollout lacks, for example "0 of 2 Pods available". Undefined: the workload is rolled out and available. */
+  readonly lacks?: string;
+  readonly problem?: Problem;
+};

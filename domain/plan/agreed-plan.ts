@@ -160,7 +160,7 @@ function hasBegun(state: ClusterState, operation: string, { kind, brings }: Plan
 }
 
 /** Steps that do not affect running Machines. They may run at any time, so the plan that a user confirms leaves them out. */
-const unordered: readonly StepKind[] = ['ProvisionMachine', 'PrepareControlPlane'];
+const unordered: readonly StepKind[] = ['ProvisionMachine', 'PrepareControlPlane', 'AwaitResourceSets'];
 
 /**
  * Returns the order of steps that the user confirms, for each control plane and MachineDeployment. Machine names, times and reasons are

@@ -1,3 +1,4 @@
+import { planAwaitSets } from '../addons/await-sets.ts';
 import { planStopControlPlane, planFirstMachine } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planUncordons } from '../progress/take-back.ts';
@@ -55,7 +56,9 @@ export function planLife(state: ClusterState, operation: Operation, facts: PlanF
   const wanted = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
   const { start, lanes: held } = guardSteps(state, wanted, facts);
   const all = [...lanes, ...held];
-  return toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
+  const plan = toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
+  const last = plan.action === 'finished' ? planAwaitSets(state, operation) : undefined;
+  return last === undefined ? plan : toStepPlan(state, operation, { start: [last], waiting: plan.waiting });
 }
 
 /**

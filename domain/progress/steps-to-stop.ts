@@ -1,3 +1,4 @@
+import { awaitsOldSets } from '../addons/await-sets.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
@@ -25,7 +26,7 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
     return running.filter((step) =>
-      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain].some((holds) => holds(state, step)),
+      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, awaitsOldSets].some((holds) => holds(state, step)),
     );
   });
   return [

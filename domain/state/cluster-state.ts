@@ -93,6 +93,8 @@ export type ClusterState = {
   readonly infrastructureReady: boolean;
   /** True once the network add-on was applied. */
   readonly addonsReady: boolean;
+  /** True if ClusterResourceSets have delivered workloads that no step has waited for yet. */
+  readonly awaitsSets?: true;
   readonly machines: readonly Machine[];
   /** The cluster's operations, oldest first: all unfinished ones and the newest finished ones. */
   readonly operations: readonly Operation[];

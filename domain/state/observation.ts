@@ -1,3 +1,5 @@
+import type { WorkloadStatus } from '../addons/workloads.ts';
+
 /** A fact read from the running cluster, or the reason why it could not be read. */
 export type Observed<T> =
   | { readonly known: true; readonly value: T; readonly at: number }
@@ -52,6 +54,8 @@ export type ClusterObservation = {
   readonly backends: Observed<readonly { readonly name: string; readonly state: 'up' | 'down' | 'maintenance' }[]>;
   /** Data on the cluster's Machines. Undefined: not requested. */
   readonly data?: ObservedData;
+  /** Undefined: not requested. */
+  readonly addons?: readonly { readonly kind: string; readonly name: string; readonly workloads: Observed<readonly WorkloadStatus[]> }[];
 };
 
 /** Returns an observation of a cluster that could not be read: API server, Nodes, machines and backends are all unknown. */

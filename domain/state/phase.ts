@@ -76,6 +76,8 @@ type Maintaining = 'find control planes' | 'certificates of kubelets' | 'disarm'
 type OfCluster =
   | 'network, load balancer and keys'
   | 'network add-on'
+  | 'Pod network'
+  | 'workloads available'
   | 'backup'
   | 'Nodes'
   | 'node-problem-detector'

@@ -15,6 +15,7 @@ const kinds = {
   JoinControlPlane: { id: 'machine/*/join', start: 'Bootstrapping', done: 'Running' },
   JoinWorker: { id: 'machine/*/join', start: 'Bootstrapping', done: 'Running' },
   InstallAddons: { id: 'addons' },
+  AwaitResourceSets: { id: 'resource-sets' },
   TakeBackup: { id: 'backup-before-rollout' },
   UploadConfig: { id: 'upload-config' },
   UpgradeMachine: { id: 'machine/*/upgrade' },
@@ -109,6 +110,7 @@ export type StepOutcome =
       /** What the step has changed, for the history, for example "updated runc; rebooted". */ readonly did?: string;
       /** Names of the Machines that got new certificates, for RenewCertificates only. */ readonly renewed?: readonly string[];
       /** Size of the largest database afterwards, for DefragmentEtcd only. */ readonly etcdBytes?: number;
+      /** True if the ClusterResourceSets contain workloads, for InstallAddons only. */ readonly hasWorkloads?: true;
       /** Last lines of the system journal of a Machine that is kept unchanged. */ readonly journal?: readonly string[];
     }
   | { readonly kind: 'blocked'; readonly evidence: Evidence }

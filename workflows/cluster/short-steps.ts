@@ -3,13 +3,13 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepKind, StepReport } from '../../domain/state/step.ts';
 import type { ClusterSignals } from './signals.ts';
 import type { StepInput } from '../contracts/contracts.ts';
-import { performStep, StepProgress, type StepRun } from '../steps/perform-step.ts';
+import { performStep, StepProgress, type StepBody, type StepRun } from '../steps/perform-step.ts';
 import { SkippedPhases } from '../steps/skipped-phases.ts';
 import { makeInfrastructure } from '../steps/ensure-infrastructure.ts';
 import { applyAddons } from '../steps/install-addons.ts';
 import { provision } from '../steps/provision-machine.ts';
 
-type Work = (input: StepInput, run: StepRun) => Promise<void>;
+type Work = (input: StepInput, run: StepRun) => ReturnType<StepBody>;
 
 /** The function of each kind of step that runs inside the cluster workflow instead of as a child workflow; see `isOneActivity`. */
 export const shortWork: Partial<Readonly<Record<StepKind, Work>>> = {

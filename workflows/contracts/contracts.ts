@@ -132,6 +132,7 @@ export const stepWorkflowTypes = {
   JoinControlPlane: 'joinMachine',
   JoinWorker: 'joinMachine',
   InstallAddons: 'installAddons',
+  AwaitResourceSets: 'awaitResourceSets',
   TakeBackup: 'takeBackup',
   UploadConfig: 'uploadConfig',
   UpgradeMachine: 'upgradeMachine',

@@ -1,5 +1,6 @@
 import { ApplicationFailure, condition, proxyActivities, proxySinks, setHandler } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import { addonsOf } from '../../domain/addons/addons.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import { interactive } from '../contracts/activity-options.ts';
 import { isRead, readQuery, type Read, type ReaderSinks } from '../contracts/reads.ts';
@@ -33,8 +34,8 @@ export async function answerReader({ type, input }: Read): Promise<unknown> {
  */
 const withOwnAddresses = {
   async observeCluster(request: Parameters<typeof requests.observeCluster>[0]) {
-    const { cluster } = await findCluster(request.cluster.identity.name);
-    return requests.observeCluster({ cluster, data: request.data === true });
+    const { cluster, addons } = await findCluster(request.cluster.identity.name);
+    return requests.observeCluster({ cluster, data: request.data === true, ...(request.addons && { addons }) });
   },
   async readMachineLogs(request: Parameters<typeof requests.readMachineLogs>[0]) {
     const { cluster, machines } = await findCluster(request.cluster.identity.name);
@@ -49,5 +50,5 @@ async function findCluster(name: string) {
   if (state?.allocation === undefined) {
     throw ApplicationFailure.nonRetryable(`cluster ${name} does not exist, or has no network addresses yet`, 'NotFound');
   }
-  return { cluster: { identity: state.identity, allocation: state.allocation }, machines: state.machines };
+  return { cluster: { identity: state.identity, allocation: state.allocation }, machines: state.machines, addons: addonsOf(state) };
 }

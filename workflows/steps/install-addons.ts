@@ -2,7 +2,8 @@ import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { runStep } from './step-run.ts';
 import { clusterScope } from './step-context.ts';
-import type { StepRun } from './perform-step.ts';
+import type { StepResult, StepRun } from './perform-step.ts';
+import { warnUnlessAvailable } from './await-resource-sets.ts';
 
 /**
  * Installs the network add-on as soon as the API server answers, because without it Pods reach only their own Machine.
@@ -12,7 +13,8 @@ export async function installAddons(input: StepInput): Promise<StepReport> {
   return runStep(input, (run) => applyAddons(input, run));
 }
 
-export async function applyAddons(input: StepInput, { skippable }: StepRun): Promise<void> {
+export async function applyAddons(input: StepInput, run: StepRun): Promise<StepResult> {
+  const { skippable } = run;
   const scope = clusterScope(input);
   const { network, networkAddon, controlPlane, resourceSets = [] } = input.desired;
   const { podCIDR, apiServerPort } = network;
@@ -20,7 +22,15 @@ export async function applyAddons(input: StepInput, { skippable }: StepRun): Pro
     const policies = controlPlane.safeguards?.networkPolicies === true ? { networkPolicies: true as const } : {};
     await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, podCIDR, apiServerPort, ...policies }));
   }
+  let [hasWorkloads, hasNetwork] = [false, false];
   for (const set of resourceSets) {
-    await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));
+    const applied = await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));
+    run.warn(applied?.warnings ?? []);
+    hasWorkloads ||= applied?.hasWorkloads === true;
+    hasNetwork ||= applied?.hasNetwork === true;
   }
+  if (!hasWorkloads) return {};
+  // If the network of a set does not start, no Node becomes Ready, and the operation never reaches its AwaitResourceSets step.
+  if (hasNetwork && networkAddon === 'provided') await warnUnlessAvailable(input, run, 'Pod network');
+  return { hasWorkloads };
 }

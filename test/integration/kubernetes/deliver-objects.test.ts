@@ -17,7 +17,7 @@ function apiThat(answers: Readonly<Record<string, Error>>) {
     const error = answers[kind];
     if (error !== undefined) throw error;
   };
-  return { calls, api: { send } };
+  return { calls, api: { send, takeWarnings: () => [] } };
 }
 
 const request = { signal: new AbortController().signal };

@@ -32,6 +32,7 @@ async function observe(apiServer: { readonly healthy: boolean }): Promise<Cluste
         { machine: controlPlane, type: 'APIServerPodHealthy', message: '', ...apiServer },
       ],
     },
+    secrets: { resolveSecret: fail },
     now: () => at(3600),
   });
   const { identity, allocation } = state;

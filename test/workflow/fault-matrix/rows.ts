@@ -62,6 +62,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   waitForApiServer: everywhere,
   installNetworkAddon: everywhere,
   applyResourceSet: { in: ['workers'] },
+  waitForResourceSets: { in: ['workers'] },
   waitForWorkloads: { not: 'only reads, and no scenario has a chart' },
   waitForNode: everywhere,
 

@@ -4,6 +4,7 @@ import { simulatedDesired } from '../simulated-world.ts';
 import { describeMatrix } from './describe-matrix.ts';
 
 const configMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'motd', namespace: 'default' }, data: { text: 'hello' } };
+const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'motd' }, spec: { replicas: 0 } };
 
 describeMatrix({
   name: 'workers',
@@ -13,7 +14,7 @@ describeMatrix({
       {
         name: 'base',
         strategy: 'ApplyOnce',
-        resources: [{ kind: 'ConfigMap', name: 'base', content: { plain: JSON.stringify(configMap) } }],
+        resources: [{ kind: 'ConfigMap', name: 'base', content: { plain: JSON.stringify([configMap, deployment]) } }],
       },
     ],
   }),

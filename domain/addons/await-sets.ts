@@ -1,0 +1,32 @@
+import { addonsHash } from '../rollout/published.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { Operation, OperationVerb } from '../state/operation.ts';
+import { operationOfOwner, operationServedBy } from '../state/operations-of.ts';
+import { ownerOfControlPlane } from '../state/owner.ts';
+import type { PlannedStep } from '../state/plan-parts.ts';
+import type { Step } from '../state/step.ts';
+
+/** How long an operation waits for the workloads of ClusterResourceSets before it ends with a warning. */
+export const setsTimeoutMs = 2 * 60_000;
+
+/** Operations that bring new sets. A repair or an adoption only applies the old ones again, and must not be held up by them. */
+const waiting: readonly (OperationVerb | undefined)[] = ['create', 'apply', 'recover'];
+
+/** Plans the AwaitResourceSets step. Call it when the operation has nothing else to do, because Pods need the cluster's Machines. */
+export function planAwaitSets(state: ClusterState, { id, verb }: Operation): PlannedStep | undefined {
+  const isOwn = operationOfOwner(state, ownerOfControlPlane(state.desired))?.id === id;
+  if (state.awaitsSets !== true || !state.addonsReady || !waiting.includes(verb) || !isOwn) return undefined;
+  return { kind: 'AwaitResourceSets', brings: addonsHash(state.desired), reasons: ['ClusterResourceSets have delivered workloads'] };
+}
+
+/** Updates `awaitsSets` after a step has succeeded. `hasWorkloads` is from the result of an InstallAddons step. */
+export function recordAwaitedSets(state: ClusterState, step: Step, hasWorkloads: boolean): ClusterState {
+  if ((step.kind !== 'InstallAddons' && step.kind !== 'AwaitResourceSets') || awaitsOldSets(state, step)) return state;
+  const { awaitsSets: _before, ...rest } = state;
+  return hasWorkloads && waiting.includes(operationServedBy(state, step)?.verb) ? { ...rest, awaitsSets: true } : rest;
+}
+
+/** True if the step waits for ClusterResourceSets that a later manifest has changed. */
+export function awaitsOldSets({ desired }: ClusterState, { kind, brings }: Step): boolean {
+  return kind === 'AwaitResourceSets' && brings !== addonsHash(desired);
+}
