@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decideWait, type WaitRules } from '../../domain/addons/decide-wait.ts';
-import { describeUnavailable } from '../../domain/addons/judge-workload.ts';
 import { describeWorkload, type WorkloadReference, type WorkloadStatus } from '../../domain/addons/workloads.ts';
 import type { Progress } from '../progress.ts';
 import { readWorkloads, type WorkloadReading } from './read-workloads.ts';
@@ -29,14 +28,13 @@ export async function waitForWorkloads(reading: WorkloadReading, request: Worklo
     since = new Map(statuses.map(causeKey).map((key) => [key, before.get(key) ?? at]));
     const timed = statuses.map((status) => ({ ...status, lastedMs: at - (before.get(causeKey(status)) ?? at) }));
     const { action, left } = decideWait(timed, { ...request, isTimeUp: at >= deadline });
-    const [first, ...others] = left;
-    if (action !== 'wait' || first === undefined) return left;
-    onProgress({
-      waitingFor: `${describeWorkload(first.workload)}${others.length === 0 ? '' : ` and ${others.length} more`}`,
-      detail: [first.problem?.message ?? first.lacks, ...describeUnavailable(others.slice(0, 2).filter(({ problem }) => problem))].join(
-        '; ',
-      ),
-    });
+    if (action !== 'wait') {
+      if (workloads.length === request.workloads.length) return left;
+      // Ends only after a poll of all workloads, because a crashing Pod without a readiness probe is available between its crashes.
+      ({ workloads } = request);
+      continue;
+    }
+    onProgress(describeProgress(left));
     workloads = left.map(({ workload }) => workload);
     await sleep(pollMs, undefined, { signal: reading.signal });
   }
@@ -45,4 +43,14 @@ export async function waitForWorkloads(reading: WorkloadReading, request: Worklo
 
 function causeKey({ workload, problem }: WorkloadStatus): string {
   return `${describeWorkload(workload)} ${problem?.cause ?? ''}`;
+}
+
+/** Names the first workload and up to three different problems. Leaves out counts, because logs show only a text that stays the same. */
+function describeProgress(left: readonly WorkloadStatus[]): Omit<Progress, 'phase'> {
+  const problems = [...new Set(left.flatMap(({ problem }) => problem?.message ?? []))].slice(0, 3);
+  const [first] = left;
+  return {
+    waitingFor: `${first === undefined ? '' : describeWorkload(first.workload)}${left.length > 1 ? ' and others' : ''}`,
+    detail: problems.join('; ') || (first?.lacks ?? ''),
+  };
 }

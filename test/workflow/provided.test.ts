@@ -21,6 +21,7 @@ test.each([undefined, 'provided'] as const)(
     expect(operationOf(state).phase).toBe('Succeeded');
     expect(countCalls(world, 'installNetworkAddon')).toBe(networkAddon === undefined ? 1 : 0);
     expect(countCalls(world, 'applyResourceSet')).toBe(2);
+    expect(state.steps.map(({ kind }) => kind)).not.toContain('AwaitResourceSets');
     const [api = 0] = positions(world, 'waitForApiServer');
     const order = [api, ...positions(world, 'installNetworkAddon'), ...positions(world, 'applyResourceSet')];
     expect(order).toEqual(order.toSorted((a, b) => a - b));

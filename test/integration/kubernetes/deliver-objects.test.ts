@@ -3,6 +3,8 @@ import { deliverObjects } from '../../../activities/kubernetes/deliver-objects.t
 import { ApiBusyError } from '../../../activities/kubernetes/errors.ts';
 import { UnknownKindError, type ObjectApi } from '../../../activities/kubernetes/object-api.ts';
 import { readObjects } from '../../../api/delivered-objects.ts';
+import { describeWarning } from '../../../domain/addons/api-warnings.ts';
+import { startApiServer } from './api-server.ts';
 
 const texts = (...kinds: readonly string[]): string =>
   kinds.map((kind) => `apiVersion: v1\nkind: ${kind}\nmetadata: {name: ${kind.toLowerCase()}}\n`).join('---\n');
@@ -76,3 +78,26 @@ test.each(['a: {', 'just text', 'kind: A\nmetadata: {name: a}', 'apiVersion: v1\
     expect(readObjects(text)).toBeUndefined();
   },
 );
+
+test.each([201, 409])("the API server's Warning headers are returned with their object if it answers %i", async (status) => {
+  const resources = ['Service', 'Endpoints'].map((kind) => ({ kind, name: kind.toLowerCase(), namespaced: true }));
+  const { access, clientsOf } = await startApiServer(({ method, url = '' }, response) => {
+    if (url.includes('/service')) response.setHeader('Warning', ['299 - "unknown field \\"a, b\\""', '299 - "second"']);
+    response.writeHead(method === 'GET' ? 200 : status).end(JSON.stringify({ kind: 'APIResourceList', resources }));
+  });
+  const api = (await clientsOf(access)).objects(request.signal);
+  expect(await deliverObjects({ ...request, api, objects: objectsOf('Service', 'Endpoints'), strategy: 'ApplyOnce' })).toEqual([
+    { kind: 'Service', name: 'service', text: 'unknown field "a, b"' },
+    { kind: 'Service', name: 'service', text: 'second' },
+  ]);
+});
+
+test.each([
+  ['Service', 'ConfigMap', 'a webhook dislikes canary', true],
+  ['Secret', 'ConfigMap', 'a webhook dislikes canary', false],
+  ['Deployment', 'Secret', 'a webhook dislikes canary', false],
+  ['Deployment', 'Secret', 'would violate PodSecurity "baseline:latest": hostPort', true],
+  ['Endpoints', 'Secret', 'v1 Endpoints is deprecated in v1.33+', true],
+] as const)('the warning for a %s from a %s that says %j is shown: %s', (kind, source, text, isShown) => {
+  expect(describeWarning({ kind, name: 'a', text }, source).includes(text)).toBe(isShown);
+});

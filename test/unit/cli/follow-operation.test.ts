@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { concludeFollowed } from '../../../cli/follow/conclude.ts';
 import { followOperation, type FollowRequest } from '../../../cli/follow/follow-operation.ts';
+import { describeChanges } from '../../../cli/follow/operation-lines.ts';
 import type { Progress } from '../../../cli/follow/progress.ts';
 import type { ProgressView } from '../../../cli/follow/views.ts';
 import {
@@ -13,7 +14,7 @@ import {
   TimeoutError,
 } from '../../../cli/errors.ts';
 import type { Operation } from '../../../domain/state/operation.ts';
-import { at, sampleOperation, sampleState } from './support/sample-cluster.ts';
+import { at, sampleOperation, sampleState, sampleStep } from './support/sample-cluster.ts';
 
 function progressOf(facts: Partial<Operation>, uid = 'uid-demo'): Progress {
   const identity = { installation: 'inst-1', name: 'demo', uid };
@@ -118,6 +119,19 @@ describe("the CLI's result after following an operation", () => {
   it('the CLI ends without an error after following an operation that has Succeeded', () => {
     expect(rested({ phase: 'Succeeded', endedAt: at(9) })).not.toThrow();
     expect(closed('deleted', progressOf({ verb: 'delete' }))).not.toThrow();
+  });
+
+  it("the CLI prints a step's warning when it appears, and again when the operation has succeeded", () => {
+    const operation = sampleOperation({ phase: 'Succeeded', endedAt: at(9) });
+    const warning = (...warnings: readonly string[]): Progress => {
+      const steps = [sampleStep({ id: 'a', kind: 'InstallAddons', phases: [{ name: 'Pod network', startedAt: at(1), warnings }] })];
+      return { at: at(60), steps: {}, state: sampleState({ operations: [operation], steps }) };
+    };
+    expect(describeChanges(warning('old'), warning('old', 'new\u001b'))).toEqual(['add-ons: warning: new\\u{1b}']);
+    const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    onTestFinished(() => write.mockRestore());
+    concludeFollowed({ kind: 'rested', operation, progress: warning('no Pods') }, subject);
+    expect(write.mock.calls.slice(-2).join('')).toMatch(/ no Pods\n.* succeeded/);
   });
 
   it('if a delete supersedes a create, the CLI says that the cluster is being deleted, not that its Machines stay', () => {

@@ -1,7 +1,7 @@
 import pc from 'picocolors';
 import { describe, expect, it, test } from 'vitest';
 import { assembleHistory } from '../../../cli/history/assemble-history.ts';
-import { renderHistory } from '../../../cli/render/history.ts';
+import { renderHistory, renderWarnings } from '../../../cli/render/history.ts';
 import { viewHistory } from '../../../cli/views/history-view.ts';
 import type { JournalEntry } from '../../../domain/journal/journal.ts';
 import type { PhaseRecord } from '../../../domain/state/step.ts';
@@ -31,6 +31,16 @@ describe('the table of slipway history', () => {
     expect(text).toContain('eve\\u{1b}]0;owned\\u{7}');
     expect(text.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
   });
+});
+
+test("slipway history shows a step's warnings in full, also in JSON", () => {
+  const warnings = ['long '.repeat(99).trim()];
+  const items = sampleHistory()
+    .items.slice(0, 1)
+    .map((item) => ({ ...item, phases: [{ name: 'a', startedAt: at(1), warnings }] }));
+  const history = { ...sampleHistory(), items };
+  expect(renderWarnings(history, colors)).toEqual([`! demo-create-1: ${warnings.join('')}`]);
+  expect(viewHistory(history)).toMatchObject({ items: [{ warnings }] });
 });
 
 describe('slipway history as structured output', () => {
