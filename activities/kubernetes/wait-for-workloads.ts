@@ -22,7 +22,8 @@ export async function waitForWorkloads(reading: WorkloadReading, request: Worklo
   const { deadline, isNeedless, now, onProgress } = request;
   let { workloads } = request;
   let since = new Map<string, number>();
-  for (let pollMs = firstPollMs; (await isNeedless?.()) !== true; pollMs = Math.min(2 * pollMs, longestPollMs)) {
+  for (let pollMs = firstPollMs; ; pollMs = Math.min(2 * pollMs, longestPollMs)) {
+    if ((await isNeedless?.()) === true) return [];
     const statuses = await readWorkloads(reading, workloads);
     const [at, before] = [now(), since];
     since = new Map(statuses.map(causeKey).map((key) => [key, before.get(key) ?? at]));
@@ -38,7 +39,6 @@ export async function waitForWorkloads(reading: WorkloadReading, request: Worklo
     workloads = left.map(({ workload }) => workload);
     await sleep(pollMs, undefined, { signal: reading.signal });
   }
-  return [];
 }
 
 function causeKey({ workload, problem }: WorkloadStatus): string {
