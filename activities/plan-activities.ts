@@ -13,6 +13,7 @@ import type { HostRequests } from '../domain/hosts/choose-hosts.ts';
 import type { FreeHosts } from '../domain/rollout/upgrade-way.ts';
 import { createEncryptionCheck } from './check-encryption.ts';
 import { askFirstServing } from './etcd/ask-serving.ts';
+import { fetchCharts } from './helm/fetch-charts.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { dataPatienceMs, readData } from './kubernetes/read-data.ts';
 import { findBlockingBudgets } from './kubernetes/budgets.ts';
@@ -28,7 +29,8 @@ import type { ClusterScope } from './seams/cluster-scope.ts';
 const patienceMs = 8000;
 
 /** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
-export function createPlanActivities({ clusters, provider, workload, maintenance, members, bootstrapper, secrets, box, now }: Services) {
+export function createPlanActivities(services: Services) {
+  const { clusters, provider, workload, maintenance, members, bootstrapper, secrets, box, now } = services;
   const observe = createObserver({ now, patienceMs });
   const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
 
@@ -93,7 +95,8 @@ export function createPlanActivities({ clusters, provider, workload, maintenance
     async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {
       const { desired, uid = 'new' } = request;
       await checkImages(provider, desired);
-      return mapSecretsAsync(desired, async (value): Promise<SecretValue> => {
+      const withCharts = await fetchCharts(services, desired, async (archive) => secrets.referenceTo(uid, archive));
+      return mapSecretsAsync(withCharts, async (value): Promise<SecretValue> => {
         if ('ref' in value) return value;
         if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was changed');
         return { ref: secrets.referenceTo(uid, readSealedText(box.unseal(value.sealed, 'manifest'))) };

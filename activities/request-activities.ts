@@ -6,6 +6,7 @@ import { quote } from '../domain/kubeadm/quote.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import { sshAddress, type SshReach } from '../domain/network/reach.ts';
 import type { ClusterIdentity, ClusterPlacement } from '../domain/state/identity.ts';
+import { fetchCharts } from './helm/fetch-charts.ts';
 import { AdmissionRefusedError } from './request-errors.ts';
 import type { EngineDescription } from './docker/describe-engine.ts';
 import type { Inventory } from './hosts/inventory.ts';
@@ -70,6 +71,7 @@ export function createRequestActivities(
         );
       }
       await checkImages(provider, desired);
+      const withCharts = await fetchCharts(deps, desired, (archive) => secrets.internSecret(uid, archive, 'delivered'));
       const intern = async (value: SecretValue, path: string): Promise<SecretValue> => {
         if ('ref' in value) return value;
         if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was started');
@@ -77,7 +79,7 @@ export function createRequestActivities(
         return { ref: await secrets.internSecret(uid, text, isDelivered(path) ? 'delivered' : undefined) };
       };
       return {
-        desired: await mapSecretsAsync(desired, intern),
+        desired: await mapSecretsAsync(withCharts, intern),
         placement: { installation: deps.installation, uid, host: deps.host },
       };
     },

@@ -1,5 +1,6 @@
 import type { BackupCatalog } from './backup/backup-catalog.ts';
 import type { BackupKeys } from './backup/backup-keys.ts';
+import type { WithHelm } from './helm/run-helm.ts';
 import type { ClusterCredentials } from './pki/cluster-credentials.ts';
 import type { BackupDestination } from './seams/backup-destination.ts';
 import type { Infrastructure, Provider } from './seams/provider.ts';
@@ -31,5 +32,6 @@ export type Services = Omit<Provider, keyof Infrastructure | 'close'> & {
   readonly keys: BackupKeys;
   readonly schedules: BackupSchedules;
   readonly patchSchedules: PatchSchedules;
+  readonly withHelm: WithHelm;
   readonly now: () => number;
 };

@@ -7,6 +7,7 @@ import type { BackupSchedule } from './backup-schedule.ts';
 import type { ClusterCheck } from './cluster-check.ts';
 import type { DrainRule } from './drain-rule.ts';
 import type { EncryptionAlgorithm } from './encryption-algorithms.ts';
+import type { HelmRelease } from './helm-release.ts';
 import type { KubeletSettings } from './kubelet-settings.ts';
 import type { LabelSelector } from './label-selector.ts';
 import type { ControlPlaneRemediation, DesiredRemediation } from './remediation.ts';
@@ -339,6 +340,8 @@ export type DesiredCluster = {
   readonly failureDomains?: readonly FailureDomain[];
   /** ClusterResourceSets for this cluster, sorted by name; undefined if there are none. */
   readonly resourceSets?: readonly ResourceSet[];
+  /** Releases of the HelmChartProxies for this cluster, in the order of their installation; undefined if there are none. */
+  readonly helmReleases?: readonly HelmRelease[];
   /** 'provided' if the user installs the Pod network; undefined: Slipway installs it. */
   readonly networkAddon?: 'provided';
   readonly pki?: ProvidedPki;

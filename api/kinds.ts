@@ -33,6 +33,7 @@ export const KINDS = {
   MachineHealthCheck: { group: GROUPS.core, versions: SERVED },
   MachineDrainRule: { group: GROUPS.core, versions: SERVED },
   ClusterResourceSet: { group: GROUPS.addons, versions: SERVED },
+  HelmChartProxy: { group: GROUPS.addons, versions: ['v1alpha1'] },
   ConfigMap: { group: GROUPS.kubernetes, versions: KUBERNETES },
   Secret: { group: GROUPS.kubernetes, versions: KUBERNETES },
   BackupSchedule: { group: GROUPS.slipway, versions: OWN },

@@ -33,6 +33,11 @@ export const LIMITS = {
   taints: 50,
   /** Cluster API's limit on the resources of a ClusterResourceSet. */
   resources: 100,
+  helmReleases: 100,
+  /** Largest archive of a chart in bytes. Helm stores a release, without its subcharts' sources, in a Secret of at most 1 MiB. */
+  chartBytes: 4 * 1024 * 1024,
+  /** Largest size of all of a cluster's charts in bytes. As base64, they must fit into the 64 MiB that a backup allows for secrets. */
+  allChartsBytes: 32 * 1024 * 1024,
   /** Cluster API's limit on the conditions of a MachineHealthCheck. */
   conditions: 100,
   /** Cluster API's limit on the entries of `machines` and of `pods` in a MachineDrainRule. */

@@ -11,6 +11,7 @@ export const versions = Object.freeze({
   kubernetes: newestRelease,
   /** Version of Temporal's CLI, with server 1.32. If a later one changes the database's schema, adapt cli/local/temporal-database.ts. */
   temporal: 'v1.9.1',
+  helm: 'v4.2.0',
   /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
   flannel: 'v0.28.4',
   /** Version of kube-network-policies. It must not be raised, because the flannel DaemonSets of existing clusters use this image. */

@@ -41,7 +41,7 @@ export function partDir({ part, version, platform = platformOf(), env = process.
   return join(cacheDir(env), part, version, platform);
 }
 
-/** @typedef {'kubectl' | 'temporal' | 'etcdctl' | 'etcdutl' | 'kubeadm'} ToolName */
+/** @typedef {'kubectl' | 'temporal' | 'helm' | 'etcdctl' | 'etcdutl' | 'kubeadm'} ToolName */
 
 /**
  * Returns the absolute path at which set-up installs a tool for this host. Does not check that the file exists.
@@ -60,7 +60,7 @@ export function toolPath(name, { kubernetesVersion = versions.kubernetes, env = 
  * @returns {{part: string, version: string}}
  */
 function toolPart(name, kubernetesVersion) {
-  if (name === 'temporal') return { part: 'temporal', version: versions.temporal };
+  if (name === 'temporal' || name === 'helm') return { part: name, version: versions[name] };
   if (name === 'kubectl') return { part: 'kubectl', version: kubernetesVersion };
   if (name === 'kubeadm') return { part: 'kubernetes', version: kubernetesVersion };
   return { part: 'etcd', version: releaseOf(kubernetesVersion).etcd };

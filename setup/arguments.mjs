@@ -4,8 +4,8 @@ import { knownReleases, releaseBefore } from '../api/kubernetes-releases.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
-/** What set-up can install. The tools are Temporal and kubectl. PostgreSQL and the browser are only needed by Slipway's own tests. */
-export const scopes = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'temporal', 'postgresql', 'browser']);
+/** What set-up can install. The tools are Temporal and kubectl. The worker asks for helm when it first needs it, and only tests need the rest. */
+export const scopes = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'temporal', 'helm', 'postgresql', 'browser']);
 const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image']);
 
 /** @typedef {typeof scopes[number]} Scope */

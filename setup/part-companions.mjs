@@ -225,3 +225,21 @@ export function temporalPart(platform) {
     versionCommand: ['--version'],
   };
 }
+
+/**
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function helmPart(platform) {
+  const version = versions.helm;
+  const url = `https://get.helm.sh/helm-${version}-${platform}.tar.gz`;
+  return {
+    name: 'helm',
+    version,
+    platform,
+    programs: ['helm'],
+    released: [{ url, checksumUrl: `${url}.sha256sum`, programs: { helm: `${platform}/helm` } }],
+    condaPackage: `kubernetes-helm==${version.slice(1)}`,
+    versionCommand: ['version'],
+  };
+}

@@ -55,6 +55,7 @@ function partTitle({ name, version }, source) {
     host: 'from this host',
     release: 'from its release',
     package: 'from the Python package index',
+    conda: 'from conda-forge',
     build: 'built from its module',
   }[source];
   return `${name} ${version.startsWith('v') ? version : ''}`.trim() + `, ${how}`;

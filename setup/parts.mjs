@@ -8,6 +8,7 @@ import {
   coreDnsPart,
   etcdPart,
   flannelPart,
+  helmPart,
   networkPoliciesPart,
   problemDetectorPart,
   temporalPart,
@@ -50,6 +51,7 @@ import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
  * @property {readonly string[]} programs
  * @property {readonly ReleasedFile[]} released official releases; empty if none has a checksum
  * @property {PythonPackage} [pythonPackage] Python package that contains the released programs
+ * @property {string} [condaPackage] package of conda-forge with the programs, and its version
  * @property {ModuleBuild} [build]
  * @property {string} [source] folder of this repository with the program's source
  * @property {readonly string[]} [versionCommand] arguments with which the program prints its version
@@ -78,10 +80,10 @@ export function machineParts({ release, arch, probe, pause }) {
 }
 
 /**
- * Returns the tools that set-up installs on the host itself: Temporal's CLI and kubectl.
+ * Returns the tools that set-up installs on the host itself.
  * @param {{release: KubernetesRelease, platform: string}} wanted
  * @returns {Part[]}
  */
 export function hostParts({ release, platform }) {
-  return [temporalPart(platform), kubectlPart(release, platform)];
+  return [temporalPart(platform), kubectlPart(release, platform), helmPart(platform)];
 }

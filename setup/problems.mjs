@@ -111,14 +111,14 @@ export function registryProblem({ registry, evidence }) {
 }
 
 /**
- * @param {{name: string, version: string, log: string}} facts
+ * @param {{name: string, version: string, log: string, installer: 'pip' | 'micromamba'}} facts
  */
-export function packageProblem({ name, version, log }) {
+export function packageProblem({ name, version, log, installer }) {
   return new SetupProblem({
     code: exitCodes.registry,
-    what: `${name} ${version} cannot be downloaded: the site of its releases does not answer, and pip is missing or failed (see ${log})`,
+    what: `${name} ${version} cannot be downloaded: the site of its releases does not answer, and ${installer} is missing or failed (see ${log})`,
     unchanged: 'what was built before is kept; nothing else was changed',
-    next: [`install pip (python3-pip) and check its mirror, or put ${name} ${version} on PATH`, `then run: ${again}`],
+    next: [`install ${installer} and check its mirror, or put ${name} ${version} on PATH`, `then run: ${again}`],
   });
 }
 

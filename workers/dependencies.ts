@@ -17,6 +17,8 @@ import { createDetectorActivities } from '../activities/detector-activities.ts';
 import { countSubnets, listClaimedHosts } from '../activities/docker/claims.ts';
 import { describeEngine, identifyEngine } from '../activities/docker/describe-engine.ts';
 import { createEtcdActivities } from '../activities/etcd-activities.ts';
+import { createHelmActivities } from '../activities/helm-activities.ts';
+import { createHelmRunner } from '../activities/helm/run-helm.ts';
 import { createHistoryActivities } from '../activities/history-activities.ts';
 import { createForgetNode } from '../activities/hosts/forget-node.ts';
 import { maintainHosts } from '../activities/hosts/maintain-hosts.ts';
@@ -80,6 +82,7 @@ import { clusterNameKey, startUnlisted } from '../workflows/contracts/search-att
 import { composeBackups, etcdTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
+import { findHelm } from './find-helm.ts';
 import { createHostAccess } from './hosts.ts';
 import { countNotices } from './metrics.ts';
 import { openStore } from './open-store.ts';
@@ -116,6 +119,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     credentials,
     box,
     clusters,
+    withHelm: createHelmRunner(findHelm),
     isManaged: (cluster) => isRunning(client.workflow, clusterWorkflowId(cluster)),
     now,
   };
@@ -201,6 +205,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createRemediationActivities(services),
     ...createRemovalActivities(services),
     ...createKubernetesActivities(services),
+    ...createHelmActivities({ ...services, apiClients }),
     ...createSecretsKeyActivities(services),
     ...createRecoveryActivities(services),
     ...createBackupActivities({ ...services, ...hosts }, workerVersion),

@@ -15,6 +15,7 @@ export { acceptReaders, answerReader } from './requests/readers.ts';
 export { renewCertificates } from './steps/renew-certificates.ts';
 export { defragmentEtcd } from './steps/defragment-etcd.ts';
 export { rotateSecretsKey } from './steps/rotate-secrets-key.ts';
+export { installRelease, uninstallRelease } from './steps/helm-releases.ts';
 export { configureDetector } from './steps/configure-detector.ts';
 export { deleteCluster } from './steps/delete-cluster.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { BackupManifest, BackupPart, BackupPool, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
 import { BACKUP_FORMAT_VERSION } from '../../domain/backup/backup-manifest.ts';
+import { keepWhatFits } from '../../domain/backup/keep-what-fits.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
@@ -34,9 +35,10 @@ export async function collectContents(request: {
   if (record?.allocation === undefined) {
     throw new ClusterNotFoundError(`the store has no complete record of cluster ${uid}. No backup was taken.`);
   }
-  const revisions = Buffer.from(JSON.stringify(await request.records.listRevisions(uid)));
   const [held, pools] = await Promise.all([collectSecrets(uid, record.machines, request.secrets), request.poolsOf(record)]);
-  const secrets = Buffer.from(JSON.stringify({ ...held, ...(pools.length === 0 ? {} : { pools }) } satisfies BackupSecrets));
+  const { delivered, ...fitting } = keepWhatFits(record.desired, await request.records.listRevisions(uid), held.delivered);
+  const revisions = Buffer.from(JSON.stringify(fitting.revisions));
+  const secrets = Buffer.from(JSON.stringify({ ...held, delivered, ...(pools.length === 0 ? {} : { pools }) } satisfies BackupSecrets));
   const { identity: cluster, desired, allocation, machines, revision, version: recordVersion, createdAt: clusterCreatedAt } = record;
   const sayings = userSettingsOf(record.standing ?? {});
   const parts: readonly BackupPart[] = [

@@ -1,4 +1,6 @@
+import { HELM_ANNOTATIONS } from '../helm-release.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
+import { writeSeconds } from '../validation/durations.ts';
 
 /**
  * What a changed field does to an existing cluster.
@@ -24,6 +26,7 @@ export type Field = {
 
 const showTime = (value: unknown): unknown => (typeof value === 'number' ? new Date(value).toISOString() : value);
 const inSeconds = (value: unknown): unknown => (typeof value === 'number' ? value / 1000 : value);
+const showDuration = (value: unknown): unknown => (typeof value === 'number' ? writeSeconds(value / 1000) : value);
 const showAddon = (value: unknown): string => `${value === undefined ? 'without' : 'with'} a network add-on`;
 
 const NETWORK = 'spec.clusterNetwork';
@@ -86,6 +89,21 @@ export const RECORDED_FIELDS: readonly Field[] = [{ path: [], field: 'spec', eff
 
 /** Fields of a ClusterResourceSet. If one changes, Slipway applies the objects of all the cluster's sets again. */
 export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
+
+/** Fields of a HelmChartProxy. Where the chart comes from is only stored, because the chart's digest tells whether it has changed. */
+export const HELM_RELEASE_FIELDS: readonly Field[] = [
+  { path: ['chart'], field: 'status.chart', effect: 'nodes' },
+  { path: ['values'], field: 'status.values', effect: 'nodes' },
+  { path: ['namespaceLabels'], field: `metadata.annotations[${HELM_ANNOTATIONS.namespaceLabels}]`, effect: 'nodes' },
+  { path: ['order'], field: `metadata.annotations[${HELM_ANNOTATIONS.order}]`, effect: 'record' },
+  { path: ['network'], field: `metadata.annotations[${HELM_ANNOTATIONS.network}]`, effect: 'record' },
+  { path: ['repoURL'], field: 'spec.repoURL', effect: 'record' },
+  { path: ['credentials'], field: 'spec.credentials', effect: 'record' },
+  { path: ['caCertificates'], field: 'spec.tlsConfig.caSecret', effect: 'record' },
+  { path: ['insecureSkipTLSVerify'], field: 'spec.tlsConfig.insecureSkipTLSVerify', effect: 'record' },
+  { path: ['options', 'timeoutMs'], field: 'spec.options.timeout', effect: 'nodes', show: showDuration },
+  { path: [], field: 'spec', effect: 'nodes' },
+];
 
 /** Describes the timeouts for removing a Machine, such as the drain timeout. They are read only at removal, so a change is just stored. */
 const deletionFields = (owner: string): readonly Field[] => [

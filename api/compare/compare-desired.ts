@@ -1,3 +1,4 @@
+import { releaseKey, type HelmRelease } from '../helm-release.ts';
 import type { Kind } from '../kinds.ts';
 import {
   CLUSTER_FIELDS,
@@ -9,6 +10,7 @@ import {
   RESOURCE_SET_FIELDS,
   type ChangeEffect,
   type Field,
+  HELM_RELEASE_FIELDS,
 } from './change-effects.ts';
 import type { ClusterCheck } from '../cluster-check.ts';
 import type { DesiredCluster, DesiredMachineDeployment, ProvidedPki } from '../desired-cluster.ts';
@@ -82,6 +84,15 @@ export const compareDesired = (previous: DesiredCluster, next: DesiredCluster): 
     effect: 'nodes',
   }),
   ...compareNamed({
+    previous: previous.helmReleases ?? [],
+    next: next.helmReleases ?? [],
+    kind: 'HelmChartProxy',
+    fields: HELM_RELEASE_FIELDS,
+    view: viewRelease,
+    summarise: (release) => ({ release: releaseKey(release), chart: viewRelease(release).chart }),
+    effect: 'nodes',
+  }),
+  ...compareNamed({
     previous: previous.checks ?? [],
     next: next.checks ?? [],
     kind: 'ClusterCheck',
@@ -111,6 +122,7 @@ const viewCluster = (
   {
     machineDeployments: _deployments,
     resourceSets: _sets,
+    helmReleases: _releases,
     checks: _checks,
     drainRules: _rules,
     controlPlane,
@@ -209,6 +221,13 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
   action,
   after: writeSeconds(afterSeconds),
   ...defined({ taint }),
+});
+
+/** Shows the fingerprint of a release's values as a secret, so that a plan says only that they change. */
+const viewRelease = ({ fetched, ...release }: HelmRelease) => ({
+  ...release,
+  chart: fetched && `${release.chartName} ${fetched.version} (sha256:${fetched.digest.slice(0, 12)})`,
+  values: fetched && { ref: fetched.valuesFingerprint },
 });
 
 const viewCheck = ({ objects, expression, timeoutMs }: ClusterCheck) => ({ objects, expression, timeout: writeSeconds(timeoutMs / 1000) });

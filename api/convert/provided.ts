@@ -14,21 +14,24 @@ import type { Manifests } from '../schema/manifests.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
 import { findManifest } from '../read/find-manifest.ts';
 import { defined } from '../defined.ts';
+import { convertHelmReleases } from './helm-releases.ts';
 
 /**
- * Reads a manifest's ClusterResourceSets, choice of network add-on and certificates. Unset fields are omitted, so that the result compares
+ * Reads a manifest's ClusterResourceSets, Helm releases, choice of network add-on and certificates. Unset fields are omitted, so that the result compares
  * equal to a cluster that was stored without them.
  */
 export const convertProvided = (
   resources: readonly Resource[],
   { metadata }: Manifests['Cluster'],
-): Pick<DesiredCluster, 'resourceSets' | 'networkAddon' | 'pki'> => {
+): Pick<DesiredCluster, 'resourceSets' | 'helmReleases' | 'networkAddon' | 'pki'> => {
   const resourceSets = convertSets(resources, labelsOfCluster(metadata));
+  const helmReleases = convertHelmReleases(resources, labelsOfCluster(metadata));
   const pki = convertPki(resources, metadata.name);
   const chosen = metadata.annotations?.[NETWORK_ADDON_ANNOTATION];
-  const isProvided = chosen === undefined ? resourceSets.some(deliversNetwork) : chosen === 'provided';
+  const hasNetwork = resourceSets.some(deliversNetwork) || helmReleases.some(({ network }) => network);
+  const isProvided = chosen === undefined ? hasNetwork : chosen === 'provided';
   return {
-    ...withoutEmpty({ resourceSets }),
+    ...withoutEmpty({ resourceSets, helmReleases }),
     ...(isProvided ? { networkAddon: 'provided' as const } : {}),
     ...withoutEmpty({ pki }),
   };

@@ -1,4 +1,5 @@
 import { LIMITS } from '../limits.ts';
+import { checkHelmRules } from '../validation/helm-rules.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { findResource, readResources, type Resource } from './read-resources.ts';
 import { checkBackends, checkContainerMounts } from '../validation/backend-rules.ts';
@@ -58,6 +59,7 @@ export const checkManifest = (
       ...(isComplete && !hasOtherKinds ? checkUnused(resources) : []),
       ...(isComplete ? checkProvidedReferences(resources, unused) : []),
       ...checkProvidedRules(resources),
+      ...checkHelmRules(resources),
       ...checkBackends(resources),
       ...checkContainerMounts(resources),
       ...checkEndpoint(resources),

@@ -29,7 +29,7 @@ const INSTEAD: Readonly<Record<string, string>> = {
   BareMetalHost: 'list the host in an SSHHostPool',
   KubeadmConfig: 'use a KubeadmConfigTemplate, or the kubeadmConfigSpec of the KubeadmControlPlane',
   ClusterResourceSetBinding: 'leave it out',
-  HelmChartProxy: 'leave it out, and install the chart into the created cluster with helm',
+  HelmReleaseProxy: 'leave it out: its HelmChartProxy is enough',
   SealedSecret: 'write a plain Secret: only a controller in a cluster can decrypt this one',
   ExternalSecret: 'write a plain Secret: only a controller in a cluster can fetch this one',
   Config: 'leave it out: a kubeconfig only tells kubectl how to reach an existing cluster',

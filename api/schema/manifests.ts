@@ -4,6 +4,7 @@ import { backupScheduleSchema } from './backup-schedule.ts';
 import { clusterSchema, clusterV1Beta2 } from './cluster.ts';
 import { devClusterSchema, devClusterV1Beta2, devMachineTemplateSchema, devMachineTemplateV1Beta2 } from './dev.ts';
 import { dockerClusterSchema, dockerClusterV1Beta2, dockerMachineTemplateSchema, dockerMachineTemplateV1Beta2 } from './docker.ts';
+import { helmChartProxySchema } from './helm-chart-proxy.ts';
 import { kubeadmControlPlaneSchema, kubeadmControlPlaneV1Beta2 } from './kubeadm-control-plane.ts';
 import {
   kubeadmConfigTemplateSchema,
@@ -66,6 +67,7 @@ const schemas = {
   MachineHealthCheck: { v1beta1: machineHealthCheckSchema, v1beta2: machineHealthCheckV1Beta2 },
   MachineDrainRule: { v1beta1: machineDrainRuleSchema('v1beta1'), v1beta2: machineDrainRuleSchema('v1beta2') },
   ClusterResourceSet: { v1beta1: clusterResourceSetSchema, v1beta2: clusterResourceSetSchema },
+  HelmChartProxy: { v1alpha1: helmChartProxySchema },
   ConfigMap: { v1: configMapSchema },
   Secret: { v1: secretSchema },
   BackupSchedule: { v1alpha1: backupScheduleSchema },

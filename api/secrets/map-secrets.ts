@@ -1,4 +1,5 @@
 import type { BootstrapSpec, DesiredCluster, ProvidedKeyPair, ResourceSet, SecretValue } from '../desired-cluster.ts';
+import type { HelmRelease } from '../helm-release.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
 import { defined } from '../defined.ts';
 
@@ -23,6 +24,7 @@ export const mapSecrets = (cluster: DesiredCluster, fn: Convert): DesiredCluster
     return { ...deployment, bootstrap: mapBootstrap(deployment.bootstrap, path, fn) };
   }),
   ...(cluster.resourceSets === undefined ? {} : { resourceSets: cluster.resourceSets.map((set) => mapSet(set, fn)) }),
+  ...defined({ helmReleases: cluster.helmReleases?.map((release) => mapRelease(release, fn)) }),
   ...(cluster.pki === undefined ? {} : { pki: mapPki(cluster.pki, fn) }),
 });
 
@@ -35,10 +37,25 @@ const mapSet = (set: ResourceSet, fn: Convert): ResourceSet => ({
   })),
 });
 
-const RESOURCE_SETS = 'resourceSets';
+const mapRelease = (release: HelmRelease, fn: Convert): HelmRelease => {
+  const { name, valuesTemplate, credentials, caCertificates, fetched } = release;
+  const at = (field: string): string => `${HELM_RELEASES}[${name}].${field}`;
+  return {
+    ...release,
+    ...defined({
+      valuesTemplate: valuesTemplate && fn(valuesTemplate, at('valuesTemplate')),
+      credentials: credentials && fn(credentials, at('credentials')),
+      caCertificates: caCertificates && fn(caCertificates, at('caCertificates')),
+      fetched: fetched && { ...fetched, archive: fn(fetched.archive, at('archive')) },
+    }),
+  };
+};
 
-/** Returns whether a secret belongs to a ClusterResourceSet. Such secrets are large and never appear in commands on a Machine. */
-export const isDelivered = (path: string): boolean => path.startsWith(`${RESOURCE_SETS}[`);
+const RESOURCE_SETS = 'resourceSets';
+const HELM_RELEASES = 'helmReleases';
+
+/** Returns whether a secret belongs to an add-on. Such secrets are large and never appear in commands on a Machine. */
+export const isDelivered = (path: string): boolean => [RESOURCE_SETS, HELM_RELEASES].some((list) => path.startsWith(`${list}[`));
 
 const mapPki = (pki: NonNullable<DesiredCluster['pki']>, fn: Convert): NonNullable<DesiredCluster['pki']> => ({
   ...pki,

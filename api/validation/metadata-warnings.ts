@@ -6,6 +6,7 @@ import {
   MACHINE_ANNOTATIONS,
 } from '../annotations.ts';
 import { APPROVE_BEFORE_ANNOTATION } from '../approval-gates.ts';
+import { HELM_ANNOTATIONS } from '../helm-release.ts';
 import { withArticle } from '../kinds.ts';
 import { readNodeGroup } from '../node-group.ts';
 import { selectNodeAnnotations } from '../node-labels.ts';
@@ -20,13 +21,14 @@ import type { Wrong } from './wrong.ts';
 import { EXTENDED_RESOURCES_ANNOTATION } from '../extended-resources.ts';
 
 /** Kinds whose labels and annotations have an effect. */
-const READ: readonly Resource['kind'][] = ['Cluster', 'KubeadmControlPlane', 'MachineDeployment'];
+const READ: readonly Resource['kind'][] = ['Cluster', 'KubeadmControlPlane', 'MachineDeployment', 'HelmChartProxy'];
 
 const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 
 /** Slipway's own annotations of a Cluster, and those of a KubeadmControlPlane or MachineDeployment. */
 const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION, DELETION_PROTECTION_ANNOTATION];
 const OF_OWNER = [ALLOW_DATA_LOSS_ANNOTATION, UPGRADE_ANNOTATION];
+const OF_PROXY: readonly string[] = Object.values(HELM_ANNOTATIONS);
 
 const OF_GROUP = readNodeGroup({}).known;
 
@@ -40,6 +42,7 @@ const isOfClusterApi = (key: string): boolean => /(^|\.)cluster\.x-k8s\.io(\/|$)
 
 /** Returns a warning for an annotation that has no effect, so that a misspelt annotation is not silently ignored. */
 const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined => {
+  if (kind === 'HelmChartProxy') return OF_PROXY.includes(key) ? undefined : judgeOther(key, OF_PROXY);
   const known = kind === 'Cluster' ? OF_CLUSTER : OF_OWNER;
   if (known.includes(key)) return undefined;
   if (kind === 'MachineDeployment' && OF_GROUP.includes(key)) return undefined;
@@ -71,7 +74,8 @@ const nameOf = (key: string): string => key.slice(key.indexOf('/') + 1);
 
 /** True if the key is one of the annotations that Slipway reads. Slipway ignores a label with such a key. */
 const isAnnotation = (key: string): boolean =>
-  [...OF_CLUSTER, ...OF_OWNER, ...OF_GROUP, EXTENDED_RESOURCES_ANNOTATION, PAUSED_ANNOTATION].includes(key) || isMachineAnnotation(key);
+  [...OF_CLUSTER, ...OF_OWNER, ...OF_PROXY, ...OF_GROUP, EXTENDED_RESOURCES_ANNOTATION, PAUSED_ANNOTATION].includes(key) ||
+  isMachineAnnotation(key);
 
 const judgeOther = (key: string, known: readonly string[]): Wrong | undefined => {
   if (OF_GROUP.includes(key)) {

@@ -10,6 +10,10 @@ type Reference = { readonly document: ManifestDocument; readonly path: Path; rea
 
 const RESOURCES: Path = ['spec', 'resources'];
 const IDENTITY: Path = ['spec', 'identityRef', 'name'];
+const OF_REPOSITORY: readonly Path[] = [
+  ['spec', 'credentials', 'secret', 'name'],
+  ['spec', 'tlsConfig', 'caSecret', 'name'],
+];
 
 /** Returns the references of a ClusterResourceSet to ConfigMaps and Secrets. */
 export const listNamed = ({ document }: Resource): readonly Reference[] =>
@@ -29,6 +33,7 @@ const listReferences = (resources: readonly Resource[]): readonly Reference[] =>
   ...listSecretSources(resources).flatMap(({ document, path }) => toSecret(document, [...path, 'name'])),
   ...listKeyReferences(resources).flatMap(({ document, path }) => toSecret(document, path)),
   ...ofKind(resources, 'OpenStackCluster').flatMap(({ document }) => toSecret(document, IDENTITY)),
+  ...ofKind(resources, 'HelmChartProxy').flatMap(({ document }) => OF_REPOSITORY.flatMap((path) => toSecret(document, path))),
 ];
 
 /**
@@ -57,7 +62,7 @@ export const checkProvidedReferences = (
         expected:
           kind === 'ConfigMap'
             ? 'name it in a ClusterResourceSet, or remove it and apply it to the created cluster with kubectl'
-            : "name it in a ClusterResourceSet, a contentFrom, a passwdFrom, an SSHHostPool or an OpenStackCluster, or remove it; a cluster's certificates are called CLUSTER-ca, -etcd, -proxy and -sa",
+            : "name it in a ClusterResourceSet, a HelmChartProxy, a contentFrom, a passwdFrom, an SSHHostPool or an OpenStackCluster, or remove it; a cluster's certificates are called CLUSTER-ca, -etcd, -proxy and -sa",
       }),
     );
   return [...dangling, ...unused];

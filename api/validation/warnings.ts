@@ -67,16 +67,16 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
   ),
 ];
 
-/** Returns warnings for ClusterResourceSets whose selector does not match the labels of this Cluster. */
+/** Returns warnings for ClusterResourceSets and HelmChartProxies whose selector does not match the labels of this Cluster. */
 const findUnselected = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const labels = labelsOfCluster(findResource(resources, 'Cluster')?.manifest?.metadata ?? { name: '' });
-  return ofKind(resources, 'ClusterResourceSet')
+  return [...ofKind(resources, 'ClusterResourceSet'), ...ofKind(resources, 'HelmChartProxy')]
     .filter(({ manifest }) => manifest !== undefined && !selects(manifest.spec.clusterSelector, labels))
-    .map(({ document }) =>
+    .map(({ document, kind }) =>
       problemAt(
         document,
         ['spec', 'clusterSelector'],
-        notUsed("the selector does not match the Cluster's labels", 'add them to the Cluster, or leave the set out'),
+        notUsed("the selector does not match the Cluster's labels", `add them to the Cluster, or leave the ${kind} out`),
       ),
     );
 };

@@ -6,7 +6,7 @@ import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { providerOf } from '../../api/provider-name.ts';
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
-import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
 import { controlTaskQueue, workflowTypes, type ClusterWorkflowInput } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
@@ -28,7 +28,7 @@ import { translateFailure } from '../temporal/failures.ts';
 import { requestMetadata, runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession, withDeadline } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
-import { requestPlan, agreeToLose } from './change-after-plan.ts';
+import { requestPlan, agreeToLose, admissionTimeoutOf } from './change-after-plan.ts';
 import { sealSecrets } from './seal-secrets.ts';
 import { followAnswer } from './send-command.ts';
 
@@ -118,13 +118,13 @@ export async function createCluster(desired: DesiredCluster, flags: CreateFlags)
       : undefined;
     if (plan?.action !== 'change') return carryOut(session, { desired: sealed, flags, changeRequest: {} });
     writeStory(`Cluster ${desired.name} already exists.\n${renderPlan(plan, colorsFor(process.stderr))}`);
-    const mayLose = mayLoseMachines(plan);
+    const loss = mayLoseMachines(plan) ? 'Machines' : uninstallsReleases(plan) ? 'Helm releases' : undefined;
     const agreed =
-      (!mayLose && !canAsk()) ||
+      (loss === undefined && !canAsk()) ||
       (await confirmOrRefuse({
         yes: flags.yes,
         question: 'Apply these changes?',
-        what: `cluster ${desired.name} already exists${mayLose ? ' and may lose Machines' : ''}`,
+        what: `cluster ${desired.name} already exists${loss === undefined ? '' : ` and may lose ${loss}`}`,
       }));
     if (!agreed) {
       writeStory('nothing was changed');
@@ -153,6 +153,7 @@ async function carryOut(
     type: 'admitCluster',
     idPrefix: `${clusterWorkflowId(desired.name)}/admission`,
     input: { desired, ...defined({ host: flags.host }) },
+    timeoutMs: admissionTimeoutOf(desired),
     where: `cluster ${desired.name}`,
     unchanged: 'nothing was created',
   });

@@ -1,7 +1,8 @@
 import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Caller } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
-import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
@@ -16,8 +17,8 @@ import { carryOut, type SentCommand } from './send-command.ts';
 export type ChangeFlags = FollowFlags & DataLossFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 
 /**
- * Prints a command's plan, asks for confirmation if Machines would be removed or `alwaysAsks` is set, sends the command and shows the
- * progress.
+ * Prints a command's plan, asks for confirmation if Machines or Helm releases would be removed or `alwaysAsks` is set, sends the command
+ * and shows the progress.
  * @throws UsageError if confirmation is needed but there is no terminal and no --yes; CliError if the command is refused
  */
 export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>>(
@@ -39,8 +40,10 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   writeStory(text);
   const agreement = agreeToLose(plan, flags);
   const removes = plan.steps.some(({ kind }) => kind === 'RemoveMachine') || agreement.mayLose !== undefined;
-  const { question = `Remove Machines of cluster ${cluster}?`, harm = 'removes Machines' } = alwaysAsks ?? {};
-  const agreed = (!removes && alwaysAsks === undefined) || (await confirmOrRefuse({ yes: flags.yes, question, what: `${what} ${harm}` }));
+  const uninstalls = { question: `Uninstall Helm releases of cluster ${cluster}?`, harm: 'uninstalls Helm releases' };
+  const asks = alwaysAsks ?? (!removes && uninstallsReleases(plan) ? uninstalls : undefined);
+  const { question = `Remove Machines of cluster ${cluster}?`, harm = 'removes Machines' } = asks ?? {};
+  const agreed = (!removes && asks === undefined) || (await confirmOrRefuse({ yes: flags.yes, question, what: `${what} ${harm}` }));
   if (!agreed) return writeStory(`cluster ${cluster} was not changed`);
   const seen = defined({ seenRevision: plan.revision, plan: holdsToPlan === true ? plan.order : undefined });
   await carryOut(session, { cluster, command, request: { ...request, ...seen, ...agreement } }, flags);
@@ -60,6 +63,7 @@ export async function requestPlan(session: TemporalSession, input: PlanInput): P
     type: 'planCluster',
     idPrefix: `${clusterWorkflowId(input.cluster)}/plan`,
     input,
+    timeoutMs: input.command === 'apply' ? admissionTimeoutOf(input.request.desired) : undefined,
     where: `cluster ${input.cluster}`,
     unchanged: 'nothing was changed',
   });
@@ -67,4 +71,9 @@ export async function requestPlan(session: TemporalSession, input: PlanInput): P
   for (const warning of plan.warnings ?? []) writeStory(`${colors.yellow('Warning')}: ${warning}`);
   if (plan.action === 'refuse') throw explainRefusedPlan(plan);
   return plan;
+}
+
+/** Returns how long a manifest's plan or admission may take if the worker has charts to download. Undefined: as long as any request. */
+export function admissionTimeoutOf({ helmReleases }: DesiredCluster): number | undefined {
+  return helmReleases === undefined ? undefined : 6 * 60_000;
 }

@@ -80,6 +80,8 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   JoinWorker: { mark: '+', style: 'green', verb: 'join' },
   InstallAddons: { mark: '+', style: 'green', verb: 'apply the add-ons' },
   AwaitResourceSets: { mark: '~', style: 'yellow', verb: 'wait for the workloads of ClusterResourceSets' },
+  InstallRelease: { mark: '+', style: 'green', verb: 'install or upgrade the Helm release' },
+  UninstallRelease: { mark: '-', style: 'red', verb: 'uninstall the Helm release, with its volumes' },
   StopControlPlane: { mark: '-', style: 'red', verb: 'stop the remains of the old control plane' },
   RestoreControlPlane: { mark: '+', style: 'green', verb: 'restore the control plane from the backup' },
   TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },
@@ -115,7 +117,7 @@ function stepRow(step: ProjectedStep): TreeNode {
   const { quorum } = step;
   return {
     cells: [
-      segment(`${mark} ${step.machine ?? 'cluster'}`, style),
+      segment(`${mark} ${step.machine ?? step.release ?? 'cluster'}`, style),
       segment(verb),
       segment(quorum === undefined ? '' : describeChange(quorum)),
       segment(step.reasons.join('; '), 'dim'),

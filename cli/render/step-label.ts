@@ -18,6 +18,8 @@ const names: Readonly<Record<StepKind, { readonly progress: string; readonly his
   RemoveEtcdMember: { progress: 'remove etcd member', history: 'remove etcd member' },
   InstallAddons: { progress: 'add-ons', history: 'install' },
   AwaitResourceSets: { progress: 'ClusterResourceSets', history: 'wait' },
+  InstallRelease: { progress: 'helm install', history: 'install' },
+  UninstallRelease: { progress: 'helm uninstall', history: 'uninstall' },
   StopControlPlane: { progress: 'stop the old control plane', history: 'stop' },
   RestoreControlPlane: { progress: 'restore', history: 'restore' },
   TakeBackup: { progress: 'backup', history: 'back up' },
@@ -31,8 +33,9 @@ const names: Readonly<Record<StepKind, { readonly progress: string; readonly his
 };
 
 /** Returns the name of a step in trees, lines and timings, for example "demo-cp-x2f9k kubeadm init" or "add-ons". */
-export function stepLabel(step: Pick<Step, 'kind' | 'machine'>): string {
-  return step.machine === undefined ? stepVerb(step) : `${step.machine} ${stepVerb(step)}`;
+export function stepLabel(step: Pick<Step, 'kind' | 'machine' | 'release'>): string {
+  const subject = step.machine ?? step.release;
+  return subject === undefined ? stepVerb(step) : `${subject} ${stepVerb(step)}`;
 }
 
 /** Returns a step's display name without the name of its Machine. */

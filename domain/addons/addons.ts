@@ -1,4 +1,6 @@
 import type { ResourceSet } from '../../api/desired-cluster.ts';
+import { releaseKey } from '../../api/helm-release.ts';
+import { findRelease, isInstalled } from '../helm/plan-releases.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { ClusterObservation } from '../state/observation.ts';
@@ -17,10 +19,14 @@ const flannel: Addon = {
 };
 
 /** Lists the add-ons that `slipway describe cluster` shows. */
-export function addonsOf({ desired }: ClusterState): readonly Addon[] {
+export function addonsOf({ desired, helmReleases }: ClusterState): readonly Addon[] {
   return [
     ...(desired.networkAddon === undefined ? [flannel] : []),
     ...(desired.resourceSets ?? []).map(({ name, resources }) => ({ kind: 'ClusterResourceSet', name, resources })),
+    ...(desired.helmReleases ?? []).map((release) => {
+      const { workloads = [] } = findRelease(helmReleases, releaseKey(release)) ?? {};
+      return { kind: 'HelmChartProxy', name: release.name, workloads };
+    }),
   ];
 }
 
@@ -38,6 +44,8 @@ export function addonConditions(state: ClusterState, { addons = [], apiServer }:
       name,
       conditions: [condition('Available', status, { reason, message })],
     });
+    if (kind === 'HelmChartProxy' && isUnfinished(state, name))
+      return row('False', 'NotInstalled', 'its install or upgrade has not succeeded');
     const seen = addons.find((addon) => addon.kind === kind && addon.name === name)?.workloads;
     if (seen?.known !== true) return row('Unknown', 'NotObserved', seen?.reason ?? (apiServer.known ? '' : apiServer.reason));
     if (seen.value.length === 0) return state.addonsReady ? row('True', 'NoWorkloads') : row('Unknown', 'NotApplied');
@@ -48,4 +56,8 @@ export function addonConditions(state: ClusterState, { addons = [], apiServer }:
       pods: { available: sum('available'), wanted: sum('wanted') },
     };
   });
+}
+
+function isUnfinished({ desired, helmReleases }: ClusterState, proxy: string): boolean {
+  return (desired.helmReleases ?? []).some((release) => release.name === proxy && !isInstalled(helmReleases, release));
 }

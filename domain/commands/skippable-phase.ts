@@ -9,6 +9,8 @@ const phases = [
   'add-on images',
   addonsRolledOut,
   'backup',
+  'workloads available',
+  'helm uninstall',
 ] as const satisfies readonly PhaseName[];
 
 /** A phase of a step, such as a drain, that a user may skip. No later phase needs its result, so skipping can affect only workloads. */

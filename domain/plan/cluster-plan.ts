@@ -64,3 +64,7 @@ export function mayLoseMachines({ steps, waiting }: Pick<ClusterPlan, 'steps' | 
 export function hasDrifted({ drift = [] }: ClusterPlan): boolean {
   return drift.length > 0;
 }
+
+export function uninstallsReleases({ steps }: Pick<ClusterPlan, 'steps'>): boolean {
+  return steps.some(({ kind }) => kind === 'UninstallRelease');
+}

@@ -1,4 +1,5 @@
 import { planAwaitSets } from '../addons/await-sets.ts';
+import { planReleases } from '../helm/plan-releases.ts';
 import { planStopControlPlane, planFirstMachine } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planUncordons } from '../progress/take-back.ts';
@@ -43,6 +44,7 @@ const life: readonly Stage[] = [
   { after: infrastructure, plan: startFirstControlPlane },
   { after: infrastructure, plan: finishNodes },
   { after: apiServer, plan: installAddons },
+  { after: apiServer, plan: (state, operation) => [{ ...planReleases(state, operation), owner: ownerOfControlPlane(state.desired) }] },
   { after: apiServer, plan: updateRunningCluster },
   { after: infrastructure, plan: (state, operation) => [planRestarts(state, operation)] },
   { after: apiServer, plan: changeControlPlanes },

@@ -1,3 +1,4 @@
+import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, mayHaveJoined, type Machine, type MachineRole } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
@@ -14,6 +15,7 @@ export function projectStep(state: ClusterState, planned: PlannedStep): Omit<Pro
   const voters = state.machines.filter((each) => isVoter(state, each)).length;
   return {
     kind: planned.kind,
+    ...defined({ release: planned.release }),
     reasons: [...planned.reasons, ...whyNotInPlace(state, planned, machine)],
     ...(machine === undefined ? {} : { machine: machine.name, owner: machine.owner, role: machine.role, ...templates(planned, machine) }),
     ...(change === 0 ? {} : { quorum: { before: healthy(voters), after: healthy(voters + change) } }),
@@ -57,6 +59,8 @@ export type ProjectedStep = {
   readonly kind: StepKind;
   /** Name of the Machine, for example "demo-cp-x2f9k", or "demo-cp-(new 1)" if it does not exist yet. */
   readonly machine?: string;
+  /** The Helm release that the step installs or uninstalls, as "namespace/name". */
+  readonly release?: string;
   /** Name of the KubeadmControlPlane or MachineDeployment; `role` tells which. */
   readonly owner?: string;
   readonly role?: MachineRole;

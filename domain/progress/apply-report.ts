@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { recordAwaitedSets } from '../addons/await-sets.ts';
+import { recordReleaseDone } from '../helm/record-releases.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { maintenanceOfStep } from '../state/maintenance.ts';
 import type { Operation } from '../state/operation.ts';
@@ -54,6 +55,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
       const done = { ...ended('Done'), reasons: did === undefined ? step.reasons : [did] };
       const recorded = withStep({ ...ticketed, machines: advanced(stepKinds[step.kind].done) }, done);
       if (maintenanceOfStep(step.kind) !== undefined) return recordMaintenance(recorded, step, outcome, now);
+      if (step.release !== undefined) return recordReleaseDone(recorded, step, outcome.workloads);
       return recordBackup(recordFact(recordAwaitedSets(recorded, step, outcome.hasWorkloads === true), step), step, backup);
     }
     case 'blocked': {

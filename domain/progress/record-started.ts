@@ -1,4 +1,5 @@
 import { defined } from '../../api/defined.ts';
+import { recordReleaseStarted } from '../helm/record-releases.ts';
 import { keepForData } from '../remediation/breakfix.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { maintenanceOfStep, openMaintenance } from '../state/maintenance.ts';
@@ -26,7 +27,13 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
   const step: Step = {
     id,
     kind: planned.kind,
-    ...defined({ machine: planned.machine, member: planned.member, brings: planned.brings, runsIn: planned.runsIn }),
+    ...defined({
+      machine: planned.machine,
+      member: planned.member,
+      release: planned.release,
+      brings: planned.brings,
+      runsIn: planned.runsIn,
+    }),
     ...defined({ data: planned.data, endsAfterDrain: planned.endsAfterDrain }),
     operation: operation.id,
     // Machines reject commands with an outdated generation number, so it must always increase. Records of earlier steps may be gone, so
@@ -42,6 +49,7 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
     steps: [...state.steps.filter((other) => other.id !== id), step],
     machines: advanceMachine(machines, { name: planned.machine, phase: stepKinds[planned.kind].start, now }),
   });
+  if (planned.release !== undefined) return recordReleaseStarted(started, planned);
   return planned.kind === 'PatchMachine' ? recordCordoned(started, planned.machine) : started;
 }
 

@@ -1,4 +1,5 @@
 import { awaitsOldSets } from '../addons/await-sets.ts';
+import { findRelease, releaseHash } from '../helm/plan-releases.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
@@ -26,7 +27,7 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
     return running.filter((step) =>
-      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, awaitsOldSets].some((holds) => holds(state, step)),
+      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, awaitsOldSets, installsInVain].some((holds) => holds(state, step)),
     );
   });
   return [
@@ -72,6 +73,13 @@ function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): bo
 function upgradesInVain(state: ClusterState, { kind, machine: name }: Step): boolean {
   const machine = kind === 'UpgradeMachine' ? state.machines.find((each) => each.name === name) : undefined;
   return machine !== undefined && (!isStaying(machine) || planUpgrade(state, machine)?.upgrade?.template !== machine.upgrading?.template);
+}
+
+/** True if the manifest no longer wants what the step installs. The step may be waiting for Pods that never start. */
+function installsInVain({ desired }: ClusterState, { kind, release, brings }: Step): boolean {
+  if (kind !== 'InstallRelease') return false;
+  const wanted = findRelease(desired.helmReleases, release);
+  return wanted === undefined || releaseHash(wanted) !== brings;
 }
 
 const toBecomeNode: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'PrepareControlPlane', 'JoinControlPlane'];

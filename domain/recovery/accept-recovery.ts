@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { forgetReleaseHashes } from '../helm/record-releases.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -26,7 +27,7 @@ export function acceptRecovery(state: ClusterState, restorable: Restorable, chan
   const { id, createdAt, kubernetesVersion } = restorable;
   const lost = state.machines.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
   const desired = atVersion(restorable.desired, kubernetesVersion);
-  const { previous: _previous, previousSettings: _settings, skipped: _skipped, holdUps: _holdUps, ...rest } = state;
+  const { previous: _previous, previousSettings: _settings, skipped: _skipped, holdUps: _holdUps, ...rest } = forgetReleaseHashes(state);
   const recovering: ClusterState = {
     ...rest,
     desired,

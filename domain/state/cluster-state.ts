@@ -5,6 +5,7 @@ import type { BreakfixTicket } from './breakfix.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { ControlPlaneHealth } from './control-plane-health.ts';
 import type { ClusterIdentity } from './identity.ts';
+import type { InstalledRelease } from './installed-release.ts';
 import { joinedControlPlanes, type Machine } from './machine.ts';
 import type { ToldNotice } from './notice.ts';
 import { isOpen, type Operation } from './operation.ts';
@@ -46,6 +47,8 @@ export type ClusterState = {
   readonly previousSettings?: Pick<ClusterState, 'overrides' | 'backupSchedule'>;
   /** Hashes of the configuration and add-ons that Slipway last wrote into the cluster. Undefined: unchanged since its creation. */
   readonly published?: Published;
+  /** Helm releases that Slipway has installed or begun to install, in that order. Undefined: none. */
+  readonly helmReleases?: readonly InstalledRelease[];
   readonly recovery?: Recovery;
   /** Problems of the control plane as the health watch last reported them. Undefined: none. */
   readonly health?: ControlPlaneHealth;

@@ -77,6 +77,8 @@ type OfCluster =
   | 'network, load balancer and keys'
   | 'network add-on'
   | 'Pod network'
+  | 'helm upgrade --install'
+  | 'helm uninstall'
   | 'workloads available'
   | 'backup'
   | 'Nodes'

@@ -11,6 +11,8 @@ export type PlannedStep = {
   readonly machine?: string;
   /** ID of the etcd member that a RemoveEtcdMember step removes. Undefined for other steps. */
   readonly member?: string;
+  /** The Helm release that the step installs or uninstalls, as "namespace/name". */
+  readonly release?: string;
   /** IDs of etcd's members when the removal was planned. The removal is refused if the member list has changed since. */
   readonly expectedMembers?: readonly string[];
   /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster. */
@@ -36,8 +38,8 @@ export type PlannedSurge = {
   readonly ahead?: true;
 };
 
-export function plannedId(cluster: string, { kind, machine, member }: PlannedStep): string {
-  return stepId(cluster, kind, member ?? machine);
+export function plannedId(cluster: string, { kind, machine, member, release }: PlannedStep): string {
+  return stepId(cluster, kind, member ?? release ?? machine);
 }
 
 /** Returns a wait of the control plane for checks of the running cluster, which the cluster workflow has to repeat. */

@@ -7,7 +7,7 @@ import type { ClusterState } from './cluster-state.ts';
  */
 export type Standing = Pick<
   ClusterState,
-  'overrides' | 'published' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule' | 'remediations' | 'breakfix' | 'alerts'
+  'overrides' | 'published' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule' | 'remediations' | 'breakfix' | 'alerts' | 'helmReleases'
 >;
 
 /**
@@ -21,6 +21,6 @@ export function userSettingsOf({ overrides, rollouts, paused, backupSchedule, pa
 }
 
 export function standingOf(state: ClusterState): Standing {
-  const { overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts } = state;
-  return defined({ overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts });
+  const { overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases } = state;
+  return defined({ overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases });
 }

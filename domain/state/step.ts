@@ -1,11 +1,12 @@
+import type { WorkloadReference } from '../addons/workloads.ts';
 import type { Evidence } from './evidence.ts';
 import type { MachinePhase } from './machine.ts';
 import type { PhaseName } from './phase.ts';
 import type { DatedWait } from './wait.ts';
 
 /**
- * Defines each kind of step. `id`: its workflow ID after "cluster/NAME/", with "*" for the Machine's name or etcd member's ID. `start` and
- * `done`: the Machine's phase when the step starts and when it succeeds.
+ * Defines each kind of step. `id`: its workflow ID after "cluster/NAME/", with "*" for the Machine's name, etcd member's ID or Helm
+ * release. `start` and `done`: the Machine's phase when the step starts and when it succeeds.
  */
 const kinds = {
   EnsureInfrastructure: { id: 'infrastructure' },
@@ -16,6 +17,8 @@ const kinds = {
   JoinWorker: { id: 'machine/*/join', start: 'Bootstrapping', done: 'Running' },
   InstallAddons: { id: 'addons' },
   AwaitResourceSets: { id: 'resource-sets' },
+  InstallRelease: { id: 'helm/*/install' },
+  UninstallRelease: { id: 'helm/*/uninstall' },
   TakeBackup: { id: 'backup-before-rollout' },
   UploadConfig: { id: 'upload-config' },
   UpgradeMachine: { id: 'machine/*/upgrade' },
@@ -111,6 +114,7 @@ export type StepOutcome =
       /** Names of the Machines that got new certificates, for RenewCertificates only. */ readonly renewed?: readonly string[];
       /** Size of the largest database afterwards, for DefragmentEtcd only. */ readonly etcdBytes?: number;
       /** True if the ClusterResourceSets contain workloads, for InstallAddons only. */ readonly hasWorkloads?: true;
+      /** The release's workloads, for InstallRelease only. */ readonly workloads?: readonly WorkloadReference[];
       /** Last lines of the system journal of a Machine that is kept unchanged. */ readonly journal?: readonly string[];
     }
   | { readonly kind: 'blocked'; readonly evidence: Evidence }
@@ -132,6 +136,8 @@ export type Step = {
   readonly machine?: string;
   /** ID of the etcd member that a RemoveEtcdMember step removes. Undefined for other steps. */
   readonly member?: string;
+  /** The Helm release that the step installs or uninstalls, as "namespace/name". */
+  readonly release?: string;
   /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster. */
   readonly brings?: string;
   /**
@@ -188,7 +194,7 @@ export type StepView = {
   readonly attempts?: number;
 };
 
-/** @param subject name of the Machine, or the ID of the etcd member for RemoveEtcdMember */
+/** @param subject the step's Machine, etcd member or Helm release */
 export function stepId(cluster: string, kind: StepKind, subject = ''): string {
   return `cluster/${cluster}/${kinds[kind].id.replace('*', subject)}`;
 }

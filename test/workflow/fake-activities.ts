@@ -191,6 +191,8 @@ function hostActivities(act: Act): HostActivities {
     installNetworkAddon: () => act('installNetworkAddon'),
     applyResourceSet: answering('applyResourceSet', { warnings: [], hasWorkloads: false, hasNetwork: false }),
     waitForResourceSets: answering('waitForResourceSets', { left: [] }),
+    installRelease: answering('installRelease', { did: 'installed', workloads: [], warnings: [] }),
+    uninstallRelease: answering('uninstallRelease', { did: 'uninstalled' }),
     waitForNode: onMachine('waitForNode'),
     updateNodes: answering('updateNodes', { missing: [] }),
     carryAddonImages: answering('carryAddonImages', { carried: [] }),

@@ -1,5 +1,6 @@
 import { workflowInfo, getExternalWorkflowHandle, isCancellation, log } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
+import { findRelease } from '../../domain/helm/plan-releases.ts';
 import { excludedPhases } from '../../domain/state/machine-annotations.ts';
 import { drainRulesOf } from '../../domain/drain/drain-rules.ts';
 import { deletionPolicy } from '../../domain/state/deletion-policy.ts';
@@ -54,7 +55,8 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     ...defined({ allocation: state.allocation, machine: planned.machine }),
     ...(drained === undefined ? {} : { limits: deletionPolicy(state, drained), staysIfReady: staysIfReady(state, drained.name) }),
     ...(drained === undefined || state.desired.drainRules === undefined ? {} : { drainRules: drainRulesOf(state, drained) }),
-    ...defined({ member: planned.member, expectedMembers: planned.expectedMembers }),
+    ...defined({ member: planned.member, expectedMembers: planned.expectedMembers, release: planned.release }),
+    ...defined({ installed: planned.kind === 'UninstallRelease' ? findRelease(state.helmReleases, planned.release) : undefined }),
     ...(planned.kind === 'JoinControlPlane' && hasPrepared(state, planned.machine) ? { prepared: true } : {}),
     ...defined({ recovery: state.recovery, data: planned.data, endsAfterDrain: planned.endsAfterDrain }),
     ...(stopped.includes(id) ? { again: true } : {}),

@@ -51,6 +51,7 @@ export const finalErrors: readonly string[] = [
   'PkiUnreadableError',
   'DrainImpossibleError',
   'AddonsNotReadyError',
+  'HelmGaveUpError',
   'AnswerTooLargeError',
   'BackupCredentialsError',
   'BackupDestinationFullError',
@@ -76,10 +77,10 @@ function profile(startToCloseTimeout: Duration, retry: RetryPolicy): ActivityOpt
 export const quick = profile('60 seconds', { maximumAttempts: 8 });
 
 /**
- * Activity options for checks before a command starts, while its user waits. If the Docker engine is down, the user has to
- * start it, so there is no retry.
+ * Activity options for checks before a command starts, while its user waits. They may have to download charts. If the Docker engine is
+ * down, the user has to start it, so there is no retry.
  */
-export const admission = profile('60 seconds', {
+export const admission = profile('5 minutes', {
   maximumAttempts: 8,
   nonRetryableErrorTypes: [...finalErrors, 'DockerUnreachableError', 'DockerPermissionError'],
 });
@@ -119,6 +120,9 @@ export const wait = profile('5 minutes', { maximumAttempts: 4 });
 
 /** Activity options for draining a Node. PodDisruptionBudgets may delay that for days. */
 export const draining = profile('30 days', { maximumAttempts: 20 });
+
+/** Activity options for helm, which may wait for several hooks. A retry helps if an admission webhook or the API server was just starting. */
+export const helm = profile('6 hours', { initialInterval: '2 seconds', maximumAttempts: 4 });
 
 /** Activity options for sending a notice to the webhook. The cluster workflow does not wait for it. Retried for about 25 minutes. */
 export const webhook = profile('30 seconds', { initialInterval: '1 second', maximumInterval: '1 minute', maximumAttempts: 30 });

@@ -5,6 +5,7 @@ import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.t
 import type { GroupChange } from '../../domain/commands/autoscale.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { InstalledRelease } from '../../domain/state/installed-release.ts';
 import type { Notice } from '../../domain/state/notice.ts';
 import type { Recovery } from '../../domain/state/recovery.ts';
 import type { StepKind, RemovalData } from '../../domain/state/step.ts';
@@ -76,6 +77,10 @@ export type StepInput = {
   readonly machine?: string;
   /** ID of the etcd member that the step removes, if the step has no Machine. */
   readonly member?: string;
+  /** The Helm release that the step installs or uninstalls, as "namespace/name". */
+  readonly release?: string;
+  /** What Slipway has recorded about the release that an UninstallRelease step removes. */
+  readonly installed?: InstalledRelease;
   /** Time limits for Pods and volumes during a removal, from the settings of the Machine's owner. */
   readonly limits?: DeletionPolicy;
   /** The MachineDrainRules that select the Machine. Undefined: none. */
@@ -133,6 +138,8 @@ export const stepWorkflowTypes = {
   JoinWorker: 'joinMachine',
   InstallAddons: 'installAddons',
   AwaitResourceSets: 'awaitResourceSets',
+  InstallRelease: 'installRelease',
+  UninstallRelease: 'uninstallRelease',
   TakeBackup: 'takeBackup',
   UploadConfig: 'uploadConfig',
   UpgradeMachine: 'upgradeMachine',

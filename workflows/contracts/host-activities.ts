@@ -5,9 +5,10 @@ import type { createCertificateActivities } from '../../activities/certificate-a
 import type { createDefragmentActivities } from '../../activities/defragment-activities.ts';
 import type { createDetectorActivities } from '../../activities/detector-activities.ts';
 import type { createEtcdActivities } from '../../activities/etcd-activities.ts';
+import type { createHelmActivities } from '../../activities/helm-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
-import { boot, brief, delivery, making, draining, quick, remote, wait } from './activity-options.ts';
+import { boot, brief, delivery, helm, making, draining, quick, remote, wait } from './activity-options.ts';
 import type { createNetworkActivities } from '../../activities/network-activities.ts';
 import type { createPatchActivities } from '../../activities/patch-activities.ts';
 import type { createRemovalActivities } from '../../activities/removal-activities.ts';
@@ -28,6 +29,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createDefragmentActivities> &
   ReturnType<typeof createDetectorActivities> &
   ReturnType<typeof createEtcdActivities> &
+  ReturnType<typeof createHelmActivities> &
   ReturnType<typeof createKubernetesActivities> &
   ReturnType<typeof createRemovalActivities> &
   ReturnType<typeof createPatchActivities> &
@@ -62,6 +64,7 @@ export function onHost(host: string, name: ActivityName, toldAtOnce: readonly st
     remote: proxyActivities<HostActivities>({ ...decided(remote), ...working }),
     delivery: proxyActivities<HostActivities>({ ...decided(delivery), ...working }),
     draining: proxyActivities<HostActivities>({ ...draining, ...waiting }),
+    helm: proxyActivities<HostActivities>({ ...helm, ...waiting }),
     wait: proxyActivities<HostActivities>({ ...decided(wait), ...waiting }),
   };
 }

@@ -8,12 +8,12 @@ export type StaticMetadata = { readonly staticSummary: string; readonly staticDe
 
 export function stepMetadata(step: {
   readonly cluster: string;
-  readonly planned: { readonly kind: StepKind; readonly machine?: string; readonly reasons: readonly string[] };
+  readonly planned: { readonly kind: StepKind; readonly machine?: string; readonly release?: string; readonly reasons: readonly string[] };
   readonly operation: Operation | undefined;
   readonly namespace: string;
 }): StaticMetadata {
   const { cluster, planned, operation, namespace } = step;
-  const subject = planned.machine ?? cluster;
+  const subject = planned.machine ?? planned.release ?? cluster;
   return {
     staticSummary: summaryLine(`${subject}: ${words(planned.kind)}, because ${planned.reasons.join('; ')}`),
     staticDetails: paragraphs(

@@ -6,6 +6,7 @@ import { changesOwnEncryption } from '../../domain/commands/check-storage.ts';
 import { refuse, type Accepted, type Decision } from '../../domain/commands/command.ts';
 import { decide } from '../../domain/commands/commands.ts';
 import { plannedDrains } from '../../domain/drain/blocking-budgets.ts';
+import { warnOfKubeVersions } from '../../domain/helm/plan-releases.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { findDrift, type Drift } from '../../domain/plan/find-drift.ts';
 import { nothingObserved, type PlanFacts } from '../../domain/plan/plan-facts.ts';
@@ -23,8 +24,9 @@ import { interactive, once } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 
-const { lookUpCluster, previewManifest, observePlanFacts, findNodeDrift, findBlockingBudgets } =
+const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
+const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
 /** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
@@ -43,6 +45,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),
+    ...(input.command === 'apply' ? warnOfKubeVersions(desired?.helmReleases) : []),
     ...(decision.action === 'accept' ? await lookForBudgets(decision.state, plan) : []),
     ...(input.command === 'apply' && decision.action === 'accept' ? warnOfNoSchedule(decision.state) : []),
   ];

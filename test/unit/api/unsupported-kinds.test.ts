@@ -32,7 +32,7 @@ describe('a manifest with a known but unsupported kind is refused with advice on
     ['controlplane.cluster.x-k8s.io/v1beta1', 'RKE2ControlPlane', `use a KubeadmControlPlane: ${WITH_KUBEADM}`],
     ['controlplane.cluster.x-k8s.io/v1alpha3', 'TalosControlPlane', `use a KubeadmControlPlane: ${WITH_KUBEADM}`],
     ['bootstrap.cluster.x-k8s.io/v1beta1', 'RKE2ConfigTemplate', `use a KubeadmConfigTemplate: ${WITH_KUBEADM}`],
-    ['addons.cluster.x-k8s.io/v1alpha1', 'HelmChartProxy', 'leave it out, and install the chart into the created cluster with helm'],
+    ['addons.cluster.x-k8s.io/v1alpha1', 'HelmReleaseProxy', 'leave it out: its HelmChartProxy is enough'],
     ['bitnami.com/v1alpha1', 'SealedSecret', 'write a plain Secret: only a controller in a cluster can decrypt this one'],
     ['v1', 'Config', 'leave it out: a kubeconfig only tells kubectl how to reach an existing cluster'],
     ['apps/v1', 'Deployment', 'leave it out, and apply it to the created cluster with kubectl'],

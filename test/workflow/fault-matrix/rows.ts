@@ -33,6 +33,7 @@ const backedUp = { not: 'backups run beside the cluster: test/workflow/backups.t
 const takenOver = { not: "begins a cluster's workflow from an older release's: test/e2e/take-over.test.ts" } as const;
 const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
+const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kills the worker during it' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
 /** Lists for each activity the test scenarios in which it runs. A missing activity is a compile error, and a wrong list fails a test. */
@@ -119,6 +120,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   updateNodes: { in: ['rollouts'] },
   loadSecretsKey: { not: 'a rotation of the key for Secrets: test/full/safeguards.test.ts' },
   rewriteSecrets: { not: 'a rotation of the key for Secrets: test/full/safeguards.test.ts' },
+  installRelease: byHelm,
+  uninstallRelease: byHelm,
   configureDetector: { in: ['rollouts'] },
   decideAutoscaling: { not: 'simulated clusters have no scheduler that would ask for it: autoscaler.test.ts strikes it' },
   confirmRemovals: { not: 'reads what a scheduler sees, and simulated clusters have none: test/full/autoscaler.test.ts' },

@@ -1,0 +1,135 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster, SecretValue } from '../../api/desired-cluster.ts';
+import { type FetchedChart, type HelmRelease, releaseKey } from '../../api/helm-release.ts';
+import { LIMITS } from '../../api/limits.ts';
+import { readEmbeddedYaml } from '../../api/read/embedded-yaml.ts';
+import { isMap } from '../../api/read/manifest-document.ts';
+import { readSealedText } from '../../api/secrets/sealed-text.ts';
+import { describeUnsupported, findRelease, releaseHash } from '../../domain/helm/plan-releases.ts';
+import { valuesData } from '../../domain/helm/template-data.ts';
+import { cancellationSignal, reportProgress } from '../progress.ts';
+import { AdmissionRefusedError } from '../request-errors.ts';
+import type { Services } from '../services.ts';
+import { inMebibytes, pullChart } from './pull-chart.ts';
+import { renderTemplate } from './render-template.ts';
+import { HelmFailedError } from './run-helm.ts';
+
+type Deps = Pick<Services, 'withHelm' | 'records' | 'secrets' | 'box'>;
+type Chart = Omit<FetchedChart, 'unsupported' | 'valuesFingerprint'>;
+
+/** Stores a chart's archive, given as base64, and returns its reference. For a plan, it only returns the reference. */
+type Keep = (archive: string) => Promise<string>;
+
+/** Endpoint for the trial of a valuesTemplate, because a new cluster has none yet. The address is reserved for documentation. */
+const trialEndpoint = { host: '192.0.2.1', port: 6443 };
+
+const loginSchema = z.object({ username: z.string(), password: z.string() });
+
+/**
+ * Downloads the charts of a manifest and tries their values, so that a wrong release is refused before anything changes.
+ * @throws AdmissionRefusedError
+ */
+export async function fetchCharts(deps: Deps, desired: DesiredCluster, keep: Keep): Promise<DesiredCluster> {
+  if (desired.helmReleases === undefined) return desired;
+  const stored = (await deps.records.findByName(desired.name))?.desired.helmReleases;
+  const helmReleases: HelmRelease[] = [];
+  for (const release of desired.helmReleases) {
+    reportProgress({ phase: `HelmChartProxy ${release.name}` });
+    const before = findRelease(stored, releaseKey(release));
+    helmReleases.push(release.fetched === undefined ? await fetchRelease(deps, { desired, release, before, keep }) : release);
+  }
+  const bytes = helmReleases.reduce((sum, { fetched }) => sum + (fetched?.bytes ?? 0), 0);
+  if (bytes <= LIMITS.allChartsBytes) return { ...desired, helmReleases };
+  throw new AdmissionRefusedError(
+    `the charts have ${inMebibytes(bytes)} together, and may have ${inMebibytes(LIMITS.allChartsBytes)}. Nothing was changed. Install some with helm.`,
+  );
+}
+
+type Request = {
+  readonly desired: DesiredCluster;
+  readonly release: HelmRelease;
+  readonly before: HelmRelease | undefined;
+  readonly keep: Keep;
+};
+
+async function fetchRelease(deps: Deps, request: Request): Promise<HelmRelease> {
+  const { desired, release, before } = request;
+  const values = await tryValues(deps, desired, release);
+  const { version, digest, archive, bytes, kubeVersion } = findKept(release, before) ?? (await download(deps, request));
+  const unsupported = kubeVersion && (await findUnsupported(deps, kubeVersion, desired.controlPlane.version));
+  const fetched = {
+    version,
+    digest,
+    archive,
+    bytes,
+    valuesFingerprint: deps.box.fingerprint(values),
+    ...defined({ kubeVersion, unsupported }),
+  };
+  const complete = { ...release, fetched };
+  // helm would refuse to install or upgrade it. A release that stays as it is only gets a warning.
+  if (unsupported === desired.controlPlane.version && (before === undefined || releaseHash(before) !== releaseHash(complete))) {
+    throw new AdmissionRefusedError(`${describeUnsupported(complete)}. Nothing was changed. Choose another version of the chart.`);
+  }
+  return complete;
+}
+
+/** Returns the chart that the cluster has already, if the manifest cannot mean another one. Such an apply needs no repository. */
+function findKept({ repoURL, chartName, version, reconcileStrategy }: HelmRelease, before: HelmRelease | undefined): Chart | undefined {
+  if (before?.repoURL !== repoURL || before.chartName !== chartName) return undefined;
+  const isExact = version?.replace(/^v/, '') === before.fetched?.version.replace(/^v/, '');
+  return isExact || (reconcileStrategy === 'InstallOnce' && version === before.version) ? before.fetched : undefined;
+}
+
+async function download(deps: Deps, { release, keep }: Request): Promise<Chart> {
+  const { credentials, caCertificates, ...place } = release;
+  const source = {
+    ...place,
+    ...defined({
+      login: credentials && loginSchema.parse(JSON.parse(await reveal(deps, credentials))),
+      caCertificates: caCertificates && (await reveal(deps, caCertificates)),
+    }),
+  };
+  const { archive, ...metadata } = await pullChart(deps.withHelm, source, cancellationSignal()).catch((error: unknown) => {
+    const chart = [release.chartName, ...(release.version === undefined ? [] : [release.version])].join(' ');
+    throw refuse(release, `chart ${chart} cannot be fetched from ${release.repoURL}`, error);
+  });
+  const digest = createHash('sha256').update(archive).digest('hex');
+  return { ...metadata, digest, bytes: archive.length, archive: { ref: await keep(archive.toString('base64')) } };
+}
+
+async function tryValues(deps: Deps, desired: DesiredCluster, release: HelmRelease): Promise<string> {
+  const template = release.valuesTemplate === undefined ? '' : await reveal(deps, release.valuesTemplate);
+  const values = await renderTemplate(deps.withHelm, template, valuesData(desired, trialEndpoint), cancellationSignal()).catch(
+    (error: unknown) => {
+      throw refuse(release, 'its valuesTemplate does not render', error);
+    },
+  );
+  const { values: documents, error } = readEmbeddedYaml(values);
+  if (error === undefined && documents.every(isMap)) return values;
+  throw refuse(
+    release,
+    'its valuesTemplate renders to no map of YAML',
+    new HelmFailedError(error?.message ?? 'it is a list or a single value'),
+  );
+}
+
+/** Returns the cluster's version, or else the next minor version, if a chart's constraint excludes it. Helm's own comparison decides. */
+async function findUnsupported({ withHelm }: Deps, constraint: string, version: string): Promise<string | undefined> {
+  const next = version.replace(/^v1\.(\d+).*/, (_, minor: string) => `v1.${Number(minor) + 1}.0`);
+  const template = '{{ range .versions }}{{ if not (semverCompare $.constraint .) }}{{ . }}{{ break }}{{ end }}{{ end }}';
+  return (await renderTemplate(withHelm, template, { constraint, versions: [version, next] }, cancellationSignal())) || undefined;
+}
+
+async function reveal({ box, secrets }: Deps, value: SecretValue): Promise<string> {
+  if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was changed');
+  return 'ref' in value ? secrets.resolveSecret(value.ref) : readSealedText(box.unseal(value.sealed, 'manifest'));
+}
+
+function refuse({ name }: HelmRelease, what: string, error: unknown): unknown {
+  if (!(error instanceof HelmFailedError)) return error;
+  return new AdmissionRefusedError(
+    `HelmChartProxy ${name}: ${what}: ${error.message.replaceAll(/^Error: | \(try 'helm repo update'\)|\.$/g, '').slice(-1000)}. Nothing was changed.`,
+  );
+}

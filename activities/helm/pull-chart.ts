@@ -1,0 +1,70 @@
+import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
+import type { FetchedChart, HelmRelease, Login } from '../../api/helm-release.ts';
+import { LIMITS } from '../../api/limits.ts';
+import { HelmFailedError, type WithHelm } from './run-helm.ts';
+
+/** Longest time for the download of one chart, with its repository's index. */
+const timeoutMs = 120_000;
+
+const chartMetadata = z.object({ version: z.string(), kubeVersion: z.string().optional() });
+
+export type PulledChart = Pick<FetchedChart, 'version' | 'kubeVersion'> & { readonly archive: Buffer };
+
+/** A chart's place, with the plain texts of the release's secrets. */
+export type ChartSource = Pick<HelmRelease, 'repoURL' | 'chartName' | 'version' | 'insecureSkipTLSVerify'> & {
+  readonly login?: Login;
+  readonly caCertificates?: string;
+};
+
+/** Downloads a chart from an HTTP or OCI repository. The login reaches helm in a file, not in its arguments. @throws HelmFailedError */
+export async function pullChart(withHelm: WithHelm, source: ChartSource, cancelled: AbortSignal): Promise<PulledChart> {
+  const { repoURL, chartName, version, login, caCertificates, insecureSkipTLSVerify: insecure } = source;
+  const isOci = repoURL.startsWith('oci:');
+  const auths = login === undefined ? {} : { [registryOf(repoURL)]: { auth: Buffer.from(`${login.username}:${login.password}`).toString('base64') } };
+  const repository = { name: 'repository', url: repoURL, ...login, caFile: caCertificates && 'ca.crt', insecure_skip_tls_verify: insecure };
+  const files = {
+    'registry.json': JSON.stringify({ auths }),
+    'repositories.json': JSON.stringify({ repositories: [repository] }),
+    ...defined({ 'ca.crt': caCertificates }),
+  };
+  const config = ['--registry-config=registry.json', '--repository-config=repositories.json'];
+  const flags = [
+    ...(version === undefined ? [] : [`--version=${version}`]),
+    ...(caCertificates === undefined ? [] : ['--ca-file=ca.crt']),
+    ...(insecure === true ? ['--insecure-skip-tls-verify'] : []),
+  ];
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const signal = AbortSignal.any([cancelled, timeout]);
+  return withHelm(files, async ({ path, run }) => {
+    if (!isOci) await run(['repo', 'update', ...config], signal).catch(explainUpdate);
+    await mkdir(join(path, 'pulled'));
+    await run(['pull', `${isOci ? repoURL : 'repository'}/${chartName}`, '--destination=pulled', ...config, ...flags], signal);
+    const name = join('pulled', ...(await readdir(join(path, 'pulled'))));
+    const { size } = await stat(join(path, name));
+    if (size > LIMITS.chartBytes) throw new HelmFailedError(`its archive has ${inMebibytes(size)}, and may have ${inMebibytes(LIMITS.chartBytes)}`);
+    const metadata = chartMetadata.parse(parse((await run(['show', 'chart', `./${name}`], signal)).stdout));
+    return { version: metadata.version, ...defined({ kubeVersion: metadata.kubeVersion }), archive: await readFile(join(path, name)) };
+  }).catch((error: unknown) => {
+    throw timeout.aborted ? new HelmFailedError(`the download has not ended within ${timeoutMs / 1000} s`) : error;
+  });
+}
+
+/** `helm repo update` prints why it has failed on standard output, in an indented line. */
+function explainUpdate(error: unknown): never {
+  const [, reason] = error instanceof HelmFailedError ? (/^\t(.+)/m.exec(error.stdout) ?? []) : [];
+  throw reason === undefined ? error : new HelmFailedError(reason);
+}
+
+export function inMebibytes(bytes: number): string {
+  return `${Math.ceil(bytes / 2 ** 20)} MiB`;
+}
+
+/** Returns the key of `auths` under which helm looks for a registry's login. */
+function registryOf(repoURL: string): string {
+  const { host } = new URL(repoURL);
+  return /(^|\.)docker\.io$/.test(host) ? 'https://index.docker.io/v1/' : host;
+}

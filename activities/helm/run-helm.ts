@@ -1,0 +1,86 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { Writable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { scrub } from '../../domain/secrets/scrub.ts';
+
+/** helm has ended with an error. The message is its standard error. `stdout` is kept out of it, because it may hold a chart's notes. */
+export class HelmFailedError extends Error {
+  override readonly name = 'HelmFailedError';
+  readonly #stdout: string;
+
+  constructor(message: string, stdout = '') {
+    super(message);
+    this.#stdout = stdout;
+  }
+
+  get stdout(): string {
+    return this.#stdout;
+  }
+}
+
+export type HelmOutput = { readonly stdout: string; readonly stderr: string };
+
+/** A private folder in which helm runs. Arguments name its files by relative paths. */
+export type HelmFolder = {
+  readonly path: string;
+  /** An abort sends SIGTERM, on which helm marks its revision as failed. @throws HelmFailedError */
+  readonly run: (args: readonly string[], signal: AbortSignal) => Promise<HelmOutput>;
+};
+
+/** Runs `work` with a new folder that has these files, and deletes the folder afterwards. */
+export type WithHelm = <T>(files: Readonly<Record<string, string | Uint8Array>>, work: (folder: HelmFolder) => Promise<T>) => Promise<T>;
+
+/**
+ * Shell wrapper that stops helm and deletes its folder if file descriptor 3 closes without a line, as when the worker dies. Otherwise two
+ * helms could change one release, and credentials would stay on the disk.
+ */
+const guardScript = `(read -r _ <&3 || { trap '' TERM; kill 0; rm -rf "$HOME"; }) </dev/null >/dev/null 2>&1 & exec "$@" 3<&-`;
+
+/** The only variables that helm inherits. The worker's own hold keys, and HELM_… would bring its user's plugins and logins. */
+const inherited = /^(PATH|SSL_CERT_(FILE|DIR)|(HTTPS?|NO)_PROXY)$/i;
+
+/** @param findHelm returns the path of helm, and installs it if it is missing */
+export function createHelmRunner(findHelm: () => Promise<string>): WithHelm {
+  return async (files, work) => {
+    const program = await findHelm();
+    const path = await mkdtemp(join(tmpdir(), 'slipway-helm-'));
+    try {
+      for (const [name, content] of Object.entries(files)) {
+        await mkdir(dirname(join(path, name)), { recursive: true });
+        await writeFile(join(path, name), content, { mode: 0o600 });
+      }
+      // A cluster's API server is reached without a proxy, as by Slipway's own client.
+      const direct = 'kubeconfig' in files ? { NO_PROXY: '*', KUBECONFIG: join(path, 'kubeconfig') } : {};
+      const env = { ...Object.fromEntries(Object.entries(process.env).filter(([name]) => inherited.test(name))), ...direct, HOME: path };
+      return await work({ path, run: (args, signal) => run([program, ...args], { cwd: path, env, signal }) });
+    } finally {
+      await rm(path, { recursive: true, force: true });
+    }
+  };
+}
+
+type Options = { readonly cwd: string; readonly env: NodeJS.ProcessEnv; readonly signal: AbortSignal };
+
+async function run(command: readonly string[], { signal, ...options }: Options): Promise<HelmOutput> {
+  signal.throwIfAborted();
+  const child = spawn('/bin/sh', ['-c', guardScript, 'sh', ...command], { ...options, stdio: ['pipe', 'pipe', 'pipe', 'pipe'], detached: true });
+  const stop = (): void => void child.kill('SIGTERM');
+  signal.addEventListener('abort', stop);
+  child.stdin.end();
+  child.once('exit', () => {
+    const guard = child.stdio[3];
+    if (guard instanceof Writable) guard.on('error', () => undefined).end('\n');
+  });
+  try {
+    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+    if (child.exitCode === 0) return { stdout, stderr };
+    signal.throwIfAborted();
+    throw new HelmFailedError(scrub(stderr).trim() || `helm was ended by ${child.signalCode}`, stdout);
+  } finally {
+    signal.removeEventListener('abort', stop);
+  }
+}

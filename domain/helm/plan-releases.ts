@@ -1,0 +1,70 @@
+import { releaseKey, type HelmRelease } from '../../api/helm-release.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
+import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { InstalledRelease } from '../state/installed-release.ts';
+import { isStaying } from '../state/machine.ts';
+import type { Operation } from '../state/operation.ts';
+import { ownerOf } from '../state/owner.ts';
+import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
+import { touchesOwner } from '../state/scope.ts';
+
+/** Returns a hash that changes whenever a release has to be upgraded. */
+export function releaseHash({ fetched, options, namespaceLabels, reconcileStrategy }: HelmRelease): string {
+  if (reconcileStrategy !== undefined) return canonicalHash(reconcileStrategy);
+  return canonicalHash({ digest: fetched?.digest, values: fetched?.valuesFingerprint, options, namespaceLabels });
+}
+
+export function findRelease<Release extends HelmRelease | InstalledRelease>(releases: readonly Release[] = [], key = ''): Release | undefined {
+  return releases.find((release) => releaseKey(release) === key);
+}
+
+export function isInstalled(installed: readonly InstalledRelease[] | undefined, wanted: HelmRelease): boolean {
+  return findRelease(installed, releaseKey(wanted))?.hash === releaseHash(wanted);
+}
+
+/**
+ * Plans the next change of a Helm release. Releases change one at a time: first those that have left the manifest, because a successor may
+ * need their objects' names, and then the manifest's in their order.
+ */
+export function planReleases(state: ClusterState, operation: Operation): LanePlan {
+  const { desired, helmReleases: installed = [] } = state;
+  if (runningSteps(state).some(({ release }) => release !== undefined)) return { start: [], waiting: [] };
+  const gone = installed.findLast((release) => !isKept(release) && findRelease(desired.helmReleases, releaseKey(release)) === undefined);
+  if (gone !== undefined) {
+    return { start: [{ kind: 'UninstallRelease', release: releaseKey(gone), reasons: ['the manifest no longer has it'] }], waiting: [] };
+  }
+  const next = desired.helmReleases?.find((release) => !isInstalled(installed, release));
+  if (next === undefined) return { start: [], waiting: [] };
+  const before = next.network === true ? undefined : whatComesFirst(state, operation);
+  if (before === undefined) return { start: [installStep(next, findRelease(installed, releaseKey(next)))], waiting: [] };
+  const reasons = [`Helm release ${releaseKey(next)} waits for ${before}`];
+  return { start: [], waiting: [{ subject: desired.controlPlane.name, role: 'control-plane', reasons }] };
+}
+
+/** True if the release stays in the cluster although it has left the manifest. */
+function isKept({ reconcileStrategy, workloads }: InstalledRelease): boolean {
+  return reconcileStrategy === 'InstallOnce' && workloads !== undefined;
+}
+
+/** A chart may need the new Kubernetes version, and its Pods need the operation's new Nodes. */
+function whatComesFirst(state: ClusterState, { scope }: Operation): string | undefined {
+  if (outdatedControlPlanes(state).size > 0) return "the control plane's rollout";
+  const isComing = state.machines.some((machine) => machine.phase !== 'Running' && isStaying(machine) && touchesOwner(scope, ownerOf(machine)));
+  return isComing ? 'the new Nodes' : undefined;
+}
+
+function installStep(release: HelmRelease, installed: InstalledRelease | undefined): PlannedStep {
+  const why = installed === undefined ? 'it is new in the manifest' : installed.hash === undefined ? 'the cluster may not have it' : 'it has changed';
+  const reasons = [`chart ${release.chartName} ${release.fetched?.version ?? ''}`.trim(), why];
+  return { kind: 'InstallRelease', release: releaseKey(release), brings: releaseHash(release), reasons };
+}
+
+/** Returns a warning for each chart that does not support the cluster's Kubernetes version, or the next one. */
+export function warnOfKubeVersions(releases: readonly HelmRelease[] = []): readonly string[] {
+  return releases.flatMap((release) => (release.fetched?.unsupported === undefined ? [] : [describeUnsupported(release)]));
+}
+
+export function describeUnsupported({ name, chartName, fetched }: HelmRelease): string {
+  return `HelmChartProxy ${name}: chart ${chartName} ${fetched?.version} does not support Kubernetes ${fetched?.unsupported}; its kubeVersion is "${fetched?.kubeVersion}"`;
+}

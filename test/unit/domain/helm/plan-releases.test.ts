@@ -1,0 +1,84 @@
+import { expect, test } from 'vitest';
+import type { HelmRelease } from '../../../../api/helm-release.ts';
+import { keepWhatFits } from '../../../../domain/backup/keep-what-fits.ts';
+import { planReleases } from '../../../../domain/helm/plan-releases.ts';
+import { forgetReleaseHashes } from '../../../../domain/helm/record-releases.ts';
+import { applyReport } from '../../../../domain/progress/apply-report.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
+import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import type { StepOutcome } from '../../../../domain/state/step.ts';
+import { clusterWith, desired, machinesIn, now } from '../support/clusters.ts';
+
+const release = (name: string, digest = 'a', more: Partial<HelmRelease> = {}): HelmRelease => ({
+  name,
+  releaseName: name,
+  namespace: 'ns',
+  repoURL: 'https://charts.example.com',
+  chartName: name,
+  options: {},
+  fetched: { version: '1.0.0', digest, bytes: 1, archive: { ref: digest }, valuesFingerprint: '' },
+  ...more,
+});
+const running = clusterWith(machinesIn({ 'cp-1': 'Running', 'w-1': 'Running' }));
+const wanting = (state: ClusterState, ...helmReleases: readonly HelmRelease[]): ClusterState => ({ ...state, desired: { ...state.desired, helmReleases } });
+const plan = (state: ClusterState) => state.operations.flatMap((operation) => planReleases(state, operation).start);
+
+function runNext(state: ClusterState, outcome: StepOutcome): ClusterState {
+  const started = plan(state).reduce((before, step) => recordStarted(before, step, now), state);
+  const { id: stepId = '', generation = 0 } = started.steps.at(-1) ?? {};
+  return applyReport(started, { stepId, generation, outcome, phases: [] }, now);
+}
+
+/** Runs steps until none is left. Returns them, and the state afterwards. */
+function settle(state: ClusterState): { readonly steps: readonly string[]; readonly state: ClusterState } {
+  const steps = plan(state).map(({ kind, release: key }) => `${kind} ${key}`);
+  if (steps.length === 0) return { steps, state };
+  const rest = settle(runNext(state, { kind: 'done' }));
+  return { ...rest, steps: [...steps, ...rest.steps] };
+}
+
+const installed = settle(wanting(running, release('a'), release('b'), release('c'))).state;
+
+test('releases are uninstalled first and in the opposite order; only changed ones are installed again', () => {
+  expect(settle(wanting(installed, release('b'), release('d'))).steps).toEqual(['UninstallRelease ns/c', 'UninstallRelease ns/a', 'InstallRelease ns/d']);
+  expect(settle(wanting(installed, release('a'), release('b', 'new'), release('c'))).steps).toEqual(['InstallRelease ns/b']);
+  expect(settle(forgetReleaseHashes(installed)).steps).toHaveLength(3);
+});
+
+test('only the network is installed before the new Nodes are Ready', () => {
+  const joining = clusterWith(machinesIn({ 'cp-1': 'Joined', 'w-1': 'Provisioned' }));
+  expect(settle(wanting(joining, release('net', 'a', { network: true }), release('a'))).steps).toEqual(['InstallRelease ns/net']);
+});
+
+test('after a step that did not finish, the earlier manifest installs the earlier chart again, or uninstalls the new release', () => {
+  const after = (...releases: readonly HelmRelease[]) => ({ ...runNext(wanting(installed, ...releases), { kind: 'cancelled' }), desired: installed.desired });
+  expect(settle(after(release('a', 'bad'), release('b'), release('c'))).steps).toEqual(['InstallRelease ns/a']);
+  expect(settle(after(release('a'), release('b'), release('c'), release('d'))).steps).toEqual(['UninstallRelease ns/d']);
+  expect(settle(after(release('a'), release('b'))).steps).toEqual(['InstallRelease ns/c']);
+});
+
+test('a release with InstallOnce is neither upgraded nor uninstalled', () => {
+  const once = (digest: string) => release('a', digest, { reconcileStrategy: 'InstallOnce' });
+  const { state } = settle(wanting(running, once('a')));
+  expect([plan(wanting(state, once('new'))), plan(wanting(state))]).toEqual([[], []]);
+});
+
+test('a running install holds up other releases, and is stopped when the manifest corrects it', () => {
+  const wanted = wanting(running, release('a'), release('b'));
+  const started = plan(wanted).reduce((before, step) => recordStarted(before, step, now), wanted);
+  expect([plan(started), stepsToStop(started)]).toEqual([[], []]);
+  expect(stepsToStop(wanting(started, release('a', 'new')))).toMatchObject([{ id: 'cluster/demo/helm/ns/a/install' }]);
+});
+
+test('a backup holds the charts of its revisions, and leaves out the oldest revisions when they no longer fit', () => {
+  const withChart = (digest: string) => ({ ...desired(), helmReleases: [release('a', digest)] });
+  const revisions = ['one', 'two', 'three'].map((digest, index) => ({ revision: index + 1, desired: withChart(digest) }));
+  const keep = (mebibytes: number) => {
+    const text = 'x'.repeat(mebibytes * 2 ** 20);
+    const kept = keepWhatFits(withChart('three'), revisions, { one: text, two: text, three: text, refused: text });
+    return [kept.revisions.map(({ revision }) => revision), Object.keys(kept.delivered)];
+  };
+  expect(keep(1)).toEqual([[1, 2, 3], ['three', 'two', 'one']]);
+  expect(keep(20)).toEqual([[2, 3], ['three', 'two']]);
+});
