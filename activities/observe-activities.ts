@@ -1,5 +1,5 @@
 import { defined } from '../api/defined.ts';
-import type { Addon } from '../domain/addons/addons.ts';
+import type { Addon } from '../domain/status/addons.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';

@@ -1,5 +1,5 @@
 import { daemonSetRollout, deploymentRollout } from '../../domain/addons/count-pods.ts';
-import type { AddonRollout } from '../../domain/kubeadm/addon-rollout.ts';
+import type { AddonRollout } from '../../domain/addons/addon-rollout.ts';
 import type { ApiClients } from './api-client.ts';
 import { observeNode } from './node-status.ts';
 

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { addonsToCome } from '../../domain/kubeadm/addon-rollout.ts';
+import { addonsToCome } from '../../domain/addons/addon-rollout.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 import { AddonsNotReadyError } from './errors.ts';
 

@@ -3,7 +3,7 @@ import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import type { ApiWarning } from '../../domain/addons/api-warnings.ts';
 import type { ChangedObject } from '../../domain/health/find-drift.ts';
 import type { MachineInfrastructure } from '../../api/desired-cluster.ts';
-import type { AddonRollout } from '../../domain/kubeadm/addon-rollout.ts';
+import type { AddonRollout } from '../../domain/addons/addon-rollout.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
 import type { WantedNode } from '../../domain/node/node-update.ts';
 import type { ServingMachine } from '../../domain/node/serving-request.ts';

@@ -1,4 +1,4 @@
-import { addonConditions, addonsOf } from '../../domain/addons/addons.ts';
+import { addonConditions, addonsOf } from '../../domain/status/addons.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { operationsToTell } from '../../domain/state/operations-of.ts';

@@ -1,4 +1,4 @@
-import type { Addon } from '../../domain/addons/addons.ts';
+import type { Addon } from '../../domain/status/addons.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { unknownObservation, type ClusterObservation } from '../../domain/state/observation.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';

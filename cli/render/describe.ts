@@ -1,4 +1,4 @@
-import type { AddonConditions } from '../../domain/addons/addons.ts';
+import type { AddonConditions } from '../../domain/status/addons.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
 import type { ClusterConditions, OwnerConditions } from '../../domain/status/cluster-conditions.ts';
 import type { MachineConditions } from '../../domain/status/machine-conditions.ts';

@@ -1,4 +1,4 @@
-import type { AddonConditions } from '../../domain/addons/addons.ts';
+import type { AddonConditions } from '../../domain/status/addons.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Condition } from '../../domain/state/conditions.ts';
 import type { ToldNotice } from '../../domain/state/notice.ts';

@@ -1,4 +1,4 @@
-import type { AddonRollout } from '../kubeadm/addon-rollout.ts';
+import type { AddonRollout } from './addon-rollout.ts';
 import { isPodReady, type WorkloadObject, type WorkloadPod } from './workload-objects.ts';
 
 /**

@@ -1,11 +1,10 @@
-import type { AddonRollout } from '../kubeadm/addon-rollout.ts';
-import type { ObservedNode } from '../state/observation.ts';
+import type { AddonRollout } from './addon-rollout.ts';
 import { daemonSetRollout, deploymentRollout, reportedDaemonSetRollout, statefulSetRollout } from './count-pods.ts';
 import { findCreateProblem, findPodProblems, type Surroundings } from './find-problem.ts';
 import type { WorkloadObject } from './workload-objects.ts';
 import { describeWorkload, type WorkloadReference, type WorkloadStatus } from './workloads.ts';
 
-export type WorkloadFacts = Surroundings & { readonly nodes: readonly Pick<ObservedNode, 'name' | 'ready'>[] };
+export type WorkloadFacts = Surroundings & { readonly nodes: readonly { readonly name: string; readonly ready: string }[] };
 
 const rolloutOf = { Deployment: deploymentRollout, DaemonSet: reportedDaemonSetRollout, StatefulSet: statefulSetRollout };
 

@@ -7,7 +7,7 @@ const levels = ['privileged', 'baseline', 'restricted'];
 const beyondBaseline =
   /host namespaces|hostPort|hostProcess|privileged \(|forbidden (sysctls|AppArmor)|seLinuxOptions|procMount|lifecycle host|"hostPath"|"Unconfined"/;
 
-const baselineCapabilities = new Set(
+const baselineCapabilities: ReadonlySet<string> = new Set(
   'AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP SETUID SYS_CHROOT'.split(' '),
 );
 

@@ -1,5 +1,5 @@
-import { planAwaitSets } from '../addons/await-sets.ts';
 import { planReleases } from '../helm/plan-releases.ts';
+import { planAwaitSets } from '../rollout/await-sets.ts';
 import { planStopControlPlane, planFirstMachine } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planUncordons } from '../progress/take-back.ts';

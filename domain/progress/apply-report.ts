@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
-import { recordAwaitedSets } from '../addons/await-sets.ts';
 import { recordReleaseDone } from '../helm/record-releases.ts';
+import { recordAwaitedSets } from '../rollout/await-sets.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { maintenanceOfStep } from '../state/maintenance.ts';
 import type { Operation } from '../state/operation.ts';

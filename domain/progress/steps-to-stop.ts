@@ -1,5 +1,5 @@
-import { awaitsOldSets } from '../addons/await-sets.ts';
 import { findRelease, releaseHash } from '../helm/plan-releases.ts';
+import { awaitsOldSets } from '../rollout/await-sets.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';

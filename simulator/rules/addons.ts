@@ -1,4 +1,4 @@
-import type { AddonRollout } from '../../domain/kubeadm/addon-rollout.ts';
+import type { AddonRollout } from '../../domain/addons/addon-rollout.ts';
 import { protocolTimes } from './timing.ts';
 import type { SimulatedCluster } from './state.ts';
 

@@ -1,6 +1,6 @@
 import { ApplicationFailure, condition, proxyActivities, proxySinks, setHandler } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/plan-activities.ts';
-import { addonsOf } from '../../domain/addons/addons.ts';
+import { addonsOf } from '../../domain/status/addons.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import { interactive } from '../contracts/activity-options.ts';
 import { isRead, readQuery, type Read, type ReaderSinks } from '../contracts/reads.ts';

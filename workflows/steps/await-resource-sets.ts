@@ -1,5 +1,5 @@
 import { isCancellation } from '@temporalio/workflow';
-import { setsTimeoutMs } from '../../domain/addons/await-sets.ts';
+import { setsTimeoutMs } from '../../domain/rollout/await-sets.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { toEvidence } from '../details/evidence.ts';

@@ -5,7 +5,7 @@ import type { DeliveredObject } from '../../../api/delivered-objects.ts';
 import { removeStaticPodsOfLostNodes } from '../../../activities/kubernetes/lost-static-pods.ts';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
 import type { SnapshotPart } from '../../../activities/seams/etcd-snapshots.ts';
-import { addonsToCome } from '../../../domain/kubeadm/addon-rollout.ts';
+import { addonsToCome } from '../../../domain/addons/addon-rollout.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
 import { releaseOf, versions } from '../../../api/versions.mjs';
 import { quiet, type ContractWorld } from './world.ts';

@@ -1,7 +1,7 @@
 import { releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { removeStaticPodsOfLostNodes } from '../../../activities/kubernetes/lost-static-pods.ts';
-import { addonsToCome } from '../../../domain/kubeadm/addon-rollout.ts';
+import { addonsToCome } from '../../../domain/addons/addon-rollout.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
 import { releaseOf, versions } from '../../../api/versions.mjs';
 import type { ContractWorld } from './world.ts';

@@ -2,7 +2,7 @@ import type { V1DaemonSet, V1Deployment, V1Pod } from '@kubernetes/client-node';
 import { describe, expect, test } from 'vitest';
 import { waitForAddons } from '../../../activities/kubernetes/wait-for-addons.ts';
 import { daemonSetRollout, deploymentRollout } from '../../../domain/addons/count-pods.ts';
-import { addonsToCome, type AddonRollout } from '../../../domain/kubeadm/addon-rollout.ts';
+import { addonsToCome, type AddonRollout } from '../../../domain/addons/addon-rollout.ts';
 
 const generation = 'deprecated.daemonset.template.generation';
 

@@ -8,7 +8,7 @@ import type { WorkloadCluster } from '../../../activities/seams/workload-cluster
 import { renderDescription } from '../../../cli/render/describe.ts';
 import { paintLines } from '../../../cli/render/text.ts';
 import { viewDescription } from '../../../cli/views/description-view.ts';
-import { addonConditions, addonsOf } from '../../../domain/addons/addons.ts';
+import { addonConditions, addonsOf } from '../../../domain/status/addons.ts';
 import { workloadsOf } from '../../../domain/addons/workloads.ts';
 import { clusterConditions } from '../../../domain/status/cluster-conditions.ts';
 import { allocation } from '../domain/support/clusters.ts';

@@ -1,4 +1,4 @@
-import { addonsHash } from '../rollout/published.ts';
+import { addonsHash } from './published.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Operation, OperationVerb } from '../state/operation.ts';
 import { operationOfOwner, operationServedBy } from '../state/operations-of.ts';

@@ -4,8 +4,8 @@ import { findRelease, isInstalled } from '../helm/plan-releases.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, type Condition } from '../state/conditions.ts';
 import type { ClusterObservation } from '../state/observation.ts';
-import { describeUnavailable } from './judge-workload.ts';
-import type { WorkloadReference } from './workloads.ts';
+import { describeUnavailable } from '../addons/judge-workload.ts';
+import type { WorkloadReference } from '../addons/workloads.ts';
 
 type AddonName = { readonly kind: string; readonly name: string };
 
