@@ -1,4 +1,5 @@
-import type { DesiredControlPlane, SecretValue } from '../api/desired-cluster.ts';
+import type { DesiredControlPlane } from '../api/desired-cluster.ts';
+import type { SecretValue } from '../api/secrets/secret-value.ts';
 import { readEmbeddedYaml } from '../api/read/embedded-yaml.ts';
 import { readEncryptionRules, type EncryptionRules } from '../api/read/encryption-rules.ts';
 import { readSealedText } from '../api/secrets/sealed-text.ts';

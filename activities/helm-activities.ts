@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeliveredObject } from '../api/delivered-objects.ts';
-import type { DesiredCluster, SecretValue } from '../api/desired-cluster.ts';
+import type { DesiredCluster } from '../api/desired-cluster.ts';
+import type { SecretValue } from '../api/secrets/secret-value.ts';
 import { releaseKey, type HelmRelease } from '../api/helm-release.ts';
 import { abilitiesOf } from '../api/provider-abilities.ts';
 import { describeUnavailable } from '../domain/addons/judge-workload.ts';

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bringsNetwork, readObjects } from '../api/delivered-objects.ts';
-import type { DesiredCluster, ResourceSet, SecretValue } from '../api/desired-cluster.ts';
+import type { DesiredCluster, ResourceSet } from '../api/desired-cluster.ts';
+import type { SecretValue } from '../api/secrets/secret-value.ts';
 import { describeUnavailable } from '../domain/addons/judge-workload.ts';
 import { describeWarning } from '../domain/addons/api-warnings.ts';
 import { describeWorkload, workloadsOf, type WorkloadReference } from '../domain/addons/workloads.ts';

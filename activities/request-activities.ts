@@ -1,5 +1,6 @@
 import { isDelivered, mapSecretsAsync } from '../api/secrets/map-secrets.ts';
-import type { DesiredCluster, SecretValue } from '../api/desired-cluster.ts';
+import type { DesiredCluster } from '../api/desired-cluster.ts';
+import type { SecretValue } from '../api/secrets/secret-value.ts';
 import { seal } from '../api/secrets/sealed-box.ts';
 import { readSealedText } from '../api/secrets/sealed-text.ts';
 import { quote } from '../domain/kubeadm/quote.ts';

@@ -13,15 +13,8 @@ import type { LabelSelector } from './label-selector.ts';
 import type { ControlPlaneRemediation, DesiredRemediation } from './remediation.ts';
 import type { Amount, ControlPlaneRollout, DeploymentRollout } from './rollout-settings.ts';
 import type { Safeguards } from './safeguards.ts';
+import type { SecretValue } from './secrets/secret-value.ts';
 import type { Taint } from './taint.ts';
-
-/**
- * A text that may be a secret, in one of three forms.
- * - plain: only inside the process that read the manifest
- * - sealed: only between CLI and worker (base64, encrypted to the store's public key)
- * - ref: in workflows and in the store's records
- */
-export type SecretValue = { readonly plain: string } | { readonly sealed: string } | { readonly ref: string };
 
 /** Command-line flags by name, without dashes. A repeated flag has a list of values, which requires Cluster API v1beta2. */
 export type ExtraArgs = Readonly<Record<string, string | readonly string[]>>;

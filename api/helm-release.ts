@@ -1,4 +1,4 @@
-import type { SecretValue } from './desired-cluster.ts';
+import type { SecretValue } from './secrets/secret-value.ts';
 
 /** Annotations of a HelmChartProxy, for what Cluster API's kind has no field for. */
 export const HELM_ANNOTATIONS = {

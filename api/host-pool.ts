@@ -1,4 +1,5 @@
-import type { KnownParameters, SecretValue } from './desired-cluster.ts';
+import type { KnownParameters } from './desired-cluster.ts';
+import type { SecretValue } from './secrets/secret-value.ts';
 
 /**
  * Commands that switch a host on and off, for example through IPMI, Redfish, a hypervisor or a cloud. The worker runs

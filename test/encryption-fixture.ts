@@ -1,5 +1,6 @@
 import { stringify } from 'yaml';
-import type { DesiredCluster, ExtraArgs, HostPathMount, SecretValue } from '../api/desired-cluster.ts';
+import type { DesiredCluster, ExtraArgs, HostPathMount } from '../api/desired-cluster.ts';
+import type { SecretValue } from '../api/secrets/secret-value.ts';
 
 export const identity = { identity: {} };
 

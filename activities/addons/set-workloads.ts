@@ -1,5 +1,6 @@
 import { readObjects } from '../../api/delivered-objects.ts';
-import type { DeliveredResource, SecretValue } from '../../api/desired-cluster.ts';
+import type { DeliveredResource } from '../../api/desired-cluster.ts';
+import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { workloadsOf, type WorkloadReference } from '../../domain/addons/workloads.ts';
 import { ClusterCache } from '../cluster-cache.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';

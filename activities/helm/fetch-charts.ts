@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster, SecretValue } from '../../api/desired-cluster.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { type FetchedChart, type HelmRelease, releaseKey } from '../../api/helm-release.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { readEmbeddedYaml } from '../../api/read/embedded-yaml.ts';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { fillHostName } from '../../api/cloud-init.ts';
-import type { BootstrapFile, BootstrapSpec, DesiredCluster, SecretValue } from '../../api/desired-cluster.ts';
+import type { BootstrapFile, BootstrapSpec, DesiredCluster } from '../../api/desired-cluster.ts';
+import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { findOwner } from '../../domain/state/owner.ts';
 import {

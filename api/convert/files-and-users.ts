@@ -1,7 +1,8 @@
 import { fillHostName } from '../cloud-init.ts';
 import { defined } from '../defined.ts';
 import { DEFAULT_FILE } from '../defaults.ts';
-import type { BootstrapFile, BootstrapSpec, BootstrapUser, SecretValue } from '../desired-cluster.ts';
+import type { BootstrapFile, BootstrapSpec, BootstrapUser } from '../desired-cluster.ts';
+import type { SecretValue } from '../secrets/secret-value.ts';
 import { decodeContent } from '../read/file-content.ts';
 import { decodeText, readSecretData } from '../read/provided-data.ts';
 import type { Resource } from '../read/read-resources.ts';

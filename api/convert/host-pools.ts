@@ -1,6 +1,6 @@
 import { DEFAULT_HOST, DEFAULT_PROVISIONER } from '../defaults.ts';
 import { defined } from '../defined.ts';
-import type { SecretValue } from '../desired-cluster.ts';
+import type { SecretValue } from '../secrets/secret-value.ts';
 import {
   nameHost,
   SSH_KEY_SECRET,

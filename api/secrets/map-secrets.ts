@@ -1,4 +1,5 @@
-import type { BootstrapSpec, DesiredCluster, ProvidedKeyPair, ResourceSet, SecretValue } from '../desired-cluster.ts';
+import type { BootstrapSpec, DesiredCluster, ProvidedKeyPair, ResourceSet } from '../desired-cluster.ts';
+import type { SecretValue } from './secret-value.ts';
 import type { HelmRelease } from '../helm-release.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
 import { defined } from '../defined.ts';

@@ -55,7 +55,7 @@ function whatComesFirst(state: ClusterState, { scope }: Operation): string | und
 }
 
 function installStep(release: HelmRelease, installed: InstalledRelease | undefined): PlannedStep {
-  const why = installed === undefined ? 'it is new in the manifest' : installed.hash === undefined ? 'the cluster may not have it' : 'it has changed';
+  const why = installed === undefined ? 'it is new in the manifest' : installed.hash === undefined ? 'its last change did not finish, or etcd was restored' : 'it has changed';
   const reasons = [`chart ${release.chartName} ${release.fetched?.version ?? ''}`.trim(), why];
   return { kind: 'InstallRelease', release: releaseKey(release), brings: releaseHash(release), reasons };
 }

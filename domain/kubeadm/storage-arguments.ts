@@ -1,4 +1,5 @@
-import type { DesiredControlPlane, ExtraArgs, SecretValue } from '../../api/desired-cluster.ts';
+import type { DesiredControlPlane, ExtraArgs } from '../../api/desired-cluster.ts';
+import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { KUBEADM_MOUNTS } from '../../api/validation/arguments.ts';
 import { asFolder } from '../../api/validation/paths.ts';
 
