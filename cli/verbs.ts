@@ -19,7 +19,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
   'Creating and changing clusters': [
     {
       verb: 'generate',
-      summary: 'print the manifest of a cluster, a tenant or a remediation policy',
+      summary: 'print the manifest of a cluster, add-on, tenant or remediation policy',
       load: () => import('./commands/generate.ts'),
     },
     { verb: 'plan', summary: 'show what an apply would do, step by step', load: () => import('./commands/plan.ts') },

@@ -51,18 +51,20 @@ export async function generateFrom(name: string, { targetNamespace: namespace, .
   }
 }
 
-export type PolicyFlags = { readonly cluster: string; readonly targetNamespace?: string };
+export type ClusterFlags = { readonly cluster: string; readonly targetNamespace?: string };
 
 /**
- * Returns a RemediationPolicy as YAML.
+ * Returns the name and namespace of the cluster for which documents are generated.
  * @throws UsageError that names the flag with an invalid value
  */
-export async function generatePolicyFrom({ cluster, targetNamespace: namespace }: PolicyFlags): Promise<string> {
-  const { generateRemediationPolicy } = await import('../../api/generate/remediation-policy.ts');
+export async function readClusterFlags({
+  cluster,
+  targetNamespace: namespace,
+}: ClusterFlags): Promise<{ readonly cluster: string; readonly namespace?: string }> {
   const { checkName, checkNamespace } = await import('../../api/validation/names.ts');
   refuseWrong('--cluster', checkName(NAME_LENGTHS.cluster)(cluster));
   if (namespace !== undefined) refuseWrong('--target-namespace', checkNamespace(namespace));
-  return generateRemediationPolicy({ cluster, ...defined({ namespace }) });
+  return { cluster, ...defined({ namespace }) };
 }
 
 /** @throws UsageError if a check has found something wrong with the value of a flag */

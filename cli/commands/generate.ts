@@ -1,5 +1,6 @@
-import { Option, type Command } from 'commander';
-import { addGenerateFlags, generateFrom, generatePolicyFrom, type GenerateFlags, type PolicyFlags } from '../arguments/generate-flags.ts';
+import { Argument, Option, type Command } from 'commander';
+import { listRecipes, readRecipe } from '../arguments/addon-recipes.ts';
+import { addGenerateFlags, generateFrom, readClusterFlags, type ClusterFlags, type GenerateFlags } from '../arguments/generate-flags.ts';
 import type { TenantFlags } from '../arguments/tenant-flags.ts';
 import { collectArgument } from '../flags.ts';
 import { writeData, writeStory } from '../terminal.ts';
@@ -14,13 +15,24 @@ export function register(command: Command): void {
       writeData(await generateFrom(name, flags));
     });
   command
+    .command('addon')
+    .addArgument(new Argument('<name>', "the add-on's recipe").choices(listRecipes()))
+    .summary('print an add-on: storage, load balancer, metrics or network')
+    .description("Prints a HelmChartProxy for an add-on's upstream chart, which you can change and add to the manifest of a cluster.")
+    .requiredOption('--cluster <name>', "name of the add-on's cluster")
+    .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
+    .action(async (name: string, flags: ClusterFlags) => {
+      writeData(readRecipe(name, await readClusterFlags(flags)));
+    });
+  command
     .command('remediation-policy')
     .summary('print the built-in remediation rules')
     .description('Prints the built-in remediation rules as a RemediationPolicy, which you can change and add to the manifest of a cluster.')
     .requiredOption('--cluster <name>', "name of the policy's cluster")
     .option('--target-namespace <namespace>', 'namespace of the objects in the manifest')
-    .action(async (flags: PolicyFlags) => {
-      writeData(await generatePolicyFrom(flags));
+    .action(async (flags: ClusterFlags) => {
+      const { generateRemediationPolicy } = await import('../../api/generate/remediation-policy.ts');
+      writeData(generateRemediationPolicy(await readClusterFlags(flags)));
     });
   command
     .command('tenant')

@@ -49,6 +49,11 @@ test('the installed command generates a manifest, and refuses an invalid one wit
   expect(wrong).toMatchObject({ code: 10, stderr: expect.stringContaining('must be odd') });
 });
 
+test('the installed command finds the recipes of add-ons', async () => {
+  const { stdout } = await slipway(['generate', 'addon', 'local-path', '--cluster', 'packed']);
+  expect(parse(stdout)).toMatchObject({ kind: 'HelmChartProxy', metadata: { name: 'local-path' } });
+});
+
 test('the installed package can start a worker with its bundled workflows, and the simulator', async () => {
   const up = await slipway(['up', '--simulator']);
   expect(up).toMatchObject({ code: 0 });

@@ -28,6 +28,7 @@ describe('shell completion from the command tree', () => {
     ['adopt ', ['kubeadm', 'cluster']],
     ['approve cluster demo --gate ', ['control-plane', 'after-canary']],
     ['generate ', expect.arrayContaining(['cluster', 'remediation-policy'])],
+    ['generate addon me', expect.arrayContaining(['metallb', 'metrics-server'])],
     ['completion ', ['bash', 'zsh', 'fish']],
     ['completion bash ', []],
     ['get clusters -o ', formats],
