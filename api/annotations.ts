@@ -1,4 +1,5 @@
 import type { Metadata } from './desired-cluster.ts';
+import { AFTER_CHARTS_ANNOTATION } from './helm-release.ts';
 import type { Check } from './validation/wrong.ts';
 
 /** Annotations that decide whether and how Machines and clusters are removed. */
@@ -49,6 +50,7 @@ export const upgradeChoice = (metadata: Metadata | undefined): (typeof UPGRADE_C
 const VALUES: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>([
   [ALLOW_DATA_LOSS_ANNOTATION, ['true', 'false']],
   [DELETION_PROTECTION_ANNOTATION, ['true', 'false']],
+  [AFTER_CHARTS_ANNOTATION, ['true', 'false']],
   [UPGRADE_ANNOTATION, UPGRADE_CHOICES],
 ]);
 

@@ -281,6 +281,8 @@ export type ResourceSet = {
   /** ApplyOnce creates missing objects. Reconcile also updates existing objects to match the set. */
   readonly strategy: 'ApplyOnce' | 'Reconcile';
   readonly resources: readonly DeliveredResource[];
+  /** True if the set is applied after the Helm releases. */
+  readonly afterCharts?: true;
 };
 
 /** PEM texts of a cluster's Secret with certificates. For service accounts, `certificate` is the public key. */

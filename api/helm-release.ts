@@ -10,6 +10,9 @@ export const HELM_ANNOTATIONS = {
   namespaceLabels: 'slipway.dev/namespace-labels',
 } as const;
 
+/** "true" on a ClusterResourceSet: it is applied after the Helm releases, because it needs their kinds or webhooks. */
+export const AFTER_CHARTS_ANNOTATION = 'slipway.dev/after-charts';
+
 /** Charts that count as a Pod network without the annotation. */
 export const NETWORK_CHARTS: readonly string[] = ['antrea', 'calico', 'cilium', 'flannel', 'kube-ovn', 'kube-router', 'tigera-operator'];
 
@@ -83,7 +86,8 @@ export type HelmRelease = {
 export type Login = { readonly username: string; readonly password: string };
 
 /** Returns what identifies a release in its cluster, for example "kube-system/cilium". */
-export const releaseKey = ({ namespace, releaseName }: Pick<HelmRelease, 'namespace' | 'releaseName'>): string => `${namespace}/${releaseName}`;
+export const releaseKey = ({ namespace, releaseName }: Pick<HelmRelease, 'namespace' | 'releaseName'>): string =>
+  `${namespace}/${releaseName}`;
 
 /** Parses "key=value,key=value". Returns undefined if an entry has no "=". */
 export const readLabelList = (text: string): Readonly<Record<string, string>> | undefined => {

@@ -1,4 +1,4 @@
-import { HELM_ANNOTATIONS } from '../helm-release.ts';
+import { HELM_ANNOTATIONS, AFTER_CHARTS_ANNOTATION } from '../helm-release.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { writeSeconds } from '../validation/durations.ts';
 
@@ -88,7 +88,10 @@ export const HEALTH_CHECK_FIELDS: readonly Field[] = [
 export const RECORDED_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'record' }];
 
 /** Fields of a ClusterResourceSet. If one changes, Slipway applies the objects of all the cluster's sets again. */
-export const RESOURCE_SET_FIELDS: readonly Field[] = [{ path: [], field: 'spec', effect: 'nodes' }];
+export const RESOURCE_SET_FIELDS: readonly Field[] = [
+  { path: ['afterCharts'], field: `metadata.annotations[${AFTER_CHARTS_ANNOTATION}]`, effect: 'nodes' },
+  { path: [], field: 'spec', effect: 'nodes' },
+];
 
 /** Fields of a HelmChartProxy. Where the chart comes from is only stored, because the chart's digest tells whether it has changed. */
 export const HELM_RELEASE_FIELDS: readonly Field[] = [

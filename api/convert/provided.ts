@@ -1,3 +1,4 @@
+import { AFTER_CHARTS_ANNOTATION } from '../helm-release.ts';
 import { selects } from '../label-selector.ts';
 import { bringsNetwork, readObjects } from '../delivered-objects.ts';
 import type { DeliveredResource, DesiredCluster, ProvidedKeyPair, ProvidedPki, ResourceSet } from '../desired-cluster.ts';
@@ -44,6 +45,7 @@ const convertSets = (resources: readonly Resource[], labels: Readonly<Record<str
       name: metadata.name,
       strategy: spec.strategy === 'Reconcile' ? 'Reconcile' : 'ApplyOnce',
       resources: (spec.resources ?? []).map(({ kind, name }) => convertResource(resources, kind, name)),
+      ...(metadata.annotations?.[AFTER_CHARTS_ANNOTATION] === 'true' && { afterCharts: true }),
     }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 

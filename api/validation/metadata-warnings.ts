@@ -6,7 +6,7 @@ import {
   MACHINE_ANNOTATIONS,
 } from '../annotations.ts';
 import { APPROVE_BEFORE_ANNOTATION } from '../approval-gates.ts';
-import { HELM_ANNOTATIONS } from '../helm-release.ts';
+import { HELM_ANNOTATIONS, AFTER_CHARTS_ANNOTATION } from '../helm-release.ts';
 import { withArticle } from '../kinds.ts';
 import { readNodeGroup } from '../node-group.ts';
 import { selectNodeAnnotations } from '../node-labels.ts';
@@ -29,6 +29,12 @@ const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION, DELETION_PROTECTION_ANNOTATION];
 const OF_OWNER = [ALLOW_DATA_LOSS_ANNOTATION, UPGRADE_ANNOTATION];
 const OF_PROXY: readonly string[] = Object.values(HELM_ANNOTATIONS);
+
+/** The one annotation that Slipway reads on these kinds. */
+const ONLY_ANNOTATION: Partial<Record<Resource['kind'], string>> = {
+  MachineHealthCheck: PAUSED_ANNOTATION,
+  ClusterResourceSet: AFTER_CHARTS_ANNOTATION,
+};
 
 const OF_GROUP = readNodeGroup({}).known;
 
@@ -133,9 +139,7 @@ export const findIgnoredMetadata = ({ kind, document }: Resource): readonly Warn
     paths
       // Gives no warning for the cluster-name label and the label for `clusterctl move`, because every object may have them.
       .filter((path) =>
-        Object.keys(textsAt(document, path)).some(
-          (key) => key !== CLUSTER_LABEL && key !== MOVE_LABEL && !(kind === 'MachineHealthCheck' && key === PAUSED_ANNOTATION),
-        ),
+        Object.keys(textsAt(document, path)).some((key) => key !== CLUSTER_LABEL && key !== MOVE_LABEL && key !== ONLY_ANNOTATION[kind]),
       )
       .map((path) => ({
         path,

@@ -1,4 +1,4 @@
-import { planReleases } from '../helm/plan-releases.ts';
+import { planReleases, isInstalled } from '../helm/plan-releases.ts';
 import { planAwaitSets } from '../rollout/await-sets.ts';
 import { planStopControlPlane, planFirstMachine } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
@@ -148,9 +148,20 @@ function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
   return isAlone ? 'InitControlPlane' : 'JoinControlPlane';
 }
 
-/** Installs the network add-on and the manifest's resources. Without a network, no Node becomes Ready. */
-function installAddons({ addonsReady, desired }: ClusterState): readonly LanePlan[] {
-  return addonsReady ? [] : [startAll([{ kind: 'InstallAddons', brings: addonsHash(desired), reasons: ['the API server answers'] }])];
+/**
+ * Installs the network add-on and the manifest's resources. Without a network, no Node becomes Ready. If a set has to follow the Helm
+ * releases, the step runs twice: first without it.
+ */
+function installAddons(state: ClusterState): readonly LanePlan[] {
+  const { addonsReady, desired, helmReleases, steps } = state;
+  if (addonsReady) return [];
+  const step = { kind: 'InstallAddons', brings: addonsHash(desired), reasons: ['the API server answers'] } as const;
+  if (desired.resourceSets?.some(({ afterCharts }) => afterCharts) !== true) return [startAll([step])];
+  if ((desired.helmReleases ?? []).every((release) => isInstalled(helmReleases, release))) {
+    return [startAll([{ ...step, reasons: ['the Helm releases are installed'] }])];
+  }
+  const brings = `${step.brings} before the charts`;
+  return steps.some((each) => each.brings === brings && each.state === 'Done') ? [] : [startAll([{ ...step, brings, beforeCharts: true }])];
 }
 
 /** Plans the changes that need no new Machine: uncordons, the upgrade of the add-ons, and labels and taints of Nodes. */

@@ -17,6 +17,8 @@ export type PlannedStep = {
   readonly expectedMembers?: readonly string[];
   /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster. */
   readonly brings?: string;
+  /** True if an InstallAddons step leaves out the ClusterResourceSets that follow the Helm releases. */
+  readonly beforeCharts?: true;
   /** Target of an UpgradeMachine step. Undefined for other steps. */
   readonly upgrade?: MachineUpgrade;
   /** Data on the Machine that a RemoveMachine step removes. Undefined: none. */

@@ -31,7 +31,7 @@ metadata:
   name: metallb-addresses
   namespace: "${NAMESPACE}"
   annotations:
-    slipway.dev/order: "1" # after the chart, which brings the pool's kind and webhook
+    slipway.dev/after-charts: "true" # the chart brings the pool's kind and webhook
 spec:
   clusterSelector:
     matchLabels:

@@ -58,7 +58,12 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     ...defined({ member: planned.member, expectedMembers: planned.expectedMembers, release: planned.release }),
     ...defined({ installed: planned.kind === 'UninstallRelease' ? findRelease(state.helmReleases, planned.release) : undefined }),
     ...(planned.kind === 'JoinControlPlane' && hasPrepared(state, planned.machine) ? { prepared: true } : {}),
-    ...defined({ recovery: state.recovery, data: planned.data, endsAfterDrain: planned.endsAfterDrain }),
+    ...defined({
+      recovery: state.recovery,
+      data: planned.data,
+      endsAfterDrain: planned.endsAfterDrain,
+      beforeCharts: planned.beforeCharts,
+    }),
     ...(stopped.includes(id) ? { again: true } : {}),
     ...(imagesFrom.length === 0 ? {} : { imagesFrom }),
     ...(skipped.length === 0 ? {} : { skipped }),

@@ -81,6 +81,8 @@ export type StepInput = {
   readonly release?: string;
   /** What Slipway has recorded about the release that an UninstallRelease step removes. */
   readonly installed?: InstalledRelease;
+  /** True if an InstallAddons step leaves out the ClusterResourceSets that follow the Helm releases. */
+  readonly beforeCharts?: true;
   /** Time limits for Pods and volumes during a removal, from the settings of the Machine's owner. */
   readonly limits?: DeletionPolicy;
   /** The MachineDrainRules that select the Machine. Undefined: none. */

@@ -23,7 +23,7 @@ export async function applyAddons(input: StepInput, run: StepRun): Promise<StepR
     await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, podCIDR, apiServerPort, ...policies }));
   }
   let [hasWorkloads, hasNetwork] = [false, false];
-  for (const set of resourceSets) {
+  for (const set of resourceSets.filter(({ afterCharts }) => !(afterCharts && input.beforeCharts))) {
     const applied = await skippable(`ClusterResourceSet ${set.name}`, ({ quick }) => quick.applyResourceSet({ ...scope, set }));
     run.warn(applied?.warnings ?? []);
     hasWorkloads ||= applied?.hasWorkloads === true;
