@@ -36,7 +36,15 @@ const rounds = await inRounds(flags.rounds, async () => {
   const names = Array.from({ length: flags.releases }, () => `release-${(count += 1)}`);
   let byHand = 0;
   for (const name of names) {
-    const args = ['install', `hand-${name}`, 'probe', `--repo=${repository.url}`, '--version=1.0.0', '--wait', `--kubeconfig=${kubeconfig}`];
+    const args = [
+      'install',
+      `hand-${name}`,
+      'probe',
+      `--repo=${repository.url}`,
+      '--version=1.0.0',
+      '--wait',
+      `--kubeconfig=${kubeconfig}`,
+    ];
     byHand += (await runCommand(toolPath('helm'), args, { HOME: root })).seconds;
     await appendFile(manifest, `---\n${stringify(chartProxy(name, { repoURL: repository.url, version: '1.0.0' }))}`);
   }

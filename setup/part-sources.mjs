@@ -96,8 +96,18 @@ async function fetchPart({ part, source, go, work, log, detail }) {
   }
   if (part.condaPackage !== undefined) {
     const prefix = join(work, 'conda');
-    const args = ['create', '--yes', '--always-copy', `--root-prefix=${work}`, `--prefix=${prefix}`, '--channel=conda-forge', part.condaPackage];
-    await runCommand('micromamba', args, { log, timeoutMs: 15 * 60_000 }).catch(() => Promise.reject(packageProblem({ ...part, log, installer: 'micromamba' })));
+    const args = [
+      'create',
+      '--yes',
+      '--always-copy',
+      `--root-prefix=${work}`,
+      `--prefix=${prefix}`,
+      '--channel=conda-forge',
+      part.condaPackage,
+    ];
+    await runCommand('micromamba', args, { log, timeoutMs: 15 * 60_000 }).catch(() =>
+      Promise.reject(packageProblem({ ...part, log, installer: 'micromamba' })),
+    );
     return { bin: join(prefix, 'bin'), from: 'conda' };
   }
   const toolchain = await go();

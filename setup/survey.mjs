@@ -46,7 +46,9 @@ export async function survey({ only, forDemo, kubernetesVersion }) {
     engineNeeded ? engineState() : undefined,
   ]);
   const tools = describeParts(
-    hostParts({ release, platform: platformOf() }).filter(({ name }) => [...only].some((scope) => scope === name || (scope === 'tools' && name !== 'helm'))),
+    hostParts({ release, platform: platformOf() }).filter(({ name }) =>
+      [...only].some((scope) => scope === name || (scope === 'tools' && name !== 'helm')),
+    ),
   );
   const postgresql = only.has('postgresql') ? findPostgresql() : undefined;
   const browser = only.has('browser') ? findBrowser() : undefined;

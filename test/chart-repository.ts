@@ -58,14 +58,21 @@ async function listPaths(charts: readonly Chart[]): Promise<ReadonlyMap<string, 
     packed.map(({ metadata }) => ({ ...metadata, urls: [`${metadata.name}-${metadata.version}.tgz`] })),
     ({ name }) => name,
   );
-  const paths = new Map([['/charts/index.yaml', asJson({ apiVersion: 'v1', entries: byName })], ['/v2/', asJson({})]]);
+  const paths = new Map([
+    ['/charts/index.yaml', asJson({ apiVersion: 'v1', entries: byName })],
+    ['/v2/', asJson({})],
+  ]);
   for (const { metadata, archive } of packed) {
     const { name, version } = metadata;
     const blob = (mediaType: string, bytes: Buffer) => {
       paths.set(`/v2/charts/${name}/blobs/${digestOf(bytes)}`, bytes);
       return { mediaType: `application/vnd.cncf.helm.${mediaType}`, digest: digestOf(bytes), size: bytes.length };
     };
-    const manifest = asJson({ schemaVersion: 2, config: blob('config.v1+json', asJson(metadata)), layers: [blob('chart.content.v1.tar+gzip', archive)] });
+    const manifest = asJson({
+      schemaVersion: 2,
+      config: blob('config.v1+json', asJson(metadata)),
+      layers: [blob('chart.content.v1.tar+gzip', archive)],
+    });
     for (const reference of [version, digestOf(manifest)]) paths.set(`/v2/charts/${name}/manifests/${reference}`, manifest);
     paths.set(`/v2/charts/${name}/tags/list`, asJson({ tags: byName[name]?.map((each) => each.version) }));
     paths.set(`/charts/${name}-${version}.tgz`, archive);
@@ -96,7 +103,8 @@ export async function startChartRepository(charts: readonly Chart[], login?: Log
 }
 
 function makeKeyAndCertificate(): string {
-  const args = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=charts -addext subjectAltName=IP:127.0.0.1';
+  const args =
+    'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=charts -addext subjectAltName=IP:127.0.0.1';
   return execFileSync('openssl', args.split(' '), { encoding: 'utf8', stdio: 'pipe' });
 }
 

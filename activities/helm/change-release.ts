@@ -24,7 +24,9 @@ export async function upgradeRelease(
   signal: AbortSignal,
 ): Promise<{ readonly did: string; readonly warnings: readonly string[] }> {
   const { fetched, options, reconcileStrategy, chartName } = release;
-  const fingerprint = createHash('sha224').update(JSON.stringify([fetched?.digest, values, upgradeFlags(options)])).digest('hex');
+  const fingerprint = createHash('sha224')
+    .update(JSON.stringify([fetched?.digest, values, upgradeFlags(options)]))
+    .digest('hex');
   const chart = `chart ${chartName} ${fetched?.version}`;
   for (;;) {
     const revisions = await listRevisions(helm.clients, release, signal);
@@ -62,7 +64,9 @@ export async function readReleaseObjects({ run }: HelmOnCluster, release: Named,
 
 /** Parses what helm has rendered, one document at a time, because large CustomResourceDefinitions together pass the parser's limits. */
 export function readManifest(text: string): readonly DeliveredObject[] {
-  return text.split(/^---$/m).flatMap((document) => (/^kind: CustomResourceDefinition$/m.test(document) ? [] : (readObjects(document) ?? [])));
+  return text
+    .split(/^---$/m)
+    .flatMap((document) => (/^kind: CustomResourceDefinition$/m.test(document) ? [] : (readObjects(document) ?? [])));
 }
 
 /** Uninstalls a release, or rolls it back to the revision of the person who had installed it. Returns what it did. */
@@ -70,6 +74,7 @@ export async function takeReleaseBack(helm: HelmOnCluster, release: InstalledRel
   const { options } = release;
   const decision = decideUninstall(await listRevisions(helm.clients, release, signal), { completed: release.workloads !== undefined });
   if (decision.action === 'uninstall') await helm.run(['uninstall', ...releaseArguments(release), ...uninstallFlags(options)], signal);
-  if (decision.action === 'rollback') await helm.run(['rollback', ...releaseArguments(release), String(decision.to), ...commonFlags(options)], signal);
+  if (decision.action === 'rollback')
+    await helm.run(['rollback', ...releaseArguments(release), String(decision.to), ...commonFlags(options)], signal);
   return decision.reasons.join('; ');
 }

@@ -6,7 +6,9 @@ const shortest = 6;
 
 /** Returns a function that removes a release's values from helm's messages, which quote the objects that the API server has refused. */
 export function hideValues(values: string): (message: string) => string {
-  const texts = readEmbeddedYaml(values).values.flatMap(textsOf).filter(({ length }) => length >= shortest);
+  const texts = readEmbeddedYaml(values)
+    .values.flatMap(textsOf)
+    .filter(({ length }) => length >= shortest);
   const forms = texts.flatMap((text) => [text, JSON.stringify(text).slice(1, -1), Buffer.from(text).toString('base64')]);
   // Replaces the longest first, because a value may contain another.
   const sorted = [...new Set(forms)].toSorted((a, b) => b.length - a.length);

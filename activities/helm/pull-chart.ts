@@ -24,7 +24,8 @@ export type ChartSource = Pick<HelmRelease, 'repoURL' | 'chartName' | 'version' 
 export async function pullChart(withHelm: WithHelm, source: ChartSource, cancelled: AbortSignal): Promise<PulledChart> {
   const { repoURL, chartName, version, login, caCertificates, insecureSkipTLSVerify: insecure } = source;
   const isOci = repoURL.startsWith('oci:');
-  const auths = login === undefined ? {} : { [registryOf(repoURL)]: { auth: Buffer.from(`${login.username}:${login.password}`).toString('base64') } };
+  const auths =
+    login === undefined ? {} : { [registryOf(repoURL)]: { auth: Buffer.from(`${login.username}:${login.password}`).toString('base64') } };
   const repository = { name: 'repository', url: repoURL, ...login, caFile: caCertificates && 'ca.crt', insecure_skip_tls_verify: insecure };
   const files = {
     'registry.json': JSON.stringify({ auths }),
@@ -45,7 +46,8 @@ export async function pullChart(withHelm: WithHelm, source: ChartSource, cancell
     await run(['pull', `${isOci ? repoURL : 'repository'}/${chartName}`, '--destination=pulled', ...config, ...flags], signal);
     const name = join('pulled', ...(await readdir(join(path, 'pulled'))));
     const { size } = await stat(join(path, name));
-    if (size > LIMITS.chartBytes) throw new HelmFailedError(`its archive has ${inMebibytes(size)}, and may have ${inMebibytes(LIMITS.chartBytes)}`);
+    if (size > LIMITS.chartBytes)
+      throw new HelmFailedError(`its archive has ${inMebibytes(size)}, and may have ${inMebibytes(LIMITS.chartBytes)}`);
     const metadata = chartMetadata.parse(parse((await run(['show', 'chart', `./${name}`], signal)).stdout));
     return { version: metadata.version, ...defined({ kubeVersion: metadata.kubeVersion }), archive: await readFile(join(path, name)) };
   }).catch((error: unknown) => {

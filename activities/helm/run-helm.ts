@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Writable } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { scrub } from '../../domain/secrets/scrub.ts';
 
 /** helm has ended with an error. The message is its standard error. `stdout` is kept out of it, because it may hold a chart's notes. */
@@ -66,21 +66,23 @@ export function createHelmRunner(findHelm: () => Promise<string>): WithHelm {
 type Options = { readonly cwd: string; readonly env: NodeJS.ProcessEnv; readonly signal: AbortSignal };
 
 async function run(command: readonly string[], { signal, ...options }: Options): Promise<HelmOutput> {
+  // helm writes to files, because a pipe to a dead worker would kill it before it has marked its revision as failed.
+  const name = join(options.cwd, randomUUID());
+  await using out = await open(`${name}.out`, 'w');
+  await using err = await open(`${name}.err`, 'w');
   signal.throwIfAborted();
-  const child = spawn('/bin/sh', ['-c', guardScript, 'sh', ...command], { ...options, stdio: ['pipe', 'pipe', 'pipe', 'pipe'], detached: true });
+  const child = spawn('/bin/sh', ['-c', guardScript, 'sh', ...command], {
+    ...options,
+    stdio: ['ignore', out.fd, err.fd, 'pipe'],
+    detached: true,
+  });
   const stop = (): void => void child.kill('SIGTERM');
   signal.addEventListener('abort', stop);
-  child.stdin.end();
-  child.once('exit', () => {
-    const guard = child.stdio[3];
-    if (guard instanceof Writable) guard.on('error', () => undefined).end('\n');
-  });
-  try {
-    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-    if (child.exitCode === 0) return { stdout, stderr };
-    signal.throwIfAborted();
-    throw new HelmFailedError(scrub(stderr).trim() || `helm was ended by ${child.signalCode}`, stdout);
-  } finally {
-    signal.removeEventListener('abort', stop);
-  }
+  await once(child, 'exit').finally(() => signal.removeEventListener('abort', stop));
+  const guard = child.stdio[3];
+  if (guard instanceof Writable) guard.on('error', () => undefined).end('\n');
+  const [stdout, stderr] = await Promise.all([readFile(`${name}.out`, 'utf8'), readFile(`${name}.err`, 'utf8')]);
+  if (child.exitCode === 0) return { stdout, stderr };
+  signal.throwIfAborted();
+  throw new HelmFailedError(scrub(stderr).trim() || `helm was ended by ${child.signalCode}`, stdout);
 }

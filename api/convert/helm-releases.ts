@@ -1,6 +1,14 @@
 import { defined } from '../defined.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
-import { DEFAULT_HELM_TIMEOUT_MS, DEFAULT_MAX_HISTORY, HELM_ANNOTATIONS, NETWORK_CHARTS, readLabelList, type HelmOptions, type HelmRelease } from '../helm-release.ts';
+import {
+  DEFAULT_HELM_TIMEOUT_MS,
+  DEFAULT_MAX_HISTORY,
+  HELM_ANNOTATIONS,
+  NETWORK_CHARTS,
+  readLabelList,
+  type HelmOptions,
+  type HelmRelease,
+} from '../helm-release.ts';
 import { selects } from '../label-selector.ts';
 import { findManifest } from '../read/find-manifest.ts';
 import { readSecretText } from '../read/provided-data.ts';
@@ -18,7 +26,9 @@ export const convertHelmReleases = (resources: readonly Resource[], labels: Read
   ofKind(resources, 'HelmChartProxy')
     .flatMap(({ manifest }) => (manifest !== undefined && selects(manifest.spec.clusterSelector, labels) ? [manifest] : []))
     .map((proxy) => convertRelease(resources, proxy))
-    .toSorted((a, b) => Number(b.network ?? false) - Number(a.network ?? false) || (a.order ?? 0) - (b.order ?? 0) || (a.name < b.name ? -1 : 1));
+    .toSorted(
+      (a, b) => Number(b.network ?? false) - Number(a.network ?? false) || (a.order ?? 0) - (b.order ?? 0) || (a.name < b.name ? -1 : 1),
+    );
 
 export const nameRelease = ({ metadata, spec }: Proxy): Pick<HelmRelease, 'releaseName' | 'namespace'> => ({
   releaseName: spec.releaseName ?? metadata.name,

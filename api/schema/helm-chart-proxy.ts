@@ -13,7 +13,11 @@ const checkRepository: Check<string> = (address) => {
     return { message: 'is not the address of a chart repository', expected: 'begin it with https://, http:// or oci://' };
   }
   if (url.username === '' && url.password === '' && url.search === '') return undefined;
-  return { reason: 'Forbidden', message: 'must not hold a login or a query', expected: 'put the login into the Secret of spec.credentials' };
+  return {
+    reason: 'Forbidden',
+    message: 'must not hold a login or a query',
+    expected: 'put the login into the Secret of spec.credentials',
+  };
 };
 
 const checkChartName = checkThat(/^\w[\w.-]*(\/\w[\w.-]*)*$/, {

@@ -27,13 +27,18 @@ const ANNOTATION_CHECKS: Readonly<Record<string, Check<string>>> = {
 /** Checks the annotations and Secrets of HelmChartProxies, and that no two of them manage the same release. Never quotes a Secret. */
 export const checkHelmRules = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const labels = labelsOfCluster(findResource(resources, 'Cluster')?.manifest?.metadata ?? { name: '' });
-  const secretOf = (reference: { readonly name: string } | undefined) => reference && findResource(resources, 'Secret', reference.name)?.manifest;
+  const secretOf = (reference: { readonly name: string } | undefined) =>
+    reference && findResource(resources, 'Secret', reference.name)?.manifest;
   const managers = new Map<string, string>();
 
   const claim = (release: string, proxy: string): Wrong | undefined => {
     const other = managers.get(release);
     if (other !== undefined) {
-      return { reason: 'Duplicate value', message: `HelmChartProxy ${other} manages the release ${release} too`, expected: 'set another releaseName' };
+      return {
+        reason: 'Duplicate value',
+        message: `HelmChartProxy ${other} manages the release ${release} too`,
+        expected: 'set another releaseName',
+      };
     }
     managers.set(release, proxy);
     if (managers.size !== LIMITS.helmReleases + 1) return undefined;
@@ -53,7 +58,10 @@ export const checkHelmRules = (resources: readonly Resource[]): readonly Manifes
         return at(['metadata', 'annotations', key], value === undefined ? undefined : check(value));
       }),
       ...at(['metadata', 'name'], spec.releaseName === undefined ? checkReleaseName(metadata.name) : undefined),
-      ...at(['metadata', 'name'], selects(spec.clusterSelector, labels) ? claim(releaseKey(nameRelease(manifest)), metadata.name) : undefined),
+      ...at(
+        ['metadata', 'name'],
+        selects(spec.clusterSelector, labels) ? claim(releaseKey(nameRelease(manifest)), metadata.name) : undefined,
+      ),
       ...at(['spec', 'credentials', 'secret', 'name'], lacksLogin ? NO_LOGIN : undefined),
       ...at(['spec', 'tlsConfig', 'caSecret', 'name'], lacksCa ? NO_CA : undefined),
     ];

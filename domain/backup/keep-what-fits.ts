@@ -14,7 +14,9 @@ export function keepWhatFits<Revision extends { readonly revision: number; reado
   texts: Readonly<Record<string, string>>,
 ): { readonly revisions: readonly Revision[]; readonly delivered: Readonly<Record<string, string>> } {
   const textsOf = (desired: DesiredCluster) =>
-    collectSecrets(desired).flatMap(({ value }) => ('ref' in value && texts[value.ref] !== undefined ? [[value.ref, texts[value.ref] ?? ''] as const] : []));
+    collectSecrets(desired).flatMap(({ value }) =>
+      'ref' in value && texts[value.ref] !== undefined ? [[value.ref, texts[value.ref] ?? ''] as const] : [],
+    );
   let kept = new Map(textsOf(current));
   for (const { revision, desired } of revisions.toSorted((a, b) => b.revision - a.revision)) {
     const more = new Map([...kept, ...textsOf(desired)]);

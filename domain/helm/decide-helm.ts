@@ -15,7 +15,10 @@ type Decided<Action> = Action & { readonly reasons: readonly string[] };
 export type InstallDecision = Decided<{ readonly action: 'none' | 'upgrade' | 'discard' | 'finishUninstall' }>;
 
 /** Decides how to bring a release with these revisions, oldest first, to the wanted one. */
-export function decideInstall(revisions: readonly Revision[], wanted: { readonly fingerprint: string; readonly once: boolean }): InstallDecision {
+export function decideInstall(
+  revisions: readonly Revision[],
+  wanted: { readonly fingerprint: string; readonly once: boolean },
+): InstallDecision {
   const last = revisions.at(-1);
   if (last === undefined) return { action: 'upgrade', reasons: ['the cluster has no such release'] };
   // Helm refuses to change a pending release. Slipway runs one helm at a time, so its own pending revision is that of a killed one.
@@ -76,7 +79,10 @@ export function upgradeFlags(options: HelmOptions): readonly string[] {
 
 export function uninstallFlags(options: HelmOptions): readonly string[] {
   const { keepHistory, description } = options.uninstall ?? {};
-  return [...commonFlags(options), ...chosen({ '--keep-history': keepHistory, [`--description=${description}`]: description !== undefined })];
+  return [
+    ...commonFlags(options),
+    ...chosen({ '--keep-history': keepHistory, [`--description=${description}`]: description !== undefined }),
+  ];
 }
 
 export function commonFlags(options: HelmOptions): readonly string[] {

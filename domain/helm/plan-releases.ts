@@ -15,7 +15,10 @@ export function releaseHash({ fetched, options, namespaceLabels, reconcileStrate
   return canonicalHash({ digest: fetched?.digest, values: fetched?.valuesFingerprint, options, namespaceLabels });
 }
 
-export function findRelease<Release extends HelmRelease | InstalledRelease>(releases: readonly Release[] = [], key = ''): Release | undefined {
+export function findRelease<Release extends HelmRelease | InstalledRelease>(
+  releases: readonly Release[] = [],
+  key = '',
+): Release | undefined {
   return releases.find((release) => releaseKey(release) === key);
 }
 
@@ -50,12 +53,19 @@ function isKept({ reconcileStrategy, workloads }: InstalledRelease): boolean {
 /** A chart may need the new Kubernetes version, and its Pods need the operation's new Nodes. */
 function whatComesFirst(state: ClusterState, { scope }: Operation): string | undefined {
   if (outdatedControlPlanes(state).size > 0) return "the control plane's rollout";
-  const isComing = state.machines.some((machine) => machine.phase !== 'Running' && isStaying(machine) && touchesOwner(scope, ownerOf(machine)));
+  const isComing = state.machines.some(
+    (machine) => machine.phase !== 'Running' && isStaying(machine) && touchesOwner(scope, ownerOf(machine)),
+  );
   return isComing ? 'the new Nodes' : undefined;
 }
 
 function installStep(release: HelmRelease, installed: InstalledRelease | undefined): PlannedStep {
-  const why = installed === undefined ? 'it is new in the manifest' : installed.hash === undefined ? 'its last change did not finish, or etcd was restored' : 'it has changed';
+  const why =
+    installed === undefined
+      ? 'it is new in the manifest'
+      : installed.hash === undefined
+        ? 'its last change did not finish, or etcd was restored'
+        : 'it has changed';
   const reasons = [`chart ${release.chartName} ${release.fetched?.version ?? ''}`.trim(), why];
   return { kind: 'InstallRelease', release: releaseKey(release), brings: releaseHash(release), reasons };
 }

@@ -17,10 +17,17 @@ export function recordReleaseStarted(state: ClusterState, { release: key }: Pick
   const { releaseName, namespace, options, reconcileStrategy } = source;
   const started = { releaseName, namespace, options, ...defined({ reconcileStrategy, workloads: before?.workloads }) };
   const { helmReleases = [] } = state;
-  return withReleases(state, before === undefined ? [...helmReleases, started] : helmReleases.map((each) => (each === before ? started : each)));
+  return withReleases(
+    state,
+    before === undefined ? [...helmReleases, started] : helmReleases.map((each) => (each === before ? started : each)),
+  );
 }
 
-export function recordReleaseDone(state: ClusterState, { kind, release: key, brings }: Step, workloads: readonly WorkloadReference[] = []): ClusterState {
+export function recordReleaseDone(
+  state: ClusterState,
+  { kind, release: key, brings }: Step,
+  workloads: readonly WorkloadReference[] = [],
+): ClusterState {
   return withReleases(
     state,
     (state.helmReleases ?? []).flatMap((release) => {
@@ -32,7 +39,10 @@ export function recordReleaseDone(state: ClusterState, { kind, release: key, bri
 
 /** Makes the planner check every release again, because a restored etcd may hold other revisions. */
 export function forgetReleaseHashes(state: ClusterState): ClusterState {
-  return withReleases(state, (state.helmReleases ?? []).map(({ hash: _hash, ...release }) => release));
+  return withReleases(
+    state,
+    (state.helmReleases ?? []).map(({ hash: _hash, ...release }) => release),
+  );
 }
 
 function withReleases({ helmReleases: _before, ...state }: ClusterState, helmReleases: readonly InstalledRelease[]): ClusterState {

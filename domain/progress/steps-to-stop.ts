@@ -27,7 +27,9 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
     return running.filter((step) =>
-      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, awaitsOldSets, installsInVain].some((holds) => holds(state, step)),
+      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, awaitsOldSets, installsInVain].some((holds) =>
+        holds(state, step),
+      ),
     );
   });
   return [

@@ -7,7 +7,16 @@ import type { ClusterState } from './cluster-state.ts';
  */
 export type Standing = Pick<
   ClusterState,
-  'overrides' | 'published' | 'rollouts' | 'paused' | 'backupSchedule' | 'patchSchedule' | 'remediations' | 'breakfix' | 'alerts' | 'helmReleases'
+  | 'overrides'
+  | 'published'
+  | 'rollouts'
+  | 'paused'
+  | 'backupSchedule'
+  | 'patchSchedule'
+  | 'remediations'
+  | 'breakfix'
+  | 'alerts'
+  | 'helmReleases'
 >;
 
 /**

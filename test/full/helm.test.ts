@@ -29,7 +29,8 @@ beforeAll(async () => {
 
 const proxy = (name: string, spec: object = {}, annotations: object = {}) =>
   chartProxy(name, { repoURL: repository.url, version: '1.0.0', namespace: name, ...spec }, annotations);
-const web = (spec: object = {}) => proxy('web', { valuesTemplate: `password: ${password}-{{ .Cluster.spec.controlPlaneEndpoint.host }}`, ...spec });
+const web = (spec: object = {}) =>
+  proxy('web', { valuesTemplate: `password: ${password}-{{ .Cluster.spec.controlPlaneEndpoint.host }}`, ...spec });
 const newerWeb = () => web({ version: '1.1.0' });
 
 async function startApply(...proxies: readonly object[]) {
@@ -65,7 +66,9 @@ test('a create installs the charts in their order, as releases that helm lists, 
   const story = await apply(0, web(), proxy('early', {}, { [HELM_ANNOTATIONS.order]: '-1' }));
   expect(story).toMatch(/early helm install: done[^]*web helm install: started/);
   kubectl = await kubectlFor(installed(), cluster);
-  await writeFile(join(installed().home.root, 'helm.kubeconfig'), await installed().succeed(['get', 'kubeconfig', cluster]), { mode: 0o600 });
+  await writeFile(join(installed().home.root, 'helm.kubeconfig'), await installed().succeed(['get', 'kubeconfig', cluster]), {
+    mode: 0o600,
+  });
   expect(await listReleases()).toEqual(['early probe-1.0.0 deployed', 'web probe-1.0.0 deployed']);
   expect(await available('web')).toBe('1');
   const stored = await kubectl('get', 'secret', 'web', '-n', 'web', '-o', 'jsonpath={.data.password}');
@@ -84,13 +87,17 @@ test("a failed upgrade is Blocked with helm's words and without the values, and 
   expect(await listReleases()).toEqual(['web probe-1.1.0 deployed']);
 });
 
-test.for([{}, { wait: true }])('Pods that Pod Security refuses block a release with the label that allows them; options %j', async (options) => {
-  const agent = (annotations?: object) => proxy(`agent${Object.keys(options).length}`, { valuesTemplate: 'spec: {hostPID: true}', options }, annotations);
-  const label = 'pod-security.kubernetes.io/enforce=privileged';
-  expect(await apply(30, newerWeb(), agent())).toContain(label);
-  await apply(0, newerWeb(), agent({ [HELM_ANNOTATIONS.namespaceLabels]: label }));
-  expect(await available(agent().metadata.name)).toBe('1');
-});
+test.for([{}, { wait: true }])(
+  'Pods that Pod Security refuses block a release with the label that allows them; options %j',
+  async (options) => {
+    const agent = (annotations?: object) =>
+      proxy(`agent${Object.keys(options).length}`, { valuesTemplate: 'spec: {hostPID: true}', options }, annotations);
+    const label = 'pod-security.kubernetes.io/enforce=privileged';
+    expect(await apply(30, newerWeb(), agent())).toContain(label);
+    await apply(0, newerWeb(), agent({ [HELM_ANNOTATIONS.namespaceLabels]: label }));
+    expect(await available(agent().metadata.name)).toBe('1');
+  },
+);
 
 test.for(['the worker', 'the worker and helm'])('a release is completed after a kill of %s during its install', async (victims) => {
   const name = victims === 'the worker' ? 'slow' : 'slower';

@@ -13,7 +13,9 @@ export async function installRelease(input: StepInput): Promise<StepReport> {
     const scope = clusterScope(input);
     const release = findRelease(desired.helmReleases, input.release);
     if (release === undefined) throw malformed(input, 'names no release of the manifest');
-    const { did, workloads, warnings } = await run.phase('helm upgrade --install', ({ helm }) => helm.installRelease({ ...scope, desired, release }));
+    const { did, workloads, warnings } = await run.phase('helm upgrade --install', ({ helm }) =>
+      helm.installRelease({ ...scope, desired, release }),
+    );
     run.warn(warnings);
     const waited = await run.skippable('workloads available', async ({ draining }) => {
       const { left } = await draining.waitForWorkloads({ ...scope, workloads, timeoutMs: timeoutOf(release.options) });

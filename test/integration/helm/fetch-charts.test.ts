@@ -48,7 +48,10 @@ test.for([
   ['~1.0', '1.0.0'],
   [undefined, '1.1.0'],
 ])('the version %s of a chart is fetched as %s', async ([version, exact]) => {
-  expect(await fetchChart(version === undefined ? {} : { version })).toMatchObject({ version: exact, archive: { ref: expect.any(String) } });
+  expect(await fetchChart(version === undefined ? {} : { version })).toMatchObject({
+    version: exact,
+    archive: { ref: expect.any(String) },
+  });
 });
 
 test.for(['url', 'ociUrl'] as const)('a repository with a login and a CA of its own needs both (%s)', async (address) => {
@@ -71,7 +74,10 @@ test.for<[object, RegExp]>([
   [{ chartName: 'large' }, /its archive has 6 MiB, and may have 4 MiB/],
   [{ chartName: 'old' }, /does not support Kubernetes v1.34.4; its kubeVersion is ">=1.21.0-0 <1.34.0-0"/],
   [{ valuesTemplate: 'password: hunter2\nb: {{ env "HOME" }}' }, /does not render: line 2: function "env" not defined\. Nothing/],
-  [{ valuesTemplate: 'password: hunter2\nb: {{ .Cluster.spec.topology.version }}' }, /does not render: line 2: at <.Cluster.spec.topology.version>: nil pointer/],
+  [
+    { valuesTemplate: 'password: hunter2\nb: {{ .Cluster.spec.topology.version }}' },
+    /does not render: line 2: at <.Cluster.spec.topology.version>: nil pointer/,
+  ],
   [{ valuesTemplate: 'a: [{{ .Cluster.kind }}' }, /renders to no map of YAML: in its line 1/],
 ])('a HelmChartProxy with %j is refused with the reason', async ([spec, reason]) => {
   await expect(fetchChart(spec)).rejects.toMatchObject({ name: 'AdmissionRefusedError', message: expect.stringMatching(reason) });
@@ -91,6 +97,6 @@ test("a valuesTemplate sees Cluster API's objects, with Go's and Sprig's functio
 });
 
 test("a release's values are hidden in helm's messages, also in JSON and base64", () => {
-  const hide = hideValues('db: {passwords: [\'se"cret\']}\npin: 12345678\nport: http');
+  const hide = hideValues("db: {passwords: ['se\"cret']}\npin: 12345678\nport: http");
   expect(hide('se"cret, se\\"cret, c2UiY3JldA==, 12345678, http')).toBe('(hidden), (hidden), (hidden), (hidden), http');
 });

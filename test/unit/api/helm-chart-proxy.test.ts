@@ -12,7 +12,13 @@ const credentials = { secret: { name: 'login', namespace: 'default' } };
 const { order, network, namespaceLabels } = HELM_ANNOTATIONS;
 
 test("a HelmChartProxy gets Cluster API's defaults, whether or not the manifest writes them out", () => {
-  const options = { timeout: '10m0s', wait: false, enableClientCache: true, install: { createNamespace: true }, upgrade: { maxHistory: 10 } };
+  const options = {
+    timeout: '10m0s',
+    wait: false,
+    enableClientCache: true,
+    install: { createNamespace: true },
+    upgrade: { maxHistory: 10 },
+  };
   const written = read(chartProxy('web', { namespace: 'default', releaseName: '', version: '', reconcileStrategy: 'Continuous', options }));
   expect(written).toStrictEqual(read(chartProxy('web', {})));
   expect(written.cluster.helmReleases).toStrictEqual([
@@ -38,8 +44,16 @@ test('releases are ordered with the network first, then by their annotation and 
 
 test.for<[string, string, object]>([
   ['a username and a password', 'https://charts.example.com', { username: 'ada', password: 'a:b\n' }],
-  ['config.json', 'oci://charts.example.com/team', { 'config.json': '{"credsStore":"x","auths":{"charts.example.com":{"auth":"YWRhOmE6Yg=="}}}' }],
-  ['a pull Secret', 'oci://registry-1.docker.io/ada', { '.dockerconfigjson': '{"auths":{"https://index.docker.io/v1/":{"username":"ada","password":"a:b"}}}' }],
+  [
+    'config.json',
+    'oci://charts.example.com/team',
+    { 'config.json': '{"credsStore":"x","auths":{"charts.example.com":{"auth":"YWRhOmE6Yg=="}}}' },
+  ],
+  [
+    'a pull Secret',
+    'oci://registry-1.docker.io/ada',
+    { '.dockerconfigjson': '{"auths":{"https://index.docker.io/v1/":{"username":"ada","password":"a:b"}}}' },
+  ],
 ])('the login is read from %s, and is a secret like the values', ([, repoURL, data]) => {
   const { cluster } = read(chartProxy('web', { repoURL, credentials, valuesTemplate: 'a: 1' }), secret(data));
   expect(collectSecrets(cluster).map(({ value }) => value)).toEqual([{ plain: 'a: 1' }, { plain: '{"username":"ada","password":"a:b"}' }]);
@@ -59,7 +73,11 @@ test.for<[string, ...Fields[]]>([
   ['spec.options.dependencyUpdate', chartProxy('web', { options: { dependencyUpdate: true } })],
   ['spec.options.upgrade.reuseValues', chartProxy('web', { options: { upgrade: { resetValues: true, reuseValues: true } } })],
   ['spec.credentials.secret.name', chartProxy('web', { credentials })],
-  ['spec.credentials.secret.name', chartProxy('web', { credentials }), secret({ 'config.json': '{"auths":{"other.example.com":{"auth":"YTpi"}}}' })],
+  [
+    'spec.credentials.secret.name',
+    chartProxy('web', { credentials }),
+    secret({ 'config.json': '{"auths":{"other.example.com":{"auth":"YTpi"}}}' }),
+  ],
   ['spec.tlsConfig.caSecret.name', chartProxy('web', { tlsConfig: { caSecret: { name: 'login' } } }), secret({ 'tls.crt': 'x' })],
   [`metadata.annotations[${order}]`, chartProxy('web', {}, { [order]: 'first' })],
   [`metadata.annotations[${namespaceLabels}]`, chartProxy('web', {}, { [namespaceLabels]: 'privileged' })],
@@ -77,5 +95,7 @@ test('a HelmChartProxy for another cluster, and a misspelt annotation, cause war
 
 test('a plan says that values change, but does not show them', () => {
   const [before, after] = ['a: 1', 'a: 2'].map((valuesTemplate) => read(chartProxy('web', { valuesTemplate })).cluster);
-  expect(before && after && compareDesired(before, after).map(describeChange)).toEqual(['HelmChartProxy/web.spec.valuesTemplate: "(hidden)" → "(hidden)"']);
+  expect(before && after && compareDesired(before, after).map(describeChange)).toEqual([
+    'HelmChartProxy/web.spec.valuesTemplate: "(hidden)" → "(hidden)"',
+  ]);
 });

@@ -28,13 +28,16 @@ describe.for(listRecipes())('the recipe %s', (name) => {
     expect(recipe).not.toContain('${');
   });
 
-  test.for([{ flags: [] }, { flags: ['--target-namespace', 'team-a'] }])('can be appended to a manifest, with the flags $flags', async ({ flags }) => {
-    const manifest = await generate('cluster', 'demo', ...flags);
-    const recipe = await generate('addon', name, '--cluster', 'demo', ...flags);
-    const result = parseManifest(manifest + recipe);
-    expect(result).toMatchObject({ ok: true, warnings: [] });
-    expect(result).not.toEqual(parseManifest(manifest));
-  });
+  test.for([{ flags: [] }, { flags: ['--target-namespace', 'team-a'] }])(
+    'can be appended to a manifest, with the flags $flags',
+    async ({ flags }) => {
+      const manifest = await generate('cluster', 'demo', ...flags);
+      const recipe = await generate('addon', name, '--cluster', 'demo', ...flags);
+      const result = parseManifest(manifest + recipe);
+      expect(result).toMatchObject({ ok: true, warnings: [] });
+      expect(result).not.toEqual(parseManifest(manifest));
+    },
+  );
 });
 
 test('without --target-namespace, a recipe omits the namespace of its objects and keeps that of the release', async () => {

@@ -3,7 +3,11 @@ import { decideInstall, decideUninstall, uninstallFlags, upgradeFlags, type Revi
 
 /** Reads "superseded deployed:a": revisions from 1, each with its status and, if Slipway made it, its fingerprint. */
 const revisions = (text: string): readonly Revision[] =>
-  [...text.matchAll(/([\w-]+)(?::(\w+))?/g)].map(([, status = '', fingerprint], index) => ({ number: index + 1, status, ...(fingerprint && { fingerprint }) }));
+  [...text.matchAll(/([\w-]+)(?::(\w+))?/g)].map(([, status = '', fingerprint], index) => ({
+    number: index + 1,
+    status,
+    ...(fingerprint && { fingerprint }),
+  }));
 
 test.for([
   ['', false, 'upgrade'],
@@ -36,7 +40,18 @@ test.for([
 
 test("a HelmChartProxy's options become helm's flags", () => {
   expect(upgradeFlags({}).join(' ')).toBe('--server-side=false --history-max=10 --timeout=600s --create-namespace --reset-values');
-  const options = { atomic: true, timeoutMs: 1500, install: { createNamespace: false }, upgrade: { reuseValues: true, maxHistory: 0 } } as const;
-  expect(upgradeFlags(options).join(' ')).toBe('--server-side=false --history-max=0 --timeout=2s --wait=legacy --rollback-on-failure --reuse-values');
-  expect(uninstallFlags({ disableHooks: true, uninstall: { description: 'a b' } })).toEqual(['--timeout=600s', '--no-hooks', '--description=a b']);
+  const options = {
+    atomic: true,
+    timeoutMs: 1500,
+    install: { createNamespace: false },
+    upgrade: { reuseValues: true, maxHistory: 0 },
+  } as const;
+  expect(upgradeFlags(options).join(' ')).toBe(
+    '--server-side=false --history-max=0 --timeout=2s --wait=legacy --rollback-on-failure --reuse-values',
+  );
+  expect(uninstallFlags({ disableHooks: true, uninstall: { description: 'a b' } })).toEqual([
+    '--timeout=600s',
+    '--no-hooks',
+    '--description=a b',
+  ]);
 });

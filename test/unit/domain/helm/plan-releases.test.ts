@@ -21,7 +21,10 @@ const release = (name: string, digest = 'a', more: Partial<HelmRelease> = {}): H
   ...more,
 });
 const running = clusterWith(machinesIn({ 'cp-1': 'Running', 'w-1': 'Running' }));
-const wanting = (state: ClusterState, ...helmReleases: readonly HelmRelease[]): ClusterState => ({ ...state, desired: { ...state.desired, helmReleases } });
+const wanting = (state: ClusterState, ...helmReleases: readonly HelmRelease[]): ClusterState => ({
+  ...state,
+  desired: { ...state.desired, helmReleases },
+});
 const plan = (state: ClusterState) => state.operations.flatMap((operation) => planReleases(state, operation).start);
 
 function runNext(state: ClusterState, outcome: StepOutcome): ClusterState {
@@ -41,7 +44,11 @@ function settle(state: ClusterState): { readonly steps: readonly string[]; reado
 const installed = settle(wanting(running, release('a'), release('b'), release('c'))).state;
 
 test('releases are uninstalled first and in the opposite order; only changed ones are installed again', () => {
-  expect(settle(wanting(installed, release('b'), release('d'))).steps).toEqual(['UninstallRelease ns/c', 'UninstallRelease ns/a', 'InstallRelease ns/d']);
+  expect(settle(wanting(installed, release('b'), release('d'))).steps).toEqual([
+    'UninstallRelease ns/c',
+    'UninstallRelease ns/a',
+    'InstallRelease ns/d',
+  ]);
   expect(settle(wanting(installed, release('a'), release('b', 'new'), release('c'))).steps).toEqual(['InstallRelease ns/b']);
   expect(settle(forgetReleaseHashes(installed)).steps).toHaveLength(3);
 });
@@ -52,7 +59,10 @@ test('only the network is installed before the new Nodes are Ready', () => {
 });
 
 test('after a step that did not finish, the earlier manifest installs the earlier chart again, or uninstalls the new release', () => {
-  const after = (...releases: readonly HelmRelease[]) => ({ ...runNext(wanting(installed, ...releases), { kind: 'cancelled' }), desired: installed.desired });
+  const after = (...releases: readonly HelmRelease[]) => ({
+    ...runNext(wanting(installed, ...releases), { kind: 'cancelled' }),
+    desired: installed.desired,
+  });
   expect(settle(after(release('a', 'bad'), release('b'), release('c'))).steps).toEqual(['InstallRelease ns/a']);
   expect(settle(after(release('a'), release('b'), release('c'), release('d'))).steps).toEqual(['UninstallRelease ns/d']);
   expect(settle(after(release('a'), release('b'))).steps).toEqual(['InstallRelease ns/c']);
@@ -79,6 +89,12 @@ test('a backup holds the charts of its revisions, and leaves out the oldest revi
     const kept = keepWhatFits(withChart('three'), revisions, { one: text, two: text, three: text, refused: text });
     return [kept.revisions.map(({ revision }) => revision), Object.keys(kept.delivered)];
   };
-  expect(keep(1)).toEqual([[1, 2, 3], ['three', 'two', 'one']]);
-  expect(keep(20)).toEqual([[2, 3], ['three', 'two']]);
+  expect(keep(1)).toEqual([
+    [1, 2, 3],
+    ['three', 'two', 'one'],
+  ]);
+  expect(keep(20)).toEqual([
+    [2, 3],
+    ['three', 'two'],
+  ]);
 });
