@@ -74,7 +74,8 @@ export async function takeReleaseBack(helm: HelmOnCluster, release: InstalledRel
   const { options } = release;
   const decision = decideUninstall(await listRevisions(helm.clients, release, signal), { completed: release.workloads !== undefined });
   if (decision.action === 'uninstall') await helm.run(['uninstall', ...releaseArguments(release), ...uninstallFlags(options)], signal);
-  if (decision.action === 'rollback')
+  if (decision.action === 'rollback') {
     await helm.run(['rollback', ...releaseArguments(release), String(decision.to), ...commonFlags(options)], signal);
+  }
   return decision.reasons.join('; ');
 }

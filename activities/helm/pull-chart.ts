@@ -46,8 +46,9 @@ export async function pullChart(withHelm: WithHelm, source: ChartSource, cancell
     await run(['pull', `${isOci ? repoURL : 'repository'}/${chartName}`, '--destination=pulled', ...config, ...flags], signal);
     const name = join('pulled', ...(await readdir(join(path, 'pulled'))));
     const { size } = await stat(join(path, name));
-    if (size > LIMITS.chartBytes)
+    if (size > LIMITS.chartBytes) {
       throw new HelmFailedError(`its archive has ${inMebibytes(size)}, and may have ${inMebibytes(LIMITS.chartBytes)}`);
+    }
     const metadata = chartMetadata.parse(parse((await run(['show', 'chart', `./${name}`], signal)).stdout));
     return { version: metadata.version, ...defined({ kubeVersion: metadata.kubeVersion }), archive: await readFile(join(path, name)) };
   }).catch((error: unknown) => {

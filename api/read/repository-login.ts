@@ -13,6 +13,9 @@ const CONFIG_KEYS = ['config.json', '.dockerconfigjson'];
 /** Returns the host of an entry of `auths`, which may be a URL. All of Docker Hub's names count as one. */
 const hostOf = (address: string): string => address.replace(/^\w+:\/\/|\/.*$/g, '').replace(/^(index|registry-1)\.(?=docker\.io$)/, '');
 
+const complete = (username = '', password = ''): Login | undefined =>
+  username === '' || password === '' ? undefined : { username, password };
+
 const parseJson = (text: string): unknown => {
   try {
     return JSON.parse(text);
@@ -27,7 +30,6 @@ const parseJson = (text: string): unknown => {
  */
 export const readLogin = (secret: SecretManifest, repoURL: string, key?: string): Login | undefined => {
   const config = (key === undefined ? CONFIG_KEYS : [key]).map((each) => readSecretText(secret, each)).find((text) => text !== '');
-  const complete = (username = '', password = '') => (username === '' || password === '' ? undefined : { username, password });
   if (config === undefined) return complete(readSecretText(secret, 'username').trim(), readSecretText(secret, 'password').trim());
   const entries = Object.entries(dockerConfig.safeParse(parseJson(config)).data?.auths ?? {});
   const [, entry] = entries.find(([address]) => hostOf(address) === hostOf(repoURL)) ?? [];

@@ -32,7 +32,8 @@ export function register(command: Command): void {
         'network, and leaves everything running. Can be run again.',
     )
     .option('--simulated', 'without Docker: create a simulated cluster, stop a Machine, show its remediation, and upgrade')
-    .action(async ({ detach: _, simulated, ...flags }: ApplyFlags & { readonly simulated?: true }) => {
+    .action(async (given: ApplyFlags & { readonly simulated?: true }) => {
+      const { detach: _, simulated, ...flags } = given;
       await (simulated === true ? showSimulated(flags) : showReal(flags));
     });
 }

@@ -44,8 +44,9 @@ export function addonConditions(state: ClusterState, { addons = [], apiServer }:
       name,
       conditions: [condition('Available', status, { reason, message })],
     });
-    if (kind === 'HelmChartProxy' && isUnfinished(state, name))
+    if (kind === 'HelmChartProxy' && isUnfinished(state, name)) {
       return row('False', 'NotInstalled', 'its install or upgrade has not succeeded');
+    }
     const seen = addons.find((addon) => addon.kind === kind && addon.name === name)?.workloads;
     if (seen?.known !== true) return row('Unknown', 'NotObserved', seen?.reason ?? (apiServer.known ? '' : apiServer.reason));
     if (seen.value.length === 0) return state.addonsReady ? row('True', 'NoWorkloads') : row('Unknown', 'NotApplied');

@@ -131,8 +131,8 @@ describe('set-up', () => {
   });
 
   test('set-up for the demo needs every part but node-problem-detector', async () => {
-    const missing = async (...flags: readonly string[]) => (await host.run(['--check', '--only', 'image', ...flags])).stdout.split('\n');
-    const [all, forDemo] = await Promise.all([missing(), missing('--for-demo')]);
+    const checks = await Promise.all([[], ['--for-demo']].map((flags) => host.run(['--check', '--only', 'image', ...flags])));
+    const [all = [], forDemo = []] = checks.map(({ stdout }) => stdout.split('\n'));
     expect(all.filter((line) => !forDemo.includes(line))).toEqual([`missing  node-problem-detector ${versions.nodeProblemDetector}`]);
   });
 

@@ -58,18 +58,20 @@ test('only the network is installed before the new Nodes are Ready', () => {
   expect(settle(wanting(joining, release('net', 'a', { network: true }), release('a'))).steps).toEqual(['InstallRelease ns/net']);
 });
 
-test('after a step that did not finish, the earlier manifest installs the earlier chart again, or uninstalls the new release', () => {
-  const after = (...releases: readonly HelmRelease[]) => ({
-    ...runNext(wanting(installed, ...releases), { kind: 'cancelled' }),
-    desired: installed.desired,
-  });
-  expect(settle(after(release('a', 'bad'), release('b'), release('c'))).steps).toEqual(['InstallRelease ns/a']);
-  expect(settle(after(release('a'), release('b'), release('c'), release('d'))).steps).toEqual(['UninstallRelease ns/d']);
-  expect(settle(after(release('a'), release('b'))).steps).toEqual(['InstallRelease ns/c']);
+const abortedAfter = (...releases: readonly HelmRelease[]) => ({
+  ...runNext(wanting(installed, ...releases), { kind: 'cancelled' }),
+  desired: installed.desired,
 });
 
+test('after a step that did not finish, the earlier manifest installs the earlier chart again, or uninstalls the new release', () => {
+  expect(settle(abortedAfter(release('a', 'bad'), release('b'), release('c'))).steps).toEqual(['InstallRelease ns/a']);
+  expect(settle(abortedAfter(release('a'), release('b'), release('c'), release('d'))).steps).toEqual(['UninstallRelease ns/d']);
+  expect(settle(abortedAfter(release('a'), release('b'))).steps).toEqual(['InstallRelease ns/c']);
+});
+
+const once = (digest: string) => release('a', digest, { reconcileStrategy: 'InstallOnce' });
+
 test('a release with InstallOnce is neither upgraded nor uninstalled', () => {
-  const once = (digest: string) => release('a', digest, { reconcileStrategy: 'InstallOnce' });
   const { state } = settle(wanting(running, once('a')));
   expect([plan(wanting(state, once('new'))), plan(wanting(state))]).toEqual([[], []]);
 });
@@ -81,8 +83,9 @@ test('a running install holds up other releases, and is stopped when the manifes
   expect(stepsToStop(wanting(started, release('a', 'new')))).toMatchObject([{ id: 'cluster/demo/helm/ns/a/install' }]);
 });
 
+const withChart = (digest: string) => ({ ...desired(), helmReleases: [release('a', digest)] });
+
 test('a backup holds the charts of its revisions, and leaves out the oldest revisions when they no longer fit', () => {
-  const withChart = (digest: string) => ({ ...desired(), helmReleases: [release('a', digest)] });
   const revisions = ['one', 'two', 'three'].map((digest, index) => ({ revision: index + 1, desired: withChart(digest) }));
   const keep = (mebibytes: number) => {
     const text = 'x'.repeat(mebibytes * 2 ** 20);
