@@ -17,9 +17,9 @@ export function createSoftwareActivities({ provider }: Services) {
     async stageSoftware(task: MachineTask & { readonly version: string }): Promise<void> {
       await provider.machines.stage?.({ ...machineOf(task), version: task.version, onProgress: tellInstalling }, cancellationSignal());
     },
-    /** Loads the manifest's preLoadImages into the Machine. Runs before kubeadm, which may need them. */
-    async loadImages(task: MachineTask): Promise<void> {
-      const images = task.machine.infrastructure.preLoadImages ?? [];
+    /** Loads `images` into the Machine. The default is the manifest's preLoadImages, which kubeadm may need. */
+    async loadImages(task: MachineTask & { readonly images?: readonly string[] }): Promise<void> {
+      const images = task.images ?? task.machine.infrastructure.preLoadImages ?? [];
       reportProgress({ phase: 'images', waitingFor: images.join(', ') });
       await provider.images.load({ ...machineOf(task), images }, cancellationSignal());
     },

@@ -73,6 +73,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
       summary: 'manage your own machines: add, import, list, check, drain, remove',
       load: () => import('./commands/host.ts'),
     },
+    { verb: 'image', summary: 'load local container images into the machines of a cluster', load: () => import('./commands/image.ts') },
     { verb: 'annotate', summary: 'mark a machine to be removed first in a scale-down', load: () => import('./commands/annotate.ts') },
     {
       verb: 'remediate',

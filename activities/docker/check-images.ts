@@ -66,6 +66,16 @@ export async function checkPreLoaded(docker: Dockerode, images: readonly string[
   }
 }
 
+/** Checks that the engine has all images that are about to be loaded into a Machine. @throws VersionNotAvailableError */
+export async function requireImages(docker: Dockerode, images: readonly string[]): Promise<void> {
+  for (const wanted of images) {
+    if ((await findImage(docker, wanted)) !== undefined) continue;
+    throw new VersionNotAvailableError(
+      `the Docker engine of the worker has no image ${wanted}. Nothing was loaded. Build it there, or run: docker pull ${wanted}`,
+    );
+  }
+}
+
 /** @throws VersionNotAvailableError */
 export async function checkLoadBalancerImage(docker: Dockerode, image: string): Promise<void> {
   if ((await findImage(docker, image)) !== undefined) return;

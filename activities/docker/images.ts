@@ -6,9 +6,9 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Images } from '../seams/images.ts';
 import type { MachineReference } from '../seams/machines.ts';
 import { createOutputTail } from '../ssh/output-tail.ts';
-import { checkLoadBalancerImage, checkMachineImage } from './check-images.ts';
+import { checkLoadBalancerImage, checkMachineImage, requireImages } from './check-images.ts';
 import { callEngine } from './engine.ts';
-import { DockerRequestError, VersionNotAvailableError } from './errors.ts';
+import { DockerRequestError } from './errors.ts';
 import { execInContainer, readOutput, whileAttached } from './exec.ts';
 import { assertOwnedByMachine } from './labels.ts';
 import { takeOutput } from './take-output.ts';
@@ -59,6 +59,7 @@ export function createDockerImages(docker: Dockerode): Images {
       await checkLoadBalancerImage(docker, haproxyImage);
     },
     async load(request, signal) {
+      await requireImages(docker, request.images);
       const { machine, container } = await findContainer(request, signal);
       for (const image of request.images) {
         const saved = await saveImage(docker, image, signal);
@@ -83,15 +84,9 @@ export function createDockerImages(docker: Dockerode): Images {
   };
 }
 
-/** Returns the image as a tar stream. @throws VersionNotAvailableError */
-export async function saveImage(docker: Dockerode, image: string, signal: AbortSignal): Promise<NodeJS.ReadableStream> {
-  try {
-    return await callEngine(`save the image ${image}`, signal, () => docker.getImage(image).get());
-  } catch (error) {
-    if (!(error instanceof DockerRequestError)) throw error;
-    if (error.statusCode !== 404 && !/no such image|reference does not exist/i.test(error.message)) throw error;
-    throw new VersionNotAvailableError(`preLoadImages ${image}: the Docker engine has no such image any more. Run: docker pull ${image}`);
-  }
+/** Returns the image as a tar stream. */
+export function saveImage(docker: Dockerode, image: string, signal: AbortSignal): Promise<NodeJS.ReadableStream> {
+  return callEngine(`save the image ${image}`, signal, () => docker.getImage(image).get());
 }
 
 /** Streams images out of a Machine's containerd to `consume`, as a tar, without storing them in between. */

@@ -1,7 +1,7 @@
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import type Dockerode from 'dockerode';
-import { checkPreLoaded } from '../docker/check-images.ts';
+import { checkPreLoaded, requireImages } from '../docker/check-images.ts';
 import { callEngine } from '../docker/engine.ts';
 import { isEngineUnusable, VersionNotAvailableError } from '../docker/errors.ts';
 import { saveImage } from '../docker/images.ts';
@@ -11,7 +11,9 @@ import type { PackedFiles } from './packed-files.ts';
 export type EngineImages = {
   /** @throws VersionNotAvailableError if the engine lacks an image or does not answer */
   checkImages(images: readonly string[]): Promise<void>;
-  /** Returns the image as a tar. @throws VersionNotAvailableError */
+  /** @throws VersionNotAvailableError if the engine lacks an image that is about to be loaded */
+  requireImages(images: readonly string[]): Promise<void>;
+  /** Returns the image as a tar. */
   save(image: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
 };
 
@@ -27,8 +29,8 @@ export function createEngineImages({ docker, packed }: { readonly docker: Docker
         );
       }
     },
+    requireImages: (images) => requireImages(docker, images),
     async save(image, signal) {
-      await checkPreLoaded(docker, [image]);
       const { Id } = await callEngine(`look for the image ${image}`, signal, () => docker.getImage(image).inspect());
       const subject = `image-${image.replaceAll(/[^\w.]+/g, '_')}`;
       const id = Id.replace(/^sha256:/, '').slice(0, 12);

@@ -53,6 +53,7 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
       if (preLoadImages.length > 0) await software.checkImages(preLoadImages);
     },
     async load({ cluster, machine, images }, signal) {
+      await software.requireImages(images);
       const { host } = await requireHostOf(inventory, cluster, machine);
       for (const image of images) {
         await send(host, `loading the image ${image}`, importImagesScript, { signal, input: await software.save(image, signal) });

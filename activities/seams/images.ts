@@ -10,7 +10,10 @@ export interface Images {
     readonly infrastructure: MachineInfrastructure;
     readonly needsDetector?: boolean;
   }): Promise<void>;
-  /** Loads container images from the provider's host into the Machine's container runtime, which must be running. */
+  /**
+   * Loads container images from the provider's host into the Machine's container runtime, which must be running.
+   * @throws VersionNotAvailableError before it loads any image, if one is missing
+   */
   load(request: ClusterScope & MachineReference & { readonly images: readonly string[] }, signal: AbortSignal): Promise<void>;
   /**
    * Copies the images of `repositories` from one Machine's container runtime to another Machine that lacks them. Repositories match by

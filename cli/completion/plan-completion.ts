@@ -107,6 +107,7 @@ function completeValue(flag: Option, { cluster }: Place): Completion {
   if (flag.argChoices !== undefined) return oneOf(flag.argChoices);
   if (/<file(\.\.\.)?>/.test(flag.flags)) return { ...nothing, files: true };
   if (flag.long === '--cluster') return namesOf('cluster');
+  if (flag.long === '--machine') return namesOf('machine', '', cluster);
   if (flag.long === '--host') return namesOf('host');
   return flag.long === '--operation' ? namesOf('operation', '', cluster) : nothing;
 }

@@ -38,6 +38,7 @@ const listed: ReadonlySet<WorkflowType> = new Set([
   'cleanHosts',
   'cordonHost',
   'removeHost',
+  'loadImages',
 ]);
 
 type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {

@@ -49,6 +49,7 @@ const requests: readonly Request[] = [
   { type: 'collectSupport', input: { name: 'asked', part: { kind: 'state' }, recipient }, answer: { sealed: 'sealed collectSupport' } },
   { type: 'readHistory', input: { name: 'asked', limit: 10 }, answer: { uid: 'uid-asked', entries: [], from: 0 } },
   { type: 'observeCluster', input: { cluster }, answer: { nodes: { known: false, reason: 'nobody looked' } } },
+  { type: 'loadImages', input: { host: 'local', machine, images: ['web:1'] }, answer: {} },
   { type: 'listHosts', input: { names: ['one'] }, answer: [{ host: { name: 'one' } }] },
   {
     type: 'addHosts',

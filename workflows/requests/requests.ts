@@ -9,8 +9,8 @@ import type { createRecoverOntoActivities } from '../../activities/recover-onto-
 import type { createRecoveryRequestActivities } from '../../activities/recovery-request-activities.ts';
 import type { createRequestActivities } from '../../activities/request-activities.ts';
 import type { createSupportActivities } from '../../activities/support-activities.ts';
-import { admission, interactive, once, quick, survey, transferOnce } from '../contracts/activity-options.ts';
-import { waitingTaskQueue } from '../contracts/contracts.ts';
+import { admission, interactive, once, quick, survey, transfer, transferOnce } from '../contracts/activity-options.ts';
+import { hostTaskQueue, waitingTaskQueue } from '../contracts/contracts.ts';
 import { onHost, type HostActivities } from '../contracts/host-activities.ts';
 
 /**
@@ -79,6 +79,11 @@ export async function simulateAutoscaling({ host, ...request }: OnHost<'simulate
 
 export async function readAutoscalerLedger({ host, cluster }: OnHost<'readAutoscalerLedger'>) {
   return onHost(host, { summary: 'read the ledger' }).brief.readAutoscalerLedger({ cluster });
+}
+
+/** Loads images into one Machine. Retries less often than a step does, because the user waits. */
+export async function loadImages({ host, ...task }: OnHost<'loadImages'>) {
+  return proxyActivities<HostActivities>({ ...transfer, taskQueue: hostTaskQueue(host) }).loadImages(task);
 }
 
 /** Runs an activity on another provider host's Temporal worker (ADR 29). The caller handles retries. */

@@ -65,6 +65,12 @@ test('the SSH provider copies an image from the local Docker engine to all Machi
   expect(asked.filter((verb) => verb === 'get')).toHaveLength(1);
 });
 
+test('the SSH provider loads no image if one of them is missing', async () => {
+  const { a, images } = await open();
+  await expect(images.load({ ...scope, ...own('a'), images: ['web:1', 'gone:2'] }, signal)).rejects.toThrow('has no image gone:2');
+  expect(await readdir(a.folder)).toEqual([]);
+});
+
 test('the SSH provider refuses images that do not exist before any Machine is created', async () => {
   const { images } = await open();
   const check = (...preLoadImages: readonly string[]) =>

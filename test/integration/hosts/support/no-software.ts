@@ -3,4 +3,4 @@ import type { HostSoftware } from '../../../../activities/hosts/software.ts';
 const unused = (): Promise<never> => Promise.reject(new Error('not used here'));
 
 /** A stub of the software that Slipway installs on hosts, for tests that install nothing. */
-export const noSoftware: HostSoftware = { identify: unused, read: unused, save: unused, checkImages: unused };
+export const noSoftware: HostSoftware = { identify: unused, read: unused, save: unused, checkImages: unused, requireImages: unused };
