@@ -106,10 +106,10 @@ export function createRequestActivities(
 /** Checks that the provider can create Machines of each version in the specification. @throws VersionNotAvailableError */
 export async function checkImages(
   { images }: Infrastructure,
-  { controlPlane, machineDeployments, remediation }: DesiredCluster,
+  { controlPlane, machineDeployments, remediation, network }: DesiredCluster,
 ): Promise<void> {
   const needsDetector = remediation?.problemDetector !== undefined;
   for (const { version, infrastructure } of [controlPlane, ...machineDeployments]) {
-    await images.check({ version, infrastructure, needsDetector });
+    await images.check({ version, infrastructure, needsDetector, needsNft: network.kubeProxyMode === 'nftables' });
   }
 }

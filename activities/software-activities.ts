@@ -9,8 +9,8 @@ import { machineOf, machineReference, type MachineTask } from './infrastructure-
 export function createSoftwareActivities({ provider }: Services) {
   return {
     /** Installs missing software on a Machine whose host was not made from Slipway's image. */
-    async installSoftware(task: MachineTask): Promise<void> {
-      const request = { ...machineOf(task), version: task.machine.version, onProgress: tellInstalling };
+    async installSoftware(task: MachineTask & { readonly needsNft?: boolean }): Promise<void> {
+      const request = { ...machineOf(task), version: task.machine.version, needsNft: task.needsNft === true, onProgress: tellInstalling };
       await provider.machines.install?.(request, cancellationSignal());
     },
     /** Copies the software of `version` to a Machine that is to be upgraded in place. Changes nothing that runs there. */

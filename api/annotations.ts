@@ -2,7 +2,7 @@ import type { Metadata } from './desired-cluster.ts';
 import { AFTER_CHARTS_ANNOTATION } from './helm-release.ts';
 import type { Check } from './validation/wrong.ts';
 
-/** Annotations that decide whether and how Machines and clusters are removed. */
+/** Annotations that decide whether and how Machines and clusters are removed, and kube-proxy's mode. */
 
 export type Annotations = Metadata['annotations'];
 
@@ -16,6 +16,9 @@ export const DELETION_PROTECTION_ANNOTATION = 'slipway.dev/deletion-protection';
 export const UPGRADE_ANNOTATION = 'slipway.dev/upgrade';
 
 const UPGRADE_CHOICES = ['in-place', 'replace'] as const;
+
+/** On a Cluster: "iptables" (the default) or "nftables". Cluster API has no field for it. */
+export const KUBE_PROXY_MODE_ANNOTATION = 'slipway.dev/kube-proxy-mode';
 
 /** Cluster API's annotations of a Machine. Only their presence counts, not their value. */
 export const MACHINE_ANNOTATIONS = {
@@ -52,6 +55,7 @@ const VALUES: ReadonlyMap<string, readonly string[]> = new Map<string, readonly 
   [DELETION_PROTECTION_ANNOTATION, ['true', 'false']],
   [AFTER_CHARTS_ANNOTATION, ['true', 'false']],
   [UPGRADE_ANNOTATION, UPGRADE_CHOICES],
+  [KUBE_PROXY_MODE_ANNOTATION, ['iptables', 'nftables']],
 ]);
 
 /** Refuses an unknown value of these annotations, because "yes" would otherwise protect nothing without a word. */

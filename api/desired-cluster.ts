@@ -266,6 +266,8 @@ export type ClusterNetwork = {
   readonly serviceCIDR: string;
   readonly serviceDomain: string;
   readonly apiServerPort: number;
+  /** Undefined: iptables. */
+  readonly kubeProxyMode?: 'nftables';
 };
 
 /** Kubernetes objects from one ConfigMap or Secret that a ClusterResourceSet applies to the cluster. `content` is YAML. */

@@ -94,6 +94,9 @@ export function nodeImage(kubernetes = versions.kubernetes) {
 /** Label of a Machine image that set-up has built for the demo, without node-problem-detector. */
 export const demoImageLabel = 'slipway.dev/demo-image';
 
+/** Label of a Machine image whose kube-proxy image has nft. Images of older Slipway versions lack both. */
+export const nftImageLabel = 'slipway.dev/nft';
+
 /** Image of load balancers, with HAProxy and socat. */
 export const haproxyImage = `slipway/haproxy:${versions.haproxy}`;
 

@@ -3,7 +3,7 @@
 # these folders:
 #   /stage/rootfs                                files to copy to the same path in the Machine
 #   /stage/bin                                   programs for /usr/bin
-#   /stage/images/<n>/{name,config.json,root/}   container images; those with a file `tools` also get iptables
+#   /stage/images/<n>/{name,config.json,root/}   container images; those with a file `tools` also get iptables and nft
 set -o errexit -o nounset -o pipefail
 
 seed=/usr/lib/slipway/containerd
@@ -37,14 +37,14 @@ remove_identity() {
   : >/etc/machine-id
 }
 
-# Fills /stage/tools with iptables and its libraries, for container images that change packet filters.
+# Fills /stage/tools with iptables, nft and their libraries, for container images that change packet filters.
 collect_network_tools() {
   local out=/stage/tools file
   mkdir -p "$out"
   {
-    ls /usr/sbin/iptables* /usr/sbin/ip6tables* /usr/sbin/xtables-*multi /usr/sbin/ipset /usr/sbin/conntrack \
+    ls /usr/sbin/iptables* /usr/sbin/ip6tables* /usr/sbin/xtables-*multi /usr/sbin/nft /usr/sbin/ipset /usr/sbin/conntrack \
       /sbin/ip /bin/sh /etc/protocols /etc/alternatives/iptables* /etc/alternatives/ip6tables* /usr/lib/*/xtables/*.so
-    ldd /usr/sbin/xtables-*multi /usr/sbin/ipset /usr/sbin/conntrack /sbin/ip /bin/sh /usr/lib/*/xtables/*.so |
+    ldd /usr/sbin/xtables-*multi /usr/sbin/nft /usr/sbin/ipset /usr/sbin/conntrack /sbin/ip /bin/sh /usr/lib/*/xtables/*.so |
       grep -o '/[^ :]*'
   } 2>/dev/null | sort -u >/stage/tools.list
   # In the base system /bin, /sbin and /lib are links into /usr. The images get the same links.
@@ -55,6 +55,7 @@ collect_network_tools() {
   done
   { cat /stage/tools.list; xargs readlink -f </stage/tools.list; } | sort -u | xargs cp -a --parents -t "$out"
   chroot "$out" /usr/sbin/iptables --version >/dev/null
+  chroot "$out" /usr/sbin/nft --version >/dev/null
 }
 
 # make_image <folder>: prints an OCI image as a tar. It has a single layer, because containerd would unpack a second one

@@ -19,6 +19,7 @@ export const basePackages = Object.freeze([
   'containernetworking-plugins',
   // Programs that kubeadm's preflight checks and kube-proxy require.
   'iptables',
+  'nftables',
   'ipset',
   'conntrack',
   'ethtool',

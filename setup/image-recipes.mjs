@@ -10,7 +10,7 @@ import { flannelImage, networkPoliciesImage, probeImage } from '../api/versions.
  * @property {Readonly<Record<string, {part: string, binary: string}>>} files path in the image, and the program of a part that it contains
  * @property {readonly string[]} entrypoint empty if every Pod names its command, as kubeadm's static Pods do
  * @property {readonly string[]} command default arguments
- * @property {boolean} networkTools true if the image needs iptables and its libraries
+ * @property {boolean} networkTools true if the image needs iptables, nft and their libraries
  */
 
 const controlPlane = /** @type {const} */ (['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']);

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
 import { containerdPrograms } from './part-companions.mjs';
 import { cacheDir } from '../config/tool-paths.mjs';
-import { demoImageLabel, nodeImage, versions } from '../api/versions.mjs';
+import { demoImageLabel, nftImageLabel, nodeImage, versions } from '../api/versions.mjs';
 import { baseContent, makeBaseImage } from './base-image.mjs';
 import { contentHash } from './content-hash.mjs';
 import { containerName, contentLabel, docker } from './docker-cli.mjs';
@@ -85,6 +85,7 @@ export async function makeMachineImage({ release, arch, parts, log, detail }) {
       'VOLUME /var',
       `LABEL slipway.dev/kubernetes-version=${release.kubernetes} slipway.dev/etcd-version=${release.etcd}`,
       `LABEL ${contentLabel}=${content}`,
+      `LABEL ${nftImageLabel}=true`,
       ...(problemDetector in machinePrograms(parts) ? [] : [`LABEL ${demoImageLabel}=true`]),
     ].flatMap((change) => ['--change', change]);
     await docker(['commit', ...changes, id, nodeImage(release.kubernetes)], { log });

@@ -1,6 +1,6 @@
 import type Dockerode from 'dockerode';
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
-import { demoImageLabel } from '../../api/versions.mjs';
+import { demoImageLabel, nftImageLabel } from '../../api/versions.mjs';
 import { unknownReason } from '../../domain/version/known-versions.ts';
 import { callEngine, findInEngine } from './engine.ts';
 import { VersionNotAvailableError } from './errors.ts';
@@ -33,12 +33,14 @@ export async function checkMachineImage(
     readonly customImage?: string;
     readonly preLoadImages?: readonly string[];
     readonly needsDetector?: boolean;
+    readonly needsNft?: boolean;
   },
 ): Promise<void> {
   const image = machineImage(request);
   await checkPreLoaded(docker, request.preLoadImages ?? []);
   const found = await findImage(docker, image);
   if (found !== undefined && request.needsDetector === true) refuseDemoImage(found, request.version, 'the RemediationPolicy asks for');
+  if (found !== undefined && request.needsNft === true) requireNft(found, request);
   if (found !== undefined) return;
   if (request.customImage !== undefined) {
     throw new VersionNotAvailableError(
@@ -88,6 +90,19 @@ export function refuseDemoImage({ Config }: Dockerode.ImageInspectInfo, version:
   throw new VersionNotAvailableError(
     `Kubernetes ${version}: its Machine image was built for the demo, without node-problem-detector, which ${need}. Nothing was started. ` +
       `Run: slipway setup --kubernetes-version ${version}`,
+  );
+}
+
+/** @throws VersionNotAvailableError if kube-proxy would not start in nftables mode on Machines of this image */
+export function requireNft(
+  { Config }: Dockerode.ImageInspectInfo,
+  request: { readonly version: string; readonly customImage?: string },
+): void {
+  if (Config.Labels?.[nftImageLabel] !== undefined) return;
+  const { version, customImage } = request;
+  throw new VersionNotAvailableError(
+    `Kubernetes ${version}: the image ${machineImage(request)} was built without nft, which kube-proxy's mode nftables needs. Nothing was started. ` +
+      `Run: slipway setup --kubernetes-version ${version}${customImage === undefined ? '' : ' – then build the customImage again from that image.'}`,
   );
 }
 

@@ -48,8 +48,8 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
   };
 
   return {
-    async check({ version, infrastructure: { preLoadImages = [] } }) {
-      await software.identify(version);
+    async check({ version, infrastructure: { preLoadImages = [] }, needsNft = false }) {
+      await software.identify(version, { needsNft });
       if (preLoadImages.length > 0) await software.checkImages(preLoadImages);
     },
     async load({ cluster, machine, images }, signal) {

@@ -6,6 +6,7 @@ import {
   installPackagesScript,
   installRevision,
   installScript,
+  lookForNftScript,
   lookForSoftwareScript,
   readyScript,
   unpackScript,
@@ -73,10 +74,11 @@ export function createHostMachines(
       });
       return { machine, machineUid, role, owner, version, address, sshPort, ...defined({ ssh, failureDomain }), state: 'running' };
     },
-    async install({ cluster, machine, version, onProgress }, signal) {
+    async install({ cluster, machine, version, needsNft = false, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
       const id = `${await software.identify(version)}-${installRevision}`;
-      const { stdout } = await runOn(host, 'looking for software', lookForSoftwareScript, { signal, timeoutMs: changeTimeoutMs });
+      const look = needsNft ? `${lookForSoftwareScript}\n${lookForNftScript}` : lookForSoftwareScript;
+      const { stdout } = await runOn(host, 'looking for software', look, { signal, timeoutMs: changeTimeoutMs });
       const missing = [...new Set(stdout.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
       if (missing.length > 0) {
         onProgress(`packages ${missing.join(', ')}`);

@@ -4,7 +4,7 @@ import type Dockerode from 'dockerode';
 import { extract } from 'tar-stream';
 import { hostPrograms } from '../../domain/hosts/install-script.ts';
 import { nodeImage } from '../../api/versions.mjs';
-import { findImage, refuseDemoImage } from '../docker/check-images.ts';
+import { findImage, refuseDemoImage, requireNft } from '../docker/check-images.ts';
 import { callEngine, repeatUntil } from '../docker/engine.ts';
 import { DockerRequestError, VersionNotAvailableError } from '../docker/errors.ts';
 import { label } from '../docker/labels.ts';
@@ -20,7 +20,7 @@ export type HostSoftware = {
    * Returns an ID that changes whenever the software of this Kubernetes version does.
    * @throws VersionNotAvailableError
    */
-  identify(version: string): Promise<string>;
+  identify(version: string, needs?: { readonly needsNft: boolean }): Promise<string>;
   /** @throws VersionNotAvailableError */
   read(version: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
 } & EngineImages;
@@ -32,7 +32,7 @@ export type HostSoftware = {
 export function createImageSoftware({ docker, folder }: { readonly docker: Dockerode; readonly folder: string }): HostSoftware {
   const packed = createPackedFiles(folder);
 
-  const identify = async (version: string): Promise<string> => {
+  const identify: HostSoftware['identify'] = async (version, needs) => {
     const image = nodeImage(version);
     const found = await findImage(docker, image);
     if (found === undefined) {
@@ -41,6 +41,7 @@ export function createImageSoftware({ docker, folder }: { readonly docker: Docke
       );
     }
     refuseDemoImage(found, version, 'belongs to the software for hosts');
+    if (needs?.needsNft === true) requireNft(found, { version });
     return `${version}-${found.Id.replace(/^sha256:/, '').slice(0, 12)}`;
   };
 

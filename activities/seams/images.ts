@@ -9,6 +9,8 @@ export interface Images {
     readonly version: string;
     readonly infrastructure: MachineInfrastructure;
     readonly needsDetector?: boolean;
+    /** True if kube-proxy runs in nftables mode. */
+    readonly needsNft?: boolean;
   }): Promise<void>;
   /**
    * Loads container images from the provider's host into the Machine's container runtime, which must be running.

@@ -47,7 +47,8 @@ export interface Machines {
    * contain it.
    */
   readonly install?: (
-    request: ClusterScope & MachineReference & { readonly version: string; readonly onProgress: (doing: string) => void },
+    request: ClusterScope &
+      MachineReference & { readonly version: string; readonly needsNft?: boolean; readonly onProgress: (doing: string) => void },
     signal: AbortSignal,
   ) => Promise<void>;
   /**

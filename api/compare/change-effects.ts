@@ -1,4 +1,5 @@
 import { HELM_ANNOTATIONS, AFTER_CHARTS_ANNOTATION } from '../helm-release.ts';
+import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { writeSeconds } from '../validation/durations.ts';
 
@@ -40,6 +41,12 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['network', 'serviceCIDR'], field: `${NETWORK}.services.cidrBlocks`, effect: 'immutable' },
   { path: ['network', 'serviceDomain'], field: `${NETWORK}.serviceDomain`, effect: 'immutable' },
   { path: ['network', 'apiServerPort'], field: `${NETWORK}.apiServerPort`, effect: 'immutable' },
+  {
+    path: ['network', 'kubeProxyMode'],
+    field: `metadata.annotations[${KUBE_PROXY_MODE_ANNOTATION}]`,
+    effect: 'immutable',
+    show: (mode) => mode ?? 'iptables',
+  },
   { path: ['controlPlane', 'name'], field: 'spec.controlPlaneRef.name', effect: 'immutable' },
   { path: ['backend'], kind: 'DevCluster', field: 'spec.backend', effect: 'immutable' },
   { path: ['infrastructureKind'], field: 'spec.infrastructureRef.kind', effect: 'immutable' },

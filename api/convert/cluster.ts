@@ -1,3 +1,4 @@
+import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { DEFAULT_BACKUP_SCHEDULE, inTimeZone, usualLimits, type BackupSchedule } from '../backup-schedule.ts';
 import { DEFAULT_CHECK_TIMEOUT_MS, type ClusterCheck } from '../cluster-check.ts';
 import { DEFAULT_NETWORK, DEFAULT_REPLICAS, DEFAULT_ROLLOUT } from '../defaults.ts';
@@ -120,11 +121,12 @@ const ownMetadata = (manifest: MetaManifest): { readonly metadata?: Metadata } =
   return isEmpty ? {} : { metadata };
 };
 
-const convertNetwork = ({ spec }: Manifests['Cluster']): ClusterNetwork => ({
+const convertNetwork = ({ metadata, spec }: Manifests['Cluster']): ClusterNetwork => ({
   podCIDR: spec.clusterNetwork?.pods?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.podCIDR,
   serviceCIDR: spec.clusterNetwork?.services?.cidrBlocks?.[0] ?? DEFAULT_NETWORK.serviceCIDR,
   serviceDomain: spec.clusterNetwork?.serviceDomain ?? DEFAULT_NETWORK.serviceDomain,
   apiServerPort: spec.clusterNetwork?.apiServerPort ?? DEFAULT_NETWORK.apiServerPort,
+  ...(metadata.annotations?.[KUBE_PROXY_MODE_ANNOTATION] === 'nftables' ? { kubeProxyMode: 'nftables' } : {}),
 });
 
 const convertControlPlane = (resources: readonly Resource[], name: string): DesiredControlPlane => {

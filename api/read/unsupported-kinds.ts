@@ -52,7 +52,7 @@ const OTHER_TOOLS: Readonly<Record<string, string>> = {
     'write its fields into the kubeadmConfigSpec of the KubeadmControlPlane, below clusterConfiguration, initConfiguration or joinConfiguration',
   'kubelet.config.k8s.io': `write its fields into kubeletConfiguration of the kubeadmConfigSpec or KubeadmConfigTemplate; for fields that are not there, ${KUBELET_DROP_IN}`,
   'kubeproxy.config.k8s.io':
-    'leave it out: Slipway configures kube-proxy; to run your own, add addon/kube-proxy to initConfiguration.skipPhases',
+    'leave it out: Slipway configures kube-proxy; choose its mode with the annotation slipway.dev/kube-proxy-mode of the Cluster; to run your own, add addon/kube-proxy to initConfiguration.skipPhases',
   'kubescheduler.config.k8s.io':
     "add it to files with clientConnection.kubeconfig: /etc/kubernetes/scheduler.conf, and name that file in the scheduler's extraVolumes and in its argument config",
   'apiserver.config.k8s.io': API_SERVER_FILE,

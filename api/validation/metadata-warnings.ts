@@ -1,6 +1,7 @@
 import {
   DELETION_PROTECTION_ANNOTATION,
   ALLOW_DATA_LOSS_ANNOTATION,
+  KUBE_PROXY_MODE_ANNOTATION,
   UPGRADE_ANNOTATION,
   isMachineAnnotation,
   MACHINE_ANNOTATIONS,
@@ -26,7 +27,7 @@ const READ: readonly Resource['kind'][] = ['Cluster', 'KubeadmControlPlane', 'Ma
 const MOVE_LABEL = 'clusterctl.cluster.x-k8s.io/move';
 
 /** Slipway's own annotations of a Cluster, and those of a KubeadmControlPlane or MachineDeployment. */
-const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION, DELETION_PROTECTION_ANNOTATION];
+const OF_CLUSTER = [APPROVE_BEFORE_ANNOTATION, NETWORK_ADDON_ANNOTATION, DELETION_PROTECTION_ANNOTATION, KUBE_PROXY_MODE_ANNOTATION];
 const OF_OWNER = [ALLOW_DATA_LOSS_ANNOTATION, UPGRADE_ANNOTATION];
 const OF_PROXY: readonly string[] = Object.values(HELM_ANNOTATIONS);
 

@@ -1,3 +1,4 @@
+import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { MACHINE_ARGUMENTS } from '../convert/bootstrap.ts';
 import { selectsMachine } from '../drain-rule.ts';
 import { KUBELET_FLAGS } from '../kubelet-settings.ts';
@@ -54,6 +55,7 @@ const findUnusedAmounts = (document: ManifestDocument): readonly Warning[] =>
 export const findWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...findUnselected(resources),
   ...findUnusedDrainRules(resources),
+  ...findUnusedProxyMode(resources),
   ...findFixedControlPlanes(resources),
   ...findMissingPrograms(resources),
   ...findOpenStackWarnings(resources),
@@ -91,6 +93,29 @@ const findUnusedDrainRules = (resources: readonly Resource[]): readonly Manifest
     .map(({ document }) => problemAt(document, ['spec', 'machines'], wrong));
 };
 
+/** Returns a warning if the Cluster chooses a mode for a kube-proxy that kubeadm does not install. */
+const findUnusedProxyMode = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const path: Path = ['metadata', 'annotations', KUBE_PROXY_MODE_ANNOTATION];
+  const { initConfiguration } = findResource(resources, 'KubeadmControlPlane')?.manifest?.spec.kubeadmConfigSpec ?? {};
+  const isSkipped = (initConfiguration?.skipPhases ?? []).some((phase) => phase === 'addon' || phase === 'addon/kube-proxy');
+  return ofKind(resources, 'Cluster')
+    .filter(({ document }) => isSkipped && textAt(document, path) !== undefined)
+    .map(({ document }) => problemAt(document, path, notUsed('initConfiguration.skipPhases leaves kube-proxy out')));
+};
+
+/** Returns warnings for a KubeProxyConfiguration in a file or command, which users of Cluster API append to kubeadm's configuration. */
+const findProxyConfigurations = (document: ManifestDocument, config: Path): readonly Warning[] => {
+  const wrong = notUsed(
+    'Slipway writes the KubeProxyConfiguration itself, and has no /run/kubeadm/kubeadm.yaml to append one to',
+    `choose the mode with the annotation ${KUBE_PROXY_MODE_ANNOTATION} of the Cluster`,
+  );
+  return ['files', 'preKubeadmCommands'].flatMap((field) =>
+    itemsAt(document, [...config, field]).flatMap((item, index) =>
+      JSON.stringify(item).includes('KubeProxyConfiguration') ? [{ path: [...config, field, index], wrong }] : [],
+    ),
+  );
+};
+
 const WITHOUT_EFFECT = {
   ntp: notUsed('Slipway does not set up time synchronisation'),
   useExperimentalRetryJoin: notUsed('Slipway retries a failed join itself'),
@@ -111,6 +136,7 @@ const findUnused = (resource: Resource): readonly Warning[] => {
     ...findOverriddenSettings(resource, [...config, 'kubeletConfiguration']),
     ...findLockedPasswords(document, [...config, 'users']),
     ...findLongTimeouts(document, config),
+    ...findProxyConfigurations(document, config),
   ];
 };
 

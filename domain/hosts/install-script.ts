@@ -49,6 +49,12 @@ ${Object.entries(packages)
 # A package that an installation has left half-way has its command already.
 dpkg-query --show --showformat='\${db:Status-Status} \${Package}\\n' ${Object.values(packages).join(' ')} 2>/dev/null | sed -nE 's/^(unpacked|half-[a-z]+) /missing=/p'`;
 
+/**
+ * Adds nftables to the missing packages of `lookForSoftwareScript`. Cleaning a host needs nft to delete the rules of a kube-proxy in
+ * nftables mode. Other hosts do not get it, because their pool's packageRepository may lack it.
+ */
+export const lookForNftScript = 'command -v nft >/dev/null 2>&1 || echo missing=nftables';
+
 /** apt options that keep locally edited configuration files. dpkg would otherwise ask about each file, and fail without a terminal. */
 export const keepConfiguration = '-o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold';
 

@@ -31,7 +31,7 @@ export function kubeProxyConfiguration(desired: DesiredCluster) {
   return {
     apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
     kind: 'KubeProxyConfiguration',
-    mode: 'iptables',
+    mode: desired.network.kubeProxyMode ?? 'iptables',
     clusterCIDR: desired.network.podCIDR,
     ...(isOnHosts(desired) ? {} : { oomScoreAdj: 0 }),
     // Keeps kube-proxy from setting conntrack sysctls, which is not allowed in a container. Even a host can be a container.

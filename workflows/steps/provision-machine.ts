@@ -32,7 +32,8 @@ export async function provision(input: StepInput, run: StepRun): Promise<void> {
   if (isOneActivity) return phase('infrastructure', ({ making }) => making.provisionMachine(wanted));
   await phase('infrastructure', ({ quick }) => quick.ensureMachine(wanted));
   if (abilitiesOf(task.machine.infrastructure).lacksSoftware === true) {
-    await phase('software', ({ delivery }) => delivery.installSoftware(task));
+    const needsNft = input.desired.network.kubeProxyMode === 'nftables';
+    await phase('software', ({ delivery }) => delivery.installSoftware({ ...task, needsNft }));
   }
   await phase('SSH and containerd', ({ wait }) => wait.waitForSsh(task));
   if (task.machine.infrastructure.preLoadImages !== undefined) await phase('images', ({ delivery }) => delivery.loadImages(task));

@@ -25,7 +25,7 @@ let repository: TestRepository;
 let access: HostAccess;
 beforeAll(async () => {
   lent = await startTestHosts({ count: 1, label: 'install' });
-  repository = await startPackageRepository({ network: lent.network, packages });
+  repository = await startPackageRepository({ network: lent.network, packages: [...packages, 'nftables', 'libnftables1', 'libjansson4'] });
 });
 afterAll(async () => {
   await repository.remove();
@@ -48,14 +48,14 @@ beforeEach(async () => {
 const hostName = (): string => lent.hosts[0]?.name ?? '';
 const inHost = (script: string): Promise<string> => readInside(hostName(), script);
 
-async function install(packageRepository: PackageRepository): Promise<void> {
+async function install(packageRepository: PackageRepository, needsNft = false): Promise<void> {
   const machine = { cluster, machine: 'demo-1' };
   await access.inventory.update(hostName(), (host) => ({ ...host, packageRepository }));
   await access.inventory.claim(hostName(), machine);
   const { machines } = createHostInfrastructure({ ...access, host: 'local', isDeleted: async () => false });
   const allocation = { host: 'local', loadBalancerAddress: '192.0.2.9', apiServerHostPort: 6443 };
   await machines.install?.(
-    { ...machine, machineUid: 'uid-1', allocation, version, onProgress: () => undefined },
+    { ...machine, machineUid: 'uid-1', allocation, version, needsNft, onProgress: () => undefined },
     new AbortController().signal,
   );
 }
@@ -77,6 +77,14 @@ describe('packages that a host lacks', () => {
     await install(signed());
     await expectInstalled();
     expect(await inHost(ownSources)).toBe(before);
+  });
+
+  test("a host gets nft only for kube-proxy's mode nftables, also if it has the other software already", async () => {
+    await inHost('dpkg --purge nftables');
+    await install(signed());
+    expect(await inHost('command -v nft || echo none')).toBe('none');
+    await install(signed(), true);
+    expect(await inHost('nft --version')).toMatch(/^nftables v/);
   });
 
   test("installing containerd on a host keeps the config.toml that the host's administrator has left there", async () => {

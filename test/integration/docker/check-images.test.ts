@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { demoImageLabel } from '../../../api/versions.mjs';
+import { demoImageLabel, nftImageLabel } from '../../../api/versions.mjs';
 import { checkMachineImage } from '../../../activities/docker/check-images.ts';
 import { createImageSoftware } from '../../../activities/hosts/software.ts';
 import { scratchOfTest } from '../../scratch.ts';
@@ -15,6 +15,15 @@ test("the demo's Machine image is refused for node-problem-detector and for host
   await expect(checkMachineImage(docker, { version })).resolves.toBeUndefined();
   await expect(checkMachineImage(docker, { version, needsDetector: true })).rejects.toThrow(advice);
   await expect(createImageSoftware({ docker, folder: scratchOfTest() }).identify(version)).rejects.toThrow(advice);
+});
+
+test("an image without nft is refused for kube-proxy's mode nftables, in Docker and for hosts", async () => {
+  const [older, newer] = [await engineWith({}), await engineWith({ [nftImageLabel]: 'true' })];
+  const needs = { needsNft: true };
+  const advice = /without nft.*Run: slipway setup --kubernetes-version v1\.37\.3$/;
+  await expect(checkMachineImage(older, { version, ...needs })).rejects.toThrow(advice);
+  await expect(createImageSoftware({ docker: older, folder: scratchOfTest() }).identify(version, needs)).rejects.toThrow(advice);
+  await expect(checkMachineImage(newer, { version, ...needs })).resolves.toBeUndefined();
 });
 
 test('an image without labels is accepted for node-problem-detector', async () => {

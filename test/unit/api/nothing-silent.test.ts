@@ -219,6 +219,7 @@ describe('annotations', () => {
     [APPROVE_BEFORE_ANNOTATION, 'control-plane', ['cluster']],
     [NETWORK_ADDON_ANNOTATION, 'slipway', ['cluster']],
     [annotations.DELETION_PROTECTION_ANNOTATION, 'true', ['cluster']],
+    [annotations.KUBE_PROXY_MODE_ANNOTATION, 'nftables', ['cluster']],
     [annotations.ALLOW_DATA_LOSS_ANNOTATION, 'true', [...OWNERS, ...TEMPLATES]],
     [annotations.UPGRADE_ANNOTATION, 'replace', OWNERS],
     [EXTENDED_RESOURCES_ANNOTATION, '', TEMPLATES],

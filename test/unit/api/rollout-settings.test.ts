@@ -179,6 +179,7 @@ describe('approval gates', () => {
 
   test.for([
     ['Cluster', 'slipway.dev/deletion-protection', 'yes', '"true" or "false"'],
+    ['Cluster', 'slipway.dev/kube-proxy-mode', 'ipvs', '"iptables" or "nftables"'],
     ['MachineDeployment', 'slipway.dev/allow-data-loss', 'True', '"true" or "false"'],
     ['KubeadmControlPlane', 'slipway.dev/upgrade', 'inplace', '"in-place" or "replace"'],
   ] as const)('a %s whose annotation %s has the value %j is refused', ([kind, key, value, known]) => {
@@ -187,7 +188,7 @@ describe('approval gates', () => {
 
   test('warns of an unknown slipway.dev annotation, and of one on the wrong kind', () => {
     expect(warningsOf(annotate('Cluster', 'slipway.dev/approve', 'x'))).toEqual([
-      `metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out, or use one of ${GATES}, slipway.dev/network-addon, slipway.dev/deletion-protection`,
+      `metadata.annotations[slipway.dev/approve]: Slipway knows no annotation with this name on this kind; leave it out, or use one of ${GATES}, slipway.dev/network-addon, slipway.dev/deletion-protection, slipway.dev/kube-proxy-mode`,
     ]);
     expect(warningsOf(annotate('MachineDeployment', GATES, 'after-canary'))).toEqual([
       `metadata.annotations[${GATES}]: Slipway reads this annotation only on a Cluster; put it on the Cluster`,

@@ -118,6 +118,11 @@ describe('kubeadm configuration', () => {
     expect(config).not.toContain(plain.desired.controlPlane.version);
   });
 
+  test("kubeadm init gets kube-proxy's mode", () => {
+    const nft = { ...plain.desired, network: { ...plain.desired.network, kubeProxyMode: 'nftables' as const } };
+    expect(renderInitConfig({ desired: nft, allocation, machine: machine('cp-1'), unusedToken })).toMatch(/^mode: "?nftables"?$/m);
+  });
+
   test.each([
     [undefined, {}],
     [['preflight'], {}],
