@@ -109,6 +109,7 @@ export function byProvider<Name extends string>(
       forgetConditions: on(({ workload }, ...args) => workload.forgetConditions(...args)),
       approveServingRequests: on(({ workload }, ...args) => workload.approveServingRequests(...args)),
       rewriteSecrets: on(({ workload }, ...args) => workload.rewriteSecrets(...args)),
+      deleteLoadBalancers: on(({ workload }, ...args) => workload.deleteLoadBalancers(...args)),
       updateNode: on(({ workload }, ...args) => workload.updateNode(...args)),
       apply: on(({ workload }, ...args) => workload.apply(...args)),
       deliver: on(({ workload }, ...args) => workload.deliver(...args)),

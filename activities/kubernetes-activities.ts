@@ -159,6 +159,17 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, no
     ): Promise<{ readonly left: readonly string[] }> {
       return { left: describeUnavailable(await waitFor(request, { workloads: request.workloads, giveUpOn: 'any' })) };
     },
+
+    /** Deletes the Services of type LoadBalancer and waits until they are gone. `left` names those that outlast `timeoutMs`. */
+    async deleteLoadBalancers(request: ClusterScope & { timeoutMs: number }): Promise<{ readonly left: readonly string[] }> {
+      const signal = cancellationSignal();
+      for (;;) {
+        const left = await workload.deleteLoadBalancers(apiAccess(request), signal);
+        if (left.length === 0 || now() >= activityStartedAt() + request.timeoutMs) return { left };
+        reportProgress({ phase: 'Services of type LoadBalancer', waitingFor: `the cloud to remove the balancer of ${left[0]}` });
+        await sleep(4 * pollMs, undefined, { signal });
+      }
+    },
   };
 }
 

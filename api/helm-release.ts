@@ -6,6 +6,8 @@ export const HELM_ANNOTATIONS = {
   order: 'slipway.dev/order',
   /** "true" if the chart brings the Pod network. */
   network: 'slipway.dev/network',
+  /** "true" if the chart brings the cloud controller manager. */
+  cloudController: 'slipway.dev/cloud-controller',
   /** Labels for the release's Namespace: "key=value,key=value". */
   namespaceLabels: 'slipway.dev/namespace-labels',
 } as const;
@@ -78,6 +80,7 @@ export type HelmRelease = {
   readonly insecureSkipTLSVerify?: true;
   readonly order?: number;
   readonly network?: true;
+  readonly cloudController?: true;
   readonly namespaceLabels?: Readonly<Record<string, string>>;
   /** Undefined until the worker has admitted the manifest. */
   readonly fetched?: FetchedChart;

@@ -10,3 +10,5 @@ export function providerOf({ inMemory, ssh }: Pick<MachineInfrastructure, 'inMem
 
 /** Returns the name of the host pool that Slipway creates for a cluster on OpenStack. */
 export const nameOpenStackPool = (cluster: string): string => `${cluster}-openstack`;
+
+export const openStackProviderID = (server: string): string => `openstack:///${server}`;

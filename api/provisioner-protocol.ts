@@ -7,6 +7,8 @@ const apiVersion = z.literal(PROVISIONER_API_VERSION);
 const word = z.string().min(1).max(253);
 const port = z.int().min(1).max(65_535);
 const address = z.union([z.ipv4(), z.ipv6(), z.hostname()], { error: 'expected an IP address or a DNS name' });
+/** Allows no spaces or quotes, because it becomes an argument of the kubelet. */
+const providerID = z.string().regex(/^[\w.+-]{1,63}:\/\/[\w.:/@=+-]{1,448}$/, 'expected an ID such as openstack:///4f1c…');
 const values = z.record(z.string(), z.unknown());
 
 const ofPool = {
@@ -67,6 +69,7 @@ export const provisionerAnswerSchemas = {
     id: word.describe("The cloud's ID of the machine."),
     address: address.describe("Address at which Slipway's worker reaches SSH."),
     port: port.optional().describe("Port of SSH. Default: the pool's."),
+    providerID: providerID.optional().describe("The Node's spec.providerID, by which a cloud controller finds the machine."),
   }),
   DeleteRequest: z.object({ apiVersion, kind: z.literal('DeleteAnswer') }),
   ListRequest: z.object({

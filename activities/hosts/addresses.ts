@@ -12,7 +12,7 @@ import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { HostNotClaimedError, NoHostError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
 import { findOrderedEndpoint, orderLoadBalancer } from './order-load-balancer.ts';
-import { countRoom, withSpec } from '../../domain/hosts/order.ts';
+import { countRoom, withSpec, orderedPlace } from '../../domain/hosts/order.ts';
 import { requireHosts } from '../provisioner/order-hosts.ts';
 
 /** Claims hosts of the inventory, so that no two clusters share a host. IP addresses need no claims, because each host already has one. */
@@ -139,7 +139,7 @@ function isWithin(cidr: string, address: string): boolean {
 
 function placeOn({ address, port, user, hostKey, facts, pool, ordered }: Host): MachinePlace {
   return {
-    ...defined({ address: facts?.nodeAddress, ordered: ordered && { pool, labels: ordered.nodeLabels } }),
+    ...defined({ address: facts?.nodeAddress, ordered: ordered && orderedPlace(pool, ordered) }),
     sshPort: port,
     ssh: { host: address, user, hostKey },
   };

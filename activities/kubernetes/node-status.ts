@@ -1,4 +1,5 @@
 import type { V1Node } from '@kubernetes/client-node';
+import { UNINITIALIZED_TAINT } from '../../api/cloud-controller.ts';
 import { defined } from '../../api/defined.ts';
 import type { NodeCondition, ObservedNode } from '../../domain/state/observation.ts';
 
@@ -12,6 +13,7 @@ export function observeNode(node: V1Node): ObservedNode {
     message: ready?.message ?? 'the kubelet has not reported yet',
     kubeletVersion: node.status?.nodeInfo?.kubeletVersion ?? '',
     readySince: ready?.lastTransitionTime === undefined ? 0 : new Date(ready.lastTransitionTime).getTime(),
+    ...(node.spec?.taints?.some(({ key }) => key === UNINITIALIZED_TAINT) && { uninitialized: true }),
   };
 }
 

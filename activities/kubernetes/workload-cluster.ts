@@ -9,12 +9,13 @@ import {
 } from '@kubernetes/client-node';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
-import type { ObservedNode } from '../../domain/state/observation.ts';
+import { type ObservedNode, awaitedController } from '../../domain/state/observation.ts';
 import { flannelPlace } from '../addons/flannel.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
 import { listAddonRollouts } from './addon-rollouts.ts';
 import type { createApiClients } from './api-client.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
+import { deleteLoadBalancers } from './delete-load-balancers.ts';
 import { deliverObjects, findChanged } from './deliver-objects.ts';
 import { statusOf } from './errors.ts';
 import { isServing } from './is-serving.ts';
@@ -118,8 +119,9 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
         onProgress(`Node ${node} to register`);
         try {
           for await (const observed of watchNode(config, { server: access.server, node, signal })) {
-            if (observed.ready === 'True') return observed;
-            onProgress(`Node ${node}: ${observed.reason}: ${observed.message}`);
+            if (observed.uninitialized) onProgress(`${awaitedController} from Node ${node}`);
+            else if (observed.ready === 'True') return observed;
+            else onProgress(`Node ${node}: ${observed.reason}: ${observed.message}`);
           }
         } catch (error) {
           signal.throwIfAborted();
@@ -149,6 +151,10 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
 
     async rewriteSecrets(access, signal) {
       await rewriteSecrets((await clientsOf(access)).core(signal));
+    },
+
+    async deleteLoadBalancers(access, signal) {
+      return deleteLoadBalancers((await clientsOf(access)).core(signal));
     },
 
     async apply(access, wanted, signal) {

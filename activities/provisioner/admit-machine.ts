@@ -54,7 +54,7 @@ export async function admitMachine(
       isWhole: true,
       ...defined({ failureDomain: spec.failureDomain, packageRepository: pool.packageRepository }),
     },
-    ordered: { spec: spec.hash, cluster: cluster.name, machineId: machine.id, since: machine.at, nodeLabels: nodeLabelsOf(spec) },
+    ordered: { spec: spec.hash, cluster: cluster.name, machineId: machine.id, since: machine.at, nodeLabels: nodeLabelsOf(spec), ...defined({ providerID: machine.providerID }) },
     privateKey: login.privateKey,
     trustOnFirstUse: false,
     signal,

@@ -149,8 +149,9 @@ async function create(order: Order, context: PoolContext): Promise<void> {
   if (answer.kind === 'Refusal') {
     return inventory.pools.saveOrder({ ...order, phase: 'undoing', setback: refusedSetback(answer, setback, context) });
   }
-  const { id, address, port = pool.port } = answer;
-  await inventory.pools.saveOrder({ ...order, phase: 'made', machine: { id, address: address.toLowerCase(), port, at: now() } });
+  const { id, address, port = pool.port, providerID } = answer;
+  const machine = { id, address: address.toLowerCase(), port, at: now(), ...defined({ providerID }) };
+  await inventory.pools.saveOrder({ ...order, phase: 'made', machine });
 }
 
 async function admit(order: Order, context: PoolContext): Promise<void> {

@@ -63,7 +63,7 @@ export interface WorkloadCluster {
   listComponents(access: ApiAccess, signal: AbortSignal): Promise<readonly ObservedComponent[]>;
   /** Returns the rollout progress of CoreDNS and kube-proxy. Leaves out an add-on that the cluster does not have. */
   listAddonRollouts(access: ApiAccess, signal: AbortSignal): Promise<readonly AddonRollout[]>;
-  /** Resolves when the Node is Ready. Calls `onProgress` with what it is waiting for. */
+  /** Resolves when the Node is Ready and initialized. Calls `onProgress` with what it is waiting for. */
   waitForNodeReady(
     access: ApiAccess,
     node: string,
@@ -93,6 +93,11 @@ export interface WorkloadCluster {
   approveServingRequests(access: ApiAccess, machines: readonly ServingMachine[], signal: AbortSignal): Promise<readonly string[]>;
   /** Makes the API server encrypt and store each Secret again with its current encryption key. */
   rewriteSecrets(access: ApiAccess, signal: AbortSignal): Promise<void>;
+  /**
+   * Deletes all Services of type LoadBalancer, and returns a description of each that still existed. A cloud controller's finalizer keeps
+   * a Service until the cloud's balancer is gone.
+   */
+  deleteLoadBalancers(access: ApiAccess, signal: AbortSignal): Promise<readonly string[]>;
   /** Applies the objects in this order with server-side apply, as field manager "slipway". */
   apply(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<void>;
   /**

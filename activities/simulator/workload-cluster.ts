@@ -43,9 +43,10 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
     },
     // Simulated Nodes have no conditions from other programs.
     forgetConditions: async () => undefined,
-    // Simulated kubelets request no certificates, and a simulated API server stores no Secrets.
+    // Simulated kubelets request no certificates, and a simulated API server stores no Secrets or Services.
     approveServingRequests: async (_access, machines) => machines.map(({ name }) => name),
     rewriteSecrets: async () => undefined,
+    deleteLoadBalancers: async () => [],
     apply,
     deliver: (access, { objects }, signal) => apply(access, objects, signal).then(() => []),
     // In a simulated cluster only Slipway changes the objects of ClusterResourceSets, so they never drift.

@@ -1,3 +1,4 @@
+import { CLOUD_PROVIDER } from '../cloud-controller.ts';
 import { HELM_ANNOTATIONS, AFTER_CHARTS_ANNOTATION } from '../helm-release.ts';
 import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
@@ -31,6 +32,7 @@ const showDuration = (value: unknown): unknown => (typeof value === 'number' ? w
 const showAddon = (value: unknown): string => `${value === undefined ? 'without' : 'with'} a network add-on`;
 
 const NETWORK = 'spec.clusterNetwork';
+const CLOUD_ARGUMENT = ['kubeletExtraArgs', CLOUD_PROVIDER];
 
 /** Manifest name of each field of a DesiredCluster, and the effect of changing it. The first entry with a matching path prefix wins. */
 export const CLUSTER_FIELDS: readonly Field[] = [
@@ -107,6 +109,7 @@ export const HELM_RELEASE_FIELDS: readonly Field[] = [
   { path: ['namespaceLabels'], field: `metadata.annotations[${HELM_ANNOTATIONS.namespaceLabels}]`, effect: 'nodes' },
   { path: ['order'], field: `metadata.annotations[${HELM_ANNOTATIONS.order}]`, effect: 'record' },
   { path: ['network'], field: `metadata.annotations[${HELM_ANNOTATIONS.network}]`, effect: 'record' },
+  { path: ['cloudController'], field: `metadata.annotations[${HELM_ANNOTATIONS.cloudController}]`, effect: 'record' },
   { path: ['repoURL'], field: 'spec.repoURL', effect: 'record' },
   { path: ['credentials'], field: 'spec.credentials', effect: 'record' },
   { path: ['caCertificates'], field: 'spec.tlsConfig.caSecret', effect: 'record' },
@@ -157,6 +160,7 @@ export const CONTROL_PLANE_FIELDS: readonly Field[] = [
   { path: ['clusterConfiguration'], field: `${CONFIG}.clusterConfiguration` },
   { path: ['initNodeRegistration'], field: `${INIT}.nodeRegistration`, effect: 'record' },
   { path: ['init'], field: INIT, effect: 'record' },
+  { path: ['joinNodeRegistration', ...CLOUD_ARGUMENT], field: `${JOIN}.nodeRegistration.${CLOUD_ARGUMENT.join('.')}`, effect: 'record' },
   { path: ['joinNodeRegistration'], field: `${JOIN}.nodeRegistration` },
   {
     path: ['join', 'timeouts', 'controlPlaneComponentHealthCheck'],
@@ -193,6 +197,12 @@ export const DEPLOYMENT_FIELDS: readonly Field[] = [
   { path: ['progressDeadlineSeconds'], field: 'spec.progressDeadlineSeconds', effect: 'record' },
   ...deletionFields(TEMPLATE),
   { path: ['deletePolicy'], field: 'spec.deletion.order', effect: 'record' },
+  {
+    path: ['nodeRegistration', ...CLOUD_ARGUMENT],
+    kind: 'KubeadmConfigTemplate',
+    field: `${TEMPLATE}.joinConfiguration.nodeRegistration.${CLOUD_ARGUMENT.join('.')}`,
+    effect: 'record',
+  },
   {
     path: ['nodeRegistration'],
     kind: 'KubeadmConfigTemplate',

@@ -1,3 +1,4 @@
+import { CLOUD_PROVIDER } from '../cloud-controller.ts';
 import { defined } from '../defined.ts';
 import type {
   ClusterConfiguration,
@@ -11,17 +12,17 @@ import { CERTIFICATE_DAYS } from '../defaults.ts';
 import type { ClusterConfigurationManifest } from '../schema/cluster-configuration.ts';
 import type { CommandManifest } from '../schema/kubeadm-config.ts';
 import type { NodeRegistrationManifest } from '../schema/node-registration.ts';
-import { CLOUD_ARGUMENTS } from '../validation/arguments.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
 
 /** kubelet flags that describe the machine's own container runtime; a manifest's values for them are not used. */
 export const MACHINE_ARGUMENTS: readonly string[] = ['cgroup-driver', 'cgroup-root'];
 
+const isUsed = (name: string, value: unknown): boolean =>
+  name === CLOUD_PROVIDER ? value === 'external' : name !== 'provider-id' && !MACHINE_ARGUMENTS.includes(name);
+
 export const convertNodeRegistration = (manifest: NodeRegistrationManifest | undefined): NodeRegistration => ({
-  kubeletExtraArgs: Object.fromEntries(
-    Object.entries(manifest?.kubeletExtraArgs ?? {}).filter(([name]) => ![...MACHINE_ARGUMENTS, ...CLOUD_ARGUMENTS].includes(name)),
-  ),
+  kubeletExtraArgs: Object.fromEntries(Object.entries(manifest?.kubeletExtraArgs ?? {}).filter(([name, value]) => isUsed(name, value))),
   ...defined({ taints: manifest?.taints?.map(({ key, value, effect }) => ({ key, ...defined({ value }), effect })) }),
   ignorePreflightErrors: manifest?.ignorePreflightErrors ?? [],
   // Omits imagePullPolicy and imagePullSerial if they have their defaults, so that writing a default out does not count as a change.

@@ -1,5 +1,6 @@
 import { KUBE_PROXY_MODE_ANNOTATION } from '../annotations.ts';
 import { DEFAULT_BACKUP_SCHEDULE, inTimeZone, usualLimits, type BackupSchedule } from '../backup-schedule.ts';
+import { settleCloudProvider } from '../cloud-controller.ts';
 import { DEFAULT_CHECK_TIMEOUT_MS, type ClusterCheck } from '../cluster-check.ts';
 import { DEFAULT_NETWORK, DEFAULT_REPLICAS, DEFAULT_ROLLOUT } from '../defaults.ts';
 import { defined } from '../defined.ts';
@@ -217,7 +218,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
   const cluster = findManifest(resources, 'Cluster');
   const network = convertNetwork(cluster);
   const deployments = ofKind(resources, 'MachineDeployment').map(({ name }) => name);
-  return {
+  const desired = {
     name: cluster.metadata.name,
     namespace: cluster.metadata.namespace ?? 'default',
     metadata: convertMetadata(cluster.metadata),
@@ -233,4 +234,5 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
     ...withoutEmpty({ drainRules: sortedByName(resources, 'MachineDrainRule').map(convertDrainRule) }),
   };
+  return settleCloudProvider(desired, cluster.spec.infrastructureRef.kind === 'OpenStackCluster');
 };

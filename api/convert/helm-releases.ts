@@ -1,3 +1,4 @@
+import { namesCloudController } from '../cloud-controller.ts';
 import { defined } from '../defined.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
 import {
@@ -26,9 +27,10 @@ export const convertHelmReleases = (resources: readonly Resource[], labels: Read
   ofKind(resources, 'HelmChartProxy')
     .flatMap(({ manifest }) => (manifest !== undefined && selects(manifest.spec.clusterSelector, labels) ? [manifest] : []))
     .map((proxy) => convertRelease(resources, proxy))
-    .toSorted(
-      (a, b) => Number(b.network ?? false) - Number(a.network ?? false) || (a.order ?? 0) - (b.order ?? 0) || (a.name < b.name ? -1 : 1),
-    );
+    .toSorted((a, b) => rankOf(a) - rankOf(b) || (a.order ?? 0) - (b.order ?? 0) || (a.name < b.name ? -1 : 1));
+
+/** Nodes cannot run other Pods before they have a network and are initialized, so these two come first. */
+const rankOf = ({ network, cloudController }: HelmRelease): number => [network, cloudController, true].indexOf(true);
 
 export const nameRelease = ({ metadata, spec }: Proxy): Pick<HelmRelease, 'releaseName' | 'namespace'> => ({
   releaseName: spec.releaseName ?? metadata.name,
@@ -42,7 +44,8 @@ const convertRelease = (resources: readonly Resource[], proxy: Proxy): HelmRelea
   const { name, annotations = {} } = proxy.metadata;
   const { repoURL, chartName, credentials, tlsConfig, ...spec } = proxy.spec;
   const secretOf = (reference: { readonly name: string }) => findManifest(resources, 'Secret', reference.name);
-  const network = annotations[HELM_ANNOTATIONS.network];
+  const chart = chartName.replace(/.*\//, '');
+  const isMarked = (annotation: string, usually: boolean) => ifTrue((annotations[annotation] ?? String(usually)) === 'true');
   return {
     name,
     ...nameRelease(proxy),
@@ -57,7 +60,8 @@ const convertRelease = (resources: readonly Resource[], proxy: Proxy): HelmRelea
       caCertificates: asSecret(tlsConfig?.caSecret && readSecretText(secretOf(tlsConfig.caSecret), CA_KEY)),
       insecureSkipTLSVerify: ifTrue(tlsConfig?.insecureSkipTLSVerify),
       order: unless(0, Number(annotations[HELM_ANNOTATIONS.order] ?? 0)),
-      network: ifTrue(network === undefined ? NETWORK_CHARTS.includes(chartName.replace(/.*\//, '')) : network === 'true'),
+      network: isMarked(HELM_ANNOTATIONS.network, NETWORK_CHARTS.includes(chart)),
+      cloudController: isMarked(HELM_ANNOTATIONS.cloudController, namesCloudController(chart)),
       namespaceLabels: readLabelList(annotations[HELM_ANNOTATIONS.namespaceLabels] ?? ''),
     }),
   };

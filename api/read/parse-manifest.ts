@@ -1,3 +1,4 @@
+import { findCloudWarnings } from '../validation/cloud-controller-rules.ts';
 import { checkManifest, listWarnings } from './check-manifest.ts';
 import { convertCluster } from '../convert/cluster.ts';
 import type { DesiredCluster } from '../desired-cluster.ts';
@@ -51,6 +52,7 @@ export const parseDocuments = (read: ReadDocuments, source?: string): ManifestRe
     ...listWarnings(read, checked),
     ...findEndingAuthorities(resources),
     ...findCancelledSafeguards(resources, cluster),
+    ...findCloudWarnings(resources, cluster),
   ]);
   return {
     ok: true,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { isHostNameVariable } from '../cloud-init.ts';
 import { LIMITS } from '../limits.ts';
-import { checkKubeletArgument, CLOUD_ARGUMENTS } from '../validation/arguments.ts';
+import { checkKubeletArgument } from '../validation/arguments.ts';
 import { checkLabelKey, checkLabelValue } from '../validation/labels.ts';
 import { argumentMap, type ArgumentsSchema } from './arguments.ts';
 import { list, notSupported, object, only, text } from './fields.ts';
@@ -43,8 +43,7 @@ export const makeNodeRegistration = (extraArgs: ArgumentsSchema) =>
     taints: list(taint, { max: LIMITS.taints, key: ({ key, effect }) => `${key}:${effect}` })
       .optional()
       .describe("On a control plane these replace kubeadm's default taint; [] means no taints."),
-    // The kubelet's cloud provider flags pass this schema. A later check refuses them unless the manifest is for OpenStack.
-    kubeletExtraArgs: extraArgs((name) => (CLOUD_ARGUMENTS.includes(name) ? () => undefined : checkKubeletArgument(name)))
+    kubeletExtraArgs: extraArgs(checkKubeletArgument)
       .optional()
       .describe('Extra arguments. Those that kubeadm or Slipway set are refused.'),
     ignorePreflightErrors: list(text(checkPreflightError), { max: 100 }).optional(),

@@ -83,8 +83,6 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
 /** Flags that nobody else sets but that cannot work, by component, with the reason. */
 const UNUSABLE: Readonly<Partial<Record<Component, Readonly<Record<string, string>>>>> = {
   kubelet: {
-    'cloud-provider': 'Slipway does not wait for a cloud controller manager to initialize Nodes',
-    'provider-id': 'all Machines of the template would get the same ID',
     'pod-infra-container-image': "containerd's configuration names the image for the sandboxes of Pods",
   },
   'kube-apiserver': { 'anonymous-auth': "the load balancer and kubeadm's probes ask /readyz without credentials" },
@@ -135,9 +133,6 @@ export const checkArgument =
     return undefined;
   };
 
-/** kubelet flags for a cloud controller manager. They are ignored with a warning in OpenStack manifests, and refused in all others. */
-export const CLOUD_ARGUMENTS: readonly string[] = ['cloud-provider', 'provider-id'];
-
 /** Refuses a space outside of single quotes. kubeadm writes the kubelet's arguments into one variable, which systemd splits. */
 const checkOneWord: Check<string> = (value) =>
   value.replaceAll(/'[^']*'/g, '').includes(' ')
@@ -146,8 +141,11 @@ const checkOneWord: Check<string> = (value) =>
 
 export const checkKubeletArgument =
   (name: string): Check<string> =>
-  (value) =>
-    checkArgument('kubelet')(name)(value) ?? (name === 'node-labels' ? checkNodeLabels(value) : checkOneWord(value));
+  (value) => {
+    // The manifest's provider-id is not used, and usually a template of cloud-init with spaces.
+    if (name === 'provider-id') return undefined;
+    return checkArgument('kubelet')(name)(value) ?? (name === 'node-labels' ? checkNodeLabels(value) : checkOneWord(value));
+  };
 
 const NODE_MASK = /^(1[6-9]|2\d|30)$/;
 

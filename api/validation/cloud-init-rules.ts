@@ -4,7 +4,6 @@ import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { readSecretText } from '../read/provided-data.ts';
 import { findResource, type Resource } from '../read/read-resources.ts';
 import { CONFIG_PATHS, listKubeletArguments, listSecretSources } from '../read/secret-sources.ts';
-import { CLOUD_ARGUMENTS } from './arguments.ts';
 import { notUsed } from './warning.ts';
 import type { Wrong } from './wrong.ts';
 
@@ -38,7 +37,7 @@ const listTexts = (resources: readonly Resource[]): readonly Text[] => [
     const { kind, document, manifest } = resource;
     const config = CONFIG_PATHS[kind];
     if (config === undefined || manifest === undefined) return [];
-    const unused = listKubeletArguments(resource).flatMap(({ name, path }) => (CLOUD_ARGUMENTS.includes(name) ? `${path.join('.')}.` : []));
+    const unused = listKubeletArguments(resource).flatMap(({ name, path }) => (name === 'provider-id' ? `${path.join('.')}.` : []));
     return stringsIn(valueAt(document, config), config).flatMap(({ path, text }): readonly Text[] => {
       const dotted = `${path.join('.')}.`;
       if (dotted.endsWith('.nodeRegistration.name.') || unused.some((argument) => dotted.startsWith(argument))) return [];

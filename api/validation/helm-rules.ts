@@ -15,9 +15,12 @@ import { checkThat, type Check, type Wrong } from './wrong.ts';
 const isLabelList = (text: string): boolean =>
   Object.entries(readLabelList(text) ?? { '': '' }).every(([key, value]) => isQualifiedName(key) && isLabelValue(value));
 
+const checkBoolean = checkThat(/^(true|false)$/, { message: 'is neither true nor false', expected: 'use "true" or "false"' });
+
 const ANNOTATION_CHECKS: Readonly<Record<string, Check<string>>> = {
   [HELM_ANNOTATIONS.order]: checkThat(/^-?\d{1,6}$/, { message: 'is not a whole number', expected: 'write one in quotes, such as "10"' }),
-  [HELM_ANNOTATIONS.network]: checkThat(/^(true|false)$/, { message: 'is neither true nor false', expected: 'use "true" or "false"' }),
+  [HELM_ANNOTATIONS.network]: checkBoolean,
+  [HELM_ANNOTATIONS.cloudController]: checkBoolean,
   [HELM_ANNOTATIONS.namespaceLabels]: checkThat(isLabelList, {
     message: 'is not a list of labels',
     expected: 'write them with commas: "pod-security.kubernetes.io/enforce=privileged,team=a"',

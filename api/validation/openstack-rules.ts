@@ -6,10 +6,7 @@ import { problemAt, problemsAt, valueAt, type Path } from '../read/manifest-docu
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { readSecretData, readSecretText } from '../read/provided-data.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
-import { listKubeletArguments } from '../read/secret-sources.ts';
-import { checkKubeletArgument, CLOUD_ARGUMENTS } from './arguments.ts';
 import { placeOf } from './provided-rules.ts';
-import { notUsed } from './warning.ts';
 import { missing, type Wrong } from './wrong.ts';
 
 const TEMPLATE: Path = ['spec', 'template', 'spec'];
@@ -23,12 +20,7 @@ const OTHER_CLOUD: Wrong = {
 /** Checks the Secret with clouds.yaml, and that each OpenStackMachineTemplate has what a server needs. */
 export const checkOpenStack = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const cluster = findResource(resources, 'OpenStackCluster');
-  if (cluster === undefined) {
-    return listCloudArguments(resources).flatMap(({ document, name, value, path }) =>
-      problemsAt(document, path, checkKubeletArgument(name)(value)),
-    );
-  }
-  if (cluster.manifest === undefined) return [];
+  if (cluster?.manifest === undefined) return [];
   const { identityRef } = cluster.manifest.spec;
   const poolName = nameOpenStackPool(findResource(resources, 'Cluster')?.name ?? '');
   const pool = findResource(resources, 'SSHHostPool', poolName);
@@ -78,14 +70,6 @@ const findCloudsWarnings = (resources: readonly Resource[]): readonly ManifestPr
   return [error, ...warnings].flatMap((wrong) => problemsAt(secret.document, placeOf(secret, CLOUDS_SECRET.clouds), wrong));
 };
 
-/** Returns the kubelet's arguments for a cloud controller manager, which Cluster API's templates for OpenStack set. */
-const listCloudArguments = (resources: readonly Resource[]) =>
-  resources.flatMap((resource) =>
-    listKubeletArguments(resource)
-      .filter(({ name }) => CLOUD_ARGUMENTS.includes(name))
-      .map((argument) => ({ document: resource.document, ...argument })),
-  );
-
 /** Returns a warning for each field of a manifest for OpenStack that has no effect. */
 export const findOpenStackWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...ofKind(resources, 'OpenStackCluster').flatMap(({ document, manifest }) =>
@@ -95,9 +79,6 @@ export const findOpenStackWarnings = (resources: readonly Resource[]): readonly 
     (manifest?.spec.template.spec.warnings ?? []).map(({ path, wrong }) => problemAt(document, path, wrong)),
   ),
   ...findCloudsWarnings(resources),
-  ...listCloudArguments(resources).map(({ document, path }) =>
-    problemAt(document, path, notUsed('Slipway sets up each Node itself, so Nodes do not wait for a cloud controller manager')),
-  ),
 ];
 
 /** Returns the first address of the subnet that Slipway makes for an OpenStackCluster, if it makes one. */

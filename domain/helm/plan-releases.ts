@@ -37,10 +37,13 @@ export function planReleases(state: ClusterState, operation: Operation): LanePla
   if (gone !== undefined) {
     return { start: [{ kind: 'UninstallRelease', release: releaseKey(gone), reasons: ['the manifest no longer has it'] }], waiting: [] };
   }
-  const next = desired.helmReleases?.find((release) => !isInstalled(installed, release));
+  const [next, second] = (desired.helmReleases ?? []).filter((release) => !isInstalled(installed, release));
   if (next === undefined) return { start: [], waiting: [] };
-  const before = next.network === true ? undefined : whatComesFirst(state, operation);
-  if (before === undefined) return { start: [installStep(next, findRelease(installed, releaseKey(next)))], waiting: [] };
+  const before = (next.network ?? next.cloudController) ? undefined : whatComesFirst(state, operation);
+  // A cloud controller starts beside the network, because the Pods of each may wait for the other.
+  const together = next.network && second?.cloudController ? [next, second] : [next];
+  const start = together.map((release) => installStep(release, findRelease(installed, releaseKey(release))));
+  if (before === undefined) return { start, waiting: [] };
   const reasons = [`Helm release ${releaseKey(next)} waits for ${before}`];
   return { start: [], waiting: [{ subject: desired.controlPlane.name, role: 'control-plane', reasons }] };
 }

@@ -45,6 +45,7 @@ export type OrderedHost = {
   readonly cluster: string;
   /** The cloud's ID of the machine. */
   readonly machineId: string;
+  readonly providerID?: string;
   /** When the provisioner reported the machine, in epoch milliseconds. */
   readonly since: number;
   readonly nodeLabels: Readonly<Record<string, string>>;

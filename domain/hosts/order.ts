@@ -2,11 +2,13 @@ import { defined } from '../../api/defined.ts';
 import type { KnownParameters } from '../../api/desired-cluster.ts';
 import type { Provisioner } from '../../api/host-pool.ts';
 import { selects } from '../../api/label-selector.ts';
+import { nameOpenStackPool, openStackProviderID } from '../../api/provider-name.ts';
 import type { ProvisionerAnswer } from '../../api/provisioner-protocol.ts';
+import type { OrderedPlace } from '../network/reach.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import { countHostsFor, type HostRequest } from './choose-hosts.ts';
-import type { HostEntry } from './host.ts';
+import type { HostEntry, OrderedHost } from './host.ts';
 
 /**
  * Specification of a machine to order from a provisioner. `hash` matches the machine to requests for hosts. It includes the cluster's UID,
@@ -53,7 +55,13 @@ export type Order = {
   readonly spec: OrderSpec;
   readonly phase: OrderPhase;
   readonly orderedAt: number;
-  readonly machine?: { readonly id: string; readonly address: string; readonly port: number; readonly at: number };
+  readonly machine?: {
+    readonly id: string;
+    readonly address: string;
+    readonly port: number;
+    readonly providerID?: string;
+    readonly at: number;
+  };
   readonly setback?: FailedCall;
 };
 
@@ -183,4 +191,10 @@ export function describePhase({ phase }: Order): string {
   return { ordered: 'ordered', sent: 'being made', made: 'starting', ready: 'ready', undoing: 'being removed', leaving: 'being removed' }[
     phase
   ];
+}
+
+/** Returns what a Machine on an ordered host keeps of it. Earlier versions recorded no provider ID, but OpenStack's follows from the ID. */
+export function orderedPlace(pool: string, { cluster, machineId, providerID, nodeLabels }: OrderedHost): OrderedPlace {
+  const ofOpenStack = pool === nameOpenStackPool(cluster) ? openStackProviderID(machineId) : undefined;
+  return { pool, labels: nodeLabels, ...defined({ providerID: providerID ?? ofOpenStack }) };
 }

@@ -39,13 +39,14 @@ export function joinRegistrationOf(owner: Owner): NodeRegistration {
 export function nodeRegistration(machine: Machine, owner: Owner, registration: NodeRegistration) {
   // The Node has the taints of the Machine template from the start, before any Pod can be scheduled.
   const taints = mergeTaints(machine, registration.taints, owner.taints ?? []);
+  const ofMachine = { 'node-ip': machine.address, ...defined({ 'provider-id': machine.ordered?.providerID }) };
   const ownArgs = dropInArgs(owner, registration);
   return {
     name: machine.name,
     criSocket,
     imagePullPolicy: registration.imagePullPolicy ?? 'IfNotPresent',
     ...defined({ imagePullSerial: registration.imagePullSerial }),
-    kubeletExtraArgs: extraArgs({ 'node-ip': machine.address }, ownArgs, registration.kubeletExtraArgs, zoneLabel(machine, registration)),
+    kubeletExtraArgs: extraArgs(ofMachine, ownArgs, registration.kubeletExtraArgs, zoneLabel(machine, registration)),
     ignorePreflightErrors: ignoredPreflightErrors(registration),
     ...defined({ taints }),
   };

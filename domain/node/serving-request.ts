@@ -12,12 +12,12 @@ export type ServingRequest = {
   readonly names: readonly string[];
 };
 
-export type ServingMachine = Pick<Machine, 'name' | 'address'>;
+export type ServingMachine = Pick<Machine, 'name' | 'address' | 'ssh'>;
 
 const servingUsages: readonly string[] = ['digital signature', 'key encipherment', 'server auth'];
 
 /**
- * Decides whether to approve a kubelet's request for a serving certificate. Allows only the name and address that Slipway knows,
+ * Decides whether to approve a kubelet's request for a serving certificate. Allows only the name and addresses that Slipway knows,
  * because a Node could report any address. Other requests stay pending, and an administrator may approve them.
  */
 export function decideServingRequest(
@@ -28,7 +28,9 @@ export function decideServingRequest(
   if (machine === undefined || !groups.includes('system:nodes')) {
     return { action: 'leave', reasons: [`${username} is no Machine's kubelet`] };
   }
-  const own = [`dns:${machine.name}`, `ip:${machine.address}`];
+  // A cloud controller manager also gives the Node the public address at which Slipway reaches the host.
+  const reached = machine.ssh === undefined ? [] : [`ip:${machine.ssh.host}`, `dns:${machine.ssh.host}`];
+  const own = [`dns:${machine.name}`, `ip:${machine.address}`, ...reached];
   const reasons = [
     ...(subject.toSorted().join() === `CN=${username},O=system:nodes` && subject.length === 2 ? [] : [`the subject is not ${username}`]),
     ...(names.length === 0 ? ['it has no name'] : []),
@@ -44,5 +46,5 @@ export function atCurrentAddresses(
   listed: readonly { readonly machine: string; readonly address: string }[],
 ): readonly ServingMachine[] {
   const current = new Map(listed.map(({ machine, address }) => [machine, address]));
-  return machines.map(({ name, address }) => ({ name, address: current.get(name) ?? address }));
+  return machines.map((machine) => ({ ...machine, address: current.get(machine.name) ?? machine.address }));
 }

@@ -1,3 +1,4 @@
+import { withoutCloudProvider } from '../../api/cloud-controller.ts';
 import type { DesiredCluster, DesiredControlPlane, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
 import { canonicalHash } from './canonical-hash.ts';
@@ -5,7 +6,10 @@ import { remember } from '../state/once.ts';
 
 /** What new Machines of an owner are created from. */
 export type MachineTemplate = {
-  /** Hash of all settings that can be changed only by replacing the Machine. */
+  /**
+   * Hash of all settings that can be changed only by replacing the Machine. It leaves out the kubelet's cloud-provider, which earlier
+   * versions dropped from manifests.
+   */
   readonly hash: string;
   /** Kubernetes version of new Machines, for example "v1.34.4". */
   readonly version: string;
@@ -24,11 +28,11 @@ export const controlPlaneTemplate = remember((controlPlane: DesiredControlPlane,
   const {
     infrastructure,
     clusterConfiguration: { encryptionAlgorithm, ...others },
-    joinNodeRegistration,
     join,
     bootstrap,
     safeguards,
   } = controlPlane;
+  const joinNodeRegistration = withoutCloudProvider(controlPlane.joinNodeRegistration);
   // Leaves RSA-2048 out of the hash, because older releases used it as the default without storing it. Otherwise, naming it in a manifest
   // would replace Machines.
   const clusterConfiguration = { ...others, encryptionAlgorithm: encryptionAlgorithm === 'RSA-2048' ? undefined : encryptionAlgorithm };
@@ -57,7 +61,8 @@ export function withoutEtcdTag<Desired extends Pick<DesiredControlPlane, 'cluste
 
 /** @param version Kubernetes version for new Machines, which may be older than the desired one during an upgrade */
 export const workerTemplate = remember((deployment: DesiredMachineDeployment, version: string): MachineTemplate => {
-  const { infrastructure, nodeRegistration, join, bootstrap, failureDomain, safeguards } = deployment;
+  const { infrastructure, join, bootstrap, failureDomain, safeguards } = deployment;
+  const nodeRegistration = withoutCloudProvider(deployment.nodeRegistration);
   return { version, hash: canonicalHash({ version, infrastructure, nodeRegistration, join, bootstrap, failureDomain, safeguards }) };
 });
 

@@ -1,3 +1,4 @@
+import { UNINITIALIZED_TAINT } from '../../api/cloud-controller.ts';
 import type { WorkloadStatus } from '../addons/workloads.ts';
 
 /** A fact read from the running cluster, or the reason why it could not be read. */
@@ -18,7 +19,11 @@ export type ObservedNode = {
   readonly kubeletVersion: string;
   /** When the Node's Ready condition last changed, in epoch milliseconds. */
   readonly readySince: number;
+  /** True while the Node waits for a cloud controller manager. */
+  readonly uninitialized?: true;
 };
+
+export const awaitedController = `a cloud controller manager to remove the taint ${UNINITIALIZED_TAINT}`;
 
 /** A condition of a Node, as `kubectl describe node` shows it. */
 export type NodeCondition = {

@@ -90,6 +90,7 @@ type OfCluster =
   | 'snapshot delivered'
   | 'Nodes of lost Machines'
   | "API server's new address"
+  | 'Services of type LoadBalancer'
   | 'tombstone'
   | 'machines, network and volumes'
   | 'secrets';

@@ -2,7 +2,7 @@ import { remediationConditions } from '../remediation/conditions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { condition, summarize, type Condition } from '../state/conditions.ts';
 import { isMade, mayHaveJoined, type Machine } from '../state/machine.ts';
-import type { ClusterObservation } from '../state/observation.ts';
+import { type ClusterObservation, awaitedController } from '../state/observation.ts';
 import { describeDown } from './machines-down.ts';
 
 export type MachineConditions = { readonly machine: Machine; readonly conditions: readonly Condition[] };
@@ -50,6 +50,7 @@ function nodeReady(machine: Machine, { nodes }: ClusterObservation): Condition {
   if (!nodes.known) return condition(type, 'Unknown', { reason: 'NotObserved', message: nodes.reason });
   const node = nodes.value.find(({ name }) => name === machine.name);
   if (node === undefined) return condition(type, 'False', { reason: 'NodeDoesNotExist', message: 'the API server knows no such Node' });
+  if (node.uninitialized) return condition(type, 'False', { reason: 'Uninitialized', message: `it waits for ${awaitedController}` });
   return condition(type, node.ready, { reason: node.reason, message: node.ready === 'True' ? '' : node.message, since: node.readySince });
 }
 

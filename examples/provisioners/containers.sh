@@ -18,7 +18,8 @@ CreateRequest)
   get '.userData | sub("#cloud-config"; "") | fromjson | .users[-1].ssh_authorized_keys[]' >"$files/root/.ssh/authorized_keys"
   docker cp "$files/key" "$order:/etc/ssh/ssh_host_ed25519_key" >&2; docker cp "$files/root" "$order:/" >&2
   docker start "$order" >&2
-  answer '{kind: "CreateAnswer", id: $c[0].Id, address: $c[0].NetworkSettings.Networks[].IPAddress}' --argjson c "$(docker inspect "$order")" ;;
+  answer '{kind: "CreateAnswer", id: $c[0].Id, providerID: "container://\($c[0].Id)", address: $c[0].NetworkSettings.Networks[].IPAddress}' \
+    --argjson c "$(docker inspect "$order")" ;;
 DeleteRequest)
   ((${#found[@]} == 0)) || docker rm --force --volumes "${found[@]}" >&2
   answer '{kind: "DeleteAnswer"}' ;;

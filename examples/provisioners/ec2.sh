@@ -58,7 +58,8 @@ CreateRequest)
     id=$(jq -r '.Instances[0].InstanceId' <<<"$made")
   fi
   ec2 wait instance-running --instance-ids "$id"
-  found=$(ec2 describe-instances --instance-ids "$id" | jq '.Reservations[0].Instances[0] | {id: .InstanceId, address: (.PublicIpAddress // .PrivateIpAddress)}')
+  found=$(ec2 describe-instances --instance-ids "$id" | jq '.Reservations[0].Instances[0] | {id: .InstanceId, address: (.PublicIpAddress // .PrivateIpAddress),
+    providerID: "aws:///\(.Placement.AvailabilityZone)/\(.InstanceId)"}')
   answer '{kind: "CreateAnswer"} + $found' --argjson found "$found" ;;
 DeleteRequest)
   ids=$(instances | jq -c 'map(.InstanceId)')

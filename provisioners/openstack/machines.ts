@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { OpenStackParameters } from '../../api/openstack-parameters.ts';
+import { openStackProviderID } from '../../api/provider-name.ts';
 import type { ProvisionerAnswer, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { findAll, POLL_MS, remove, select, toError, withID, type Client, type Flags } from './client.ts';
 import { sharedSchema } from './cluster.ts';
@@ -37,7 +38,7 @@ export async function createMachine(
   client: Client,
   request: Request<'CreateRequest'>,
   given: OpenStackParameters,
-): Promise<{ readonly id: string; readonly address: string }> {
+): Promise<{ readonly id: string; readonly address: string; readonly providerID: string }> {
   const parameters = request.role === 'load-balancer' ? { ...given, ...given.loadBalancer } : given;
   const { flavor, image, rootVolume, tags } = parameters;
   if (flavor === undefined || image === undefined) {
@@ -73,7 +74,7 @@ export async function createMachine(
   };
   const id = known ?? (await create());
   await waitUntilBuilt(client, id);
-  return { id, address };
+  return { id, address, providerID: openStackProviderID(id) };
 }
 
 async function describePort(

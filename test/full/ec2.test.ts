@@ -91,6 +91,7 @@ describe.for(CLIENTS)('with aws $version', ({ install }) => {
     const order = { order: 'first', shared, failureDomain: 'eu-west-1b' };
     const made = await program.ask('CreateRequest', order);
     expect(await program.ask('CreateRequest', order)).toEqual(made);
+    expect(made.providerID).toBe(`aws:///eu-west-1b/${made.id}`);
     expect(await ec2('describe-instances', 'Reservations[].Instances[].[InstanceId, Placement.AvailabilityZone][]')).toEqual([
       made.id,
       'eu-west-1b',

@@ -71,6 +71,19 @@ describe.each(everyPassToo)('a permanent failure of a step (continue-as-new afte
     expect(await handleOf(name).result()).toEqual({ outcome: 'deleted' });
   });
 
+  test('a delete removes Services of type LoadBalancer first if the cluster is in a cloud, and goes on if that fails', async () => {
+    await using world = await startWorld();
+    world.failing.set('deleteLoadBalancers', kubeadmFailure);
+    const plain = desiredCluster(`cloudy${suffix}`, 1, 0);
+    const initNodeRegistration = { kubeletExtraArgs: { 'cloud-provider': 'external' }, ignorePreflightErrors: [] };
+    await apply({ ...plain, controlPlane: { ...plain.controlPlane, initNodeRegistration } }, { continueAsNewEveryPass });
+    await untilEnded(plain.name);
+    await send(plain.name, 'delete', {});
+    expect(await handleOf(plain.name).result()).toEqual({ outcome: 'deleted' });
+    const deletes = world.calls.map(({ activity }) => activity).filter((name) => name.startsWith('delete'));
+    expect(deletes.slice(0, 2)).toEqual(['deleteLoadBalancers', 'deleteInfrastructure']);
+  });
+
   test("an operation that a step's permanent failure has Blocked can be cancelled", async () => {
     await using world = await startWorld();
     world.failing.set('ensureNetwork', kubeadmFailure);

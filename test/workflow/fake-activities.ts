@@ -202,6 +202,7 @@ function hostActivities(act: Act): HostActivities {
     upgradeNode: onMachine('upgradeNode'),
     waitForUpgrade: async () => ({}),
     waitForAddons: () => act('waitForAddons'),
+    deleteLoadBalancers: answering('deleteLoadBalancers', { left: [] }),
     waitForWorkloads: answering('waitForWorkloads', { left: [] }),
     stopControlPlane: answering('stopControlPlane', { stopped: true }),
     deliverSnapshot: onMachine('deliverSnapshot'),

@@ -1,15 +1,45 @@
+import { isCancellation } from '@temporalio/workflow';
+import { usesCloudProvider } from '../../api/cloud-controller.ts';
+import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
+import { toEvidence } from '../details/evidence.ts';
+import type { StepRun } from './perform-step.ts';
+import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
+/** How long a cloud may take to remove its load balancers. */
+const balancersTimeoutMs = 4 * 60_000;
+
 /**
- * Deletes a whole cluster. First writes a tombstone for the cluster's UID, so that any late work of a worker for this cluster is refused or
- * undone.
+ * Deletes a whole cluster. Before it removes Machines, writes a tombstone for the cluster's UID, so that any late work of a worker for this
+ * cluster is refused or undone.
  */
 export async function deleteCluster(input: StepInput): Promise<StepReport> {
-  return runStep(input, async ({ phase }) => {
+  return runStep(input, async (run) => {
+    const { phase } = run;
+    if (mayHaveCloudBalancers(input)) await deleteLoadBalancers(input, run);
     await phase('tombstone', ({ records }) => records.markClusterDeleted(input.identity));
     await phase('machines, network and volumes', ({ remote }) => remote.deleteInfrastructure({ cluster: input.identity }));
     await phase('secrets', ({ records }) => records.deleteClusterSecrets(input.identity));
   });
+}
+
+/** False during a recovery, because the Services in its backup name the balancers of the cluster that was backed up. */
+function mayHaveCloudBalancers({ desired, machines, recovery, again }: StepInput): boolean {
+  const controlPlanes = joinedControlPlanes(machines);
+  if (controlPlanes.length === 0 || recovery !== undefined || again === true) return false;
+  return usesCloudProvider(desired) || controlPlanes.some(({ ordered }) => ordered !== undefined);
+}
+
+/** Lets the cloud controller remove its balancers while it still runs. Only warns, because a broken cluster must be deletable too. */
+async function deleteLoadBalancers(input: StepInput, run: StepRun): Promise<void> {
+  const request = { ...clusterScope(input), timeoutMs: balancersTimeoutMs };
+  try {
+    const { left } = await run.phase('Services of type LoadBalancer', ({ wait }) => wait.deleteLoadBalancers(request), 'none');
+    run.warn(left.map((service) => `the cloud has not removed the balancer of ${service}; remove it there`));
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    run.warn([`balancers of Services may be left in the cloud; look for them there: ${toEvidence(error, input.stepId).message}`]);
+  }
 }

@@ -1,3 +1,4 @@
+import { UNINITIALIZED_TAINT } from '../../../api/cloud-controller.ts';
 import type { Taint } from '../../../api/taint.ts';
 import type { AutoscalerInput, NodeFacts, NodeGroup } from '../input.ts';
 import type { NodeTemplate } from '../memory.ts';
@@ -18,7 +19,7 @@ const ownLabels: readonly string[] = ['kubernetes.io/hostname'];
 const passingTaints: readonly string[] = [
   'ToBeDeletedByClusterAutoscaler',
   'DeletionCandidateOfClusterAutoscaler',
-  'node.cloudprovider.kubernetes.io/uninitialized',
+  UNINITIALIZED_TAINT,
   'node.cluster.x-k8s.io/uninitialized',
   'node.cluster.x-k8s.io/outdated-revision',
   'slipway.dev/breakfix',

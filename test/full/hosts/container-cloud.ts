@@ -15,6 +15,9 @@ const image = `slipway/base:${versions.debian}`;
 export const containers = async (): Promise<readonly string[]> =>
   (await docker.listContainers({ all: true, filters: { label: [`test-cloud=${network}`] } })).map(({ Names }) => Names[0]?.slice(1) ?? '');
 
+/** Returns the address at which the provisioner's machines reach the test. */
+export const gateway = async (): Promise<string> => (await docker.getNetwork(network).inspect()).IPAM?.Config?.[0]?.Gateway ?? '127.0.0.1';
+
 /** Gives the provisioner a Docker network for the tests of a file, and removes it with its containers afterwards. */
 export function useContainerCloud(): void {
   beforeAll(async () => void (await docker.createNetwork({ Name: network, Labels: { [ownerLabel]: describeOwner() } })));

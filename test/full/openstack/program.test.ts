@@ -111,7 +111,8 @@ describe.for(CLIENTS)('with the client $version', (client) => {
 
   test('the OpenStack provisioner puts control planes on different hypervisors of their zone, and answers NoCapacity when no hypervisor is left', async () => {
     const inNorth = { role: 'control-plane', failureDomain: 'north', parameters: { flavor: 'large' } };
-    const { id, address } = await program.ask('CreateRequest', order('first', inNorth));
+    const { id, address, providerID } = await program.ask('CreateRequest', order('first', inNorth));
+    expect(providerID).toBe(`openstack:///${id}`);
     await program.ask('CreateRequest', order('second', { ...inNorth, parameters: { rootVolume: { sizeGiB: 30 } } }));
     expect(await listResources(cloud, 'volumes')).toMatchObject([{ size: 30, status: 'in-use' }]);
     const [first, second] = [await findServer('first'), await findServer('second')];

@@ -65,6 +65,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   applyResourceSet: { in: ['workers'] },
   waitForResourceSets: { in: ['workers'] },
   waitForWorkloads: { not: 'only reads, and no scenario has a chart' },
+  deleteLoadBalancers: { not: 'simulated clusters are in no cloud: test/full/hosts/cloud-controller.test.ts' },
   waitForNode: everywhere,
 
   cordonNode: everywhere,

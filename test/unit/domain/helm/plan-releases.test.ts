@@ -58,6 +58,18 @@ test('only the network is installed before the new Nodes are Ready', () => {
   expect(settle(wanting(joining, release('net', 'a', { network: true }), release('a'))).steps).toEqual(['InstallRelease ns/net']);
 });
 
+test('a cloud controller is installed before the new Nodes are Ready, and beside the last chart of the network', () => {
+  const joining = clusterWith(machinesIn({ 'cp-1': 'Joined' }));
+  const networks = ['crds', 'net'].map((name) => release(name, 'a', { network: true }));
+  const cloud = release('cloud', 'a', { cloudController: true });
+  const started = (...releases: readonly HelmRelease[]) => plan(wanting(joining, ...releases, release('a'))).map((step) => step.release);
+  expect([started(...networks, cloud), started(...networks.slice(1), cloud), started(cloud)]).toEqual([
+    ['ns/crds'],
+    ['ns/net', 'ns/cloud'],
+    ['ns/cloud'],
+  ]);
+});
+
 const abortedAfter = (...releases: readonly HelmRelease[]) => ({
   ...runNext(wanting(installed, ...releases), { kind: 'cancelled' }),
   desired: installed.desired,
