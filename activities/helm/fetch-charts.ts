@@ -44,7 +44,7 @@ export async function fetchCharts(deps: Deps, desired: DesiredCluster, keep: Kee
   const bytes = helmReleases.reduce((sum, { fetched }) => sum + (fetched?.bytes ?? 0), 0);
   if (bytes <= LIMITS.allChartsBytes) return { ...desired, helmReleases };
   throw new AdmissionRefusedError(
-    `the charts have ${inMebibytes(bytes)} together, and may have ${inMebibytes(LIMITS.allChartsBytes)}. Nothing was changed. Install some with helm.`,
+    `the charts have ${inMebibytes(bytes)} together, and may have ${inMebibytes(LIMITS.allChartsBytes)}. Install some with helm.`,
   );
 }
 
@@ -71,7 +71,7 @@ async function fetchRelease(deps: Deps, request: Request): Promise<HelmRelease> 
   const complete = { ...release, fetched };
   // helm would refuse to install or upgrade it. A release that stays as it is only gets a warning.
   if (unsupported === desired.controlPlane.version && (before === undefined || releaseHash(before) !== releaseHash(complete))) {
-    throw new AdmissionRefusedError(`${describeUnsupported(complete)}. Nothing was changed. Choose another version of the chart.`);
+    throw new AdmissionRefusedError(`${describeUnsupported(complete)}. Choose another version of the chart.`);
   }
   return complete;
 }
@@ -131,6 +131,6 @@ async function reveal({ box, secrets }: Deps, value: SecretValue): Promise<strin
 function refuse({ name }: HelmRelease, what: string, error: unknown): unknown {
   if (!(error instanceof HelmFailedError)) return error;
   return new AdmissionRefusedError(
-    `HelmChartProxy ${name}: ${what}: ${error.message.replaceAll(/^Error: | \(try 'helm repo update'\)|\.$/g, '').slice(-1000)}. Nothing was changed.`,
+    `HelmChartProxy ${name}: ${what}: ${error.message.replaceAll(/^Error: | \(try 'helm repo update'\)|\.$/g, '').slice(-1000)}`,
   );
 }
