@@ -45,7 +45,8 @@ test('without --target-namespace, a recipe omits the namespace of its objects an
   expect([proxy?.getIn(['metadata', 'namespace']), proxy?.getIn(['spec', 'namespace'])]).toEqual([undefined, 'kube-system']);
 });
 
-const NAMES = 'calico, cilium, cilium-without-kube-proxy, local-path, metallb, metrics-server';
+const NAMES =
+  'calico, cilium, cilium-without-kube-proxy, local-path, metallb, metrics-server, openstack-cinder, openstack-cloud-controller';
 
 test.for([
   [['longhorn', '--cluster', 'demo'], `Allowed choices are ${NAMES}`],
