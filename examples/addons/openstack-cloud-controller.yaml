@@ -1,6 +1,6 @@
 ---
 # OpenStack's cloud controller gives Nodes their addresses and zones, and each Service of type LoadBalancer a load balancer
-# of Octavia. Delete those Services before the cluster, because Slipway does not delete their load balancers.
+# of Octavia.
 # Before you apply this, fill in the credential at the end. Also add this to every nodeRegistration: those of the
 # KubeadmControlPlane's initConfiguration and joinConfiguration, and that of each KubeadmConfigTemplate.
 #

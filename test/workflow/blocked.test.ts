@@ -227,10 +227,14 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     const name = 'one-spare';
     await using world = await startWithCluster(name, 3, 0, { world: createFakeWorld({ control: { findBackupSource } }) });
     const { revision, machines } = world.created;
-    let refused = 0;
+    let [granted, refused] = [0, 0];
     world.hanging.add('drainNode');
     world.failing.set('claimPlaces', () => {
-      if (countCalls(world, 'cordonNode') === countCalls(world, 'deleteNode')) return undefined;
+      // There is one spare host, and one more for each Machine that is gone.
+      if (granted <= countCalls(world, 'deleteNode')) {
+        granted += 1;
+        return undefined;
+      }
       refused += 1;
       return lack('of 4 hosts 4 are in use')();
     });
