@@ -108,10 +108,11 @@ export function containerdPart(version, platform) {
 /**
  * flannel is always built, because its releases have no checksums.
  * @param {string} platform
+ * @param {string} [version]
  * @returns {Part}
  */
-export function flannelPart(platform) {
-  const version = versions.flannel;
+export function flannelPart(platform, version = versions.flannel) {
+  const shared = machineModules(releaseOf());
   return {
     name: 'flannel',
     version,
@@ -119,7 +120,7 @@ export function flannelPart(platform) {
     programs: ['flanneld'],
     released: [],
     build: {
-      set: machineModules(releaseOf()),
+      set: { ...shared, modules: { ...shared.modules, [flannelModule]: version } },
       packages: { flanneld: flannelModule },
       linkerFlags: [...slim, `-X ${flannelModule}/pkg/version.Version=${version}`],
       // flannel's UDP backend is only for debugging and needs a C compiler. tencentvpc works in one cloud and has a large library.

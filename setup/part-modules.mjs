@@ -27,7 +27,8 @@ export const etcdPackages = Object.freeze({
 
 /**
  * Returns the Go module versions for all programs of a Machine. Kubernetes, CoreDNS, etcd and the others share one set of versions, so that
- * Go compiles each common library only once.
+ * Go compiles each common library only once. flannel joins the set only for its own build, because it requires the newest etcd, whose
+ * libraries older releases of etcdctl cannot use.
  * @param {KubernetesRelease} release
  * @returns {ModuleSet}
  */
@@ -38,7 +39,6 @@ export function machineModules(release) {
       [kubernetesModule]: release.kubernetes,
       [problemDetectorModule]: versions.nodeProblemDetector,
       [coreDnsModule]: release.coredns,
-      [flannelModule]: versions.flannel,
       ...(release.containerd === undefined ? {} : { [containerdModule]: release.containerd }),
       ...(withEtcd ? versionsOfEtcd(release) : {}),
     },
@@ -47,9 +47,12 @@ export function machineModules(release) {
       ...(withEtcd ? [{ of: etcdPackages.etcd, below: 'go.etcd.io/' }] : []),
       { of: kubernetesModule, below: '' },
     ],
-    // Pins Tencent's SDK, because the version that flannel requires was later split into incompatible modules. flannel's Tencent backend is
-    // not compiled anyway.
-    pins: { 'github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/common': 'v1.1.25' },
+    // Pins Tencent's SDK, because not every module proxy serves the versions that flannel requires. flannel's Tencent backend is not
+    // compiled anyway.
+    pins: {
+      'github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/common': 'v1.1.25',
+      'github.com/tencentcloud/tencentcloud-sdk-go/tencentcloud/vpc': 'v1.3.75',
+    },
     behavesAs: release.goDefaults,
   };
 }
