@@ -46,6 +46,7 @@ export function byProvider<Name extends string>(
     images: {
       check: onSpec(({ images }, ...args) => images.check(...args)),
       load: on(({ images }, ...args) => images.load(...args)),
+      list: on(({ images }, ...args) => images.list(...args)),
       carry: on(({ images }, ...args) => images.carry(...args)),
     },
     deleteCluster: on(({ deleteCluster }, ...args) => deleteCluster(...args)),

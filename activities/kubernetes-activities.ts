@@ -8,8 +8,6 @@ import { describeWorkload, workloadsOf, type WorkloadReference } from '../domain
 import { limitWarnings } from '../domain/state/step.ts';
 import { nodeMetadata, nodeTaints, type NodeMetadata } from '../domain/node/node-labels.ts';
 import type { Machine } from '../domain/state/machine.ts';
-import { flannelImage, networkPoliciesImage } from '../api/versions.mjs';
-import { flannelObjects } from './addons/flannel.ts';
 import { createSetWorkloads } from './addons/set-workloads.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { waitForWorkloads, type WorkloadsWait } from './kubernetes/wait-for-workloads.ts';
@@ -46,17 +44,6 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, no
       const signal = cancellationSignal();
       reportProgress({ phase: 'API server', waitingFor: 'the endpoint to answer' });
       while (!(await workload.isReady(apiAccess(scope), signal))) await sleep(pollMs, undefined, { signal });
-    },
-
-    async installNetworkAddon(request: ClusterScope & { podCIDR: string; apiServerPort: number; networkPolicies?: true }): Promise<void> {
-      const apiServer = { address: request.allocation.loadBalancerAddress, port: request.apiServerPort };
-      const objects = flannelObjects({
-        podCIDR: request.podCIDR,
-        image: flannelImage,
-        apiServer,
-        ...(request.networkPolicies && { policiesImage: networkPoliciesImage }),
-      });
-      await workload.apply(apiAccess(request), objects, cancellationSignal());
     },
 
     /**

@@ -50,7 +50,7 @@ export function createSoftwareActivities({ provider }: Services) {
 }
 
 /** Number of Machines that get images at once. Each needs an SSH session on the source, and sshd allows ten. */
-const copiesAtOnce = 4;
+export const copiesAtOnce = 4;
 
 /** Images of the add-ons that kubeadm deploys. Their Pods can run on every Machine. */
 const addonRepositories = ['kube-proxy', 'coredns'] as const;

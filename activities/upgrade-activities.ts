@@ -14,6 +14,7 @@ import {
 import { clusterEndpoint } from '../domain/network/reach.ts';
 import type { ObservedComponent } from '../domain/plan/plan-facts.ts';
 import type { ObservedNode } from '../domain/state/observation.ts';
+import { flannelPlace } from './addons/flannel.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
 import type { BootstrapDataSources } from './kubeadm/bootstrap-data.ts';
 import { KubeadmFailedError } from './kubeadm/errors.ts';
@@ -96,7 +97,8 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     async upgradeAddons(task: UpgradeTask): Promise<void> {
       const { desired, version } = task;
       const signal = cancellationSignal();
-      const [addon, ...others] = (await workload.listAddonRollouts(apiAccess(task), signal)).map(({ name }) => name);
+      const rollouts = await workload.listAddonRollouts(apiAccess(task), signal);
+      const [addon, ...others] = rollouts.map(({ name }) => name).filter((name) => name !== flannelPlace.name);
       if (addon === undefined) return;
       reportProgress({ phase: upgradePartNames.addons, waitingFor: 'static Pods of Machines that are gone to be removed' });
       await removeStaticPodsOfLostNodes({ workload, maintenance, access: apiAccess(task), signal });

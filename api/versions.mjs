@@ -12,9 +12,8 @@ export const versions = Object.freeze({
   /** Version of Temporal's CLI, with server 1.32. If a later one changes the database's schema, adapt cli/local/temporal-database.ts. */
   temporal: 'v1.9.1',
   helm: 'v4.2.0',
-  /** flannel's version must not be raised: DaemonSets of existing clusters use this image, so each new Machine must have it. */
-  flannel: 'v0.28.4',
-  /** Version of kube-network-policies. It must not be raised, because the flannel DaemonSets of existing clusters use this image. */
+  /** Running clusters get a newer flannel or kube-network-policies with their next upgrade (domain/addons/flannel-images.ts). */
+  flannel: 'v0.28.11',
   networkPolicies: 'v0.8.0',
   nodeProblemDetector: 'v1.36.0',
   /** This Debian release has runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */

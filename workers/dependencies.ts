@@ -48,6 +48,7 @@ import { createRequestActivities } from '../activities/request-activities.ts';
 import { createSecretsKeyActivities } from '../activities/secrets-key-activities.ts';
 import { createSeedActivities } from '../activities/seed-activities.ts';
 import type { Services } from '../activities/services.ts';
+import { createFlannelActivities } from '../activities/flannel-activities.ts';
 import { createSoftwareActivities } from '../activities/software-activities.ts';
 import { createClusterRecords, type ClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
@@ -194,6 +195,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createAutoscalerActivities(autoscaler, ledger),
     ...createNetworkActivities(services),
     ...createInfrastructureActivities(services),
+    ...createFlannelActivities(services),
     ...createSoftwareActivities(services),
     ...createBootstrapActivities({ ...services, etcdImageTag }),
     ...createDetectorActivities(services),

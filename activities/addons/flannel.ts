@@ -24,6 +24,7 @@ const labels = { app: name };
 const inNamespace = { namespace: 'kube-flannel' };
 /** Name and namespace of flannel's DaemonSet. */
 export const flannelPlace = { name, ...inNamespace };
+export const flannelContainers = { flannel: 'flanneld', policies: 'network-policies' } as const;
 
 const namespace = {
   apiVersion: 'v1',
@@ -73,7 +74,7 @@ function daemonSet({ image, policiesImage, apiServer }: Parameters<typeof flanne
     { name: 'KUBERNETES_SERVICE_PORT', value: String(apiServer.port) },
   ];
   const policies = {
-    name: 'network-policies',
+    name: flannelContainers.policies,
     image: policiesImage,
     imagePullPolicy: 'IfNotPresent',
     command: ['/bin/netpol', '--hostname-override=$(NODE_NAME)', '--metrics-bind-address=127.0.0.1:9080'],
@@ -82,7 +83,7 @@ function daemonSet({ image, policiesImage, apiServer }: Parameters<typeof flanne
     env: [{ name: 'NODE_NAME', ...fieldRef('spec.nodeName') }, ...api],
   };
   const container = {
-    name: 'flanneld',
+    name: flannelContainers.flannel,
     image,
     imagePullPolicy: 'IfNotPresent',
     // flannel checks its iptables rules every 30 s, as kube-proxy does. Its default of 5 s causes 5 % of an idle Node's load.

@@ -52,6 +52,10 @@ export function createDockerImages(docker: Dockerode): Images {
     assertOwnedByMachine(found.Config.Labels, reference);
     return { machine, container, isRunning: found.State.Running };
   };
+  const list = async ({ machine, container }: Awaited<ReturnType<typeof findContainer>>, signal: AbortSignal) => {
+    const command = [...imagesCommand, 'list', '--quiet'];
+    return (await execInContainer({ docker, container, what: `list the images of ${machine}`, command, signal })).split('\n');
+  };
 
   return {
     async check({ infrastructure, ...request }) {
@@ -66,15 +70,12 @@ export function createDockerImages(docker: Dockerode): Images {
         await importImages(docker, container, saved, { what: `load the image ${image} into ${machine}`, signal });
       }
     },
+    list: async (request, signal) => list(await findContainer(request, signal), signal),
     async carry({ from, to, repositories, ...scope }, signal) {
       const source = await findContainer({ ...scope, ...from }, signal);
       const target = await findContainer({ ...scope, ...to }, signal);
       if (!target.isRunning) return [];
-      const list = async ({ machine, container }: typeof source): Promise<readonly string[]> => {
-        const command = [...imagesCommand, 'list', '--quiet'];
-        return (await execInContainer({ docker, container, what: `list the images of ${machine}`, command, signal })).split('\n');
-      };
-      const [there, here] = await Promise.all([list(source), list(target)]);
+      const [there, here] = await Promise.all([list(source, signal), list(target, signal)]);
       const missing = imagesToCarry({ there, here, repositories });
       if (missing.length === 0) return missing;
       const transfer = { what: `copy ${missing.join(', ')} from ${from.machine} to ${to.machine}`, signal };

@@ -59,6 +59,7 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
         await send(host, `loading the image ${image}`, importImagesScript, { signal, input: await software.save(image, signal) });
       }
     },
+    list: async ({ cluster, machine }, signal) => list((await requireHostOf(inventory, cluster, machine)).host, signal),
     async carry({ cluster, from, to, repositories }, signal) {
       const [{ host: source }, { host: target }] = await Promise.all([
         requireHostOf(inventory, cluster, from.machine),

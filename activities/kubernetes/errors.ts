@@ -70,7 +70,18 @@ export class AddonsNotReadyError extends Error {
 
   constructor(cluster: string, { toCome, seconds }: { readonly toCome: readonly string[]; readonly seconds: number }) {
     super(
-      `the add-ons of cluster ${cluster} are upgraded, but their Pods are not rolled out: ${toCome.slice(0, shown).join('; ')}, unchanged for ${seconds} s. Control planes have the new version, workers are unchanged. Check the Pods: kubectl -n kube-system get pods -o wide -l "k8s-app in (kube-proxy, kube-dns)". Then retry, or skip the wait.`,
+      `the add-ons of cluster ${cluster} are upgraded, but their Pods are not rolled out: ${toCome.slice(0, shown).join('; ')}, unchanged for ${seconds} s. Control planes have the new version, workers are unchanged. Check the Pods: kubectl -n kube-system get pods -o wide -l "k8s-app in (kube-proxy, kube-dns)", and flannel's in the namespace kube-flannel. Then retry, or skip the wait.`,
+    );
+  }
+}
+
+/** Some Machines did not get flannel's new images, so a rolling update would stop flannel on their Nodes. */
+export class FlannelImagesMissingError extends Error {
+  override readonly name = 'FlannelImagesMissingError';
+
+  constructor(cluster: string, lacking: readonly string[]) {
+    super(
+      `flannel of cluster ${cluster} cannot be upgraded: ${lacking.slice(0, shown).join('; ')}. flannel is unchanged and keeps running. Start or delete these Machines and retry, or skip this phase to keep flannel's version until the next upgrade.`,
     );
   }
 }

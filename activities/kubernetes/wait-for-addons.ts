@@ -11,7 +11,7 @@ const withoutProgressMs = 10 * 60_000;
 const pollMs = 1000;
 
 /**
- * Waits until the new Pods of CoreDNS and kube-proxy run on all reachable Nodes, as long as there is progress.
+ * Waits until the new Pods of CoreDNS, kube-proxy and flannel run on all reachable Nodes, as long as there is progress.
  * @throws AddonsNotReadyError
  */
 export async function waitForAddons(request: {

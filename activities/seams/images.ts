@@ -17,9 +17,12 @@ export interface Images {
    * @throws VersionNotAvailableError before it loads any image, if one is missing
    */
   load(request: ClusterScope & MachineReference & { readonly images: readonly string[] }, signal: AbortSignal): Promise<void>;
+  /** Returns the full names of the images in the Machine's container runtime, which must be running. */
+  list(request: ClusterScope & MachineReference, signal: AbortSignal): Promise<readonly string[]>;
   /**
    * Copies the images of `repositories` from one Machine's container runtime to another Machine that lacks them. Repositories match by
-   * their last part, such as "kube-proxy". Returns the copied images' names; none if the target is not running.
+   * their last part, such as "kube-proxy"; a full name with a tag matches only that image. Returns the copied images' names; none if the
+   * target is not running.
    */
   carry(
     request: ClusterScope & { readonly from: MachineReference; readonly to: MachineReference; readonly repositories: readonly string[] },

@@ -61,7 +61,7 @@ export interface WorkloadCluster {
   hasKubeadmConfig(access: ApiAccess, signal: AbortSignal): Promise<boolean>;
   /** Returns the health of the control plane's static Pods. */
   listComponents(access: ApiAccess, signal: AbortSignal): Promise<readonly ObservedComponent[]>;
-  /** Returns the rollout progress of CoreDNS and kube-proxy. Leaves out an add-on that the cluster does not have. */
+  /** Returns the rollout progress of CoreDNS, kube-proxy and flannel. Leaves out an add-on that the cluster does not have. */
   listAddonRollouts(access: ApiAccess, signal: AbortSignal): Promise<readonly AddonRollout[]>;
   /** Resolves when the Node is Ready and initialized. Calls `onProgress` with what it is waiting for. */
   waitForNodeReady(

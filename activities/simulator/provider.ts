@@ -1,3 +1,4 @@
+import { flannelImage, networkPoliciesImage } from '../../api/versions.mjs';
 import { defined } from '../../api/defined.ts';
 import { AdmissionRefusedError } from '../request-errors.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
@@ -93,6 +94,7 @@ function createSimulatedImages({ send }: SimulatorClient): Images {
       }
     },
     load: async () => undefined,
+    list: async () => [flannelImage, networkPoliciesImage],
     carry: async () => [],
   };
 }

@@ -87,7 +87,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },
   UploadConfig: { mark: '~', style: 'yellow', verb: "upload kubeadm's configuration" },
   UpgradeMachine: { mark: '~', style: 'yellow', verb: 'upgrade in place' },
-  UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS and kube-proxy' },
+  UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS, kube-proxy and flannel' },
   UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
   ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
   RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'rotate the key that encrypts Secrets, and rewrite all Secrets' },

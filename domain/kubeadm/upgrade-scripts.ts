@@ -31,7 +31,7 @@ export const upgradePartNames: Readonly<Record<UpgradePart, FixedPhase>> = {
   node: 'kubeadm upgrade',
 };
 
-/** Name of the upgrade phase that waits until Kubernetes has replaced the Pods of CoreDNS and kube-proxy. */
+/** Name of the upgrade phase that waits until Kubernetes has replaced the Pods of CoreDNS, kube-proxy and flannel. */
 export const addonsRolledOut = 'add-ons rolled out';
 
 export type UpgradeRequest = {

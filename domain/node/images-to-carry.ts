@@ -1,13 +1,13 @@
 /**
  * Returns the container images that a source Machine has (`there`) and a target Machine lacks (`here`), limited to the given repositories,
- * such as "kube-proxy".
+ * such as "kube-proxy". A full name in `repositories` selects only that image.
  */
 export function imagesToCarry({
   there,
   here,
   repositories,
 }: Record<'there' | 'here' | 'repositories', readonly string[]>): readonly string[] {
-  return there.filter((image) => !here.includes(image) && repositories.includes(repositoryOf(image)));
+  return there.filter((image) => !here.includes(image) && [repositoryOf(image), image].some((name) => repositories.includes(name)));
 }
 
 /**

@@ -89,7 +89,7 @@ export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: Cont
 }
 
 /**
- * Plans the upgrade of CoreDNS and kube-proxy. It follows the removal of the last old control plane, as in kubeadm's
+ * Plans the upgrade of CoreDNS, kube-proxy and flannel. It follows the removal of the last old control plane, as in kubeadm's
  * own upgrade.
  */
 export function planUpgradeAddons(state: ClusterState): PlannedStep | undefined {

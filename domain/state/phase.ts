@@ -21,7 +21,7 @@ export function isDrainPhase(name: string): name is DrainPhase {
 
 export type FixedPhase = Creating | Joining | Removing | Upgrading | Restarting | Maintaining | OfCluster | Retired;
 
-type Creating = 'infrastructure' | 'software' | 'SSH and containerd' | 'images' | 'add-on images';
+type Creating = 'infrastructure' | 'software' | 'SSH and containerd' | 'images' | 'add-on images' | 'flannel images';
 
 type Joining =
   | 'kubeadm init'
@@ -62,6 +62,8 @@ type Upgrading =
   | 'kubeadm add-ons'
   | 'kubeadm preflight'
   | 'kubeadm upgrade'
+  | 'flannel version'
+  | 'flannel'
   | 'add-ons rolled out'
   | 'minReadySeconds'
   | 'find updates'

@@ -179,7 +179,7 @@ test('a minor upgrade replaces all Machines while a client writes, and no acknow
 
   const after = await manifestOf(to, 1);
   const foreseen =
-    /take a backup[\s\S]*upload kubeadm's configuration[\s\S]*join the control plane[\s\S]*remove[\s\S]*upgrade CoreDNS and kube-proxy/;
+    /take a backup[\s\S]*upload kubeadm's configuration[\s\S]*join the control plane[\s\S]*remove[\s\S]*upgrade CoreDNS, kube-proxy and flannel/;
   // `slipway plan` stops early while static Pods are still starting, so the test repeats it until the plan is complete.
   const isForeseen = async (): Promise<boolean> => {
     const { code, stdout } = await installation.run(['plan', '-f', after]);

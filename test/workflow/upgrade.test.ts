@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { flannelImage } from '../../api/versions.mjs';
 import type { Step } from '../../domain/state/step.ts';
 import { applyAgreed, ofVersion, planOf } from './agreed-plan.ts';
 import { operationOf } from './cluster-fixture.ts';
+import { withOldFlannel } from './old-flannel.ts';
 import { simulatedDesired } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
 import { startWriting } from './write-sequence.ts';
@@ -13,6 +15,7 @@ test('an upgrade of three control planes and two workers follows exactly the pla
   const before = ofVersion(simulatedDesired('sim-up', 3, 2), 'v1.33.13');
   const created = await world.create(before);
   const { uid } = created.identity;
+  await world.call('apply', withOldFlannel(uid));
   const writing = startWriting(world.client, uid);
   const plan = await planOf(env(), ofVersion(before, 'v1.34.4'));
   expect(plan).toMatchObject({ action: 'change', waiting: [] });
@@ -33,8 +36,14 @@ test('an upgrade of three control planes and two workers follows exactly the pla
   expect(state.steps.find(({ kind }) => kind === 'UpgradeAddons')?.phases.map(({ name }) => name)).toEqual([
     'add-on images',
     'kubeadm add-ons',
+    'flannel version',
+    'flannel images',
+    'flannel',
     'add-ons rolled out',
   ]);
+  expect(JSON.stringify(await world.call('listObjects', { cluster: uid, apiVersion: 'apps/v1', kind: 'DaemonSet' }))).toContain(
+    flannelImage,
+  );
   expect(await world.call('listAddonRollouts', { cluster: created.identity.uid })).toEqual([
     { name: 'kube-proxy', wanted: 5, updated: 5, available: 5, old: 0 },
     { name: 'coredns', wanted: 2, updated: 2, available: 2, old: 0 },

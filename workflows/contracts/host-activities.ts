@@ -5,6 +5,7 @@ import type { createCertificateActivities } from '../../activities/certificate-a
 import type { createDefragmentActivities } from '../../activities/defragment-activities.ts';
 import type { createDetectorActivities } from '../../activities/detector-activities.ts';
 import type { createEtcdActivities } from '../../activities/etcd-activities.ts';
+import type { createFlannelActivities } from '../../activities/flannel-activities.ts';
 import type { createHelmActivities } from '../../activities/helm-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
@@ -29,6 +30,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createDefragmentActivities> &
   ReturnType<typeof createDetectorActivities> &
   ReturnType<typeof createEtcdActivities> &
+  ReturnType<typeof createFlannelActivities> &
   ReturnType<typeof createHelmActivities> &
   ReturnType<typeof createKubernetesActivities> &
   ReturnType<typeof createRemovalActivities> &

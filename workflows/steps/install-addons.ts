@@ -1,7 +1,8 @@
+import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { runStep } from './step-run.ts';
-import { clusterScope } from './step-context.ts';
+import { clusterScope, malformed } from './step-context.ts';
 import type { StepResult, StepRun } from './perform-step.ts';
 import { warnUnlessAvailable } from './await-resource-sets.ts';
 
@@ -19,8 +20,10 @@ export async function applyAddons(input: StepInput, run: StepRun): Promise<StepR
   const { network, networkAddon, controlPlane, resourceSets = [] } = input.desired;
   const { podCIDR, apiServerPort } = network;
   if (networkAddon === undefined) {
+    const [machine] = joinedControlPlanes(input.machines);
+    if (machine === undefined) throw malformed(input, 'names no control-plane Machine that has joined');
     const policies = controlPlane.safeguards?.networkPolicies === true ? { networkPolicies: true as const } : {};
-    await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, podCIDR, apiServerPort, ...policies }));
+    await skippable('network add-on', ({ quick }) => quick.installNetworkAddon({ ...scope, machine, podCIDR, apiServerPort, ...policies }));
   }
   let [hasWorkloads, hasNetwork] = [false, false];
   for (const set of resourceSets.filter(({ afterCharts }) => !(afterCharts && input.beforeCharts))) {

@@ -4,6 +4,7 @@ import type { StepInput } from '../contracts/contracts.ts';
 import type { StepRun } from './perform-step.ts';
 import { bootstrapMachine, startApiServer } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
+import { fetchFlannelImages } from './flannel.ts';
 import { fetchAddonImages, runBootstrap } from './provision-machine.ts';
 import { machineTask } from './step-context.ts';
 
@@ -12,6 +13,7 @@ export async function joinMachine(input: StepInput): Promise<StepReport> {
   return runBootstrap(input, async (run) => {
     const { role } = machineTask(input).machine;
     await (role === 'worker' ? joinWorker(input, run) : joinControlPlane(input, run));
+    if (role === 'worker') await fetchFlannelImages(input, run);
     await finishNode(input, run);
   });
 }
@@ -41,7 +43,7 @@ async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
     }
     await run.joined('at once');
   }
-  await Promise.all([startApiServer(input, run), fetchAddonImages(input, run)]);
+  await Promise.all([startApiServer(input, run), fetchAddonImages(input, run), fetchFlannelImages(input, run)]);
   // Reports the join again to trigger planning: the old Machine can be removed once the new control-plane Pods are Ready, even if the new
   // Node is not Ready yet.
   await run.joined('at once');

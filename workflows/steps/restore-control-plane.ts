@@ -3,6 +3,7 @@ import type { StepInput } from '../contracts/contracts.ts';
 import { apiServerBackends } from './api-server-backends.ts';
 import { bootstrapMachine } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
+import { updateFlannel } from './flannel.ts';
 import { runBootstrap } from './provision-machine.ts';
 import { clusterScope, machineTask, malformed } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -30,6 +31,7 @@ export async function restoreControlPlane(input: StepInput): Promise<StepReport>
         const { apiServerPort } = input.desired.network;
         await run.phase("API server's new address", ({ remote }) => remote.moveEndpoint({ ...clusterScope(input), apiServerPort, from }));
       }
+      await updateFlannel(input, run, { machine: task.machine, isRestore: true });
       await run.joined('at once');
     }
     await finishNode(input, run);

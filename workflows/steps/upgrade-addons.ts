@@ -3,11 +3,12 @@ import { hasJoined } from '../../domain/state/machine.ts';
 import { wantedTemplates } from '../../domain/rollout/wanted-templates.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
+import { updateFlannel } from './flannel.ts';
 import { runStep } from './step-run.ts';
 import { repeatKubeadm } from './repeat-kubeadm.ts';
 import { clusterScope, malformed } from './step-context.ts';
 
-/** Upgrades CoreDNS and kube-proxy after all control-plane Machines have the new version. */
+/** Upgrades CoreDNS, kube-proxy and flannel after all control-plane Machines have the new version. */
 export async function upgradeAddons(input: StepInput): Promise<StepReport> {
   return runStep(input, async (run) => {
     const { desired, machines, generation: step } = input;
@@ -25,6 +26,7 @@ export async function upgradeAddons(input: StepInput): Promise<StepReport> {
         remote.upgradeAddons({ ...clusterScope(input), machine, desired, version, step, generation, retries }),
       ),
     );
+    await updateFlannel(input, run, { machine, isRestore: false });
     await run.skippable(addonsRolledOut, ({ draining }) => draining.waitForAddons(clusterScope(input)));
   });
 }

@@ -31,6 +31,7 @@ export function describeImages(
       const carry = () => images.carry({ ...scope, from: reference(a), to: reference(b), repositories }, signal);
       expect(await carry()).toEqual(carried);
       expect(await carry()).toEqual([]);
+      expect(await images.list({ ...scope, ...reference(b) }, signal)).toEqual(expect.arrayContaining([...carried]));
       await world.powerOff(b);
       expect(await carry()).toEqual([]);
     });

@@ -86,7 +86,7 @@ export function createOwnedHosts(deps: {
       delete: async ({ machine, machineUid }) => (hosts.get(machine)?.machine?.machineUid === machineUid ? release(machine) : undefined),
       list: async () => [...hosts.values()].flatMap(({ machine }) => machine ?? []),
     },
-    images: { check: async () => undefined, load: async () => undefined, carry: async () => [] },
+    images: { check: async () => undefined, load: async () => undefined, list: async () => [], carry: async () => [] },
     deleteCluster: async () => {
       const removed = [...hosts.keys()];
       for (const name of removed) await release(name);

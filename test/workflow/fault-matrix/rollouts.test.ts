@@ -1,6 +1,7 @@
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { APPROVAL_GATES, APPROVE_BEFORE_ANNOTATION } from '../../../api/approval-gates.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
+import { withOldFlannel } from '../old-flannel.ts';
 import { simulatedDesired } from '../simulated-world.ts';
 import { describeMatrix } from './describe-matrix.ts';
 import type { DrivenCluster } from './scenario.ts';
@@ -19,6 +20,7 @@ describeMatrix({
     await cluster.create({ controlPlanes: 1, workers: 2 });
     await cluster.apply((desired) => labelled(desired));
     const { state: before } = await cluster.look();
+    await cluster.simulate('apply', withOldFlannel);
     await cluster.pauseRollout('control-plane');
     await cluster.apply((desired) => ofVersion(labelled(desired), to));
     await expectWords(cluster);

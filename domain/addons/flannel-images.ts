@@ -1,0 +1,97 @@
+/**
+ * Decides which images flannel's DaemonSet runs. A Machine image has one version of each, and Machines often have no registry, so the
+ * decisions depend on the images that a Machine really has.
+ */
+import { compareVersions, parseVersion } from '../../api/validation/versions.ts';
+
+/** Images of the containers of flannel's Pod. `policies` is the sidecar kube-network-policies; undefined if the Pod has none. */
+export type FlannelImages = { readonly flannel: string; readonly policies?: string };
+
+export type FlannelFacts = {
+  /** Images of the cluster's DaemonSet; undefined if the cluster lacks it. */
+  readonly running: FlannelImages | undefined;
+  /** All images in the container runtime of one Machine. */
+  readonly available: readonly string[];
+  /** Images that this version of Slipway builds. */
+  readonly pinned: Required<FlannelImages>;
+};
+
+export type FlannelChange =
+  /** `needed` lists the images that are new to the DaemonSet. */
+  | { readonly action: 'change'; readonly images: FlannelImages; readonly needed: readonly string[]; readonly reasons: readonly string[] }
+  /** 'outdated': Slipway has a newer image, but the Machine does not. */
+  | { readonly action: 'keep' | 'outdated'; readonly reasons: readonly string[] };
+
+/** Returns the images to install. A container that already runs keeps its image, because other Nodes may have no other. */
+export function imagesToInstall({ running, available, pinned }: FlannelFacts, hasPolicies: boolean): FlannelImages {
+  const choose = (container: keyof FlannelImages): string =>
+    running?.[container] ?? newestOf(available, pinned[container]) ?? pinned[container];
+  return { flannel: choose('flannel'), ...(hasPolicies ? { policies: choose('policies') } : {}) };
+}
+
+/** Returns the DaemonSet's images that a Machine lacks. Leaves out images that Slipway has not built, because users provide those. */
+export function imagesToFetch({ running, available, pinned }: FlannelFacts): readonly string[] {
+  return containers.flatMap((container) => {
+    const image = running?.[container];
+    return image !== undefined && isSlipways(image, pinned[container]) && !available.includes(image) ? [image] : [];
+  });
+}
+
+/** Decides whether the DaemonSet gets the images of an upgraded Machine. Never downgrades, and keeps an image whose tag is no version. */
+export function decideFlannelUpgrade(facts: FlannelFacts): FlannelChange {
+  const change = replaceImages(facts, isOlder);
+  const { running, pinned } = facts;
+  if (change.action === 'change' || running === undefined) return change;
+  const reasons = containers.flatMap((container) => {
+    const image = running[container];
+    return image !== undefined && isOlder(image, pinned[container])
+      ? [`${image} stays, because the Machine lacks ${pinned[container]}`]
+      : [];
+  });
+  return reasons.length === 0 ? change : { action: 'outdated', reasons };
+}
+
+/** Decides whether a DaemonSet from a backup gets the images of the restored Machine, which is the case if that Machine lacks its own. */
+export function decideFlannelRestore(facts: FlannelFacts): FlannelChange {
+  const missing = imagesToFetch(facts);
+  return replaceImages(facts, (image) => missing.includes(image));
+}
+
+const containers = ['flannel', 'policies'] as const;
+
+function replaceImages({ running, available, pinned }: FlannelFacts, isWanted: (image: string, offered: string) => boolean): FlannelChange {
+  if (running === undefined) return { action: 'keep', reasons: ["the cluster does not have Slipway's flannel"] };
+  const changes = containers.flatMap((container) => {
+    const [from, to] = [running[container], newestOf(available, pinned[container])];
+    return from !== undefined && to !== undefined && isWanted(from, to) ? [{ container, from, to }] : [];
+  });
+  if (changes.length === 0) return { action: 'keep', reasons: [`${running.flannel} needs no change`] };
+  return {
+    action: 'change',
+    images: { ...running, ...Object.fromEntries(changes.map(({ container, to }) => [container, to])) },
+    needed: changes.map(({ to }) => to),
+    reasons: changes.map(({ from, to }) => `${to} replaces ${from}`),
+  };
+}
+
+function newestOf(available: readonly string[], pinned: string): string | undefined {
+  return available
+    .filter((image) => isSlipways(image, pinned))
+    .toSorted((a, b) => compareTags(a, b) ?? 0)
+    .at(-1);
+}
+
+/** True if the image is `pinned` or an older release from the same repository. */
+function isSlipways(image: string, pinned: string): boolean {
+  return image === pinned || (image.startsWith(pinned.slice(0, pinned.lastIndexOf(':') + 1)) && isOlder(image, pinned));
+}
+
+function isOlder(image: string, other: string): boolean {
+  return (compareTags(image, other) ?? 0) < 0;
+}
+
+/** Negative if the first image has the older version; undefined if a tag is no version. */
+function compareTags(first: string, second: string): number | undefined {
+  const [a, b] = [first, second].map((image) => parseVersion(image.slice(image.lastIndexOf(':') + 1)));
+  return a === undefined || b === undefined ? undefined : compareVersions(a, b);
+}
