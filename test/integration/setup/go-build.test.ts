@@ -4,7 +4,7 @@ import { buildInTurn, compareGoVersions } from '../../../setup/go-toolchain.mjs'
 import { namesVersion } from '../../../setup/part-sources.mjs';
 import { containerdModule, machineModules } from '../../../setup/part-modules.mjs';
 import { machineParts } from '../../../setup/parts.mjs';
-import { releaseOf } from '../../../api/versions.mjs';
+import { releaseOf, versions } from '../../../api/versions.mjs';
 
 const wanted = { release: releaseOf(), arch: 'amd64', probe: 'a', pause: 'b' };
 const { kubernetes, etcd } = wanted.release;
@@ -56,7 +56,7 @@ describe('the Go module that pins a build', () => {
       shared,
       shared,
       { ...shared, libraries: [...own, ...(shared.libraries ?? [])] },
-      shared,
+      { ...shared, modules: { ...shared.modules, 'github.com/flannel-io/flannel': versions.flannel } },
       policies,
       shared,
     ]);

@@ -43,19 +43,19 @@ function fakeCluster(image: string | undefined, stored: Record<string, string[]>
 
 test("a new Machine gets only the DaemonSet's image, from the next control plane if the first is down", async () => {
   const stored = { 'cp-2': [oldImage, 'ghcr.io/flannel-io/flannel:v0.28.1'], 'cp-3': [flannelImage] };
-  const { fetchFlannelImages } = fakeCluster(oldImage, stored);
-  await expect(run(() => fetchFlannelImages({ ...network, machine: c, from: [a] }))).rejects.toThrow('no route to cp-1');
-  await run(() => fetchFlannelImages({ ...network, machine: c, from: [a, b] }));
+  const cluster = fakeCluster(oldImage, stored);
+  await expect(run(() => cluster.fetchFlannelImages({ ...network, machine: c, from: [a] }))).rejects.toThrow('no route to cp-1');
+  await run(() => cluster.fetchFlannelImages({ ...network, machine: c, from: [a, b] }));
   expect(stored['cp-3']).toEqual([flannelImage, oldImage]);
   // The second run needs no source.
-  await run(() => fetchFlannelImages({ ...network, machine: c, from: [a] }));
+  await run(() => cluster.fetchFlannelImages({ ...network, machine: c, from: [a] }));
 });
 
 test('a Machine that is down stops the upgrade of flannel, but not a restore', async () => {
   const stored = { 'cp-1': [flannelImage], 'cp-3': [oldImage] };
-  const { spreadFlannelImages } = fakeCluster(oldImage, stored);
+  const cluster = fakeCluster(oldImage, stored);
   const spread = (needsAll: boolean) =>
-    run(() => spreadFlannelImages({ ...network, machine: a, to: [b, c], images: [flannelImage], needsAll }));
+    run(() => cluster.spreadFlannelImages({ ...network, machine: a, to: [b, c], images: [flannelImage], needsAll }));
   await expect(spread(true)).rejects.toThrow(/cp-2 did not get .*no route to cp-2\. flannel is unchanged.*retry, or skip/);
   expect(await spread(false)).toEqual({ lacking: [expect.stringContaining('cp-2')] });
   expect(stored['cp-3']).toEqual([oldImage, flannelImage]);
@@ -63,14 +63,14 @@ test('a Machine that is down stops the upgrade of flannel, but not a restore', a
 
 test("an update keeps flannel's ConfigMap, and does not bring back a flannel that the user removed", async () => {
   const [present, removed] = [fakeCluster(oldImage, {}), fakeCluster(undefined, {})];
-  for (const { updateFlannel } of [present, removed]) await run(() => updateFlannel({ ...network, images: { flannel: flannelImage } }));
+  for (const cluster of [present, removed]) await run(() => cluster.updateFlannel({ ...network, images: { flannel: flannelImage } }));
   expect(present.applied.map(({ kind }) => kind)).not.toContain('ConfigMap');
   expect(JSON.stringify(present.applied)).toContain(flannelImage);
   expect(removed.applied).toEqual([]);
 });
 
 test('applying the add-ons again keeps the running flannel, and needs no Machine', async () => {
-  const { installNetworkAddon, applied } = fakeCluster(oldImage, {});
-  await run(() => installNetworkAddon({ ...network, machine: a }));
-  expect(JSON.stringify(applied)).toContain(oldImage);
+  const cluster = fakeCluster(oldImage, {});
+  await run(() => cluster.installNetworkAddon({ ...network, machine: a }));
+  expect(JSON.stringify(cluster.applied)).toContain(oldImage);
 });

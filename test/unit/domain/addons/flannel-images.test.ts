@@ -34,7 +34,7 @@ test.each<Row<object>>([
   const decision = decideFlannelUpgrade({ running, available, pinned });
   expect(decision).toMatchObject(expected);
   expect(decision.reasons).not.toEqual([]);
-  if (decision.action === 'change') expect(Object.keys(decision.images)).toEqual(Object.keys(running ?? {}));
+  expect(Object.keys((decision.action === 'change' ? decision.images : running) ?? {})).toEqual(Object.keys(running ?? {}));
 });
 
 test.each<Row<object>>([
