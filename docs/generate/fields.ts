@@ -58,6 +58,7 @@ export function printFields(): string {
           'ClusterSafeguards',
           'ClusterCheck',
           'ClusterResourceSet',
+          'HelmChartProxy',
           'ConfigMap',
           'Secret',
           'BackupSchedule',

@@ -50,7 +50,8 @@ function inCloud(generated: string): readonly string[] {
   ];
   const registration = { nodeRegistration: { kubeletExtraArgs } };
   return parseAllDocuments(generated).map((document) => {
-    const set = (path: string, value: object) => document.setIn(path.split('.'), document.createNode(value, { aliasDuplicateObjects: false }));
+    const set = (path: string, value: object) =>
+      document.setIn(path.split('.'), document.createNode(value, { aliasDuplicateObjects: false }));
     const kind = document.get('kind');
     if (kind === 'SSHMachineTemplate') set('spec.template.spec', { pool: 'cloud', preLoadImages: [controllerImage] });
     if (kind === 'KubeadmControlPlane') set('spec.kubeadmConfigSpec', { initConfiguration: registration, joinConfiguration: registration });

@@ -57,7 +57,7 @@ describe('parts of the machine images', () => {
   });
 
   test('each part of a machine image can be built from a Go module or from this repository, without a download site', () => {
-    for (const { name, programs, build, source } of allParts.filter(({ pythonPackage }) => pythonPackage === undefined)) {
+    for (const { name, programs, build, source } of allParts.filter((part) => (part.pythonPackage ?? part.condaPackage) === undefined)) {
       expect(build === undefined ? [source] : Object.keys(build.packages)).toEqual(build === undefined ? [name] : [...programs]);
     }
   });

@@ -20,7 +20,10 @@ test("approves a kubelet's serving-certificate request (CSR) for its own name an
 test('approves the public address at which Slipway reaches a host, which a cloud controller gives its Node', () => {
   const request = { ...own, names: [...own.names, 'ip:198.51.100.1'] };
   const inCloud = [{ name: 'w-1', address: '192.0.2.1', ssh: { host: '198.51.100.1', user: 'root' } }];
-  expect([inCloud, machines].map((each) => decideServingRequest(request, atCurrentAddresses(each, [])).action)).toEqual(['approve', 'leave']);
+  expect([inCloud, machines].map((each) => decideServingRequest(request, atCurrentAddresses(each, [])).action)).toEqual([
+    'approve',
+    'leave',
+  ]);
 });
 
 test("after a host has got a new address, approves its kubelet's certificate for that address and not for the old one", () => {
