@@ -73,7 +73,7 @@ test.for<[object, RegExp]>([
   [{ version: '9.9.9' }, /chart probe 9.9.9 cannot be fetched .*no chart version found/],
   [{ chartName: 'large' }, /its archive has 6 MiB, and may have 4 MiB/],
   [{ chartName: 'old' }, /does not support Kubernetes v1.34.4; its kubeVersion is ">=1.21.0-0 <1.34.0-0"/],
-  [{ valuesTemplate: 'password: hunter2\nb: {{ env "HOME" }}' }, /does not render: line 2: function "env" not defined\. Nothing/],
+  [{ valuesTemplate: 'password: hunter2\nb: {{ env "HOME" }}' }, /does not render: line 2: function "env" not defined$/],
   [
     { valuesTemplate: 'password: hunter2\nb: {{ .Cluster.spec.topology.version }}' },
     /does not render: line 2: at <.Cluster.spec.topology.version>: nil pointer/,
