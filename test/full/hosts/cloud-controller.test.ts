@@ -79,7 +79,7 @@ test('a cloud controller initializes the Nodes by their provider IDs, and remove
   const manifest = join(home.root, 'cloud.yaml');
   await writeFile(manifest, [...inCloud(generated), ...own.map((document) => stringify(document))].join('---\n'));
 
-  const applying = await installation.start(['apply', '-f', manifest, '--yes', '--on-failure', 'block']);
+  const applying = installation.start(['apply', '-f', manifest, '--yes', '--on-failure', 'block']);
   const waiting = async () => (await installation.run(['describe', 'cluster', cluster])).stdout.includes('Uninitialized');
   await untilTrue('a Node to wait for its controller', waiting, seldom);
   note(await succeed(['describe', 'cluster', cluster]));

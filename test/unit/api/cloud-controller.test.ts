@@ -49,11 +49,11 @@ test.for<readonly [string, readonly Fields[], boolean, string?]>([
   ['on OpenStack without a controller', onOpenStack, false, 'generate addon openstack-cloud-controller --cluster openstack'],
   ['that is built in', makeManifest(...withArguments({ 'cloud-provider': 'aws' })), false, 'use "external"'],
   ['as a provider-id', makeManifest(...withArguments({ 'provider-id': "x://'{{ instance_id }}'" })), false, 'provisioner answers'],
-])('a cloud provider %s', ([, documents, isUsed, warning]) => {
+])('a cloud provider %s', ([, documents, isUsed, warning = 'no warning']) => {
   const { cluster, warnings } = parseGoodFields(documents);
   expect(usesCloudProvider(cluster)).toBe(isUsed);
   expect(JSON.stringify(cluster)).not.toContain('instance_id');
-  expect(warnings.slice(0, 1)).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)]);
+  expect(warnings[0] ?? 'no warning').toContain(warning);
 });
 
 const hashesOf = ({ controlPlane, machineDeployments }: DesiredCluster) => [
