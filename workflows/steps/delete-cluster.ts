@@ -3,7 +3,6 @@ import { usesCloudProvider } from '../../api/cloud-controller.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
-import { toEvidence } from '../details/evidence.ts';
 import type { StepRun } from './perform-step.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -40,6 +39,6 @@ async function deleteLoadBalancers(input: StepInput, run: StepRun): Promise<void
     run.warn(left.map((service) => `the cloud has not removed the balancer of ${service}; remove it there`));
   } catch (error) {
     if (isCancellation(error)) throw error;
-    run.warn([`balancers of Services may be left in the cloud; look for them there: ${toEvidence(error, input.stepId).message}`]);
+    run.warn(['the Services of type LoadBalancer could not be deleted, so their balancers may be left in the cloud; look for them there']);
   }
 }
