@@ -17,7 +17,11 @@ export type ManifestDocument = {
   readonly locate: (path: Path) => Position;
   /** Returns the line and column of the key at a YAML path. */
   readonly locateKey: (path: Path) => Position;
+  /** Set if Slipway has derived the document from others. Returns where the person wrote the value at a path. */
+  readonly originOf?: (path: Path) => Place;
 };
+
+export type Place = { readonly document: ManifestDocument; readonly path: Path };
 
 export const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -80,26 +84,28 @@ const MESSAGE_LENGTH = 500;
 
 const toSafe = (text: string, fallback: string): string => (looksSecret(text) ? fallback : toPrintable(text, MESSAGE_LENGTH));
 
-/** Returns a problem for the value at a path, with its position in the file. */
+/** Returns a problem for the value at a path, with the file, object and field in which the person wrote it. */
 export const problemAt = (
   document: ManifestDocument,
   path: Path,
   { reason = 'Invalid value', message, expected }: Wrong,
 ): ManifestProblem => {
-  const kind = shortWord(textAt(document, ['kind']));
-  const name = shortWord(textAt(document, ['metadata', 'name']));
+  const written = document.originOf?.(path) ?? { document, path };
+  const kind = shortWord(textAt(written.document, ['kind']));
+  const name = shortWord(textAt(written.document, ['metadata', 'name']));
+  const becomes = written.path.at(-1) === path.at(-1) ? '' : ` (as ${formatPath(path) || 'the whole'} of the ${textAt(document, ['kind'])})`;
   const value = reason === 'Unknown field' ? undefined : showValue(path, valueAt(document, path));
   const isUnfilled = value !== undefined && /\$\{[A-Z_]/.test(value);
   const lookalike = reason === 'Invalid value' || reason === 'Unsupported value' ? findLookalike(textAt(document, path) ?? '') : undefined;
   return {
-    ...defined({ source: document.source }),
-    document: document.number,
+    ...defined({ source: written.document.source }),
+    document: written.document.number,
     ...defined({ kind, name }),
-    path: formatPath(path),
-    ...(reason === 'Unknown field' ? document.locateKey(path) : document.locate(path)),
+    path: formatPath(written.path),
+    ...(reason === 'Unknown field' ? written.document.locateKey(written.path) : written.document.locate(written.path)),
     reason,
     ...defined({ value }),
-    message: `${toSafe(message, 'is not valid')}${lookalike === undefined ? '' : `, and holds ${lookalike.name}`}`,
+    message: `${toSafe(message, 'is not valid')}${lookalike === undefined ? '' : `, and holds ${lookalike.name}`}${becomes}`,
     expected: isUnfilled
       ? 'fill in the variables of the template: "clusterctl generate cluster" does so'
       : (lookalike?.expected ?? toSafe(expected, 'correct the value')),

@@ -1,0 +1,63 @@
+import { isMap, valueAt, valueIn, type ManifestDocument, type Path, type Place } from './manifest-document.ts';
+
+/**
+ * A value of a derived document, with the place at which the person wrote it. `content` may hold further traced values, which have their
+ * own places.
+ */
+export class Traced {
+  readonly place: Place;
+  readonly content: unknown;
+
+  constructor(place: Place, content: unknown) {
+    this.place = place;
+    this.content = content;
+  }
+
+  /** The content without places. Fields that are undefined are left out. */
+  get value(): unknown {
+    return untrace(this.content);
+  }
+
+  /** Returns the value at a path below this one. Its content is undefined if there is none. */
+  at(...[key, ...rest]: Path): Traced {
+    if (key === undefined) return this;
+    const inner = valueIn(this.content, [key]);
+    const place = { ...this.place, path: [...this.place.path, key] };
+    return (inner instanceof Traced ? inner : new Traced(place, inner)).at(...rest);
+  }
+
+  /** The fields of a map; empty for any other value. */
+  get fields(): Readonly<Record<string, Traced>> {
+    return Object.fromEntries(Object.keys(isMap(this.content) ? this.content : {}).map((key) => [key, this.at(key)]));
+  }
+
+  /** The items of a list; empty for any other value. */
+  get items(): readonly Traced[] {
+    return Array.isArray(this.content) ? this.content.map((_, index) => this.at(index)) : [];
+  }
+
+  /** Returns other content for the same place. */
+  with(content: unknown): Traced {
+    return new Traced(this.place, content);
+  }
+}
+
+export const trace = (document: ManifestDocument, path: Path = []): Traced => new Traced({ document, path }, valueAt(document, path));
+
+const untrace = (content: unknown): unknown => {
+  if (content instanceof Traced) return content.value;
+  if (Array.isArray(content)) return content.map(untrace);
+  if (!isMap(content)) return content;
+  const fields = Object.entries(content).map(([key, inner]) => [key, untrace(inner)] as const);
+  return Object.fromEntries(fields.filter(([, inner]) => inner !== undefined));
+};
+
+/** Makes a document of a traced map. Its problems are reported where their values were written. */
+export const deriveDocument = (root: Traced): ManifestDocument => {
+  const { value } = root;
+  const originOf = (path: Path): Place => {
+    const { place } = root.at(...path);
+    return place.document.originOf?.(place.path) ?? place;
+  };
+  return { ...root.place.document, value: isMap(value) ? value : {}, originOf };
+};
