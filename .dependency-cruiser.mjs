@@ -45,9 +45,12 @@ export default {
     ),
     forbid(
       'cli-is-thin',
-      'The CLI knows messages, contracts, the types of workflows and what set-up made; never effects.',
+      'The CLI knows messages, contracts, the types of workflows and what set-up made; never effects. helm only renders its templates.',
       { path: '^cli/' },
-      { path: '^(activities|simulator|workers|setup|test|bench)/|^workflows/(?!contracts/|all\\.ts)' },
+      {
+        path: '^(activities|simulator|workers|setup|test|bench)/|^workflows/(?!contracts/|all\\.ts)',
+        pathNot: '^activities/helm/(run-helm|render-templates)\\.ts',
+      },
     ),
     forbid(
       'provisioners-stand-alone',

@@ -20,7 +20,7 @@ import {
   type HelmOnCluster,
 } from './helm/change-release.ts';
 import { hideValues } from './helm/hide-values.ts';
-import { renderTemplate } from './helm/render-template.ts';
+import { renderTemplate } from './helm/render-templates.ts';
 import { HelmFailedError } from './helm/run-helm.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import type { createApiClients } from './kubernetes/api-client.ts';

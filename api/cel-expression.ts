@@ -51,6 +51,18 @@ export const compileExpression = (expression: string): ((object: unknown) => str
 };
 
 /**
+ * True if a validation rule of an OpenAPI schema is false for a value. A rule counts as kept if it needs the earlier value, or a function
+ * that only Kubernetes has.
+ */
+export const breaksRule = (rule: string, self: unknown): boolean => {
+  try {
+    return loadLibrary().evaluate(rule, { self: toCel(self) }) === false;
+  } catch {
+    return false;
+  }
+};
+
+/**
  * Converts JSON to CEL's values. Whole numbers become ints, as in Kubernetes, because CEL has no arithmetic between a double and an int.
  * Objects become Maps, because the library does not recognize a plain object that has the key "constructor".
  */

@@ -14,7 +14,7 @@ import { cancellationSignal, reportProgress } from '../progress.ts';
 import { AdmissionRefusedError } from '../request-errors.ts';
 import type { Services } from '../services.ts';
 import { inMebibytes, pullChart } from './pull-chart.ts';
-import { renderTemplate } from './render-template.ts';
+import { renderTemplate } from './render-templates.ts';
 import { HelmFailedError } from './run-helm.ts';
 
 type Deps = Pick<Services, 'withHelm' | 'records' | 'secrets' | 'box'>;

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -12,8 +13,12 @@ export class HelmFailedError extends Error {
   override readonly name = 'HelmFailedError';
   readonly #stdout: string;
 
-  constructor(message: string, stdout = '') {
+  /** True if helm has passed the limits of its run. */
+  readonly isOverLimit: boolean;
+
+  constructor(message: string, stdout = '', isOverLimit = false) {
     super(message);
+    this.isOverLimit = isOverLimit;
     this.#stdout = stdout;
   }
 
@@ -24,11 +29,14 @@ export class HelmFailedError extends Error {
 
 export type HelmOutput = { readonly stdout: string; readonly stderr: string };
 
+/** Bounds a run by processor time instead of the clock, so that a busy host refuses nothing. macOS rounds it up, and ignores the memory. */
+type Limits = { readonly cpuSeconds: number; readonly memoryMiB: number };
+
 /** A private folder in which helm runs. Arguments name its files by relative paths. */
 export type HelmFolder = {
   readonly path: string;
   /** An abort sends SIGTERM, on which helm marks its revision as failed. @throws HelmFailedError */
-  readonly run: (args: readonly string[], signal: AbortSignal) => Promise<HelmOutput>;
+  readonly run: (args: readonly string[], signal: AbortSignal, limits?: Limits) => Promise<HelmOutput>;
 };
 
 /** Runs `work` with a new folder that has these files, and deletes the folder afterwards. */
@@ -56,7 +64,7 @@ export function createHelmRunner(findHelm: () => Promise<string>): WithHelm {
       // A cluster's API server is reached without a proxy, as by Slipway's own client.
       const direct = 'kubeconfig' in files ? { NO_PROXY: '*', KUBECONFIG: join(path, 'kubeconfig') } : {};
       const env = { ...Object.fromEntries(Object.entries(process.env).filter(([name]) => inherited.test(name))), ...direct, HOME: path };
-      return await work({ path, run: (args, signal) => run([program, ...args], { cwd: path, env, signal }) });
+      return await work({ path, run: (args, signal, limits) => run([program, ...args], { cwd: path, env, signal }, limits) });
     } finally {
       await rm(path, { recursive: true, force: true });
     }
@@ -65,24 +73,41 @@ export function createHelmRunner(findHelm: () => Promise<string>): WithHelm {
 
 type Options = { readonly cwd: string; readonly env: NodeJS.ProcessEnv; readonly signal: AbortSignal };
 
-async function run(command: readonly string[], { signal, ...options }: Options): Promise<HelmOutput> {
+async function run(command: readonly string[], { signal, ...options }: Options, limits?: Limits): Promise<HelmOutput> {
   // helm writes to files, because a pipe to a dead worker would kill it before it has marked its revision as failed.
   const name = join(options.cwd, randomUUID());
   await using out = await open(`${name}.out`, 'w');
   await using err = await open(`${name}.err`, 'w');
   signal.throwIfAborted();
-  const child = spawn('/bin/sh', ['-c', guardScript, 'sh', ...command], {
+  const limiting = limits && `export GOMAXPROCS=1; ulimit -t ${Math.ceil(limits.cpuSeconds)}; ulimit -d ${limits.memoryMiB * 1024}; `;
+  const child = spawn('/bin/sh', ['-c', `${limiting ?? ''}${guardScript}`, 'sh', ...command], {
     ...options,
     stdio: ['ignore', out.fd, err.fd, 'pipe'],
     detached: true,
   });
   const stop = (): void => void child.kill('SIGTERM');
   signal.addEventListener('abort', stop);
-  await once(child, 'exit').finally(() => signal.removeEventListener('abort', stop));
+  const watch = limits && setInterval(() => void (cpuSecondsOf(child.pid) > limits.cpuSeconds && child.kill('SIGKILL')), 50);
+  await once(child, 'exit').finally(() => {
+    clearInterval(watch);
+    signal.removeEventListener('abort', stop);
+  });
   const guard = child.stdio[3];
   if (guard instanceof Writable) guard.on('error', () => undefined).end('\n');
   const [stdout, stderr] = await Promise.all([readFile(`${name}.out`, 'utf8'), readFile(`${name}.err`, 'utf8')]);
   if (child.exitCode === 0) return { stdout, stderr };
   signal.throwIfAborted();
-  throw new HelmFailedError(scrub(stderr).trim() || `helm was ended by ${child.signalCode}`, stdout);
+  // helm's own errors have the exit code 1. Go's runtime ends with 2 when it gets no memory.
+  const isOverLimit = limits !== undefined && (child.exitCode === null || child.exitCode === 2);
+  throw new HelmFailedError(scrub(stderr).trim() || `helm was ended by ${child.signalCode}`, stdout, isOverLimit);
+}
+
+/** Returns the processor time that a process has used; 0 if it has ended, or if the system has no /proc. */
+function cpuSecondsOf(pid: number | undefined): number {
+  try {
+    const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ').slice(11);
+    return (Number(user) + Number(system)) / 100;
+  } catch {
+    return 0;
+  }
 }

@@ -5,6 +5,7 @@ import { findManifest, findReferred } from '../read/find-manifest.ts';
 import { INFRASTRUCTURE_CLUSTERS, MACHINE_TEMPLATES } from '../kinds.ts';
 import type { Resource } from '../read/read-resources.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
+import { isImageOfKind } from '../validation/images.ts';
 import { convertOpenStackEndpoint, findOpenStackPool } from './openstack.ts';
 import type { Target } from '../schema/references.ts';
 import type { Manifests } from '../schema/manifests.ts';
@@ -21,7 +22,7 @@ export const convertMachine = (resources: readonly Resource[], reference: Target
   const inMemory = 'inMemory' in machine ? machine.inMemory : undefined;
   const { customImage, extraMounts, preLoadImages } = machine;
   return {
-    ...defined({ inMemory, customImage }),
+    ...defined({ inMemory, customImage: isImageOfKind(customImage ?? '') ? undefined : customImage }),
     extraMounts: (extraMounts ?? []).map(({ hostPath, containerPath, readOnly }) => ({
       hostPath,
       containerPath,
@@ -53,11 +54,14 @@ export const convertEndpoint = (
   { kind, name }: Target,
   { apiServerPort }: ClusterNetwork,
 ): DesiredEndpoint | undefined => {
+  const ofCluster = findManifest(resources, 'Cluster').spec.controlPlaneEndpoint;
   if (kind === 'OpenStackCluster') {
-    return convertOpenStackEndpoint(findManifest(resources, kind, name).spec, { pool: findOpenStackPool(resources), apiServerPort });
+    const spec = { ...findManifest(resources, kind, name).spec, ...defined({ host: ofCluster?.host, port: ofCluster?.port }) };
+    return convertOpenStackEndpoint(spec, { pool: findOpenStackPool(resources), apiServerPort });
   }
   if (kind !== 'SSHCluster') return undefined;
-  const { controlPlaneEndpoint, loadBalancer } = findManifest(resources, kind, name).spec ?? {};
+  const { controlPlaneEndpoint: own, loadBalancer } = findManifest(resources, kind, name).spec ?? {};
+  const controlPlaneEndpoint = ofCluster === undefined ? own : { ...own, ...ofCluster };
   if (loadBalancer?.pool !== undefined) {
     const ordered = { pool: loadBalancer.pool, replicas: ORDERED_LOAD_BALANCERS };
     return { ...defined({ host: controlPlaneEndpoint?.host.toLowerCase() }), port: controlPlaneEndpoint?.port ?? apiServerPort, ordered };

@@ -85,14 +85,22 @@ const convertHealthCheck = (
 ): MachineHealthCheck => ({
   name: metadata.name,
   owners: owners.filter(({ labels }) => selects(spec.selector, labels)).map(({ role, name }) => ({ role, name })),
-  nodeConditions: (spec.unhealthyConditions ?? []).map(({ type, status, timeout }) => ({
-    type,
-    status,
-    timeoutSeconds: readSeconds(timeout) ?? 0,
-  })),
+  nodeConditions: convertConditions(spec),
   ...defined({
     nodeStartupTimeoutSeconds: unless(DEFAULT_REMEDIATION.nodeStartupTimeoutSeconds, readSeconds(spec.nodeStartupTimeout)),
     maxUnhealthy: spec.maxUnhealthy,
     unhealthyRange: spec.unhealthyRange,
   }),
 });
+
+/** Returns the conditions of Nodes, and those of Machines unless they only repeat one of them. */
+const convertConditions = (spec: Manifests['MachineHealthCheck']['spec']): MachineHealthCheck['nodeConditions'] => {
+  const [ofNodes = [], ofMachines = []] = [spec.unhealthyConditions, spec.unhealthyMachineConditions].map((conditions = []) =>
+    conditions.map(({ type, status, timeout }) => ({ type, status, timeoutSeconds: readSeconds(timeout) ?? 0 })),
+  );
+  const repeated = new Set(ofNodes.map((condition) => JSON.stringify(condition)));
+  return [
+    ...ofNodes,
+    ...ofMachines.map((condition) => ({ ...condition, type: 'Ready' })).filter((each) => !repeated.has(JSON.stringify(each))),
+  ];
+};

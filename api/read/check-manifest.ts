@@ -85,14 +85,16 @@ export const checkManifest = (
 
 /** Returns the warnings of a valid manifest, sorted by file and line. */
 export const listWarnings = ({ documents, warnings }: ReadDocuments, { resources, unused }: CheckedManifest): readonly ManifestProblem[] =>
-  sortProblems([
-    ...listProblems(warnings),
-    ...findWarnings(resources),
-    ...findIgnoredFields(resources),
-    ...unused.map(warnOfUnused),
-    ...warnOfWritten(documents),
-    ...warnOfMade(documents),
-  ]);
+  sortProblems(
+    removeRepeated([
+      ...listProblems(warnings),
+      ...findWarnings(resources),
+      ...findIgnoredFields(resources),
+      ...unused.map(warnOfUnused),
+      ...warnOfWritten(documents),
+      ...warnOfMade(documents),
+    ]),
+  );
 
 /** Removes repeated problems, sorts them by file and line, and keeps at most LIMITS.problems. */
 const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => limit(sortProblems(removeRepeated(problems)));

@@ -93,7 +93,8 @@ export const problemAt = (
   const written = document.originOf?.(path) ?? { document, path };
   const kind = shortWord(textAt(written.document, ['kind']));
   const name = shortWord(textAt(written.document, ['metadata', 'name']));
-  const becomes = written.path.at(-1) === path.at(-1) ? '' : ` (as ${formatPath(path) || 'the whole'} of the ${textAt(document, ['kind'])})`;
+  const becomes =
+    written.path.at(-1) === path.at(-1) ? '' : ` (as ${formatPath(path) || 'the whole'} of the ${textAt(document, ['kind'])})`;
   const value = reason === 'Unknown field' ? undefined : showValue(path, valueAt(document, path));
   const isUnfilled = value !== undefined && /\$\{[A-Z_]/.test(value);
   const lookalike = reason === 'Invalid value' || reason === 'Unsupported value' ? findLookalike(textAt(document, path) ?? '') : undefined;

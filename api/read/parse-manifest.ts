@@ -1,4 +1,5 @@
 import { findCloudWarnings } from '../validation/cloud-controller-rules.ts';
+import { asDeployments } from './as-deployments.ts';
 import { checkManifest, listWarnings } from './check-manifest.ts';
 import { convertCluster } from '../convert/cluster.ts';
 import type { DesiredCluster } from '../desired-cluster.ts';
@@ -35,7 +36,8 @@ export const parseManifest = (text: string, { source }: { readonly source?: stri
   parseDocuments(readDocuments(text, source), source);
 
 /** Validates parsed YAML documents and converts them to the cluster that they describe. */
-export const parseDocuments = (read: ReadDocuments, source?: string): ManifestResult => {
+export const parseDocuments = (written: ReadDocuments, source?: string): ManifestResult => {
+  const read = asDeployments(written);
   const lacking: Wrong = {
     reason: 'Required value',
     message: read.documents.length === 0 ? 'the manifest is empty' : 'the manifest has no Cluster',

@@ -72,7 +72,7 @@ export const readResources = (documents: readonly ManifestDocument[]): Read => {
       namespace: textAt(document, ['metadata', 'namespace']) ?? 'default',
       document,
       manifest: parsed?.data,
-      problems: [...ofHead, ...withoutConsequences(parsed?.error?.issues ?? []).flatMap((issue) => toProblems(document, issue))],
+      problems: [...ofHead, ...(parsed?.error?.issues ?? []).flatMap((issue) => toProblems(document, issue))],
     });
   }
   return { resources, problems, hasUnreadable, hasOtherKinds };
@@ -104,18 +104,6 @@ const change = (value: unknown, [first, ...rest]: readonly PropertyKey[], to: (b
   if (first === undefined) return typeof value === 'string' ? to(value) : value;
   if (Array.isArray(value)) return value.map((item: unknown, index) => (index === first ? change(item, rest, to) : item));
   return isMap(value) ? { ...value, [first]: change(value[String(first)], rest, to) } : value;
-};
-
-/**
- * References that a Cluster omits if it uses spec.topology. They are not reported as missing, because spec.topology is already reported as
- * unsupported.
- */
-const INSTEAD_OF_TOPOLOGY = ['spec.controlPlaneRef', 'spec.infrastructureRef'];
-
-const withoutConsequences = (issues: readonly Issue[]): readonly Issue[] => {
-  const places = issues.map(({ path }) => path.join('.'));
-  if (!places.includes('spec.topology')) return issues;
-  return issues.filter((_, index) => !INSTEAD_OF_TOPOLOGY.includes(places[index] ?? ''));
 };
 
 type Identity = {

@@ -1,4 +1,6 @@
-import { isMap, valueAt, valueIn, type ManifestDocument, type Path, type Place } from './manifest-document.ts';
+import type { Wrong } from '../validation/wrong.ts';
+import { isMap, valueAt, valueIn, type ManifestDocument, type Path, type Place, problemAt } from './manifest-document.ts';
+import type { ManifestProblem } from './manifest-problem.ts';
 
 /**
  * A value of a derived document, with the place at which the person wrote it. `content` may hold further traced values, which have their
@@ -16,6 +18,30 @@ export class Traced {
   /** The content without places. Fields that are undefined are left out. */
   get value(): unknown {
     return untrace(this.content);
+  }
+
+  toJSON(): unknown {
+    return this.content;
+  }
+
+  /** False if there is no value, or null. */
+  get isSet(): boolean {
+    return this.content !== undefined && this.content !== null;
+  }
+
+  /** The content if it is a string, else "". */
+  get text(): string {
+    return typeof this.content === 'string' ? this.content : '';
+  }
+
+  problem(wrong: Wrong): ManifestProblem {
+    return problemAt(this.place.document, this.place.path, wrong);
+  }
+
+  /** Returns a problem that does not show the value. */
+  hiddenProblem(wrong: Wrong): ManifestProblem {
+    const { value: _shown, ...problem } = this.problem(wrong);
+    return problem;
   }
 
   /** Returns the value at a path below this one. Its content is undefined if there is none. */

@@ -8,24 +8,19 @@ import type { Wrong } from '../validation/wrong.ts';
 const WRITE_OUT = 'write the Cluster with a KubeadmControlPlane and MachineDeployments instead';
 const NO_CONTROLLER = 'leave it out: only a controller in a management cluster reads it';
 const NO_POOLS = 'use a MachineDeployment';
+const OF_POOL = 'name it in a MachinePool, or leave it out';
+const OF_MACHINE = 'name it in a worker Machine, or write a template instead';
 
 const INSTEAD: Readonly<Record<string, string>> = {
-  ClusterClass: WRITE_OUT,
-  KubeadmControlPlaneTemplate: WRITE_OUT,
-  DockerClusterTemplate: WRITE_OUT,
-  DevClusterTemplate: WRITE_OUT,
-  MachinePool: NO_POOLS,
-  DockerMachinePool: NO_POOLS,
-  DockerMachinePoolTemplate: NO_POOLS,
-  DevMachinePool: NO_POOLS,
-  DevMachinePoolTemplate: NO_POOLS,
-  Machine: 'use a KubeadmControlPlane or a MachineDeployment: Slipway makes their Machines',
+  DockerMachinePool: OF_POOL,
+  DevMachinePool: OF_POOL,
+  Machine: 'use a KubeadmControlPlane: only a worker can be a Machine of its own',
   MachineSet: 'use a MachineDeployment',
-  DockerMachine: 'use a DevMachineTemplate',
-  DevMachine: 'use a DevMachineTemplate',
-  OpenStackMachine: 'use an OpenStackMachineTemplate',
+  DockerMachine: OF_MACHINE,
+  DevMachine: OF_MACHINE,
+  OpenStackMachine: OF_MACHINE,
   OpenStackClusterIdentity: 'name a Secret with clouds.yaml in the identityRef of the OpenStackCluster',
-  SSHMachine: 'use an SSHMachineTemplate',
+  SSHMachine: OF_MACHINE,
   BareMetalHost: 'list the host in an SSHHostPool',
   KubeadmConfig: 'use a KubeadmConfigTemplate, or the kubeadmConfigSpec of the KubeadmControlPlane',
   ClusterResourceSetBinding: 'leave it out',
@@ -33,7 +28,6 @@ const INSTEAD: Readonly<Record<string, string>> = {
   SealedSecret: 'write a plain Secret: only a controller in a cluster can decrypt this one',
   ExternalSecret: 'write a plain Secret: only a controller in a cluster can fetch this one',
   Config: 'leave it out: a kubeconfig only tells kubectl how to reach an existing cluster',
-  Namespace: 'leave it out: Slipway needs no Namespace objects',
 };
 
 const API_SERVER_FILE =

@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import { INFRASTRUCTURE_CLUSTERS, type Kind, type Version } from '../kinds.ts';
 import { DEFAULT_NETWORK } from '../defaults.ts';
+import { checkEndpointHost } from '../validation/hosts.ts';
 import { checkServiceDomain } from '../validation/names.ts';
 import { checkNetwork } from '../validation/networks.ts';
-import { checked, integer, notSupported, object, text } from './fields.ts';
+import { checked, integer, notSupported, object, orUnset, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 import { groupReferenceTo, referenceTo, type Target } from './references.ts';
 import type { Check } from '../validation/wrong.ts';
@@ -27,6 +28,16 @@ const networkRange = (description: string, usual: string, example = usual) =>
 /** Schema of controlPlaneEndpoint for Docker clusters. It refuses any value, because Slipway creates their endpoint itself. */
 export const controlPlaneEndpoint = notSupported("Slipway sets the cluster's endpoint itself, to its own load balancer", 'leave it out');
 
+/** Schema of an endpoint that the user chooses. An empty host with port 0 counts as not set, because Cluster API writes it that way. */
+export const chosenEndpoint = orUnset(
+  object({
+    host: text(checkEndpointHost).describe('Address of an existing load balancer, or with `loadBalancer` an unused IPv4 address.'),
+    port: integer({ min: 1, max: 65_535, expected: 'use a port such as 6443' })
+      .optional()
+      .describe(`Default: \`apiServerPort\` of the Cluster, ${DEFAULT_NETWORK.apiServerPort}.`),
+  }),
+);
+
 /** Fields of a Cluster's spec, except references, that are the same in all versions of Cluster API. */
 const clusterFields = {
   paused: notSupported('a manifest cannot pause a cluster', 'leave it out, and use "slipway pause cluster NAME"'),
@@ -49,14 +60,8 @@ const clusterFields = {
       .optional()
       .meta({ description: 'Domain of the Services.', default: DEFAULT_NETWORK.serviceDomain }),
   }).optional(),
-  controlPlaneEndpoint: notSupported(
-    'Slipway does not read the endpoint from the Cluster',
-    'move it to the SSHCluster or OpenStackCluster; with other kinds, leave it out',
-  ),
-  topology: notSupported(
-    'ClusterClass and managed topologies are not supported',
-    'use controlPlaneRef with a KubeadmControlPlane, and MachineDeployments: "slipway generate cluster NAME" prints them',
-  ),
+  controlPlaneEndpoint: chosenEndpoint.describe('The same as in the SSHCluster or OpenStackCluster. Refused with other kinds.'),
+  topology: z.unknown().optional().describe('Names a ClusterClass, from which Slipway makes the two references and their objects.'),
   availabilityGates: notSupported('availability gates are not supported', 'leave it out'),
 };
 

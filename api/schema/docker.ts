@@ -49,7 +49,7 @@ export const dockerMachineFields = {
   customImage: text(checkImage)
     .optional()
     .describe(
-      "An image built on Slipway's machine image, and present in the Docker engine; kindest/node does not work. Default: the image that set-up built for the version.",
+      "An image built on Slipway's machine image, and present in the Docker engine. Default, and meaning of kindest/node: the image that set-up built for the version.",
     ),
   extraMounts: list(extraMount, { max: LIMITS.mounts, key: (mount) => mount.containerPath }).optional(),
   preLoadImages: preLoadImages.describe('Images to load into the machine before kubeadm runs. They must be present in the Docker engine.'),

@@ -135,5 +135,6 @@ const describeUnknown = (document: ManifestDocument, parent: Path, key: string, 
     message: lookalike === undefined ? `there is no field ${shown} here` : `its name holds ${lookalike.name}`,
     expected: lookalike?.expected ?? other ?? advice,
   });
-  return { ...problem, path: formatPath([...parent, shown]) };
+  const written = document.originOf?.([...parent, key]).path.slice(0, -1) ?? parent;
+  return { ...problem, path: formatPath([...written, shown]) };
 };

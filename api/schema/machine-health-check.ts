@@ -4,7 +4,7 @@ import { LIMITS } from '../limits.ts';
 import { checkDuration, parseDuration } from '../validation/durations.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkConditionStatus, checkConditionType } from '../validation/signals.ts';
-import type { Wrong } from '../validation/wrong.ts';
+import { type Wrong, checkThat } from '../validation/wrong.ts';
 import { addWrong, asDuration, checked, list, notSupported, object, seconds, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
 import { headOf, status } from './metadata.ts';
@@ -31,7 +31,20 @@ const CONDITIONS = 'A Machine is unhealthy if its Node has one of these conditio
 const conditions = <Condition extends z.ZodType>(condition: Condition) =>
   list(condition, { max: LIMITS.conditions }).optional().describe(CONDITIONS);
 
-const machineConditions = notSupported('Slipway cannot check conditions of Machines, only of Nodes', 'write conditions of the Node');
+/** A Machine's condition NodeReady repeats its Node's condition Ready. */
+const machineConditionFields = {
+  type: text(
+    checkThat(/^NodeReady$/, {
+      reason: 'Unsupported value',
+      message: 'Slipway checks only the condition NodeReady of Machines',
+      expected: 'write conditions of the Node',
+    }),
+  ),
+  status: z.enum(['False', 'Unknown']),
+};
+
+const machineConditions = <Condition extends z.ZodType>(condition: Condition) =>
+  list(condition, { max: LIMITS.conditions }).optional().describe("Only `NodeReady`, which is the Node's condition `Ready`.");
 
 const remediationTemplate = notSupported(
   'Slipway remediates Machines itself, and does not support external remediation',
@@ -77,7 +90,7 @@ export const machineHealthCheckSchema = object({
   spec: object({
     ...healthCheckFields,
     unhealthyConditions: conditions(object({ ...conditionFields, timeout: text(checkDuration) }).superRefine(checkBadStatus)),
-    unhealthyMachineConditions: machineConditions,
+    unhealthyMachineConditions: machineConditions(object({ ...machineConditionFields, timeout: text(checkDuration) })),
     nodeStartupTimeout: startupTimeout.optional().meta({ ...STARTUP, default: `${DEFAULT_REMEDIATION.nodeStartupTimeoutSeconds / 60}m` }),
     maxUnhealthy,
     unhealthyRange,
@@ -86,9 +99,14 @@ export const machineHealthCheckSchema = object({
   status,
 });
 
+const withTimeout = <Condition extends { readonly timeoutSeconds: number }>({ timeoutSeconds, ...rest }: Condition) => ({
+  ...rest,
+  timeout: `${timeoutSeconds}s`,
+});
+
 const condition = object({ ...conditionFields, timeoutSeconds: seconds(0) })
   .superRefine(checkBadStatus)
-  .transform(({ timeoutSeconds, ...rest }) => ({ ...rest, timeout: `${timeoutSeconds}s` }));
+  .transform(withTimeout);
 
 export const machineHealthCheckV1Beta2 = object({
   ...headOf('MachineHealthCheck', 'v1beta2'),
@@ -96,7 +114,9 @@ export const machineHealthCheckV1Beta2 = object({
     ...healthCheckFields,
     checks: object({
       unhealthyNodeConditions: conditions(condition),
-      unhealthyMachineConditions: machineConditions,
+      unhealthyMachineConditions: machineConditions(
+        object({ ...machineConditionFields, timeoutSeconds: seconds(0) }).transform(withTimeout),
+      ),
       nodeStartupTimeoutSeconds: checked(seconds(0), checkStartup)
         .optional()
         .meta({ ...STARTUP, default: DEFAULT_REMEDIATION.nodeStartupTimeoutSeconds }),
@@ -112,6 +132,7 @@ export const machineHealthCheckV1Beta2 = object({
   spec: {
     ...spec,
     unhealthyConditions: checks?.unhealthyNodeConditions,
+    unhealthyMachineConditions: checks?.unhealthyMachineConditions,
     nodeStartupTimeout: asDuration(checks?.nodeStartupTimeoutSeconds),
     maxUnhealthy: remediation?.triggerIf?.unhealthyLessThanOrEqualTo,
     unhealthyRange: remediation?.triggerIf?.unhealthyInRange,

@@ -1,25 +1,18 @@
 import { z } from 'zod';
-import { DEFAULT_NETWORK } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
-import { checkEndpointHost, checkSharedAddress } from '../validation/hosts.ts';
 import { checkObjectName } from '../validation/names.ts';
+import { chosenEndpoint } from './cluster.ts';
 import { failureDomains, failureDomainsV1Beta2, preLoadImages } from './docker.ts';
-import { addWrong, checked, integer, list, notEmpty, object, orUnset, text } from './fields.ts';
+import { addWrong, checked, integer, list, notEmpty, object, text } from './fields.ts';
 import { labelSelector } from './label-selector.ts';
 import { headOf, status, templateMeta } from './metadata.ts';
 import { parameters } from './provisioner.ts';
 import { providerID } from './machines.ts';
 import { conflictsWith, missing } from '../validation/wrong.ts';
 
-// An endpoint with an empty host and port 0 counts as not set, because Cluster API writes it that way.
-const controlPlaneEndpoint = orUnset(
-  object({
-    host: text(checkEndpointHost).describe('Address of an existing load balancer, or with `loadBalancer` an unused IPv4 address.'),
-    port: integer({ min: 1, max: 65_535, expected: 'use a port such as 6443' })
-      .optional()
-      .describe(`Default: \`apiServerPort\` of the Cluster, ${DEFAULT_NETWORK.apiServerPort}.`),
-  }),
-).describe('Where clients reach the API servers. Default: the address of the only control-plane Machine, which then cannot be replaced.');
+const controlPlaneEndpoint = chosenEndpoint.describe(
+  'Where clients reach the API servers. Default: the address of the only control-plane Machine, which then cannot be replaced.',
+);
 
 const loadBalancer = object({
   hosts: checked(
@@ -49,12 +42,7 @@ const loadBalancer = object({
 const sshClusterOf = <FailureDomains extends z.ZodType>(version: 'v1beta1' | 'v1beta2', domains: FailureDomains) =>
   object({
     ...headOf('SSHCluster', version),
-    spec: object({ controlPlaneEndpoint, loadBalancer, failureDomains: domains.optional() })
-      .superRefine((spec, context) => {
-        if (spec.loadBalancer?.hosts === undefined) return;
-        addWrong(context, ['controlPlaneEndpoint', 'host'], checkSharedAddress(spec.controlPlaneEndpoint?.host ?? ''));
-      })
-      .optional(),
+    spec: object({ controlPlaneEndpoint, loadBalancer, failureDomains: domains.optional() }).optional(),
     status,
   });
 

@@ -1,30 +1,86 @@
 import { DEFAULT_REPLICAS } from '../defaults.ts';
-import { numberAt, problemAt, valueAt } from '../read/manifest-document.ts';
+import { INFRASTRUCTURE_CLUSTERS } from '../kinds.ts';
+import { numberAt, problemAt, problemsAt, textAt, valueAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { FAILS_WITH_MACHINE } from '../own-endpoint.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { isUnset } from '../schema/fields.ts';
+import { checkSharedAddress } from './hosts.ts';
 
-const hasNone = ({ document }: Resource): boolean =>
-  ['controlPlaneEndpoint', 'loadBalancer'].every((field) => isUnset(valueAt(document, ['spec', field])));
+const ENDPOINT: Path = ['spec', 'controlPlaneEndpoint'];
+const HOST: Path = [...ENDPOINT, 'host'];
+
+/** Returns the host and port that the Cluster, or else its SSHCluster or OpenStackCluster, gives the endpoint. */
+export const readEndpoint = (resources: readonly Resource[]): { readonly host: string | undefined; readonly port: number | undefined } => {
+  const [ofCluster, own] = [findResource(resources, 'Cluster')?.manifest?.spec.controlPlaneEndpoint, readOwnEndpoint(resources)];
+  return { host: ofCluster?.host ?? own?.host, port: ofCluster?.port ?? own?.port };
+};
+
+const readOwnEndpoint = (resources: readonly Resource[]) =>
+  findResource(resources, 'SSHCluster')?.manifest?.spec?.controlPlaneEndpoint ??
+  findResource(resources, 'OpenStackCluster')?.manifest?.spec;
+
+/** Returns the SSHClusters for which the manifest chooses no endpoint. */
+const listWithoutEndpoint = (resources: readonly Resource[]): readonly Resource[] =>
+  ofKind(resources, 'SSHCluster').filter(({ document }) =>
+    [
+      valueAt(findResource(resources, 'Cluster')?.document, ENDPOINT),
+      valueAt(document, ENDPOINT),
+      valueAt(document, ['spec', 'loadBalancer']),
+    ].every(isUnset),
+  );
+
+export const checkEndpoint = (resources: readonly Resource[]): readonly ManifestProblem[] => [
+  ...checkEndpointOfCluster(resources),
+  ...checkAddressOfLoadBalancer(resources),
+  ...requireEndpoint(resources),
+];
+
+/**
+ * Checks the Cluster's endpoint against its infrastructure. In Docker, Cluster API would send all clients to that endpoint, and Slipway can
+ * only send them to its own load balancer.
+ */
+const checkEndpointOfCluster = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const cluster = findResource(resources, 'Cluster');
+  const kind = resources.find((resource) => INFRASTRUCTURE_CLUSTERS.some((one) => one === resource.kind))?.kind;
+  if (cluster === undefined || kind === undefined || isUnset(valueAt(cluster.document, ENDPOINT))) return [];
+  if (kind !== 'SSHCluster' && kind !== 'OpenStackCluster') {
+    const message = `with a ${kind}, Slipway sets the cluster's endpoint itself, to its own load balancer`;
+    return [problemAt(cluster.document, ENDPOINT, { reason: 'Forbidden', message, expected: 'leave it out' })];
+  }
+  const [written, own] = [cluster.manifest?.spec.controlPlaneEndpoint, readOwnEndpoint(resources)];
+  return (['host', 'port'] as const).flatMap((field) => {
+    const [here, there] = [written?.[field], own?.[field]];
+    if (here === undefined || there === undefined || String(here).toLowerCase() === String(there).toLowerCase()) return [];
+    const wrong = { message: `differs from the endpoint's ${field} in the ${kind}, ${there}`, expected: 'keep one of them' };
+    return [problemAt(cluster.document, [...ENDPOINT, field], wrong)];
+  });
+};
+
+/** Checks the address that the hosts of a loadBalancer share, in the object that sets it. */
+const checkAddressOfLoadBalancer = (resources: readonly Resource[]): readonly ManifestProblem[] =>
+  ofKind(resources, 'SSHCluster')
+    .filter(({ manifest }) => manifest?.spec?.loadBalancer?.hosts !== undefined)
+    .flatMap(({ document }) => {
+      const source = [document, findResource(resources, 'Cluster')?.document].find((one) => !isUnset(textAt(one, HOST))) ?? document;
+      return problemsAt(source, HOST, checkSharedAddress(textAt(source, HOST) ?? ''));
+    });
 
 /**
  * Requires an API endpoint for a cluster on SSH hosts with several control-plane Machines. Without one, all clients would depend on a
  * single Machine's address, because Slipway runs a load balancer for SSH hosts only if the manifest asks for one.
  */
-export const checkEndpoint = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+const requireEndpoint = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const replicas = numberAt(findResource(resources, 'KubeadmControlPlane')?.document, ['spec', 'replicas']) ?? DEFAULT_REPLICAS;
   if (replicas <= 1) return [];
-  return ofKind(resources, 'SSHCluster')
-    .filter(hasNone)
-    .map(({ document }) =>
-      problemAt(document, ['spec', 'controlPlaneEndpoint'], {
-        reason: 'Required value',
-        message: `is missing: with ${replicas} control planes ${FAILS_WITH_MACHINE}`,
-        expected:
-          'write host and port of a load balancer, or an unused address and the hosts that share it (loadBalancer); or use 1 control plane',
-      }),
-    );
+  return listWithoutEndpoint(resources).map(({ document }) =>
+    problemAt(document, ENDPOINT, {
+      reason: 'Required value',
+      message: `is missing: with ${replicas} control planes ${FAILS_WITH_MACHINE}`,
+      expected:
+        'write host and port of a load balancer, or an unused address and the hosts that share it (loadBalancer); or use 1 control plane',
+    }),
+  );
 };
 
 /**
@@ -32,13 +88,11 @@ export const checkEndpoint = (resources: readonly Resource[]): readonly Manifest
  * otherwise learn that only when first changing the control plane's settings.
  */
 export const findFixedControlPlanes = (resources: readonly Resource[]): readonly ManifestProblem[] =>
-  ofKind(resources, 'SSHCluster')
-    .filter(hasNone)
-    .map(({ document }) =>
-      problemAt(document, ['spec', 'controlPlaneEndpoint'], {
-        reason: 'Permanent',
-        message:
-          'without an endpoint, clients use the address of the only control plane, which then can never be replaced: only its version can change',
-        expected: 'set an endpoint now, with loadBalancer if Slipway should run it: it cannot be added later',
-      }),
-    );
+  listWithoutEndpoint(resources).map(({ document }) =>
+    problemAt(document, ENDPOINT, {
+      reason: 'Permanent',
+      message:
+        'without an endpoint, clients use the address of the only control plane, which then can never be replaced: only its version can change',
+      expected: 'set an endpoint now, with loadBalancer if Slipway should run it: it cannot be added later',
+    }),
+  );

@@ -65,9 +65,12 @@ const judgeAnnotation = (kind: Resource['kind'], key: string): Wrong | undefined
 /** `delete-machine` says which Machine goes first, so it means nothing on all Machines of a template. */
 const isTemplateAnnotation = (key: string): boolean => isMachineAnnotation(key) && key !== MACHINE_ANNOTATIONS.deleteFirst;
 
+export const belongsOnMachines = (key: string): boolean =>
+  isTemplateAnnotation(key) || key === EXTENDED_RESOURCES_ANNOTATION || key in selectNodeAnnotations({ [key]: '' });
+
 /** Returns a warning for an annotation of a template of Machines that has no effect on the Machines or their Nodes. */
 const judgeOfTemplate = (key: string): Wrong | undefined => {
-  if (isTemplateAnnotation(key) || key === EXTENDED_RESOURCES_ANNOTATION || key in selectNodeAnnotations({ [key]: '' })) return undefined;
+  if (belongsOnMachines(key)) return undefined;
   if (key === MACHINE_ANNOTATIONS.deleteFirst) {
     return notUsed('it would mark every Machine', `use slipway annotate machine/NAME ${key}=yes`);
   }

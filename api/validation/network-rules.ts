@@ -70,7 +70,9 @@ const findMachineIn = (
   resources: readonly Resource[],
   { network, whose, other }: { readonly network: Network; readonly whose: 'Pods' | 'Services'; readonly other: Network | undefined },
 ): Wrong | undefined => {
-  const endpoints = ofKind(resources, 'SSHCluster').map(({ document }) => textAt(document, ['spec', 'controlPlaneEndpoint', 'host']) ?? '');
+  const endpoints = ofKind(resources, 'SSHCluster').flatMap(({ document }) =>
+    [document, findResource(resources, 'Cluster')?.document].map((one) => textAt(one, ['spec', 'controlPlaneEndpoint', 'host']) ?? ''),
+  );
   const hosts = ofKind(resources, 'SSHHostPool').flatMap(({ manifest }) => manifest?.spec.hosts?.map(({ address }) => address) ?? []);
   // Only an SSHCluster takes hosts from the file's pools.
   const machines = [...endpoints, ...(endpoints.length > 0 ? hosts : []), ...listManagedAddresses(resources)].map(

@@ -2,6 +2,7 @@ import { DEFAULT_NETWORK } from '../defaults.ts';
 import { numberAt, problemAt, problemsAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
+import { readEndpoint } from './endpoint-rules.ts';
 import type { Wrong } from './wrong.ts';
 
 const CONFIG: Path = ['spec', 'kubeadmConfigSpec'];
@@ -46,14 +47,13 @@ export const checkRepeatedSettings = (resources: readonly Resource[]): readonly 
   ]);
 };
 
-/** Checks kubeadm's controlPlaneEndpoint, "host" or "host:port", against the endpoint that the infrastructure cluster sets. */
+/** Checks kubeadm's controlPlaneEndpoint, "host" or "host:port", against the endpoint that the manifest chooses. */
 const checkEndpoint = (resources: readonly Resource[], written: string): Wrong | undefined => {
   if (written === '') return undefined;
-  const [hosts, cloud] = [findResource(resources, 'SSHCluster'), findResource(resources, 'OpenStackCluster')];
-  const kind = (hosts ?? cloud)?.kind;
+  const kind = (findResource(resources, 'SSHCluster') ?? findResource(resources, 'OpenStackCluster'))?.kind;
   if (kind === undefined) return { reason: 'Forbidden', message: "Slipway sets the cluster's endpoint itself", expected: 'leave it out' };
   const usualPort = numberAt(findResource(resources, 'Cluster')?.document, [...NETWORK, 'apiServerPort']) ?? DEFAULT_NETWORK.apiServerPort;
-  const { host, port = usualPort } = hosts?.manifest?.spec?.controlPlaneEndpoint ?? cloud?.manifest?.spec ?? {};
+  const { host, port = usualPort } = readEndpoint(resources);
   const endpoint = written.includes(':') ? written : `${written}:${usualPort}`;
   if (host !== undefined && endpoint === `${host}:${port}`) return undefined;
   return {

@@ -24,6 +24,7 @@ import { findWrongUnits } from './quantities.ts';
 import { parseDuration } from './durations.ts';
 import { findFixedControlPlanes } from './endpoint-rules.ts';
 import { isSecretName, looksSecret } from './hidden.ts';
+import { isImageOfKind } from './images.ts';
 import { findIgnoredMetadata } from './metadata-warnings.ts';
 import { findOpenStackWarnings } from './openstack-rules.ts';
 import { findMissingPrograms } from './remediation-rules.ts';
@@ -51,6 +52,12 @@ const findUnusedAmounts = (document: ManifestDocument): readonly Warning[] =>
       .map((path) => ({ path, wrong: notUsed('with OnDelete a machine is replaced only when you delete it') })),
   );
 
+const findImagesOfKind = ({ document }: Resource): readonly Warning[] =>
+  [['customImage'], ['backend', 'docker', 'customImage']]
+    .map((field): Path => ['spec', 'template', 'spec', ...field])
+    .filter((path) => isImageOfKind(textAt(document, path) ?? ''))
+    .map((path) => ({ path, wrong: notUsed("Machines get Slipway's machine image of their Kubernetes version instead") }));
+
 /** Returns warnings for valid settings that have no effect or are unwise. */
 export const findWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...findUnselected(resources),
@@ -63,9 +70,13 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
   ...findUnmountedFiles(resources),
   ...findCloudInitWarnings(resources),
   ...resources.flatMap((resource) =>
-    [...findUnused(resource), ...findIgnoredMetadata(resource), ...findSecrets(resource), ...findWrongUnits(resource)].map(
-      ({ path, wrong }) => problemAt(resource.document, path, wrong),
-    ),
+    [
+      ...findUnused(resource),
+      ...findIgnoredMetadata(resource),
+      ...findSecrets(resource),
+      ...findWrongUnits(resource),
+      ...findImagesOfKind(resource),
+    ].map(({ path, wrong }) => problemAt(resource.document, path, wrong)),
   ),
 ];
 

@@ -6,10 +6,12 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ProvisionedPool, WantedHost } from '../../api/host-pool.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
+import type { ManifestDocument } from '../../api/read/manifest-document.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import { parseDocuments } from '../../api/read/parse-manifest.ts';
 import { problemOfText } from '../../api/read/text-problem.ts';
 import { readFiles, TOO_LARGE, type ManifestText } from '../../api/read/yaml-documents.ts';
+import { expandTopologies } from '../../api/topology/expand-topology.ts';
 import { InvalidManifestError, messageOf, UsageError } from '../errors.ts';
 import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
@@ -115,17 +117,20 @@ export type ReadManifest = {
   readonly cluster: DesiredCluster;
   readonly hosts: readonly WantedHost[];
   readonly pools: readonly ProvisionedPool[];
+  /** The documents, with a topology expanded. */
+  readonly documents: readonly ManifestDocument[];
 };
 
 /**
  * Parses manifests and prints warnings to stderr.
  * @throws InvalidManifestError after printing all problems
  */
-export function parseOrExplain(files: readonly ManifestText[]): ReadManifest {
-  const result = parseDocuments(readFiles(files), files[0]?.source);
+export async function parseOrExplain(files: readonly ManifestText[]): Promise<ReadManifest> {
+  const read = await expandTopologies(readFiles(files), async (jobs) => (await import('./render-with-helm.ts')).renderWithHelm(jobs));
+  const result = parseDocuments(read, files[0]?.source);
   if (!result.ok) throw explainProblems(files, result.problems);
   tellWarnings(result.warnings);
-  return { cluster: result.cluster, hosts: result.hosts ?? [], pools: result.pools ?? [] };
+  return { cluster: result.cluster, hosts: result.hosts ?? [], pools: result.pools ?? [], documents: read.documents };
 }
 
 export function tellWarnings(warnings: readonly ManifestProblem[]): void {

@@ -22,12 +22,12 @@ const noticedWithinMs = 120_000;
 /** Creates the cluster of a manifest of simulated Machines, switches a worker off, follows its remediation, and upgrades the cluster. */
 export async function runSimulatedDemo(manifest: string, flags: ApplyFlags): Promise<void> {
   const files = await readManifests({ paths: [manifest] });
-  const applyVersion = (version: string) => {
+  const applyVersion = async (version: string) => {
     const edited = files.map((file) => ({
       ...file,
       text: file.text.replaceAll('in-memory', simulatedCluster).replaceAll(newestRelease, version),
     }));
-    return applyAfterPlan(parseOrExplain(edited).cluster, { ...flags, yes: true }, { hosts: [], pools: [], source: manifest });
+    return applyAfterPlan((await parseOrExplain(edited)).cluster, { ...flags, yes: true }, { hosts: [], pools: [], source: manifest });
   };
   await withTemporal(async (session) => {
     await deleteEarlierCluster(session);

@@ -8,9 +8,9 @@ const program = fileURLToPath(new URL('../../setup/main.mjs', import.meta.url));
 
 const stay = (): void => undefined;
 
-/** Runs the set-up program, which prints its own errors. */
-export async function runSetup(flags: readonly string[]): Promise<number> {
-  const child = spawn(process.execPath, [program, ...flags], { stdio: 'inherit' });
+/** Runs the set-up program, which prints its own errors. With 'stderr', it leaves standard input and output to the caller. */
+export async function runSetup(flags: readonly string[], streams: 'all' | 'stderr' = 'all'): Promise<number> {
+  const child = spawn(process.execPath, [program, ...flags], { stdio: streams === 'all' ? 'inherit' : ['ignore', 2, 2] });
   // The terminal sends Ctrl-C to both the CLI and the set-up program. That program cleans up and chooses the exit code.
   process.on('SIGINT', stay);
   try {

@@ -3,7 +3,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { beforeAll, expect, test } from 'vitest';
 import { fetchCharts } from '../../../activities/helm/fetch-charts.ts';
 import { hideValues } from '../../../activities/helm/hide-values.ts';
-import { renderTemplate } from '../../../activities/helm/render-template.ts';
+import { renderTemplate } from '../../../activities/helm/render-templates.ts';
 import { createHelmRunner } from '../../../activities/helm/run-helm.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { mapSecretsAsync } from '../../../api/secrets/map-secrets.ts';

@@ -63,6 +63,8 @@ describe('test/fixtures/manifest-fields.yaml has every field of the schemas', ()
         !EVERYWHERE.has(field) &&
         // Secret references and kubeadm patches need no example, because secret-sources.test.ts and bad-values.test.ts test them.
         !/\.(contentFrom|passwdFrom)\.secret\.|initConfiguration\.patches/.test(field) &&
+        // test/integration/helm/cluster-class.test.ts tests topologies.
+        field !== 'spec.topology' &&
         !references.some((reference) => isBelow(field, reference)) &&
         !tried.some((path) => path === field || isBelow(path, field)),
     );

@@ -86,11 +86,6 @@ const IN_BOTH: readonly Mistake[] = [
     `spec/version pattern ${JSON.stringify({ pattern: String.raw`^v\d+\.\d+\.\d+` })}`,
   ],
   [
-    'a ClusterClass',
-    set('Cluster', 'spec.topology', { classRef: { name: 'quick-start' } }),
-    'spec/topology/classRef/name enum {"allowedValues":[null,"",0,false]}',
-  ],
-  [
     'an unsupported provider',
     set('Cluster', 'spec.infrastructureRef.kind', 'AWSCluster'),
     'spec/infrastructureRef/kind enum {"allowedValues":["DockerCluster","DevCluster","SSHCluster","OpenStackCluster"]}',

@@ -151,6 +151,14 @@ test("an SSHHostPool can set the limits of an OpenStack cluster's pool, and a de
   expect(machine).toEqual({ flavor: '42' });
 });
 
+test("the Cluster's controlPlaneEndpoint means the same as the OpenStackCluster's, and must not contradict it", () => {
+  const controlPlaneEndpoint = { host: 'api.example.com', port: 8443 };
+  const withEndpoint = (cluster: object) =>
+    manifest({ cluster }).replace('  controlPlaneRef:', `  controlPlaneEndpoint: ${JSON.stringify(controlPlaneEndpoint)}\n$&`);
+  expect(read(withEndpoint({})).cluster.endpoint).toEqual(controlPlaneEndpoint);
+  expect(problemsIn(withEndpoint({ apiServer: { port: 443 } }))).toMatchObject([{ path: 'spec.controlPlaneEndpoint.port' }]);
+});
+
 test('an OpenStack cluster with its own controlPlaneEndpoint gets a load balancer only if the manifest asks for one', () => {
   const controlPlaneEndpoint = { host: 'API.example.com', port: 8443 };
   expect(read(manifest({ cluster: { controlPlaneEndpoint } })).cluster.endpoint).toEqual({ host: 'api.example.com', port: 8443 });

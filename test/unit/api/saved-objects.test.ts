@@ -70,13 +70,11 @@ test.each([
 test.each([
   ['a Machine that a user wrote', 'cluster.x-k8s.io/v1beta1', 'Machine', undefined],
   ['a kind that users write, even if it has an owner', 'cluster.x-k8s.io/v1beta1', 'MachinePool', 'Cluster'],
-])('a manifest is refused with an "unsupported kind" error if it contains %s', (_what, apiVersion, kind, owner) => {
-  expect(problemsIn(listWith(made(apiVersion, kind, owner)))).toMatchObject([
-    { path: 'kind', value: `"${kind}"`, reason: 'Unsupported value' },
-  ]);
+])('%s is read and checked', (_what, apiVersion, kind, owner) => {
+  expect(problemsIn(listWith(made(apiVersion, kind, owner)))).toContainEqual(expect.objectContaining({ kind, reason: 'Required value' }));
 });
 
-test("a Cluster's controlPlaneEndpoint is refused if the user has written it", () => {
+test('the controlPlaneEndpoint of a Cluster in Docker is refused if the user has written it', () => {
   expect(problemsIn(FULL.replace('spec:\n', 'spec:\n  controlPlaneEndpoint: {host: 192.0.2.7, port: 6443}\n'))).toMatchObject([
     { path: 'spec.controlPlaneEndpoint', reason: 'Forbidden' },
   ]);

@@ -12,13 +12,8 @@ const SERVED = 'use "cluster.x-k8s.io/v1beta2" or "cluster.x-k8s.io/v1beta1"';
 
 describe('a manifest with a known but unsupported kind is refused with advice on what to use instead', () => {
   test.for([
-    ['cluster.x-k8s.io/v1beta1', 'ClusterClass', WRITE_OUT],
-    ['cluster.x-k8s.io/v1beta1', 'MachinePool', 'use a MachineDeployment'],
-    ['cluster.x-k8s.io/v1beta1', 'Machine', 'use a KubeadmControlPlane or a MachineDeployment: Slipway makes their Machines'],
-    ['cluster.x-k8s.io/v1beta2', 'ClusterClass', WRITE_OUT],
-    ['cluster.x-k8s.io/v1beta2', 'MachinePool', 'use a MachineDeployment'],
-    ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachinePool', 'use a MachineDeployment'],
-    ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachine', 'use a DevMachineTemplate'],
+    ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachinePool', 'name it in a MachinePool, or leave it out'],
+    ['infrastructure.cluster.x-k8s.io/v1beta2', 'DevMachine', 'name it in a worker Machine, or write a template instead'],
     ['infrastructure.cluster.x-k8s.io/v1beta2', 'AWSCluster', `use an SSHCluster, ${FROM_HOSTS}`],
     ['infrastructure.cluster.x-k8s.io/v1beta1', 'OscCluster', `use an SSHCluster, ${FROM_HOSTS}`],
     ['vmware.infrastructure.cluster.x-k8s.io/v1beta1', 'VSphereMachineTemplate', `use an SSHMachineTemplate, ${FROM_HOSTS}`],
@@ -55,33 +50,6 @@ describe('a manifest with a known but unsupported kind is refused with advice on
         expected,
       },
     ]);
-  });
-});
-
-describe('the manifest that clusterctl generates for Docker with a ClusterClass', () => {
-  const TOPOLOGY = `apiVersion: cluster.x-k8s.io/v1beta2
-kind: Cluster
-metadata: {name: demo}
-spec:
-  topology: {classRef: {name: quick-start}, version: v1.34.4}
-`;
-  const TEMPLATE = `apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
-kind: DockerMachineTemplate
-metadata: {name: quick-start-worker}
-spec: {template: {spec: {}}}
-`;
-
-  test('a Cluster with a ClusterClass topology is refused, without errors about the references that the topology replaces', () => {
-    expect(problemsIn(TOPOLOGY)).toMatchObject([
-      { path: 'spec.topology', line: 5, expected: expect.stringContaining('"slipway generate cluster NAME"') },
-    ]);
-  });
-
-  test('does not report the templates of a ClusterClass as unused', () => {
-    const text = [TOPOLOGY, 'apiVersion: cluster.x-k8s.io/v1beta2\nkind: ClusterClass\nmetadata: {name: quick-start}\n', TEMPLATE].join(
-      '---\n',
-    );
-    expect(problemsIn(text).map(({ path }) => path)).toEqual(['spec.topology', 'kind']);
   });
 });
 

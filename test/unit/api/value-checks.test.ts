@@ -59,8 +59,7 @@ describe('checking the name of a container image', () => {
     'a@b@c',
     '-a',
     'a:-b',
-    'kindest/node',
-    'docker.io/kindest/node:v1.34.0',
+    'mirror.example.com/kindest/node:v1.34.0',
     'x'.repeat(300),
   ])('refuses the container image %j', (image) => {
     expect(checkImage(image)).toBeDefined();

@@ -118,6 +118,14 @@ const convertDeployment = (spec: Fields): Fields => {
 const convertRemediation = ({ retryPeriod, minHealthyPeriod, ...fields }: Fields): Fields =>
   defined({ ...fields, retryPeriodSeconds: toSeconds(retryPeriod), minHealthyPeriodSeconds: toSeconds(minHealthyPeriod) });
 
+const convertConditions = (conditions: unknown): unknown =>
+  Array.isArray(conditions)
+    ? conditions.map((condition) => {
+        const { timeout, ...rest } = mapOf(condition);
+        return defined({ ...rest, timeoutSeconds: toSeconds(timeout) });
+      })
+    : conditions;
+
 const convertHealthCheck = (spec: Fields): Fields => {
   const {
     unhealthyConditions,
@@ -128,15 +136,13 @@ const convertHealthCheck = (spec: Fields): Fields => {
     remediationTemplate,
     ...fields
   } = spec;
-  const unhealthyNodeConditions = Array.isArray(unhealthyConditions)
-    ? unhealthyConditions.map((condition) => {
-        const { timeout, ...rest } = mapOf(condition);
-        return defined({ ...rest, timeoutSeconds: toSeconds(timeout) });
-      })
-    : unhealthyConditions;
   return defined({
     ...fields,
-    checks: unlessEmpty({ unhealthyNodeConditions, unhealthyMachineConditions, nodeStartupTimeoutSeconds: toSeconds(nodeStartupTimeout) }),
+    checks: unlessEmpty({
+      unhealthyNodeConditions: convertConditions(unhealthyConditions),
+      unhealthyMachineConditions: convertConditions(unhealthyMachineConditions),
+      nodeStartupTimeoutSeconds: toSeconds(nodeStartupTimeout),
+    }),
     remediation: unlessEmpty({
       triggerIf: unlessEmpty({ unhealthyLessThanOrEqualTo: maxUnhealthy, unhealthyInRange: unhealthyRange }),
       templateRef: remediationTemplate,

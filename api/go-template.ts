@@ -1,0 +1,56 @@
+/** Go templates with Sprig's functions, as Cluster API runs them. Their engine is helm (ADR 36). */
+
+export type TemplateJob = {
+  readonly template: string;
+  /** What the template sees, as an expression of a Go template. */
+  readonly data: string;
+  /** Position of an earlier job. This one runs only if that one's output is YAML's `true`. */
+  readonly onlyIf?: number;
+};
+
+/** A job's output, or why it has failed. It has neither if it did not run. */
+export type Rendered = { readonly text?: string; readonly error?: string };
+
+export type RenderTemplates = (jobs: readonly TemplateJob[]) => Promise<readonly Rendered[]>;
+
+/** Writes data as Cluster API gives variables to a template: as parsed JSON, in which all numbers are floats. */
+export const asParsedJson = (data: object): string => `(fromJson ${JSON.stringify(JSON.stringify(data))})`;
+
+/** Matches the parts of an action: its end, a string with the keyword that names a template by it, a comment, or a word with its fields. */
+const TOKEN = /\}\}|(?:(?:define|template|block)\s+)?"(?:[^"\\]|\\[^])*"?|'(?:[^'\\]|\\[^])*'?|`[^`]*`?|\/\*[^]*?(?:\*\/|$)|[\w$.]+/g;
+
+/** Replaces each token in the actions of a template. `before` is the character in front of the token. */
+const mapTokens = (template: string, change: (token: string, before: string) => string): string => {
+  const tokens = new RegExp(TOKEN);
+  let [result, done] = ['', 0];
+  let isInAction = false;
+  for (;;) {
+    tokens.lastIndex = isInAction ? done : template.indexOf('{{', done) + 1 || template.length;
+    const found = tokens.exec(template);
+    if (found === null) return result + template.slice(done);
+    result += template.slice(done, found.index) + change(found[0], template.charAt(found.index - 1));
+    [done, isInAction] = [tokens.lastIndex, found[0] !== '}}'];
+  }
+};
+
+/** Returns the keywords, functions, variables and chains of fields that a template uses. */
+export const listWords = (template: string): ReadonlySet<string> => {
+  const words = new Set<string>();
+  mapTokens(template, (token) => {
+    words.add(/^[\w$.]*/.exec(token)?.[0] ?? '');
+    return token;
+  });
+  return words;
+};
+
+/** In Cluster API, `.a.b` is empty if `.a` is missing. helm allows that only for `(.a).b`. */
+export const allowMissingFields = (template: string): string =>
+  mapTokens(template, (token, before) => {
+    if (!/^(\$\w*)?(\.\w+){2,}$/.test(token) || before === ')') return token;
+    const [variable, ...fields] = token.split('.');
+    return `${'('.repeat(fields.length - 1)}${variable}.${fields.join(').')}`;
+  });
+
+/** Gives a prefix to the templates that a template defines, because all files of a chart share their names. */
+export const prefixDefinitions = (template: string, prefix: string): string =>
+  mapTokens(template, (token) => (/^\w+\s+"/.test(token) ? token.replace('"', `"${prefix}`) : token));

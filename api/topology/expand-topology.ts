@@ -1,0 +1,176 @@
+/** Expands a Cluster's `spec.topology` and its ClusterClass into the kinds that Slipway reads (ADR 37). */
+import type { z } from 'zod';
+import type { RenderTemplates } from '../go-template.ts';
+import { findVersion } from '../kinds.ts';
+import { textAt, type ManifestDocument, problemsAt } from '../read/manifest-document.ts';
+import type { ManifestProblem } from '../read/manifest-problem.ts';
+import { deriveDocument, trace, type Traced } from '../read/traced.ts';
+import type { ReadDocuments } from '../read/yaml-documents.ts';
+import { clusterClassSchema, topologySchema } from '../schema/cluster-class.ts';
+import { isUnset } from '../schema/fields.ts';
+import { toProblems } from '../schema/issues.ts';
+import { checkApiVersion } from '../validation/api-versions.ts';
+import { notUsed } from '../validation/warning.ts';
+import { builtinsOf, nameMembers, type NamedMember } from './builtins.ts';
+import { applyPatches, checkPatches, type TemplateUse } from './patches.ts';
+import { fieldOf } from './settings.ts';
+import { choose, readVariables } from './variables.ts';
+import { instantiate, writeCluster, writeControlPlane, writeDeployment, writePool } from './write-objects.ts';
+
+/** Matches the kinds that only a class can use. */
+const OF_CLASS = /^(ClusterClass|KubeadmControlPlaneTemplate|(Docker|Dev|SSH|OpenStack)(Cluster|MachinePool)Template)$/;
+
+const kindOf = (document: ManifestDocument): string => textAt(document, ['kind']) ?? '';
+
+/** Returns the documents with each topology expanded, and without the classes and their templates. */
+export const expandTopologies = async (read: ReadDocuments, render: RenderTemplates): Promise<ReadDocuments> => {
+  const all = read.documents.map((document) => trace(document));
+  const classes = all.filter((each) => each.at('kind').text === 'ClusterClass');
+  const cluster = all.find((each) => each.at('kind').text === 'Cluster' && !isUnset(each.at('spec', 'topology').value));
+  const ofClasses = new Set(classes.flatMap((each) => listReferences(each).map((reference) => findTarget(all, each, reference))));
+  // A MachineDeployment beside the topology may share a template with the class.
+  for (const spec of all.map((each) => each.at('spec', 'template', 'spec'))) {
+    for (const reference of [spec.at('infrastructureRef'), spec.at('bootstrap', 'configRef')]) {
+      ofClasses.delete(findTarget(all, spec, reference));
+    }
+  }
+  const expanded = cluster && (await expand(cluster, all, render));
+  const others = all.filter((each) => each !== cluster && each !== expanded?.clusterClass && !ofClasses.has(each));
+  const unused = others.filter(({ place }) => OF_CLASS.test(kindOf(place.document)));
+  const advice = 'refer to it, or remove the document';
+  return {
+    documents: [
+      ...(expanded?.objects ?? []).map(deriveDocument),
+      ...others.filter((each) => !unused.includes(each)).map(({ place }) => place.document),
+    ],
+    problems: [...read.problems, ...(expanded?.problems ?? [])],
+    warnings: [
+      ...read.warnings,
+      ...unused.map((each) => each.at('metadata', 'name').problem(notUsed(`nothing refers to this ${each.at('kind').text}`, advice))),
+    ],
+  };
+};
+
+/** Where a class and a topology list their workers, and which templates each member has. */
+const ROLES = {
+  controlPlane: { selector: 'controlPlane', templates: ['templateRef', 'machineInfrastructure.templateRef'], write: writeControlPlane },
+  machineDeployment: {
+    selector: 'machineDeploymentClass',
+    templates: ['bootstrap.templateRef', 'infrastructure.templateRef'],
+    write: writeDeployment,
+  },
+  machinePool: { selector: 'machinePoolClass', templates: ['bootstrap.templateRef', 'infrastructure.templateRef'], write: writePool },
+} as const;
+
+const WORKERS = ['machineDeployment', 'machinePool'] as const;
+
+const workersIn = (node: Traced, role: (typeof WORKERS)[number]): readonly Traced[] => node.at('workers', `${role}s`).items;
+
+const listReferences = (clusterClass: Traced): readonly Traced[] => {
+  const spec = clusterClass.at('spec');
+  return [
+    fieldOf(spec, 'infrastructure.templateRef'),
+    ...ROLES.controlPlane.templates.map((path) => fieldOf(spec.at('controlPlane'), path)),
+    ...WORKERS.flatMap((role) => workersIn(spec, role).flatMap((each) => ROLES[role].templates.map((path) => fieldOf(each, path)))),
+  ];
+};
+
+/** Returns the object that a reference names. Of several, it takes the one in the reference's namespace, else in that of `from`. */
+const findTarget = (all: readonly Traced[], from: Traced, reference: Traced): Traced | undefined => {
+  const [kind, name] = [reference.at('kind').text, reference.at('name').text];
+  const namespace = reference.at('namespace').text || textAt(from.place.document, ['metadata', 'namespace']);
+  const named = all.filter(({ place: { document } }) => kindOf(document) === kind && textAt(document, ['metadata', 'name']) === name);
+  return named.find((each) => each.at('metadata', 'namespace').text === namespace) ?? named[0];
+};
+
+const notFound = (kind: string, name: Traced): ManifestProblem =>
+  name.problem({
+    reason: 'Not found',
+    message: `there is no ${kind} of this name in the manifest`,
+    expected: 'add it, or give its file with another -f',
+  });
+
+const checkShape = (node: Traced, schemaOf: typeof topologySchema | typeof clusterClassSchema): readonly ManifestProblem[] => {
+  const { document, path } = node.place;
+  const version = findVersion('Cluster', document.value['apiVersion']);
+  if (version !== 'v1beta1' && version !== 'v1beta2') {
+    return problemsAt(document, ['apiVersion'], checkApiVersion('Cluster', document.value['apiVersion']));
+  }
+  const issues: readonly z.core.$ZodIssue[] = schemaOf(version).safeParse(node.value).error?.issues ?? [];
+  return issues.flatMap((issue) => toProblems(document, { ...issue, path: [...path, ...issue.path] }));
+};
+
+type Expanded = { readonly clusterClass?: Traced; readonly objects: readonly Traced[]; readonly problems: readonly ManifestProblem[] };
+
+/** Goes on after a problem wherever it can, so that the person sees all of them in one round. */
+const expand = async (cluster: Traced, all: readonly Traced[], render: RenderTemplates): Promise<Expanded> => {
+  const topology = cluster.at('spec', 'topology');
+  const problems = [...checkShape(topology, topologySchema)];
+  const [name, namespace] = [fieldOf(topology, 'classRef.name'), fieldOf(topology, 'classRef.namespace')];
+  const clusterClass = findTarget(all, cluster, name.with({ kind: 'ClusterClass', name, namespace }));
+  if (clusterClass === undefined) return { objects: [], problems: name.isSet ? [...problems, notFound('ClusterClass', name)] : problems };
+  const spec = clusterClass.at('spec');
+  problems.push(...checkShape(clusterClass, clusterClassSchema), ...checkPatches(spec.at('patches').items, listReferences(clusterClass)));
+
+  const workers = WORKERS.flatMap((role) =>
+    workersIn(topology, role).flatMap((own) => {
+      const [wanted, names] = [own.at('class'), workersIn(spec, role).map((each) => each.at('class').text)];
+      const ofClass = workersIn(spec, role)[names.indexOf(wanted.text)];
+      if (ofClass !== undefined) return [{ role, own, ofClass }];
+      if (wanted.isSet) {
+        problems.push(
+          wanted.problem({ reason: 'Not found', message: 'the ClusterClass has no such class', expected: choose(wanted.text, names) }),
+        );
+      }
+      return [];
+    }),
+  );
+  const naming = await nameMembers(
+    cluster,
+    [{ role: 'controlPlane', own: topology.at('controlPlane'), ofClass: spec.at('controlPlane') }, ...workers],
+    render,
+  );
+  const ofCluster = readVariables(topology.at('variables'), spec.at('variables').items, true);
+  const ofVariables = [...ofCluster.problems];
+
+  const use = (reference: Traced, member?: NamedMember): TemplateUse => {
+    const overrides = member && readVariables(member.own.at('variables', 'overrides'), spec.at('variables').items, false);
+    ofVariables.push(...(overrides?.problems ?? []));
+    return {
+      reference,
+      template: findTarget(all, clusterClass, reference) ?? reference.with(undefined),
+      role: member === undefined ? 'infrastructureCluster' : ROLES[member.role].selector,
+      ...(member !== undefined && member.role !== 'controlPlane' && { workerClass: member.own.at('class').text }),
+      variables: topology.with({ ...ofCluster.variables, ...overrides?.variables, builtin: builtinsOf(cluster, member) }),
+    };
+  };
+  const ofInfrastructure = use(fieldOf(spec, 'infrastructure.templateRef'));
+  const members = naming.named.map((member) => {
+    const [bootstrap, machine] = ROLES[member.role].templates;
+    return { member, bootstrap: use(fieldOf(member.ofClass, bootstrap), member), machine: use(fieldOf(member.ofClass, machine), member) };
+  });
+  const uses = [ofInfrastructure, ...members.flatMap(({ bootstrap, machine }) => [bootstrap, machine])];
+  problems.push(...naming.problems, ...ofVariables);
+  const lacking = uses.filter(({ template }) => !template.isSet).map(({ reference }) => reference);
+  if (lacking.length > 0) {
+    const named = lacking.filter((reference) => reference.at('name').isSet);
+    return { clusterClass, objects: [], problems: [...problems, ...named.map((each) => notFound(each.at('kind').text, each.at('name')))] };
+  }
+
+  const patched = await applyPatches(spec.at('patches'), uses, render);
+  // A wrong variable also makes the patches fail that use it.
+  if (ofVariables.length === 0) problems.push(...patched.problems);
+  const templateOf = (each: TemplateUse): Traced => patched.templates.get(each) ?? each.template;
+  const infrastructure = instantiate(cluster, templateOf(ofInfrastructure), cluster.at('metadata', 'name'));
+  const [controlPlane = infrastructure, ...objects] = members.flatMap(({ member, bootstrap, machine }) =>
+    ROLES[member.role].write(cluster, { ...member, bootstrap: templateOf(bootstrap), machine: templateOf(machine) }),
+  );
+  if (patched.problems.some(({ reason }) => reason === 'Too long')) {
+    return { clusterClass, objects: [], problems: [...problems, ...patched.problems] };
+  }
+  return {
+    clusterClass,
+    problems,
+    objects: [writeCluster(cluster, clusterClass, [infrastructure, controlPlane]), infrastructure, controlPlane, ...objects],
+  };
+};

@@ -1,0 +1,100 @@
+import { readFileSync } from 'node:fs';
+import { beforeAll, expect, test } from 'vitest';
+import { allowMissingFields, asParsedJson } from '../../../api/go-template.ts';
+import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { parseDocuments } from '../../../api/read/parse-manifest.ts';
+import { readFiles } from '../../../api/read/yaml-documents.ts';
+import { expandTopologies } from '../../../api/topology/expand-topology.ts';
+import { renderWithHelm as render } from '../../../cli/change/render-with-helm.ts';
+import { findHelm } from '../../../workers/find-helm.ts';
+
+beforeAll(async () => void (await findHelm()), 600_000);
+
+const manifest = readFileSync(new URL('../../fixtures/cluster-class.yaml', import.meta.url), 'utf8');
+
+const running = (...commands: readonly string[]) => ({ preKubeadmCommands: commands.map((plain) => ({ plain })) });
+
+/** Reads a manifest whose Cluster is in one file and whose class is in another. */
+async function read(text: string) {
+  const [cluster = '', ...others] = text.split('---\n');
+  const files = [
+    { source: 'cluster.yaml', text: cluster },
+    { source: 'class.yaml', text: others.join('---\n') },
+  ];
+  return parseDocuments(await expandTopologies(readFiles(files), render));
+}
+
+test("a topology gets its class's templates, patched with the variables of each pool", async () => {
+  const result = await read(manifest);
+  if (!result.ok) throw new Error(result.problems.map(describeProblem).join('\n'));
+  const { controlPlane, machineDeployments, remediation } = result.cluster;
+  expect(controlPlane).toMatchObject({
+    name: 'demo-control-plane',
+    replicas: 3,
+    deletion: { drainTimeoutMs: 120_000 },
+    clusterConfiguration: { scheduler: { extraArgs: { v: '4' } } },
+  });
+  expect(controlPlane.infrastructure).toEqual({ extraMounts: [] });
+  expect(machineDeployments).toMatchObject([
+    { name: 'c-of-demo', replicas: 4, bootstrap: running('sync'), infrastructure: { preLoadImages: ['web:1'] } },
+    { name: 'demo-a', replicas: 2, bootstrap: running('red', 'sync', 'demo-a'), deletion: { drainTimeoutMs: 60_000 } },
+    { name: 'demo-b', replicasLeftOut: true, bootstrap: running('blue', 'sync', 'demo-b'), deletion: { drainTimeoutMs: 30_000 } },
+  ]);
+  expect(machineDeployments[1]).toMatchObject({ rollout: { maxSurge: 2 }, deletePolicy: 'Oldest' });
+  expect(remediation?.healthChecks).toMatchObject([
+    { owners: [{ name: 'demo-a' }], nodeConditions: [{ type: 'Ready', status: 'Unknown', timeoutSeconds: 90 }] },
+  ]);
+  expect(result.warnings.map(({ value }) => value)).toEqual(['"kindest/node:v1.34.4"']);
+});
+
+test.for(['{name: logging, value: {enabled: false}}', '{name: team, value: green}'])(
+  'with only the variable %s, its patch is off',
+  async (variable) => {
+    const result = await read(manifest.replace('{name: logging, value: {level: 4}}', variable));
+    expect(result.ok && result.cluster.controlPlane.clusterConfiguration.scheduler.extraArgs).toEqual({});
+  },
+);
+
+const level = '{{ quote .logging.level }}';
+
+test.for([
+  ['{name: small}', '{name: large}', 'there is no ClusterClass of this name'],
+  ['class: worker, name: a', 'class: wroker, name: a', 'did you mean worker?'],
+  ['{replicas: 3}', '{replicas: 2}', 'must be odd'],
+  ['{replicas: 3}', '{replica: 3}', 'did you mean replicas?'],
+  ['{level: 4}', '{level: 10}', 'variable logging: must be at most 9'],
+  ['{level: 4}', '{level: 7}', 'is unlucky'],
+  ['{level: 4}', '{level: "4"}', 'must be of type integer'],
+  ['{level: 4}', '{levle: 4}', 'did you mean level?'],
+  ['value: blue', 'value: Blue', 'must match'],
+  ['{name: logging, value', '{name: loging, value', 'the class has no such variable'],
+  ['maxSurge: 2', 'maxSurge: lots', 'maxSurge'],
+  [level, '{{ .logging.level }}', 'must be a string'],
+  [level, '{{ shout .team }}', 'function "shout" not defined'],
+  [level, '{{ randAlpha 5 }}', 'a class has no function randAlpha'],
+  [level, '{{ range until 99999 }}{{ range until 99999 }}{{ end }}{{ end }}', 'the templates together may use'],
+  [level, '{{ repeat 2000000000 .team }}', 'the templates together may use'],
+  ['variable: team', 'variable: tean', 'this variable has no value'],
+  ['preKubeadmCommands/0', 'preKubeadmCommands/5', 'has no such place'],
+  ['enabledIf: "{{ .logging.enabled }}"', 'external: {generateExtension: own}', 'external patches are not supported'],
+  ['name: c, replicas: 4}', 'name: c, failureDomains: [x, y]}', 'a pool is in one failure domain'],
+] as const)('%s changed to %s is refused at its line', async ([from, to, reason]) => {
+  const text = manifest.replace(from, () => to);
+  const result = await read(text);
+  const line = manifest.slice(0, manifest.indexOf(from)).split('\n').length;
+  const classStart = manifest.slice(0, manifest.indexOf('---')).split('\n').length;
+  const place = line < classStart ? `cluster.yaml:${line}:` : `class.yaml:${line - classStart}:`;
+  const problems = result.ok ? [] : result.problems.map(describeProblem);
+  expect(problems.filter((problem) => problem.startsWith(place))).toContainEqual(expect.stringContaining(reason));
+});
+
+test('templates behave as in Go, and neither share their definitions nor their data', async () => {
+  const templates = [
+    '{{ if .no.such.field }}a{{ else }}b{{ end }} .a.b {{ ".a.b }}" }} {{ $x := .map }}{{ $x.in.most }} {{ 1.5 }}',
+    '{{ define "own" }}one{{ end }}{{ template "own" }}{{ $_ := set .map "in" 0 }}',
+    '{{ define "own" }}two{{ end }}{{ template "own" }} {{ kindOf .map.in.most }}',
+  ];
+  const data = asParsedJson({ map: { in: { most: 3 } } });
+  const rendered = await render(templates.map((template) => ({ template: allowMissingFields(template), data })));
+  expect(rendered).toEqual([{ text: 'b .a.b .a.b }} 3 1.5' }, { text: 'one' }, { text: 'two float64' }]);
+});
