@@ -265,13 +265,19 @@ services:
     volumes:
       # The store's key and the clusters' backups, shared by both workers.
       - slipway-home:/var/lib/slipway
-      # Scratch space of each worker: software that it packs for hosts, and snapshots that it verifies.
+      # Scratch space of each worker: images that it saves for hosts, and snapshots that it verifies.
       - /var/cache/slipway
       - /tmp
       # The etcd programs that `slipway backup verify --restore` runs.
       - type: bind
         source: ${SLIPWAY_CACHE:-~/.cache/slipway}/etcd
         target: /var/cache/slipway/etcd
+        read_only: true
+        bind: { create_host_path: false }
+      # The software files for hosts.
+      - type: bind
+        source: ${SLIPWAY_CACHE:-~/.cache/slipway}/software
+        target: /var/cache/slipway/software
         read_only: true
         bind: { create_host_path: false }
       # Access to this socket equals root on the host.

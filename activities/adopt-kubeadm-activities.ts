@@ -31,23 +31,24 @@ export function createAdoptKubeadmActivities(
     const isManaged = await deps.isManaged(name);
     const isTaken = isManaged || (record !== undefined && record.identity.uid !== claimedAs);
     const found = decideAdoption(facts, { name, versions: knownReleases, ...defined({ uid: isTaken ? undefined : claimedAs }) });
-    const others = [...(isTaken ? [taken(name)] : []), ...(await findMissingSoftware(facts))];
+    const others = [...(isTaken ? [taken(name)] : []), ...findMissingSoftware(facts)];
     const adoption: KubeadmAdoption = others.length === 0 ? found : { ...found, action: 'refuse', reasons: [...found.reasons, ...others] };
     return { name, facts, adoption };
   };
 
-  const findMissingSoftware = async ({ cluster }: KubeadmFacts): Promise<readonly Obstacle[]> => {
+  const findMissingSoftware = ({ cluster }: KubeadmFacts): readonly Obstacle[] => {
     const wanted = [...new Set(cluster?.nodes.map(({ version }) => version))];
-    const missing = await Promise.all(wanted.map(async (version) => ((await isThere(version)) ? [] : [version])));
-    return missing.flat().map((version) => ({
-      message: `the software for new Machines of Kubernetes ${version} is not installed on this host`,
-      next: `slipway setup --kubernetes-version ${version}`,
-    }));
+    return wanted
+      .filter((version) => !isThere(version))
+      .map((version) => ({
+        message: `the software for new Machines of Kubernetes ${version} is not installed on this host`,
+        next: `slipway setup --kubernetes-version ${version}`,
+      }));
   };
 
-  const isThere = async (version: string): Promise<boolean> => {
+  const isThere = (version: string): boolean => {
     try {
-      await software.identify(version);
+      software.check(version);
       return true;
     } catch (error) {
       if (error instanceof VersionNotAvailableError) return false;

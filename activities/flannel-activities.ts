@@ -48,7 +48,7 @@ export function createFlannelActivities({ provider, workload }: Dependencies) {
   const copy = async ({ cluster, allocation, machine }: MachineTask, from: Machine, images: readonly string[]) => {
     reportProgress({ phase: 'flannel images', waitingFor: `the images of ${from.name} to be copied to ${machine.name}` });
     const request = { cluster, allocation, from: machineReference(from), to: machineReference(machine), repositories: images };
-    const copied = await provider.images.carry(request, cancellationSignal());
+    const copied = await provider.images.carry({ ...request, version: from.version }, cancellationSignal());
     return images.filter((image) => !copied.includes(image));
   };
 

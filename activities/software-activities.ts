@@ -47,7 +47,14 @@ export function createSoftwareActivities({ provider }: Services) {
         for (const source of oneOfEachVersion(from)) {
           reportProgress({ phase: 'add-on images', waitingFor: `the images of ${source.name} to be copied to ${target.name}` });
           const images = await provider.images.carry(
-            { cluster, allocation, from: machineReference(source), to: machineReference(target), repositories: addonRepositories },
+            {
+              cluster,
+              allocation,
+              from: machineReference(source),
+              to: machineReference(target),
+              repositories: addonRepositories,
+              version: source.version,
+            },
             signal,
           );
           for (const image of images) carried.add(image);

@@ -16,6 +16,10 @@ export const versions = Object.freeze({
   flannel: 'v0.28.11',
   networkPolicies: 'v0.8.0',
   nodeProblemDetector: 'v1.36.0',
+  /** The container runtime that hosts get, with every Kubernetes version. */
+  containerd: 'v2.3.7',
+  runc: 'v1.5.3',
+  cniPlugins: 'v1.10.0',
   /** This Debian release has runc 1.1, containerd 1.6 for older Kubernetes versions, and systemd 252, which still runs on cgroup v1. */
   debian: 'bookworm',
   /** Branch of HAProxy that Debian provides and patches. Only used as an image tag. */
@@ -29,6 +33,12 @@ export const versions = Object.freeze({
     image: 'golang:1.26-bookworm',
   }),
 });
+
+/**
+ * Processor architectures of hosts: the name that Go and Kubernetes use, by the name that `uname -m` prints.
+ * @type {Readonly<Record<string, string>>}
+ */
+export const architectures = Object.freeze({ x86_64: 'amd64', aarch64: 'arm64' });
 
 /**
  * @typedef {object} KubernetesRelease

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { toolPath } from '../config/tool-paths.mjs';
 import { chartProxy, startChartRepository } from '../test/chart-repository.ts';
-import { findHelm } from '../workers/find-helm.ts';
+import { findHelm } from '../workers/set-up.ts';
 import { deleteAtEnd } from './by-slipway.ts';
 import { startInstallation } from './installation.ts';
 import { describeRun, inRounds, print, readFlags, removeOnSignals, writeResults } from './run-bench.ts';

@@ -41,6 +41,14 @@ export function partDir({ part, version, platform = platformOf(), env = process.
   return join(cacheDir(env), part, version, platform);
 }
 
+/**
+ * Returns the folder of the software files for hosts.
+ * @param {NodeJS.ProcessEnv} [env]
+ */
+export function softwareDir(env = process.env) {
+  return join(cacheDir(env), 'software');
+}
+
 /** @typedef {'kubectl' | 'temporal' | 'helm' | 'etcdctl' | 'etcdutl' | 'kubeadm'} ToolName */
 
 /**

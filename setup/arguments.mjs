@@ -1,7 +1,10 @@
 // @ts-check
+import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { knownReleases, releaseBefore } from '../api/kubernetes-releases.mjs';
-import { releaseOf, versions } from '../api/versions.mjs';
+import { architectures, releaseOf, versions } from '../api/versions.mjs';
+import { isCheckout } from '../config/checkout.mjs';
+import { platformOf } from '../config/tool-paths.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
 /** What set-up can install. The tools are Temporal and kubectl. The worker asks for helm when it first needs it, and only tests need the rest. */
@@ -10,13 +13,14 @@ export const scopes = /** @type {const} */ ([
   'tools',
   'docker',
   'image',
+  'hosts',
   'temporal',
   'helm',
   'postgresql',
   'shellcheck',
   'browser',
 ]);
-const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image']);
+const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'hosts']);
 
 /** @typedef {typeof scopes[number]} Scope */
 
@@ -28,9 +32,10 @@ const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image']);
  * @property {boolean} forDemo true if a Machine image without node-problem-detector is enough
  * @property {string} kubernetesVersion
  * @property {readonly string[]} otherVersions further Kubernetes versions whose Machine images are needed
+ * @property {readonly import('../config/software-files.mjs').Software[]} software the software files for hosts that are needed
  */
 
-export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, Temporal's CLI, kubectl.
+export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, the software for hosts, Temporal's CLI, kubectl.
 
 usage: ${withFlags} [flags]
 
@@ -38,7 +43,8 @@ usage: ${withFlags} [flags]
   --only WHAT                   one of ${scopes.join(', ')}; may be given several times
   --kubernetes-version VERSION  the machines' version (default ${versions.kubernetes}); may be given several times,
                                 as for an upgrade over several minor versions
-  --for-demo                    only what the demo needs: no node-problem-detector in the machine image
+  --arch ARCH                   the hosts' architecture, amd64 or arm64 (default: this host's); may be given twice
+  --for-demo                    only what the demo needs: no software for hosts, no node-problem-detector
   --for-tests                   also what Slipway's own tests need: PostgreSQL, ShellCheck, and machines of ${releaseBefore} to upgrade;
                                 with SLIPWAY_TEST_FULL=1 machines of every minor version, and a browser for the Web UI
   -h, --help
@@ -60,6 +66,7 @@ export function parseSetupArguments(argv, env = process.env) {
         help: { type: 'boolean', short: 'h', default: false },
         check: { type: 'boolean', default: false },
         only: { type: 'string', multiple: true, default: [] },
+        arch: { type: 'string', multiple: true, default: [platformOf('linux').replace('linux-', '')] },
         'for-demo': { type: 'boolean', default: false },
         'for-tests': { type: 'boolean', default: false },
         'kubernetes-version': { type: 'string', multiple: true, default: [versions.kubernetes] },
@@ -74,7 +81,13 @@ export function parseSetupArguments(argv, env = process.env) {
     if (isFull) only.add('browser');
     const tested = isFull ? knownReleases : forTests ? [releaseBefore] : [];
     const otherVersions = only.has('image') ? [...new Set([...others, ...tested])].filter((release) => release !== kubernetesVersion) : [];
-    return { help: values.help, check: values.check, only, forDemo: values['for-demo'], kubernetesVersion, otherVersions };
+    // Writing a software file needs an npm package. Those of a running worker, which may have called set-up, must not be replaced.
+    if (only.has('hosts') && isCheckout && !existsSync(new URL('../node_modules', import.meta.url))) only.add('packages');
+    const forDemo = values['for-demo'];
+    const archs = readArchitectures(values.arch);
+    const forHosts = only.has('hosts') && !forDemo ? [...new Set([kubernetesVersion, ...others])] : [];
+    const software = forHosts.flatMap((version) => archs.map((architecture) => ({ version, architecture })));
+    return { help: values.help, check: values.check, only, forDemo, kubernetesVersion, otherVersions, software };
   } catch (error) {
     throw new SetupProblem({
       code: exitCodes.usage,
@@ -93,4 +106,13 @@ function readScopes(given) {
     throw new RangeError(`--only ${unknown.join(', ')}: must be one of ${scopes.join(', ')}`);
   }
   return new Set(given.length === 0 ? usual : scopes.filter((scope) => given.includes(scope)));
+}
+
+/** @param {readonly string[]} given names as Go or `uname -m` has them */
+function readArchitectures(given) {
+  const known = Object.values(architectures);
+  const named = new Set(given.map((name) => (Object.hasOwn(architectures, name) ? String(architectures[name]) : name)));
+  const unknown = [...named].filter((name) => !known.includes(name));
+  if (unknown.length > 0) throw new RangeError(`--arch ${unknown.join(', ')}: must be ${known.join(' or ')}`);
+  return [...named];
 }

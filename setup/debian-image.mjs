@@ -104,7 +104,7 @@ function labels(content) {
 }
 
 /** Returns this host's apt sources if it runs the same Debian release as the image. Otherwise mmdebstrap uses its default mirror. */
-async function sourcesOfHost() {
+export async function sourcesOfHost() {
   const release = await readFile('/etc/os-release', 'utf8').catch(() => '');
   if (!release.includes(`VERSION_CODENAME=${versions.debian}`) || !/^ID=debian$/m.test(release)) return [];
   const found = ['/etc/apt/sources.list.d/debian.sources', '/etc/apt/sources.list'].find((path) => existsSync(path));

@@ -26,6 +26,10 @@ export const costs = Object.freeze({
   'temporal/package': { cpu: 5, alone: 10 },
   'kubectl/build': { cpu: 180, alone: 20 },
   base: { cpu: 40, alone: 15 },
+  'ctr/build': { cpu: 15, alone: 5 },
+  'runc/build': { cpu: 30, alone: 10 },
+  'cni-plugins/build': { cpu: 30, alone: 5 },
+  software: { cpu: 30, alone: 10 },
   'machine-image': { cpu: 35, alone: 15 },
   'load-balancer-image': { cpu: 1 },
 });

@@ -3,9 +3,10 @@
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { versions } from '../api/versions.mjs';
+import { architectures, versions } from '../api/versions.mjs';
 import { CommandError } from './run-command.mjs';
 import { registryProblem } from './problems.mjs';
+import { unpackDebian } from './unpack-debian.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 /** @typedef {import('./parts.mjs').ModuleBuild} ModuleBuild */
@@ -38,9 +39,10 @@ const asksAtOnce = { GOMAXPROCS: '16' };
  * @returns {Promise<string>} the folder of the programs
  */
 export async function buildFromModules({ part, build, sources, go, work, log, detail }) {
-  const env = goEnvironment(part.platform);
   await rm(work, { recursive: true, force: true });
   await mkdir(work, { recursive: true });
+  const { cLibrary } = build;
+  const env = { ...goEnvironment(part.platform), ...(cLibrary === undefined ? {} : await provideC({ part, cLibrary, work, log })) };
   const packages = Object.values(build.packages);
   const programs = packages.map((path) => path.replace(/^\./, moduleName(part)));
   const run = (/** @type {readonly string[]} */ args, /** @type {(line: string) => void} */ onLine = () => undefined) =>
@@ -166,6 +168,32 @@ export function goEnvironment(platform) {
   const [os = '', arch = ''] = platform.split('-');
   // Overrides flags and workspaces of the user or the checkout, so that they do not affect the build.
   return { GOOS: os, GOARCH: arch, CGO_ENABLED: '0', GOFLAGS: '', GOWORK: 'off' };
+}
+
+/**
+ * Returns the name of a platform in GNU's tools, such as aarch64-linux-gnu.
+ * @param {string} platform
+ */
+export function gnuTriplet(platform) {
+  return `${Object.keys(architectures).find((name) => `linux-${architectures[name]}` === platform)}-linux-gnu`;
+}
+
+/**
+ * Unpacks Debian's static build of a C library, and returns the variables with which Go links it.
+ * @param {{part: Part, cLibrary: string, work: string, log: string}} task
+ * @returns {Promise<NodeJS.ProcessEnv>}
+ */
+async function provideC({ part: { platform }, cLibrary, work, log }) {
+  const triplet = gnuTriplet(platform);
+  // Go ignores folders whose names begin with an underscore.
+  const root = await unpackDebian({ packages: [`lib${cLibrary}-dev`], arch: platform.replace('linux-', ''), work: join(work, '_c'), log });
+  return {
+    CGO_ENABLED: '1',
+    CC: `${triplet}-gcc`,
+    PKG_CONFIG: 'true',
+    CGO_CFLAGS: `-O2 '-I${root}/usr/include'`,
+    CGO_LDFLAGS: `'-L${root}/usr/lib/${triplet}' -l${cLibrary}`,
+  };
 }
 
 /**

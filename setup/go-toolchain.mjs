@@ -32,7 +32,7 @@ const goAndGiveBack = 'go "$@"; status=$?; chown -R --reference=/work /work; exi
  */
 export function containerGo(image) {
   return (args, { cwd, env, ...rest }) => {
-    const variables = Object.entries(env).flatMap(([name, value]) => ['--env', `${name}=${value ?? ''}`]);
+    const variables = Object.entries(env).flatMap(([name, value]) => ['--env', `${name}=${(value ?? '').replaceAll(cwd, '/work')}`]);
     const mounts = [`${cwd}:/work`, 'slipway-go:/go', 'slipway-go-build:/root/.cache'];
     const volumes = mounts.flatMap((mount) => ['--volume', mount]);
     const options = ['--rm', '--name', containerName('go'), '--workdir', '/work', ...volumes, ...variables];

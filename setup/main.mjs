@@ -32,10 +32,16 @@ async function main(argv) {
   }
   checkSystem({ platform: process.platform, arch: process.arch, node: process.versions.node });
   const started = performance.now();
-  /** @type {readonly (typeof wanted)[]} */
+  /** @type {readonly import('./survey.mjs').Target[]} */
   const targets = [
     wanted,
     ...wanted.otherVersions.map((kubernetesVersion) => ({ ...wanted, only: new Set(/** @type {const} */ (['image'])), kubernetesVersion })),
+    ...wanted.software.map(({ version, architecture }) => ({
+      only: new Set(/** @type {const} */ ([])),
+      forDemo: false,
+      kubernetesVersion: version,
+      hostsArch: architecture,
+    })),
   ];
   const found = await Promise.all(targets.map(survey));
   if (wanted.check) {

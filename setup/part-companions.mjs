@@ -16,7 +16,7 @@ import { releaseOf, versions } from '../api/versions.mjs';
 /** @typedef {import('./parts.mjs').Part} Part */
 
 /** Linker flags that omit symbol tables and debugging data, which makes programs a third smaller. */
-const slim = ['-s', '-w'];
+export const slim = ['-s', '-w'];
 
 /**
  * @param {KubernetesRelease} release
@@ -84,16 +84,17 @@ export const containerdPrograms = Object.freeze(['containerd', 'containerd-shim-
 /**
  * @param {string} version
  * @param {string} platform
+ * @param {readonly string[]} [programs]
  * @returns {Part}
  */
-export function containerdPart(version, platform) {
+export function containerdPart(version, platform, programs = containerdPrograms) {
   const url = `https://github.com/containerd/containerd/releases/download/${version}/containerd-static-${version.slice(1)}-${platform}.tar.gz`;
-  const below = (/** @type {string} */ folder) => Object.fromEntries(containerdPrograms.map((name) => [name, `${folder}/${name}`]));
+  const below = (/** @type {string} */ folder) => Object.fromEntries(programs.map((name) => [name, `${folder}/${name}`]));
   return {
     name: 'containerd',
     version,
     platform,
-    programs: containerdPrograms,
+    programs,
     released: [{ url, checksumUrl: `${url}.sha256sum`, programs: below('bin') }],
     build: {
       set: containerdModules(releaseOf(), version),

@@ -38,7 +38,7 @@ export function planParts({ sources, go }) {
     const { name, alsoIn } = part;
     return step({
       name,
-      after: alsoIn !== undefined && comesWith(part, [...sources.keys()]) ? [alsoIn] : [],
+      after: ['compiler', ...(alsoIn !== undefined && comesWith(part, [...sources.keys()]) ? [alsoIn] : [])],
       title: partTitle(part, source),
       cost: `${name}/${source}`,
       run: (log, detail) => obtainPart({ part, source, go, log, detail }),

@@ -1,7 +1,7 @@
 // @ts-check
 /**
  * The programs that Slipway needs, grouped into parts. A part is a set of programs that are downloaded or built together, such as etcd's.
- * part-kubernetes.mjs and part-companions.mjs say how each is obtained.
+ * part-kubernetes.mjs, part-companions.mjs and part-runtime.mjs say how each is obtained.
  */
 import {
   containerdPart,
@@ -14,6 +14,8 @@ import {
   temporalPart,
 } from './part-companions.mjs';
 import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
+import { cniPluginsPart, ctrPart, runcPart } from './part-runtime.mjs';
+import { versions } from '../api/versions.mjs';
 
 /** @typedef {import('../api/versions.mjs').KubernetesRelease} KubernetesRelease */
 /** @typedef {import('./part-modules.mjs').ModuleSet} ModuleSet */
@@ -31,6 +33,7 @@ import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
  * @property {Readonly<Record<string, string>>} packages main package of each program
  * @property {readonly string[]} linkerFlags
  * @property {readonly string[]} [tags] Go's build tags
+ * @property {string} [cLibrary] C library to link, such as seccomp; the build then needs a C compiler
  * @property {readonly string[]} [leaveOut] packages to replace by empty ones
  * @property {readonly {file: string, from: string, to: string}[]} [changes] texts to replace in source files, whose names begin with the path of their module
  * @property {string} [main] folder of this repository whose main package replaces the module's own
@@ -77,6 +80,18 @@ export function machineParts({ release, arch, probe, pause }) {
     { name: 'pause', version: pause, platform, programs: ['pause'], released: [], source: 'pause' },
     { name: 'probe', version: probe, platform, programs: ['probe'], released: [], source: 'probe' },
   ];
+}
+
+/**
+ * Returns the programs in a software file for hosts.
+ * @param {Parameters<typeof machineParts>[0]} wanted
+ * @returns {Part[]}
+ */
+export function softwareParts(wanted) {
+  const platform = `linux-${wanted.arch}`;
+  const containerd = containerdPart(versions.containerd, platform);
+  const others = machineParts(wanted).filter(({ name }) => name !== containerd.name);
+  return [...others, containerd, ctrPart(platform), runcPart(platform), cniPluginsPart(platform)];
 }
 
 /**

@@ -1,11 +1,11 @@
 // @ts-check
 /** Downloads official releases and compares them with their published checksums. */
-import { createHash } from 'node:crypto';
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createWriteStream } from 'node:fs';
 import { chmod, mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { sha256File } from '../config/software-files.mjs';
 import { exitCodes, again, SetupProblem } from './problems.mjs';
 import { runCommand, stopping } from './run-command.mjs';
 
@@ -79,13 +79,10 @@ export async function downloadRelease({ file, into, detail }) {
  * @param {{file: ReleasedFile, partial: string, into: string}} downloaded
  */
 async function unpack({ file, partial, into }) {
+  const members = Object.values(file.programs).filter((member) => member !== '');
+  if (members.length > 0) await runCommand('tar', ['-xzf', partial, '-C', into, ...members]);
   for (const [program, member] of Object.entries(file.programs)) {
-    if (member === '') {
-      await rename(partial, join(into, program));
-    } else {
-      await runCommand('tar', ['-xzf', partial, '-C', into, member]);
-      if (member !== program) await rename(join(into, member), join(into, program));
-    }
+    await rename(member === '' ? partial : join(into, member), join(into, program));
     await chmod(join(into, program), 0o755);
   }
   await rm(partial, { force: true });
@@ -118,13 +115,6 @@ export function findChecksum(text, name) {
   const lone = lines[0];
   if (lone?.length === 1 && /^[0-9a-f]{64}$/.test(lone[0] ?? '')) return lone[0];
   return lines.find(([digest, file]) => /^[0-9a-f]{64}$/.test(digest ?? '') && basename(file ?? '') === name)?.[0];
-}
-
-/** @param {string} path */
-async function sha256File(path) {
-  const hash = createHash('sha256');
-  await pipeline(createReadStream(path), hash);
-  return hash.digest('hex');
 }
 
 /**

@@ -3,7 +3,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
-import { cacheDir } from '../config/tool-paths.mjs';
+import { cacheDir, platformOf, softwareDir } from '../config/tool-paths.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
 import { browserFacts, requireInstallable } from './browser.mjs';
 import { docker, findOrPull } from './docker-cli.mjs';
@@ -16,7 +16,10 @@ import { chooseSources, planParts } from './part-steps.mjs';
 import { postgresqlFacts, requirePostgresqlInstallable } from './postgresql.mjs';
 import { checkDisks, measureDisks, neededBytes } from './preflight.mjs';
 import { measureSlowness } from './measure-speed.mjs';
-import { exitCodes, goProblem, SetupProblem } from './problems.mjs';
+import { gnuTriplet } from './go-build.mjs';
+import { foldersOnPath, isProgram } from './run-command.mjs';
+import { writeSoftwareFile } from './software-file.mjs';
+import { again, exitCodes, goProblem, SetupProblem } from './problems.mjs';
 import { step } from './step.mjs';
 import { checkout } from './survey.mjs';
 import { installDebianPackages } from './apt.mjs';
@@ -56,7 +59,8 @@ export async function planSteps(found, kubernetesVersion) {
   const missing = [...found.missingMachineParts, ...found.missingTools];
   const sources = await chooseSources(missing);
   const toBuild = missing.filter((part) => sources.get(part) === 'build');
-  const go = await planGo({ toBuild, engineReady: engine?.state === 'ready' });
+  const go = await planGo({ toBuild, engineReady: engine && engine.state === 'ready' });
+  const compiler = go.isInContainer ? [] : planCompiler(toBuild);
   const images = !found.machineImage || !found.loadBalancerImage;
   const purpose = toBuild.length > 0 ? `building ${toBuild.map(({ name }) => name).join(', ')}` : 'making the images';
   if (missing.length > 0 || images) {
@@ -67,8 +71,10 @@ export async function planSteps(found, kubernetesVersion) {
   const steps = [
     ...(found.packages ? [] : [step({ name: 'npm', title: 'npm packages', run: (log) => installPackages({ checkout, log }) })]),
     ...(decision === 'install' ? [engineStep(decision)] : []),
-    ...planParts({ sources, go }),
+    ...compiler,
+    ...planParts({ sources, go: go.provide }),
     ...planImages({ found, release }),
+    ...(found.missingSoftware === undefined ? [] : [softwareStep(found.missingSoftware)]),
     ...(found.postgresql ? [] : [packageStep('postgresql', 'PostgreSQL for tests', 'postgresql')]),
     ...(found.shellcheck ? [] : [packageStep('shellcheck', 'ShellCheck for tests', 'shellcheck')]),
     ...(found.browser ? [] : [packageStep('browser', 'browser for tests', 'chromium')]),
@@ -100,6 +106,37 @@ function requireShellcheckInstallable({ root, apt }) {
   });
 }
 
+/**
+ * Plans the installation of a C compiler if a part needs one that is missing.
+ * @param {readonly Part[]} toBuild
+ * @throws {SetupProblem} if the user has to install it
+ */
+function planCompiler(toBuild) {
+  const part = toBuild.find(({ build }) => build?.cLibrary !== undefined);
+  if (part === undefined) return [];
+  const triplet = gnuTriplet(part.platform);
+  if (foldersOnPath().some((folder) => isProgram(join(folder, `${triplet}-gcc`)))) return [];
+  const packages = part.platform === platformOf() ? ['gcc', 'libc6-dev'] : [part.platform.replace('linux', 'crossbuild-essential')];
+  const { root, apt } = postgresqlFacts();
+  if (root && apt) return [packageStep('compiler', `C compiler for ${part.name}`, ...packages)];
+  throw new SetupProblem({
+    code: exitCodes.go,
+    what: `the release of ${part.name} cannot be downloaded, and its build needs ${triplet}-gcc, which is not installed`,
+    unchanged: 'no software file for hosts was written',
+    next: [`on Debian or Ubuntu: sudo apt-get install ${packages.join(' ')}`, `then run: ${again}; only clusters on hosts need this`],
+  });
+}
+
+/** @param {import('./software-file.mjs').Wanted} wanted */
+function softwareStep(wanted) {
+  return step({
+    name: 'software',
+    after: names(wanted.parts),
+    title: `software for hosts, ${wanted.release.kubernetes} on ${wanted.arch}, in ${softwareDir()}`,
+    run: (log, detail) => writeSoftwareFile({ ...wanted, log, detail }),
+  });
+}
+
 /** @param {'start' | 'install'} decision */
 function engineStep(decision) {
   const title = `Docker engine: ${decision === 'start' ? 'starting' : 'installing and starting'}`;
@@ -109,13 +146,13 @@ function engineStep(decision) {
 /**
  * @param {string} name
  * @param {string} title
- * @param {string} debianPackage
+ * @param {...string} packages
  */
-function packageStep(name, title, debianPackage) {
+function packageStep(name, title, ...packages) {
   // Waits for the earlier steps that may run apt-get, because only one apt-get can run at a time.
-  const order = ['docker', 'base', 'load-balancer-image', 'postgresql', 'shellcheck', 'browser'];
+  const order = ['docker', 'base', 'load-balancer-image', 'compiler', 'postgresql', 'shellcheck', 'browser'];
   const after = order.slice(0, order.indexOf(name));
-  return step({ name, after, title, run: (log, detail) => installDebianPackages({ packages: [debianPackage], log, detail }) });
+  return step({ name, after, title, run: (log, detail) => installDebianPackages({ packages, log, detail }) });
 }
 
 /** @param {readonly Part[]} parts */
@@ -130,21 +167,22 @@ export async function removeLeftWork() {
 }
 
 /**
- * Chooses a Go toolchain before any set-up step runs, so that a missing toolchain is reported early. Returns a function that provides it.
- * @param {{toBuild: readonly Part[], engineReady: boolean}} facts
- * @returns {Promise<() => Promise<Go>>}
+ * Chooses a Go toolchain before any set-up step runs, so that a missing toolchain is reported early.
+ * @param {{toBuild: readonly Part[], engineReady: boolean | undefined}} facts `engineReady` is undefined if nobody has asked Docker
+ * @returns {Promise<{provide: () => Promise<Go>, isInContainer: boolean}>}
  */
 async function planGo({ toBuild, engineReady }) {
   const { go, found } = await findGo(versions.go.minimum);
   const { image } = versions.go;
   const inTurn = buildInTurn(go ?? containerGo(image));
-  if (go !== undefined) return async () => inTurn;
-  const pullable = toBuild.length > 0 && engineReady && (await findOrPull(image, { timeoutMs: 10 * 60_000 }));
+  if (go !== undefined) return { provide: async () => inTurn, isInContainer: false };
+  const pullable = toBuild.length > 0 && engineReady !== false && (await findOrPull(image, { timeoutMs: 10 * 60_000 }));
   const problem = goProblem({ found, minimum: versions.go.minimum, parts: names(toBuild) });
   if (toBuild.length > 0 && !pullable) throw problem;
-  return async () => {
+  const provide = async () => {
     // A download was unavailable, so the program must be built from source after all. Pulls the Go image for that build.
     if (!pullable) await docker(['pull', '--quiet', image]).catch(() => Promise.reject(problem));
     return inTurn;
   };
+  return { provide, isInContainer: true };
 }

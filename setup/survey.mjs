@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { hostParts, machineParts } from './parts.mjs';
+import { hostParts, machineParts, softwareParts } from './parts.mjs';
 import { platformOf } from '../config/tool-paths.mjs';
 import { haproxyImage, nodeImage, releaseOf } from '../api/versions.mjs';
 import { findBrowser } from './browser.mjs';
@@ -16,6 +16,7 @@ import { machineContent, problemDetector } from './machine-image.mjs';
 import { packagesPresent } from './npm-packages.mjs';
 import { isPresent } from './part-sources.mjs';
 import { findPostgresql } from './postgresql.mjs';
+import { findCurrentFile } from './software-file.mjs';
 import { foldersOnPath, isProgram } from './run-command.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
@@ -33,15 +34,21 @@ export const checkout = fileURLToPath(new URL('..', import.meta.url)).replace(/\
  * @property {boolean} machineImage true if up to date or not requested
  * @property {boolean} loadBalancerImage true if up to date or not requested
  * @property {readonly Part[]} machineParts all parts of the Machine image
- * @property {readonly Part[]} missingMachineParts empty if the Machine image is up to date
+ * @property {readonly Part[]} missingMachineParts missing parts of the Machine image or software file; empty if that is up to date
+ * @property {import('./software-file.mjs').Wanted | undefined} missingSoftware
  * @property {readonly {name: string, present: boolean, detail: string}[]} lines output of --check
  */
 
 /**
- * @param {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'kubernetesVersion'>} wanted
+ * What to look for. `hostsArch` asks for the software file for hosts of that architecture.
+ * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'kubernetesVersion'> & {hostsArch?: string}} Target
+ */
+
+/**
+ * @param {Target} wanted
  * @returns {Promise<Survey>}
  */
-export async function survey({ only, forDemo, kubernetesVersion }) {
+export async function survey({ only, forDemo, kubernetesVersion, hostsArch }) {
   const release = releaseOf(kubernetesVersion);
   const engineNeeded = only.has('docker') || only.has('image');
   const [packages, engine] = await Promise.all([
@@ -69,7 +76,8 @@ export async function survey({ only, forDemo, kubernetesVersion }) {
         ready ? isCurrent(haproxyImage, [loadBalancerContent()]) : Promise.resolve(false),
       ])
     : [true, true];
-  const described = machineImage ? [] : describeParts(parts);
+  const software = hostsArch === undefined ? undefined : await surveySoftware(release, hostsArch);
+  const described = describeParts([...(machineImage ? [] : parts), ...(software?.missing?.parts ?? [])]);
   return {
     packages,
     engine,
@@ -80,6 +88,7 @@ export async function survey({ only, forDemo, kubernetesVersion }) {
     machineImage,
     loadBalancerImage,
     machineParts: parts,
+    missingSoftware: software?.missing,
     missingMachineParts: described.filter(({ present }) => !present).map(({ part }) => part),
     lines: [
       ...(only.has('packages') ? [{ name: 'npm packages', present: packages, detail: 'node_modules' }] : []),
@@ -87,6 +96,7 @@ export async function survey({ only, forDemo, kubernetesVersion }) {
       ...[...tools, ...described].map(({ part, present }) => ({ name: part.name, present, detail: part.version })),
       ...(images ? [{ name: 'machine image', present: machineImage, detail: nodeImage(kubernetesVersion) }] : []),
       ...(images ? [{ name: 'load balancer image', present: loadBalancerImage, detail: haproxyImage }] : []),
+      ...(software === undefined ? [] : [software.line]),
       ...(only.has('postgresql')
         ? [{ name: 'PostgreSQL for tests', present: postgresql !== undefined, detail: postgresql ?? 'postgresql' }]
         : []),
@@ -94,6 +104,17 @@ export async function survey({ only, forDemo, kubernetesVersion }) {
       ...(only.has('browser') ? [{ name: 'browser for tests', present: browser !== undefined, detail: browser ?? 'chromium' }] : []),
     ],
   };
+}
+
+/**
+ * @param {import('../api/versions.mjs').KubernetesRelease} release
+ * @param {string} arch
+ */
+async function surveySoftware(release, arch) {
+  const wanted = { release, arch, parts: softwareParts({ release, arch, ...(await ownParts()) }) };
+  const path = await findCurrentFile(wanted);
+  const line = { name: 'software for hosts', present: path !== undefined, detail: path ?? `${release.kubernetes}, ${arch}` };
+  return { line, missing: path === undefined ? wanted : undefined };
 }
 
 /**

@@ -87,7 +87,7 @@ import { clusterNameKey, startUnlisted } from '../workflows/contracts/search-att
 import { composeBackups, etcdTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
-import { findHelm } from './find-helm.ts';
+import { findHelm } from './set-up.ts';
 import { createHostAccess } from './hosts.ts';
 import { countNotices } from './metrics.ts';
 import { openStore } from './open-store.ts';

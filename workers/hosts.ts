@@ -1,14 +1,17 @@
+import { join } from 'node:path';
 import type Docker from 'dockerode';
+import { createEngineImages, type EngineImages } from '../activities/hosts/engine-images.ts';
 import { createInventory, type Inventory } from '../activities/hosts/inventory.ts';
-import { createImageSoftware, type HostSoftware } from '../activities/hosts/software.ts';
+import { createHostSoftware, type HostSoftware } from '../activities/hosts/software.ts';
 import type { CommandRunner } from '../activities/seams/command-runner.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
-import { cacheDir } from '../config/tool-paths.mjs';
+import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
+import { setUp } from './set-up.ts';
 
 /** Access to the SSH hosts of the inventory. `runner` always logs in with the user's key, even after a host has joined a cluster. */
-export type HostAccess = { readonly inventory: Inventory; readonly runner: CommandRunner; readonly software: HostSoftware };
+export type HostAccess = { readonly inventory: Inventory; readonly runner: CommandRunner; readonly software: HostSoftware & EngineImages };
 
 export function createHostAccess(deps: { readonly store: Store; readonly box: SecretBox; readonly docker: Docker }): HostAccess {
   const { store, box, docker } = deps;
@@ -20,5 +23,6 @@ export function createHostAccess(deps: { readonly store: Store; readonly box: Se
       findJump: async ({ machineUid: host }) => inventory.findJump((await inventory.find(host)).host),
     },
   });
-  return { inventory, runner, software: createImageSoftware({ docker, folder: `${cacheDir()}/hosts` }) };
+  const files = createHostSoftware({ folder: softwareDir(), programsOf: (version) => join(cacheDir(), 'kubernetes', version), setUp });
+  return { inventory, runner, software: { ...files, ...createEngineImages({ docker, folder: join(cacheDir(), 'hosts') }) } };
 }

@@ -26,7 +26,7 @@ import type { PoolState } from '../../domain/hosts/order.ts';
 const patienceMs = 60_000;
 const pollMs = 100;
 
-/** Processor architecture of all Machines, as in Nodes' labels. Machines run programs that were built for the worker's architecture. */
+/** The worker's processor architecture, as in Nodes' labels. */
 const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
 type Followed = {

@@ -39,7 +39,7 @@ export async function checkMachineImage(
   const image = machineImage(request);
   await checkPreLoaded(docker, request.preLoadImages ?? []);
   const found = await findImage(docker, image);
-  if (found !== undefined && request.needsDetector === true) refuseDemoImage(found, request.version, 'the RemediationPolicy asks for');
+  if (found !== undefined && request.needsDetector === true) refuseDemoImage(found, request.version);
   if (found !== undefined && request.needsNft === true) requireNft(found, request);
   if (found !== undefined) return;
   if (request.customImage !== undefined) {
@@ -84,20 +84,17 @@ export async function checkLoadBalancerImage(docker: Dockerode, image: string): 
   throw new VersionNotAvailableError(`${image}: the load balancer's image is not on this host. Nothing was started. Run: slipway setup`);
 }
 
-/** @throws VersionNotAvailableError if set-up has built this Machine image for the demo. `need` says who needs node-problem-detector. */
-export function refuseDemoImage({ Config }: Dockerode.ImageInspectInfo, version: string, need: string): void {
+/** @throws VersionNotAvailableError if set-up has built this Machine image for the demo. */
+function refuseDemoImage({ Config }: Dockerode.ImageInspectInfo, version: string): void {
   if (Config.Labels?.[demoImageLabel] === undefined) return;
   throw new VersionNotAvailableError(
-    `Kubernetes ${version}: its Machine image was built for the demo, without node-problem-detector, which ${need}. Nothing was started. ` +
+    `Kubernetes ${version}: its Machine image was built for the demo, without node-problem-detector, which the RemediationPolicy asks for. Nothing was started. ` +
       `Run: slipway setup --kubernetes-version ${version}`,
   );
 }
 
 /** @throws VersionNotAvailableError if kube-proxy would not start in nftables mode on Machines of this image */
-export function requireNft(
-  { Config }: Dockerode.ImageInspectInfo,
-  request: { readonly version: string; readonly customImage?: string },
-): void {
+function requireNft({ Config }: Dockerode.ImageInspectInfo, request: { readonly version: string; readonly customImage?: string }): void {
   if (Config.Labels?.[nftImageLabel] !== undefined) return;
   const { version, customImage } = request;
   throw new VersionNotAvailableError(

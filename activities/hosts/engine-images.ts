@@ -5,7 +5,7 @@ import { checkPreLoaded, requireImages } from '../docker/check-images.ts';
 import { callEngine } from '../docker/engine.ts';
 import { isEngineUnusable, VersionNotAvailableError } from '../docker/errors.ts';
 import { saveImage } from '../docker/images.ts';
-import type { PackedFiles } from './packed-files.ts';
+import { createPackedFiles } from './packed-files.ts';
 
 /** Reads images from the Docker engine on the worker's host, to load them into containerd on hosts. */
 export type EngineImages = {
@@ -13,11 +13,12 @@ export type EngineImages = {
   checkImages(images: readonly string[]): Promise<void>;
   /** @throws VersionNotAvailableError if the engine lacks an image that is about to be loaded */
   requireImages(images: readonly string[]): Promise<void>;
-  /** Returns the image as a tar. */
-  save(image: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
+  /** Returns the image as a tar; undefined if it is built for another architecture, such as arm64. */
+  save(image: string, architecture: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array> | undefined>;
 };
 
-export function createEngineImages({ docker, packed }: { readonly docker: Dockerode; readonly packed: PackedFiles }): EngineImages {
+export function createEngineImages({ docker, folder }: { readonly docker: Dockerode; readonly folder: string }): EngineImages {
+  const packed = createPackedFiles(folder);
   return {
     async checkImages(images) {
       try {
@@ -30,13 +31,14 @@ export function createEngineImages({ docker, packed }: { readonly docker: Docker
       }
     },
     requireImages: (images) => requireImages(docker, images),
-    async save(image, signal) {
-      const { Id } = await callEngine(`look for the image ${image}`, signal, () => docker.getImage(image).inspect());
+    async save(image, architecture, signal) {
+      const { Id, Architecture } = await callEngine(`look for the image ${image}`, signal, () => docker.getImage(image).inspect());
+      if (Architecture !== architecture) return undefined;
       const subject = `image-${image.replaceAll(/[^\w.]+/g, '_')}`;
       const id = Id.replace(/^sha256:/, '').slice(0, 12);
       const pack = async (path: string, limited: AbortSignal): Promise<void> =>
         pipeline(await saveImage(docker, image, limited), createWriteStream(path), { signal: limited });
-      return packed({ subject, id, ending: '.tar', pack }, signal);
+      return packed({ subject, id, pack }, signal);
     },
   };
 }

@@ -1,14 +1,16 @@
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import type { Host } from '../../domain/hosts/host.ts';
+import { importImagesOf } from '../../domain/hosts/stage-script.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { imagesToCarry } from '../../domain/node/images-to-carry.ts';
 import { imagesCommand } from '../docker/images.ts';
 import type { Images } from '../seams/images.ts';
+import type { EngineImages } from './engine-images.ts';
 import { requireHostOf } from './host-of-machine.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
-import { answers, createRunOnHost, createSendToHost, requireSuccess } from './run-on-host.ts';
+import { answers, createRunOnHost, createSendToHost, findArchitecture, requireSuccess } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
 
 const ctr = imagesCommand.join(' ');
@@ -19,7 +21,7 @@ const importImagesScript = `${ctr} import --no-unpack - >/dev/null`;
 const listTimeoutMs = 30_000;
 
 /** Transfers container images to hosts over SSH. Kubernetes' own images do not need this, because they are installed with its programs. */
-export function createHostImages({ inventory, runner, software }: HostDeps & { readonly software: HostSoftware }): Images {
+export function createHostImages({ inventory, runner, software }: HostDeps & { readonly software: HostSoftware & EngineImages }): Images {
   const [run, send] = [createRunOnHost(runner), createSendToHost(runner)];
 
   const list = async (host: Host, signal: AbortSignal): Promise<readonly string[]> =>
@@ -48,19 +50,21 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
   };
 
   return {
-    async check({ version, infrastructure: { preLoadImages = [] }, needsNft = false }) {
-      await software.identify(version, { needsNft });
+    async check({ version, infrastructure: { preLoadImages = [] } }) {
+      software.check(version);
       if (preLoadImages.length > 0) await software.checkImages(preLoadImages);
     },
     async load({ cluster, machine, images }, signal) {
       await software.requireImages(images);
       const { host } = await requireHostOf(inventory, cluster, machine);
       for (const image of images) {
-        await send(host, `loading the image ${image}`, importImagesScript, { signal, input: await software.save(image, signal) });
+        const input = await software.save(image, await findArchitecture(runner, host, signal), signal);
+        // A host of another architecture than the engine's copy pulls the image.
+        if (input !== undefined) await send(host, `loading the image ${image}`, importImagesScript, { signal, input });
       }
     },
     list: async ({ cluster, machine }, signal) => list((await requireHostOf(inventory, cluster, machine)).host, signal),
-    async carry({ cluster, from, to, repositories }, signal) {
+    async carry({ cluster, from, to, repositories, version }, signal) {
       const [{ host: source }, { host: target }] = await Promise.all([
         requireHostOf(inventory, cluster, from.machine),
         requireHostOf(inventory, cluster, to.machine),
@@ -68,8 +72,17 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
       if (!(await answers(runner, target, signal))) return [];
       const [there, here] = await Promise.all([list(source, signal), list(target, signal)]);
       const missing = imagesToCarry({ there, here, repositories });
-      if (missing.length > 0) await copy(missing, source, target, signal);
-      return missing;
+      if (missing.length === 0) return [];
+      const architecture = await findArchitecture(runner, target, signal);
+      if (architecture === (await findArchitecture(runner, source, signal))) {
+        await copy(missing, source, target, signal);
+        return missing;
+      }
+      // The source's images would not run on the target, so it gets its own build of them.
+      const { read } = await software.open({ version, architecture });
+      await send(target, `importing the images of Kubernetes ${version}`, importImagesOf('-'), { signal, input: read() });
+      const now = await list(target, signal);
+      return missing.filter((image) => now.includes(image));
     },
   };
 }

@@ -2,6 +2,7 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Infrastructure } from '../seams/provider.ts';
 import { createHostAddresses } from './addresses.ts';
 import { createHostEndpoint } from './endpoint.ts';
+import type { EngineImages } from './engine-images.ts';
 import { createHostImages } from './images.ts';
 import type { Inventory } from './inventory.ts';
 import { createHostLoadBalancer } from './load-balancer.ts';
@@ -16,7 +17,7 @@ export function createHostInfrastructure(deps: {
   readonly host: string;
   /** Runs commands on hosts. Logs in with the inventory's SSH keys. */
   readonly runner: CommandRunner;
-  readonly software: HostSoftware;
+  readonly software: HostSoftware & EngineImages;
   /** True if the cluster with this UID has been deleted. Nothing may be created for it then. */
   readonly isDeleted: (uid: string) => Promise<boolean>;
   readonly now?: () => number;

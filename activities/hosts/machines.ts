@@ -29,7 +29,7 @@ import type { HostDeps } from './inventory.ts';
 import { isOff } from './power.ts';
 import { quarantineActor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
-import { answers, answerTimeoutMs, createRunOnHost, createSendToHost } from './run-on-host.ts';
+import { answers, answerTimeoutMs, createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
 import type { HostSoftware } from './software.ts';
 import { discardHost } from '../provisioner/order-hosts.ts';
 
@@ -96,7 +96,8 @@ export function createHostMachines(
     },
     async install({ cluster, machine, version, needsNft = false, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
-      const id = `${await software.identify(version)}-${installRevision}`;
+      const file = await software.open({ version, architecture: await findArchitecture(runner, host, signal) }, onProgress);
+      const id = `${file.id}-${installRevision}`;
       const look = needsNft ? `${lookForSoftwareScript}\n${lookForNftScript}` : lookForSoftwareScript;
       const { stdout } = await runOn(host, 'looking for software', look, { signal, timeoutMs: changeTimeoutMs });
       const missing = [...new Set(stdout.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
@@ -112,7 +113,7 @@ export function createHostMachines(
         onProgress(`Kubernetes ${version} and its images`);
         const what = `installing Kubernetes ${version}`;
         if (!stdout.includes(`unpacked=${id}\n`)) {
-          await sendTo(host, what, unpackScript({ id }), { signal, input: await software.read(version, signal) });
+          await sendTo(host, what, unpackScript({ id }), { signal, input: file.read() });
         }
         await runOn(host, what, installScript(), { signal, timeoutMs: installTimeoutMs });
       }
@@ -120,13 +121,14 @@ export function createHostMachines(
     },
     async stage({ cluster, machine, version, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
-      const id = `${await software.identify(version)}-${installRevision}`;
+      const file = await software.open({ version, architecture: await findArchitecture(runner, host, signal) }, onProgress);
+      const id = `${file.id}-${installRevision}`;
       const { stdout } = await runOn(host, 'looking for software', lookForStagedScript, { signal, timeoutMs: changeTimeoutMs });
       if (!stdout.includes('\ninstalled\n')) throw new NotInstalledBySlipwayError(host.name, machine);
       onProgress(`Kubernetes ${version} and its images`);
       const what = `copying Kubernetes ${version}`;
       if (!stdout.includes(`staged=${id}\n`)) {
-        await sendTo(host, what, receiveStagedScript({ id }), { signal, input: await software.read(version, signal) });
+        await sendTo(host, what, receiveStagedScript({ id }), { signal, input: file.read() });
       }
       await runOn(host, what, importStagedScript, { signal, timeoutMs: installTimeoutMs });
     },

@@ -2,26 +2,25 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Timeout for packing an archive of software for hosts. It takes about a minute on two slow, busy cores. */
+/** Timeout for packing an archive of an image. */
 const timeoutMs = 8 * 60_000;
 
 type PackedFile = {
-  /** Prefix of the cached archive's file name, such as a Kubernetes version. Older archives with the same prefix are deleted. */
+  /** Prefix of the cached archive's file name. Older archives with the same prefix are deleted. */
   readonly subject: string;
   /** Version of the cached archive: twelve characters that change with its content. */
   readonly id: string;
-  readonly ending: '.tgz' | '.tar';
   readonly pack: (path: string, signal: AbortSignal) => Promise<void>;
 };
 
 /** Returns the content of an archive to send to hosts. Each archive is packed once and cached on disk, however many hosts need it. */
-export type PackedFiles = (file: PackedFile, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
+type PackedFiles = (file: PackedFile, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
 
 export function createPackedFiles(folder: string): PackedFiles {
   const underWay = new Map<string, Promise<string>>();
 
-  const pack = async ({ subject, id, ending, pack: packTo }: PackedFile): Promise<string> => {
-    const name = `${subject}-${id}${ending}`;
+  const pack = async ({ subject, id, pack: packTo }: PackedFile): Promise<string> => {
+    const name = `${subject}-${id}.tar`;
     const path = join(folder, name);
     if ((await stat(path).catch(() => undefined)) !== undefined) return path;
     await mkdir(folder, { recursive: true });
@@ -33,7 +32,7 @@ export function createPackedFiles(folder: string): PackedFiles {
       await rm(partial, { force: true });
     }
     const older = (await readdir(folder)).filter(
-      (other) => other !== name && other.length === name.length && other.startsWith(`${subject}-`) && other.endsWith(ending),
+      (other) => other !== name && other.length === name.length && other.startsWith(`${subject}-`) && other.endsWith('.tar'),
     );
     await Promise.all(older.map((other) => rm(join(folder, other), { force: true })));
     return path;

@@ -1,4 +1,5 @@
-import type { Host } from '../../domain/hosts/host.ts';
+import { architectures } from '../../api/versions.mjs';
+import { architectureOf, type Host } from '../../domain/hosts/host.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult, CommandRunner, RunOptions } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
@@ -35,6 +36,14 @@ export function createRunOnHost(runner: Pick<CommandRunner, 'run'>): RunOnHost {
 export function createSendToHost(runner: Pick<CommandRunner, 'send'>) {
   return async (host: Host, what: string, script: string, options: Parameters<CommandRunner['send']>[2]): Promise<void> =>
     requireSuccess(host, what, await runner.send(hostTarget(host), script, options));
+}
+
+/** Returns a host's architecture, such as arm64. Asks a host that has not been checked, as after a recovery. */
+export async function findArchitecture(runner: Pick<CommandRunner, 'run'>, host: Host, signal: AbortSignal): Promise<string> {
+  const known = architectureOf(host);
+  if (known !== undefined) return known;
+  const { stdout } = await createRunOnHost(runner)(host, 'asking for its architecture', 'uname -m', { signal, timeoutMs: 30_000 });
+  return architectures[stdout.trim()] ?? stdout.trim();
 }
 
 export const answerTimeoutMs = 5_000;

@@ -1,109 +1,80 @@
-import { createWriteStream } from 'node:fs';
-import { pipeline } from 'node:stream/promises';
-import type Dockerode from 'dockerode';
-import { extract } from 'tar-stream';
-import { hostPrograms } from '../../domain/hosts/install-script.ts';
-import { nodeImage } from '../../api/versions.mjs';
-import { findImage, refuseDemoImage, requireNft } from '../docker/check-images.ts';
-import { callEngine, repeatUntil } from '../docker/engine.ts';
-import { DockerRequestError, VersionNotAvailableError } from '../docker/errors.ts';
-import { label } from '../docker/labels.ts';
-import { createEngineImages, type EngineImages } from './engine-images.ts';
-import { createPackedFiles } from './packed-files.ts';
+import { createReadStream, existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { architectures } from '../../api/versions.mjs';
+import { findSoftwareFiles, nameSoftwareFile, type Software } from '../../config/software-files.mjs';
+import { VersionNotAvailableError } from '../docker/errors.ts';
 
-/** Timeout for extracting Kubernetes' software from the Machine image. That takes about a minute on two slow, busy cores. */
-const timeoutMs = 8 * 60_000;
+export type SoftwareFile = {
+  /** Changes whenever the content does. */
+  readonly id: string;
+  /** Returns the compressed tar. */
+  readonly read: () => AsyncIterable<Uint8Array>;
+};
 
-/** Provides the software of a Kubernetes version for hosts: a tar of programs, systemd units and container images. */
+/** Provides the software files for hosts, which set-up writes. */
 export type HostSoftware = {
+  /** @throws VersionNotAvailableError if this Kubernetes version has not been set up for any architecture */
+  check(version: string): void;
   /**
-   * Returns an ID that changes whenever the software of this Kubernetes version does.
+   * Has set-up write a file that is missing.
    * @throws VersionNotAvailableError
    */
-  identify(version: string, needs?: { readonly needsNft: boolean }): Promise<string>;
-  /** @throws VersionNotAvailableError */
-  read(version: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>>;
-} & EngineImages;
+  open(software: Software, onWrite?: (doing: string) => void): Promise<SoftwareFile>;
+};
 
-/**
- * Takes the software out of the Machine image that `slipway setup` built. Does this once per version and keeps the
- * result in a file.
- */
-export function createImageSoftware({ docker, folder }: { readonly docker: Dockerode; readonly folder: string }): HostSoftware {
-  const packed = createPackedFiles(folder);
+type Sources = {
+  readonly folder: string;
+  /** Returns where set-up keeps a version's Kubernetes programs. Older versions of Slipway set up these, but wrote no software file. */
+  readonly programsOf: (version: string) => string;
+  /** Runs set-up with these flags. Returns what it printed if it failed. */
+  readonly setUp: (flags: readonly string[]) => Promise<string | undefined>;
+};
 
-  const identify: HostSoftware['identify'] = async (version, needs) => {
-    const image = nodeImage(version);
-    const found = await findImage(docker, image);
-    if (found === undefined) {
+export function createHostSoftware({ folder, programsOf, setUp }: Sources): HostSoftware {
+  const verified = new Set<string>();
+  const underWay = new Map<string, Promise<string>>();
+
+  const write = async (software: Software): Promise<string> => {
+    const flags = ['--only', 'hosts', '--kubernetes-version', software.version, '--arch', software.architecture];
+    const said = await setUp(flags);
+    const [path] = findSoftwareFiles(software, folder);
+    if (path !== undefined) return path;
+    throw new VersionNotAvailableError(
+      `Kubernetes ${software.version}: ${folder} has no software file for ${software.architecture} hosts, and the worker cannot write it. Nothing was installed. Run: slipway setup ${flags.join(' ')}\nSet-up said: ${said}`,
+    );
+  };
+
+  /** Returns the path of the file. Finds a damaged one here, because on a host it would look like that host's failure. */
+  const provide = async (software: Software): Promise<string> => {
+    const path = findSoftwareFiles(software, folder)[0] ?? (await write(software));
+    const { size, mtimeMs } = await stat(path);
+    const state = `${path} ${size} ${mtimeMs}`;
+    if (!verified.has(state) && (await nameSoftwareFile(software, path)) !== basename(path)) {
       throw new VersionNotAvailableError(
-        `Kubernetes ${version}: the software for hosts comes from the image ${image}, which is missing. Nothing was changed. Run: slipway setup --kubernetes-version ${version}`,
+        `${path} does not match the checksum in its name, so it is incomplete or damaged. Nothing was installed. Copy it again, or delete it and run: slipway setup --only hosts --kubernetes-version ${software.version} --arch ${software.architecture}`,
       );
     }
-    refuseDemoImage(found, version, 'belongs to the software for hosts');
-    if (needs?.needsNft === true) requireNft(found, { version });
-    return `${version}-${found.Id.replace(/^sha256:/, '').slice(0, 12)}`;
+    verified.add(state);
+    return path;
   };
 
   return {
-    identify,
-    async read(version, signal) {
-      const id = (await identify(version)).slice(version.length + 1);
-      const pack = (path: string, limited: AbortSignal): Promise<void> => packInto(docker, nodeImage(version), path, limited);
-      return packed({ subject: version, id, ending: '.tgz', pack }, signal);
+    check(version) {
+      const hasFile = (architecture: string): boolean => findSoftwareFiles({ version, architecture }, folder).length > 0;
+      if (Object.values(architectures).some(hasFile) || existsSync(programsOf(version))) return;
+      throw new VersionNotAvailableError(
+        `Kubernetes ${version}: ${folder} has no software file for hosts. Nothing was changed. Run: slipway setup --only hosts --kubernetes-version ${version}`,
+      );
     },
-    ...createEngineImages({ docker, packed }),
+    async open(software, onWrite) {
+      const key = `${software.version} for ${software.architecture}`;
+      if (findSoftwareFiles(software, folder).length === 0) onWrite?.(`set-up to write the software file of ${key}`);
+      // Hosts that need the same file wait for a single run, which continues if one of them is cancelled.
+      const providing = underWay.get(key) ?? provide(software).finally(() => underWay.delete(key));
+      underWay.set(key, providing);
+      const path = await providing;
+      return { id: basename(path, '.tgz'), read: () => createReadStream(path, { highWaterMark: 256 * 1024 }) };
+    },
   };
-}
-
-const packedPath = '/software.tgz';
-
-/**
- * The image contains containerd's own store with unpacked layers. The script exports it as an archive that every
- * containerd can import.
- */
-const packScript = `set -eu -o pipefail
-cp -a /usr/lib/slipway/containerd/state /var/slipway-store
-containerd --config /dev/null --log-level error --root /var/slipway-store --state /run/slipway-containerd --address /run/slipway-containerd.sock >&2 &
-export CONTAINERD_ADDRESS=/run/slipway-containerd.sock CONTAINERD_NAMESPACE=k8s.io
-for _ in $(seq 300); do ctr version >/dev/null 2>&1 && break; sleep 0.1; done
-mkdir -p /var/lib/slipway/host
-ctr images export /var/lib/slipway/host/images.tar $(ctr images list --quiet | grep -v '^sha256:')
-tar -C / -cf - ${hostPrograms.join(' ')} var/lib/slipway/host/images.tar | gzip -1 >${packedPath}`;
-
-/**
- * Packs Kubernetes' software in a temporary container and copies the archive out as a file. Standard output would not work, because Docker
- * drops output that is not read within two seconds of the container's end.
- */
-async function packInto(docker: Dockerode, image: string, path: string, signal: AbortSignal): Promise<void> {
-  const what = `copy the software for hosts out of ${image}`;
-  const container = await callEngine(what, signal, (options) =>
-    docker.createContainer({
-      Image: image,
-      Entrypoint: ['/bin/bash', '-c', packScript],
-      Cmd: [],
-      Tty: true,
-      HostConfig: { NetworkMode: 'none', LogConfig: { Type: 'json-file', Config: {} } },
-      Labels: { [label.role]: 'probe' },
-      ...options,
-    }),
-  );
-  try {
-    await callEngine(what, signal, (options) => container.start(options));
-    // Polls for the container's end, because a single wait request would exceed the timeout of Docker requests.
-    const isOver = async (): Promise<boolean> => !(await callEngine(what, signal, (options) => container.inspect(options))).State.Running;
-    await repeatUntil({ what, timeoutMs, signal }, isOver);
-    const { ExitCode } = (await callEngine(what, signal, (options) => container.inspect(options))).State;
-    if (ExitCode !== 0) {
-      const log = await callEngine(what, signal, (options) => container.logs({ stdout: true, stderr: true, follow: false, ...options }));
-      throw new DockerRequestError(`${what}: it ended with status ${ExitCode}: ${log.toString('utf8').trim().slice(-2000)}`);
-    }
-    const archive = await callEngine(what, signal, () => container.getArchive({ path: packedPath }));
-    const unpacked = extract();
-    const copying = pipeline(archive, unpacked, { signal });
-    for await (const entry of unpacked) await pipeline(entry, createWriteStream(path), { signal });
-    await copying;
-  } finally {
-    await callEngine('remove a temporary container', undefined, () => container.remove({ force: true, v: true }));
-  }
 }

@@ -21,9 +21,10 @@ import { HostInUseError } from './errors.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps, Inventory } from './inventory.ts';
 import { pickFromTar } from './pick-from-tar.ts';
-import { createRunOnHost, createSendToHost } from './run-on-host.ts';
+import { createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
 import { readKubeadmPki } from './read-kubeadm-pki.ts';
-import type { HostSoftware } from './software.ts';
+import type { Software } from '../../config/software-files.mjs';
+import type { HostSoftware, SoftwareFile } from './software.ts';
 
 const changeTimeoutMs = 30_000;
 /** Number of a kubeadm cluster's hosts that are prepared for its take-over in parallel. Each receives about 70 MB. */
@@ -68,7 +69,7 @@ export async function takeOverKubeadm(
   const pki = await readKubeadmPki(runner, firstHost, signal);
   await claimAll(inventory, { cluster, machines, hosts });
   const authorizedKey = await secrets.ensureSshKey(cluster);
-  const readTools = createToolsReader(deps.software, signal);
+  const readTools = createToolsReader(deps.software);
   const options = { signal, timeoutMs: changeTimeoutMs };
   const prepare = async (machine: Machine): Promise<void> => {
     const host = hosts.get(machine.name);
@@ -82,7 +83,7 @@ export async function takeOverKubeadm(
     );
     // Installs etcdctl and etcdutl on the host if they are missing, because kubeadm does not install them.
     if ((await runner.run(hostTarget(host), hasToolsScript, options)).exitCode === 0) return;
-    const input = Readable.from(await readTools(machine.version));
+    const input = Readable.from(await readTools({ version: machine.version, architecture: await findArchitecture(runner, host, signal) }));
     await createSendToHost(runner)(host, "installing etcd's tools", bringToolsScript, { signal, input });
   };
   for (let start = 0; start < machines.length; start += sideBySide) {
@@ -139,20 +140,21 @@ async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machi
 }
 
 /**
- * Returns a function that extracts etcd's tools from the software archive. Caches them per version, because reading the archive takes
+ * Returns a function that extracts etcd's tools from the software archive. Caches them per file, because reading the archive takes
  * seconds, or a minute on a busy worker.
  */
-function createToolsReader(software: HostSoftware, signal: AbortSignal): (version: string) => Promise<readonly Uint8Array[]> {
-  const read = async (version: string): Promise<readonly Uint8Array[]> => {
-    const archive = ReadableStream.from(await software.read(version, signal)).pipeThrough(new DecompressionStream('gzip'));
+function createToolsReader(software: HostSoftware): (wanted: Software) => Promise<readonly Uint8Array[]> {
+  const pick = async ({ read }: SoftwareFile): Promise<readonly Uint8Array[]> => {
+    const archive = ReadableStream.from(read()).pipeThrough(new DecompressionStream('gzip'));
     const pieces: Uint8Array[] = [];
     for await (const piece of pickFromTar(archive, ownTools)) pieces.push(piece);
     return pieces;
   };
   const tools = new Map<string, Promise<readonly Uint8Array[]>>();
-  return (version) => {
-    const reading = tools.get(version) ?? read(version);
-    tools.set(version, reading);
+  return async (wanted) => {
+    const file = await software.open(wanted);
+    const reading = tools.get(file.id) ?? pick(file);
+    tools.set(file.id, reading);
     return reading;
   };
 }

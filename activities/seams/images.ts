@@ -25,7 +25,13 @@ export interface Images {
    * target is not running.
    */
   carry(
-    request: ClusterScope & { readonly from: MachineReference; readonly to: MachineReference; readonly repositories: readonly string[] },
+    request: ClusterScope & {
+      readonly from: MachineReference;
+      readonly to: MachineReference;
+      readonly repositories: readonly string[];
+      /** Kubernetes version of `from`. */
+      readonly version: string;
+    },
     signal: AbortSignal,
   ): Promise<readonly string[]>;
 }

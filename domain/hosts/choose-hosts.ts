@@ -1,6 +1,6 @@
 import type { HostRequirements } from '../../api/desired-cluster.ts';
 import { selects } from '../../api/label-selector.ts';
-import type { Host, HostEntry } from './host.ts';
+import { architectureOf, type Host, type HostEntry } from './host.ts';
 import { isQuarantined } from './host-state.ts';
 import type { MachineRole } from '../state/machine.ts';
 
@@ -61,6 +61,12 @@ export function chooseHosts(requests: readonly HostRequest[], entries: readonly 
 /** Returns how many Machines with these requirements could get a host now. */
 export function countHostsFor(request: Omit<HostRequest, 'machine'>, entries: readonly HostEntry[]): number {
   return entries.filter((entry) => whyUnavailable(entry) === undefined && refuseRequest(request, entry.host) === undefined).length;
+}
+
+/** Returns the architectures of the hosts that meet these requirements, whether they are free or not. */
+export function listArchitectures(request: Omit<HostRequest, 'machine'>, entries: readonly HostEntry[]): readonly string[] {
+  const fitting = entries.filter(({ host }) => refuseRequest(request, host) === undefined);
+  return [...new Set(fitting.flatMap(({ host }) => architectureOf(host) ?? []))];
 }
 
 /**

@@ -2,30 +2,48 @@ import { quote } from '../kubeadm/quote.ts';
 import { hostFolder } from './machine-scripts.ts';
 
 const config = '/etc/containerd/config.toml';
-const ownersConfig = `${config}.before-slipway`;
+const unit = '/etc/systemd/system/containerd.service';
+const setAside = (path: string): string => `${path}.before-slipway`;
+/** Folder with containerd, ctr and runc from the software file. */
+export const runtimeFolder = '/opt/slipway/bin';
 /** Path of the machine image's containerd configuration, from which Slipway derives the configuration for a host. */
-export const configTemplate = '/usr/lib/slipway/containerd.toml';
+const configTemplate = '/usr/lib/slipway/containerd.toml';
 /**
  * Marker file that exists while Slipway's containerd configuration replaces the host's own. Once containerd has started with Slipway's
  * configuration, the file contains a copy of it.
  */
 const appliedConfig = `${hostFolder}/containerd.toml`;
 
-/** Versions of containerd that lack the runtime interface (CRI v1) that kubelets need. */
 export const tooOldContainerd = /^1[.][0-5][.]/;
-/** Prints the version of the installed containerd, for example "1.6.20". */
-export const containerdVersion = `containerd --version | grep -oE '[0-9]+[.][0-9]+[.][0-9]+' | head -n 1`;
+export const containerdVersion = `containerd --version`;
+
+/** It needs no [Install] section, because the kubelet's unit wants it. */
+const unitText = `[Unit]
+Description=containerd (Slipway)
+After=network.target local-fs.target dbus.service
+
+[Service]
+Type=notify
+Environment=PATH=${runtimeFolder}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+ExecStart=${runtimeFolder}/containerd
+Restart=always
+RestartSec=1
+# Containers outlive containerd, and their cgroups are its own to manage.
+KillMode=process
+Delegate=yes
+TasksMax=infinity
+LimitNPROC=infinity
+# Pods inherit this. systemd's default of 1024 is too low for many programs.
+LimitNOFILE=1048576
+OOMScoreAdjust=-999`;
+const hasOwnUnit = `grep -qsF 'ExecStart=${runtimeFolder}/' ${unit}`;
 
 /**
- * Moves the host's containerd configuration aside and starts containerd with Slipway's. Idempotent. Passes the cgroup driver to the kubelet
- * as a flag, because containerd before 2.0 cannot report it. On a host that is itself a container, disables AppArmor and restricts OOM
+ * Moves the host's unit and configuration of containerd aside, and starts Slipway's containerd. Idempotent. Passes the cgroup driver to the
+ * kubelet as a flag, because older kubelets do not ask containerd for it. On a host that is itself a container, disables AppArmor and restricts OOM
  * scores, because the host lacks the privileges for them.
  */
-export const configureContainerd = `if ${containerdVersion} | grep -qE ${quote(tooOldContainerd.source)}; then
-  echo "containerd $(${containerdVersion}) is too old: install 1.6 or newer" >&2
-  exit 1
-fi
-driver=cgroupfs systemd=false
+export const configureContainerd = `driver=cgroupfs systemd=false
 if [ "$(stat -f -c %T /sys/fs/cgroup)" = cgroup2fs ]; then driver=systemd systemd=true; fi
 mkdir -p /etc/containerd /etc/systemd/system/kubelet.service.d
 printf '[Service]\\nEnvironment="KUBELET_HOST_ARGS=--cgroup-driver=%s"\\n' "$driver" >/etc/systemd/system/kubelet.service.d/20-host.conf
@@ -33,22 +51,33 @@ contained=false
 if systemd-detect-virt --quiet --container; then contained=true; fi
 wanted=$(sed -E -e '/^ *#/d' -e "s/(SystemdCgroup) = .*/\\1 = $systemd/" -e "s/(disable_apparmor|restrict_oom_score_adj) = .*/\\1 = $contained/" ${configTemplate})
 if [ ! -e ${appliedConfig} ]; then
-  [ ! -e ${config} ] || [ -e ${ownersConfig} ] || mv ${config} ${ownersConfig}
+  [ ! -e ${config} ] || [ -e ${setAside(config)} ] || mv ${config} ${setAside(config)}
   touch ${appliedConfig}
 fi
-if [ "$wanted" != "$(cat ${appliedConfig})" ]; then
+[ ! -e ${unit} ] || ${hasOwnUnit} || mv ${unit} ${setAside(unit)}
+# The path of a program that an upgrade has replaced ends with "(deleted)".
+running=$(readlink "/proc/$(systemctl show --property=MainPID --value containerd)/exe" || true)
+if [ "$wanted" != "$(cat ${appliedConfig})" ] || [ "$running" != ${runtimeFolder}/containerd ]; then
+  printf '%s\\n' ${quote(unitText)} >${unit}
+  if $contained; then sed -i -E '/^(Limit|OOMScoreAdjust)/d' ${unit}; fi
+  chmod 0644 ${unit}
   printf '%s\\n' "$wanted" >${config}
   systemctl daemon-reload
   systemctl restart containerd
   cp ${config} ${appliedConfig}
-fi
-systemctl start containerd`;
+fi`;
 
-/** Restores the host's own containerd configuration. Changes nothing if Slipway has not replaced it. */
-export const restoreContainerd = `if [ -e ${appliedConfig} ] || [ -e ${ownersConfig} ]; then
+/**
+ * Restores the host's own unit and configuration of containerd, and restarts the host's containerd if it has one. Changes nothing if Slipway
+ * has not replaced them.
+ */
+export const restoreContainerd = `if [ -e ${appliedConfig} ] || [ -e ${setAside(config)} ]; then
   rm -f ${config} ${appliedConfig}
-  [ ! -e ${ownersConfig} ] || mv ${ownersConfig} ${config}
-  systemctl try-restart containerd
+  ! ${hasOwnUnit} || rm ${unit}
+  for file in ${config} ${unit}; do [ ! -e "${setAside('$file')}" ] || mv "${setAside('$file')}" "$file"; done
+  systemctl daemon-reload
+  if [ "$(systemctl show --property=LoadState --value containerd)" = loaded ]; then systemctl try-restart containerd
+  else systemctl stop containerd; fi
 fi`;
 
 const ctr = 'ctr --namespace k8s.io';
@@ -94,7 +123,7 @@ WantedBy=timers.target
 
 /**
  * Imports Kubernetes' images and protects them, instead of the previous version's, from deletion. A kubelet with a full disk deletes unused
- * images, even the sandbox image, and the host may have no registry access. Debian 12's containerd cannot pin images, so the script marks
+ * images, even the sandbox image, and the host may have no registry access. The host's own ctr may be too old to pin images, so the script marks
  * their content as a garbage collection root, and a timer restores their names.
  */
 export function importImages(archive: string): string {

@@ -1,3 +1,4 @@
+import { architectures } from '../../api/versions.mjs';
 import type { HostPower, JumpHost, PackageRepository } from '../../api/host-pool.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { MachineRole } from '../state/machine.ts';
@@ -98,3 +99,8 @@ export type MadeMachine = {
 };
 
 export type HostEntry = { readonly host: Host; readonly claim?: HostClaim };
+
+/** Returns a host's architecture as Kubernetes names it, such as arm64; undefined if the host has not been checked. */
+export function architectureOf({ facts }: Host): string | undefined {
+  return facts && architectures[facts.architecture];
+}

@@ -1,44 +1,15 @@
-import { configTemplate, configureContainerd, importImages, restoreImages, restoreImagesTimer } from './containerd-scripts.ts';
+import { configureContainerd, importImages, restoreImages, restoreImagesTimer, runtimeFolder } from './containerd-scripts.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
 import { setNetworksAside } from './pod-networks.ts';
 import { debian } from './system/debian.ts';
 
-/**
- * Files of the machine image that are copied to a host, as paths below its root. The container runtime and other tools
- * come from the host's distribution.
- */
-export const hostPrograms = [
-  ...['kubeadm', 'kubelet', 'kubectl', 'etcdctl', 'etcdutl', 'node-problem-detector'].map((name) => `usr/bin/${name}`),
-  'usr/lib/slipway/pod-network',
-  'etc/containerd/config.toml',
-  'etc/sysctl.d/90-slipway.conf',
-  ...[
-    'kubelet.service',
-    'kubelet.service.d/10-kubeadm.conf',
-    'node-problem-detector.service',
-    'slipway-pod-network.path',
-    'slipway-pod-network.service',
-  ].map((name) => `etc/systemd/system/${name}`),
-] as const;
-
 /** Commands that a Machine needs. A missing one means that its package must be installed. */
-const commands = [
-  'containerd',
-  'runc',
-  'iptables',
-  'conntrack',
-  'ethtool',
-  'ebtables',
-  'ipset',
-  'socat',
-  'curl',
-  '/usr/lib/cni/host-local',
-];
+const commands = ['iptables', 'conntrack', 'ethtool', 'ebtables', 'ipset', 'socat', 'curl'];
 
 const lookFor = (command: string): string => `command -v ${command} >/dev/null 2>&1 || echo missing=${debian.packageOf(command)}`;
 
 /** Revision of the install script, part of the software ID that a host records. Raise it to make hosts run the installation again. */
-export const installRevision = 2;
+export const installRevision = 3;
 
 /** Prints which software was installed last, and which packages of the distribution are missing. */
 export const lookForSoftwareScript = `echo "software=$(cat ${softwarePath} 2>/dev/null)"
@@ -60,7 +31,7 @@ export function unpackScript({ id }: { readonly id: string }): string {
 rm -f ${softwarePath} ${unpackedPath}
 install -d -m 0700 ${hostFolder}
 systemctl stop kubelet >/dev/null 2>&1 || true
-tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first --transform='s|^etc/containerd/config.toml$|${configTemplate.slice(1)}|'
+tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first
 printf '%s' '${id}' >${unpackedPath}
 `;
 }
@@ -83,13 +54,22 @@ if ! systemd-detect-virt --quiet --container && modprobe nf_conntrack; then
 fi`;
 
 /**
+ * Links Slipway's runtime and CNI plugins into the usual places, unless the host has its own there. Links to /usr/lib/cni are from older
+ * versions of Slipway, which took the plugins from Debian.
+ */
+const linkPrograms = `for program in ${runtimeFolder}/*; do command -v "\${program##*/}" >/dev/null || ln -sfn "$program" /usr/bin/; done
+find /opt/cni/bin -maxdepth 1 -lname '/usr/lib/cni/*' -delete
+for plugin in /opt/slipway/cni/*; do [ -e "/opt/cni/bin/\${plugin##*/}" ] || ln -sfn "$plugin" /opt/cni/bin/; done
+! command -v restorecon >/dev/null || restorecon -R /opt/slipway`;
+
+/**
  * Sets up the unpacked Kubernetes software on a host, which may take minutes without output. Records the installed version last, so that
  * the record exists only if everything succeeded.
  */
 export function installScript(): string {
   return `set -eu
 mkdir -p /opt/cni/bin /etc/cni/net.d /etc/kubernetes/manifests
-for plugin in /usr/lib/cni/*; do [ -e "/opt/cni/bin/\${plugin##*/}" ] || ln -sfn "$plugin" /opt/cni/bin/; done
+${linkPrograms}
 printf 'overlay\\nbr_netfilter\\n' >/etc/modules-load.d/slipway.conf
 modprobe -a overlay br_netfilter 2>/dev/null || true
 sysctl --quiet --load /etc/sysctl.d/90-slipway.conf
@@ -108,7 +88,7 @@ ${setNetworksAside()}
 ${sizeConntrack}
 ${configureContainerd}
 ${restoreImages}
-systemctl enable --quiet containerd kubelet slipway-pod-network.path ${restoreImagesTimer}
+systemctl enable --quiet kubelet slipway-pod-network.path ${restoreImagesTimer}
 systemctl start slipway-pod-network.path ${restoreImagesTimer}
 `;
 

@@ -26,6 +26,11 @@ printf '%s' '${id}' >${idPath}
 `;
 }
 
-/** Imports the next Kubernetes version's images. Runs at each upgrade attempt, because a kubelet with a full disk deletes unused images. */
-export const importStagedScript = `tar --extract --gzip --file=${archive} --to-stdout ${hostFolder.slice(1)}/images.tar |
+/** Imports the images in a software file, or with "-" in the one on standard input. */
+export function importImagesOf(file: string): string {
+  return `tar --extract --gzip --file=${file} --to-stdout ${hostFolder.slice(1)}/images.tar |
   ctr --namespace k8s.io images import --no-unpack - >/dev/null`;
+}
+
+/** Imports the next Kubernetes version's images. Runs at each upgrade attempt, because a kubelet with a full disk deletes unused images. */
+export const importStagedScript = importImagesOf(archive);

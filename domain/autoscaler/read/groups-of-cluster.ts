@@ -4,7 +4,7 @@ import { defined } from '../../../api/defined.ts';
 import { parseQuantity } from '../../../api/quantity.ts';
 import type { DesiredMachineDeployment, ExtraArgs } from '../../../api/desired-cluster.ts';
 import { operationAt } from '../../commands/autoscale.ts';
-import { countHostsFor } from '../../hosts/choose-hosts.ts';
+import { countHostsFor, listArchitectures } from '../../hosts/choose-hosts.ts';
 import type { HostEntry } from '../../hosts/host.ts';
 import { outdatedWorkers } from '../../rollout/rollout-turn.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
@@ -23,7 +23,7 @@ export type Installation = {
   /** Hosts in Slipway's inventory. Set only if the cluster's Machines run on hosts. */
   readonly hosts?: readonly HostEntry[];
   readonly pools?: readonly PoolState[];
-  /** CPU architecture of all Machines, as in the Node label kubernetes.io/arch. */
+  /** The worker's CPU architecture, as in the Node label kubernetes.io/arch. New Machines have it unless their hosts tell otherwise. */
   readonly architecture?: string;
 };
 
@@ -69,6 +69,8 @@ function standingOf(
   const spareHosts = request && Math.max(0, countRoom(request, state.identity, { hosts, pools }) - unplaced);
   const { pool, spec } = (request && findSpec(request, state.identity, pools)) ?? {};
   const free = request === undefined ? 0 : countHostsFor(withSpec(request, state.identity, pools), hosts);
+  const used = request === undefined ? [] : listArchitectures(withSpec(request, state.identity, pools), hosts);
+  const only = used.length === 1 ? used[0] : undefined;
   const failure = lastFailure(state, owner, Math.max(0, unplaced - free));
   return {
     namespace: state.desired.namespace,
@@ -77,7 +79,7 @@ function standingOf(
     ...(outdatedWorkers(state, deployment).size > 0 && { rollingOut: true as const }),
     ...defined({ busy: findBusy(state, owner) }),
     manifest: {
-      labels: { ...labelsOf(deployment, architecture), ...(spec && nodeLabelsOf(spec)) },
+      labels: { ...labelsOf(deployment, used.length === 0 ? architecture : only), ...(spec && nodeLabelsOf(spec)) },
       taints: [...(deployment.nodeRegistration.taints ?? []), ...(deployment.taints ?? []).map(({ propagation: _how, ...taint }) => taint)],
       ...withoutEmpty({ resources: readExtendedResources(deployment.machineMetadata.annotations) }),
     },

@@ -28,7 +28,7 @@ export function describeImages(
       await Promise.all([a, b].map((machine) => world.provision(machine)));
       for (let time = 0; time < 2; time += 1) await images.load({ ...scope, ...reference(a), images: [image] }, signal);
       const repositories = [/([^/:]+):/.exec(image)?.[1] ?? ''];
-      const carry = () => images.carry({ ...scope, from: reference(a), to: reference(b), repositories }, signal);
+      const carry = () => images.carry({ ...scope, from: reference(a), to: reference(b), repositories, version: a.version }, signal);
       expect(await carry()).toEqual(carried);
       expect(await carry()).toEqual([]);
       expect(await images.list({ ...scope, ...reference(b) }, signal)).toEqual(expect.arrayContaining([...carried]));

@@ -71,7 +71,10 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
     test('during an upgrade, the kube-proxy and CoreDNS images that a Machine lacks are copied to it only once', async () => {
       const { images, scope, signal, desired } = world;
       const carry = () =>
-        images.carry({ ...scope, from: reference(old), to: reference(next), repositories: ['kube-proxy', 'coredns'] }, signal);
+        images.carry(
+          { ...scope, from: reference(old), to: reference(next), version: old.version, repositories: ['kube-proxy', 'coredns'] },
+          signal,
+        );
       const addons = [`registry.k8s.io/coredns/coredns:${releaseOf(older).coredns}`, `registry.k8s.io/kube-proxy:${older}`];
       // Simulated Machines have no container images, so none are copied to them.
       expect((await carry()).toSorted()).toEqual(desired.controlPlane.infrastructure.inMemory === undefined ? addons : []);
@@ -118,7 +121,10 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       const { images, scope, signal, workload, access } = world;
       const rollouts = await workload.listAddonRollouts(access, signal);
       expect(rollouts.flatMap(({ name }) => (name === 'flannel' ? [] : [name])).toSorted()).toEqual(['coredns', 'kube-proxy']);
-      await images.carry({ ...scope, from: reference(next), to: reference(worker), repositories: ['kube-proxy', 'coredns'] }, signal);
+      await images.carry(
+        { ...scope, from: reference(next), to: reference(worker), version: next.version, repositories: ['kube-proxy', 'coredns'] },
+        signal,
+      );
       const kubeProxy = async () => (await workload.listAddonRollouts(access, signal)).filter(({ name }) => name === 'kube-proxy');
       await expect.poll(async () => addonsToCome(await kubeProxy()), { interval: 500 }).toEqual([]);
       expect(await kubeProxy()).toEqual([{ name: 'kube-proxy', wanted: 2, updated: 2, available: 2, old: 0 }]);

@@ -1,4 +1,5 @@
 import { flannelObjects } from '../../../activities/addons/flannel.ts';
+import { findArchitecture } from '../../../activities/hosts/run-on-host.ts';
 import { hostTarget } from '../../../activities/hosts/host-target.ts';
 import type { Host } from '../../../domain/hosts/host.ts';
 import { installScript, lookForSoftwareScript, readyScript, unpackScript } from '../../../domain/hosts/install-script.ts';
@@ -74,10 +75,12 @@ async function installByHand(
 ): Promise<void> {
   const missing = [...(await run(host, lookForSoftwareScript)).matchAll(/^missing=(.+)$/gm)].map(([, name = '']) => name);
   if (missing.length > 0) await run(host, debian.install(missing));
-  const target = hostTarget((await inventory.find(host)).host);
+  const { host: found } = await inventory.find(host);
+  const target = hostTarget(found);
+  const file = await software.open({ version, architecture: await findArchitecture(runner, found, signal()) });
   const { exitCode, stderr } = await runner.send(target, unpackScript({ id: 'by-hand' }), {
     signal: signal(),
-    input: await software.read(version, signal()),
+    input: file.read(),
   });
   if (exitCode !== 0) throw new Error(`nothing could be installed on ${host}: ${stderr}`);
   await run(host, `${installScript()}${readyScript}`);

@@ -6,7 +6,7 @@ import { parseDocuments } from '../../../api/read/parse-manifest.ts';
 import { readFiles } from '../../../api/read/yaml-documents.ts';
 import { expandTopologies } from '../../../api/topology/expand-topology.ts';
 import { renderWithHelm } from '../../../cli/change/render-with-helm.ts';
-import { findHelm } from '../../../workers/find-helm.ts';
+import { findHelm } from '../../../workers/set-up.ts';
 
 beforeAll(async () => void (await findHelm()), 600_000);
 

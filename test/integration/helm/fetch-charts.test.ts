@@ -8,7 +8,7 @@ import { createHelmRunner } from '../../../activities/helm/run-helm.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { mapSecretsAsync } from '../../../api/secrets/map-secrets.ts';
 import { valuesData } from '../../../domain/helm/template-data.ts';
-import { findHelm } from '../../../workers/find-helm.ts';
+import { findHelm } from '../../../workers/set-up.ts';
 import { chartProxy, startChartRepository } from '../../chart-repository.ts';
 import { parseGoodFields } from '../../unit/api/support/parse-good.ts';
 import { makeManifest } from '../../unit/api/support/small-manifest.ts';

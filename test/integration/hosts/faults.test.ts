@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { requireHostOf } from '../../../activities/hosts/host-of-machine.ts';
 import { createHostInfrastructure } from '../../../activities/hosts/infrastructure.ts';
@@ -26,7 +27,7 @@ async function open() {
   await run((activities) =>
     activities.addHost({ address: '127.0.0.1', name: 'one', port: host.port, user: 'admin', key, trustOnFirstUse: true }),
   );
-  const software = { ...noSoftware, identify: async () => 'v1.34.4-1' };
+  const software = { ...noSoftware, open: async () => ({ id: 'v1.34.4-1', read: () => Readable.from([]) }) };
   const infrastructure = createHostInfrastructure({ inventory, host: 'local', runner, software, isDeleted: async () => false });
   const claim = () => infrastructure.addresses.claimPlaces({ cluster, names: [machine.machine] });
   const state = async () => stateOfHost(await inventory.find('one'));

@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { Readable } from 'node:stream';
 import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
@@ -6,7 +8,7 @@ import Docker from 'dockerode';
 import { expect, onTestFinished, test } from 'vitest';
 import { createEngineImages } from '../../../activities/hosts/engine-images.ts';
 import { createHostImages } from '../../../activities/hosts/images.ts';
-import { createPackedFiles } from '../../../activities/hosts/packed-files.ts';
+import type { Software } from '../../../config/software-files.mjs';
 import { fakePrograms } from '../../fake-programs.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { serverOfTest } from '../ssh/connect.ts';
@@ -30,31 +32,37 @@ export) shift 2; cat "$(echo "$1" | sed 's|/|_|g')" ;;
 esac`;
 
 /** Creates two Machines on simulated hosts, and a Docker engine with the image web:1. */
-async function open() {
+async function open(architectureOfB = 'x86_64') {
   const { inventory, runner } = await openInventory();
-  const start = async (name: string) => {
+  const start = async (name: string, architecture: string) => {
     const folder = await temporaryDirectory();
-    const server = await serverOfTest({ env: fakePrograms({ ctr: ctr(folder) }) });
+    const server = await serverOfTest({ env: fakePrograms({ ctr: ctr(folder), uname: `echo ${architecture}` }) });
     const reach = { address: '127.0.0.1', port: server.target.port, hostKey: server.hostKey.publicKey };
-    await inventory.save(createHost(name, reach), server.clientKey.privateKey);
+    const { facts: _unchecked, ...host } = createHost(name, reach);
+    await inventory.save(host, server.clientKey.privateKey);
     await inventory.claim(name, { cluster, machine: name });
     return { folder, server };
   };
-  const [a, b] = [await start('a'), await start('b')];
+  const [a, b] = [await start('a', 'x86_64'), await start('b', architectureOfB)];
   const asked: string[] = [];
   const engine = createServer(({ url = '' }, response) => {
     const [, , name = '', verb = ''] = url.split('/');
     asked.push(verb);
     if (decodeURIComponent(name) !== 'web:1') response.writeHead(404).end('{"message":"no such image"}');
-    else response.end(verb === 'get' ? saved : JSON.stringify({ Id: `sha256:${'4'.repeat(64)}` }));
+    else response.end(verb === 'get' ? saved : JSON.stringify({ Architecture: 'amd64', Id: `sha256:${'4'.repeat(64)}` }));
   });
   const cache = await temporaryDirectory();
   const socketPath = join(cache, 'docker.sock');
   engine.listen(socketPath);
   await once(engine, 'listening');
   onTestFinished(() => engine.close().closeAllConnections());
-  const engineImages = createEngineImages({ docker: new Docker({ socketPath }), packed: createPackedFiles(cache) });
-  const software = { identify: async () => 'there', read: () => Promise.reject(new Error('not asked for here')), ...engineImages };
+  const engineImages = createEngineImages({ docker: new Docker({ socketPath }), folder: cache });
+  const openFile = async ({ version, architecture }: Software) => {
+    await writeFile(join(cache, 'images.tar'), `${version} for ${architecture}`);
+    const file = execFileSync('tar', ['-C', cache, '-czf', '-', '--transform=s|^|var/lib/slipway/host/|', 'images.tar']);
+    return { id: 'file', read: () => Readable.from([file]) };
+  };
+  const software = { check: () => undefined, open: openFile, ...engineImages };
   return { a, b, asked, images: createHostImages({ inventory, runner, software }) };
 }
 
@@ -79,7 +87,7 @@ test('the SSH provider refuses images that do not exist before any Machine is cr
   await expect(check('web:1', 'gone:2')).rejects.toThrow('preLoadImages gone:2: the Docker engine has no such image');
   const nobody = createEngineImages({
     docker: new Docker({ socketPath: '/nonexistent/docker.sock' }),
-    packed: createPackedFiles('/nonexistent'),
+    folder: '/nonexistent',
   });
   await expect(nobody.checkImages(['web:1'])).rejects.toThrow(
     "the images come from the Docker engine of the worker's host, which does not answer",
@@ -93,11 +101,24 @@ test('the SSH provider copies an image once from one Machine to another that lac
   await writeFile(join(a.folder, proxy.replaceAll('/', '_')), saved);
   await writeFile(join(a.folder, 'etcd:3'), 'etcd');
   await writeFile(join(b.folder, 'as'), proxy.replaceAll('/', '_'));
-  const carry = () => images.carry({ ...scope, from: own('a'), to: own('b'), repositories: ['kube-proxy'] }, signal);
+  const carry = () => images.carry({ ...scope, from: own('a'), to: own('b'), repositories: ['kube-proxy'], version: 'v1.33.1' }, signal);
   expect(await carry()).toEqual([proxy]);
   expect((await readFile(join(b.folder, proxy.replaceAll('/', '_')))).equals(saved)).toBe(true);
   expect(await carry()).toEqual([]);
   expect(await readdir(b.folder)).not.toContain('etcd:3');
   await b.server.close();
   expect(await carry()).toEqual([]);
+});
+
+test("a host of another architecture gets neither the engine's images nor another host's, but those of its own software file", async () => {
+  const { a, b, images } = await open('aarch64');
+  await images.load({ ...scope, ...own('b'), images: ['web:1'] }, signal);
+  expect(await readdir(b.folder)).toEqual([]);
+
+  const proxy = 'kube-proxy:v1.33.1';
+  await writeFile(join(a.folder, proxy), 'built for amd64');
+  await writeFile(join(b.folder, 'as'), proxy);
+  const request = { ...scope, from: own('a'), to: own('b'), repositories: ['kube-proxy'], version: 'v1.33.1' };
+  expect(await images.carry(request, signal)).toEqual([proxy]);
+  expect(await readFile(join(b.folder, proxy), 'utf8')).toBe('v1.33.1 for arm64');
 });

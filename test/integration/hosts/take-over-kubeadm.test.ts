@@ -82,7 +82,7 @@ async function createWorld(name: string) {
     },
   });
   const cluster = { installation: store.id, name: 'lab', uid: await records.reserveUid('lab') };
-  const software = { ...noSoftware, read: async () => Readable.from([archive]) };
+  const software = { ...noSoftware, open: async () => ({ id: 'tools', read: () => Readable.from([archive]) }) };
   const addresses = createHostAddresses({ inventory, host: 'local', isDeleted: async () => false });
   const deps = { inventory, runner, software, records, secrets, addresses };
   return {

@@ -1,6 +1,13 @@
+import type { EngineImages } from '../../../../activities/hosts/engine-images.ts';
 import type { HostSoftware } from '../../../../activities/hosts/software.ts';
 
 const unused = (): Promise<never> => Promise.reject(new Error('not used here'));
 
 /** A stub of the software that Slipway installs on hosts, for tests that install nothing. */
-export const noSoftware: HostSoftware = { identify: unused, read: unused, save: unused, checkImages: unused, requireImages: unused };
+export const noSoftware: HostSoftware & EngineImages = {
+  check: unused,
+  open: unused,
+  save: unused,
+  checkImages: unused,
+  requireImages: unused,
+};

@@ -1,0 +1,70 @@
+// @ts-check
+/** Download locations and build instructions for what only hosts get, because Machines in Docker have Debian's: ctr, runc, CNI plugins. */
+import { versions } from '../api/versions.mjs';
+import { containerdPart, slim } from './part-companions.mjs';
+
+/** @typedef {import('./parts.mjs').Part} Part */
+
+/**
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function ctrPart(platform) {
+  return { ...containerdPart(versions.containerd, platform, ['ctr']), name: 'ctr' };
+}
+
+/**
+ * runc is linked statically, like its releases, so that it runs on every Linux.
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function runcPart(platform) {
+  const version = versions.runc;
+  const module = 'github.com/opencontainers/runc';
+  const at = `https://${module}/releases/download/${version}`;
+  return {
+    name: 'runc',
+    version,
+    platform,
+    programs: ['runc'],
+    released: [{ url: `${at}/${platform.replace('linux-', 'runc.')}`, checksumUrl: `${at}/runc.sha256sum`, programs: { runc: '' } }],
+    build: {
+      set: { modules: { [module]: version } },
+      packages: { runc: module },
+      cLibrary: 'seccomp',
+      tags: ['seccomp', 'urfave_cli_no_docs', 'netgo', 'osusergo'],
+      linkerFlags: [...slim, '-linkmode external', '-extldflags -static'],
+    },
+  };
+}
+
+/** The CNI plugins for Linux, by their folder in the module. */
+const plugins = {
+  main: ['bridge', 'dummy', 'host-device', 'ipvlan', 'loopback', 'macvlan', 'ptp', 'tap', 'vlan'],
+  ipam: ['dhcp', 'host-local', 'static'],
+  meta: ['bandwidth', 'firewall', 'portmap', 'sbr', 'tuning', 'vrf'],
+};
+
+/**
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function cniPluginsPart(platform) {
+  const version = versions.cniPlugins;
+  const module = 'github.com/containernetworking/plugins';
+  const url = `https://${module}/releases/download/${version}/cni-plugins-${platform}-${version}.tgz`;
+  const programs = Object.values(plugins).flat();
+  const packages = Object.entries(plugins).flatMap(([folder, names]) => names.map((name) => [name, `${module}/plugins/${folder}/${name}`]));
+  return {
+    name: 'cni-plugins',
+    version,
+    platform,
+    programs,
+    released: [{ url, checksumUrl: `${url}.sha256`, programs: Object.fromEntries(programs.map((name) => [name, `./${name}`])) }],
+    build: {
+      set: { modules: { [module]: version } },
+      packages: Object.fromEntries(packages),
+      linkerFlags: [...slim, `-X ${module}/pkg/utils/buildversion.BuildVersion=${version}`],
+    },
+  };
+}

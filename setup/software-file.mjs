@@ -1,0 +1,112 @@
+// @ts-check
+/** Writes the software file for hosts: a compressed tar of programs, systemd units and container images, with their paths on a host. */
+import { createReadStream } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream';
+import { fileURLToPath } from 'node:url';
+import { createGunzip } from 'node:zlib';
+import { findSoftwareFiles, imagesMember, nameSoftwareFile } from '../config/software-files.mjs';
+import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
+import { contentHash } from './content-hash.mjs';
+import { imageConfig, imageRecipes } from './image-recipes.mjs';
+import { programPath } from './part-sources.mjs';
+import { writeImages } from './software-images.mjs';
+import { writeTar } from './write-tar.mjs';
+
+/** @typedef {{release: import('../api/versions.mjs').KubernetesRelease, arch: string, parts: readonly import('./parts.mjs').Part[]}} Wanted */
+
+const rootfs = fileURLToPath(new URL('../node-image/rootfs', import.meta.url));
+
+/** Raise it when this file or software-images.mjs writes something else, so that set-up replaces existing software files. */
+const revision = 1;
+
+/**
+ * Folder on a host for the programs of each part; all of them, unless `only` names some. The runtime has folders of its own, so that it
+ * replaces nothing that the host's owner has installed.
+ * @type {Readonly<Record<string, {folder: string, only?: readonly string[]}>>}
+ */
+const places = {
+  kubernetes: { folder: 'usr/bin', only: ['kubeadm', 'kubelet', 'kubectl'] },
+  etcd: { folder: 'usr/bin', only: ['etcdctl', 'etcdutl'] },
+  'node-problem-detector': { folder: 'usr/bin' },
+  containerd: { folder: 'opt/slipway/bin' },
+  ctr: { folder: 'opt/slipway/bin' },
+  runc: { folder: 'opt/slipway/bin' },
+  'cni-plugins': { folder: 'opt/slipway/cni' },
+};
+
+/** Files that hosts share with the Machine image. */
+const sharedFiles = [
+  'usr/lib/slipway/pod-network',
+  'etc/sysctl.d/90-slipway.conf',
+  ...[
+    'kubelet.service',
+    'kubelet.service.d/10-kubeadm.conf',
+    'node-problem-detector.service',
+    'slipway-pod-network.path',
+    'slipway-pod-network.service',
+  ].map((name) => `etc/systemd/system/${name}`),
+];
+const containerdConfig = 'etc/containerd/config.toml';
+
+/**
+ * Returns the text of a software file's first entry: the versions of its parts, and a digest of its other inputs.
+ * @param {Wanted} wanted
+ */
+async function describeContent({ release, arch, parts }) {
+  const images = imageRecipes(release).map((image) => ({ image, config: imageConfig(image, arch) }));
+  const inputs = await contentHash({ base: rootfs, paths: [...sharedFiles, containerdConfig], values: { revision, places, images } });
+  return [...parts.map(({ name, version }) => `${name} ${version}\n`), `inputs ${inputs}\n`].join('');
+}
+
+/**
+ * Returns the path of the software file if it is up to date.
+ * @param {Wanted} wanted
+ */
+export async function findCurrentFile(wanted) {
+  const [path] = findSoftwareFiles({ version: wanted.release.kubernetes, architecture: wanted.arch }, softwareDir());
+  if (path === undefined) return undefined;
+  const firstChunk = pipeline(createReadStream(path), createGunzip(), () => undefined).take(1);
+  const start = Buffer.concat(await firstChunk.toArray().catch(() => []));
+  return start.includes(await describeContent(wanted)) ? path : undefined;
+}
+
+/**
+ * Writes the software file, and deletes older ones of the same version and architecture.
+ * @param {Wanted & {log: string, detail: (text: string) => void}} task
+ */
+export async function writeSoftwareFile({ log, detail, ...wanted }) {
+  const { release, arch, parts } = wanted;
+  const pathOf = (/** @type {string} */ name, /** @type {string} */ program) => {
+    const part = parts.find((each) => each.name === name);
+    if (part === undefined) throw new TypeError(`no part named ${name}`);
+    return programPath(part, program);
+  };
+  const programs = parts.flatMap(({ name, programs: all }) => {
+    const place = places[name];
+    return (place === undefined ? [] : (place.only ?? all)).map((each) => ({ name: `${place?.folder}/${each}`, from: pathOf(name, each) }));
+  });
+  const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);
+  const work = await mkdtemp(join(cacheDir(), '.work-'));
+  try {
+    detail('container images');
+    const images = await writeImages({ release, arch, work, log, pathOf });
+    detail('compressing');
+    const file = join(work, 'software.tgz');
+    await writeTar(file, [
+      { name: 'opt/slipway/versions', text: await describeContent(wanted) },
+      { name: 'usr/lib/slipway/containerd.toml', text: config },
+      ...sharedFiles.map((name) => ({ name, from: join(rootfs, name) })),
+      ...programs,
+      { name: imagesMember, from: images },
+    ]);
+    const software = { version: release.kubernetes, architecture: arch };
+    const path = join(softwareDir(), await nameSoftwareFile(software, file));
+    await mkdir(softwareDir(), { recursive: true });
+    await rename(file, path);
+    for (const older of findSoftwareFiles(software, softwareDir())) if (older !== path) await rm(older);
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,68 @@
+// @ts-check
+/** Writes the container images of a software file. It runs no program of theirs, so it works for every architecture. */
+import { readdir, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { sha256File } from '../config/software-files.mjs';
+import { imageConfig, imageRecipes } from './image-recipes.mjs';
+import { unpackDebian } from './unpack-debian.mjs';
+import { writeTar } from './write-tar.mjs';
+
+/** @typedef {import('./write-tar.mjs').Entry} Entry */
+
+/** Debian's packages for images that change packet filters. */
+const networkPackages = ['iptables', 'nftables', 'ipset', 'conntrack', 'iproute2', 'dash', 'netbase'];
+const unused = /^(usr\/(share|include|bin|lib\/[^/]+\/(gconv|perl[^/]*))|var)(\/|$)/;
+/** Links that the installation of iptables would make. */
+const iptablesLinks = ['iptables', 'ip6tables'].flatMap((program) =>
+  ['', '-save', '-restore'].map((ending) => ({ name: `usr/sbin/${program}${ending}`, link: 'xtables-nft-multi' })),
+);
+/** @type {readonly Entry[]} */
+const everyImage = [
+  { name: 'tmp', folder: 0o1777 },
+  { name: 'etc/passwd', text: 'root:x:0:0:root:/root:/bin/sh\n' },
+];
+
+/**
+ * Writes all images of a Kubernetes version as one tar in the OCI image layout, and returns its path.
+ * @param {{release: import('../api/versions.mjs').KubernetesRelease, arch: string, work: string, log: string,
+ *   pathOf: (part: string, program: string) => string}} task
+ */
+export async function writeImages({ release, arch, work, log, pathOf }) {
+  const root = await unpackDebian({ packages: networkPackages, arch, work: join(work, 'debian'), log });
+  const names = (await readdir(root, { recursive: true })).filter((name) => !unused.test(name)).toSorted();
+  const tools = [...names.map((name) => ({ name, from: join(root, name) })), ...iptablesLinks];
+
+  /** @type {Entry[]} */
+  const blobs = [];
+  const addBlob = async (/** @type {string} */ type, /** @type {string} */ from) => {
+    const [sum, { size }] = await Promise.all([sha256File(from), stat(from)]);
+    blobs.push({ name: `blobs/sha256/${sum}`, from });
+    return { mediaType: `application/vnd.oci.image.${type}`, digest: `sha256:${sum}`, size };
+  };
+  const addJson = async (/** @type {string} */ type, /** @type {string} */ path, /** @type {object} */ value) => {
+    await writeFile(path, JSON.stringify(value));
+    return addBlob(`${type}.v1+json`, path);
+  };
+  const writeImage = async (/** @type {import('./image-recipes.mjs').ImageRecipe} */ image, /** @type {number} */ index) => {
+    const at = join(work, String(index));
+    const programs = Object.entries(image.files).map(([path, { part, binary }]) => ({ name: path.slice(1), from: pathOf(part, binary) }));
+    const layerId = await writeTar(`${at}.tgz`, [...(image.networkTools ? tools : []), ...everyImage, ...programs]);
+    const rootfs = { type: 'layers', diff_ids: [`sha256:${layerId}`] };
+    const manifest = await addJson('manifest', `${at}.manifest`, {
+      schemaVersion: 2,
+      mediaType: 'application/vnd.oci.image.manifest.v1+json',
+      config: await addJson('config', `${at}.config`, { ...imageConfig(image, arch), rootfs }),
+      layers: [await addBlob('layer.v1.tar+gzip', `${at}.tgz`)],
+    });
+    return { ...manifest, annotations: { 'io.containerd.image.name': image.name } };
+  };
+
+  const manifests = await Promise.all(imageRecipes(release).map(writeImage));
+  const path = join(work, 'images.tar');
+  await writeTar(path, [
+    { name: 'oci-layout', text: JSON.stringify({ imageLayoutVersion: '1.0.0' }) },
+    { name: 'index.json', text: JSON.stringify({ schemaVersion: 2, manifests }) },
+    ...blobs.toSorted((one, other) => one.name.localeCompare(other.name)),
+  ]);
+  return path;
+}

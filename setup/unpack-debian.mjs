@@ -1,0 +1,66 @@
+// @ts-check
+/** Downloads and unpacks Debian's packages of any architecture. Installs and runs none of them, so it needs no root and no emulator. */
+import { existsSync } from 'node:fs';
+import { copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { versions } from '../api/versions.mjs';
+import { sourcesOfHost } from './debian-image.mjs';
+import { containerName, docker, findOrPull } from './docker-cli.mjs';
+import { again, exitCodes, registryProblem, SetupProblem } from './problems.mjs';
+import { CommandError, runCommand } from './run-command.mjs';
+
+const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
+const image = `debian:${versions.debian}-slim`;
+const usualSources = `deb [signed-by=${keyring}] http://deb.debian.org/debian ${versions.debian} main
+deb [signed-by=${keyring}] http://deb.debian.org/debian-security ${versions.debian}-security main
+`;
+
+/** Arguments: the architecture, then the packages. apt keeps its state in the current folder, and ignores the system's hooks. */
+const script = `set -eu
+trap 'chown -R --reference=. .' EXIT
+mkdir -p lists/partial archives/partial root
+cat >apt.conf <<END
+#clear APT::Architectures; #clear APT::Update; #clear DPkg;
+APT::Architecture "$1"; APT::Architectures { "$1"; }; APT::Sandbox::User "$(id -un)"; Acquire::Languages "none"; Acquire::Retries "3";
+Dir::State "$PWD"; Dir::State::status "/dev/null"; Dir::Cache "$PWD"; Dir::Etc::SourceList "/dev/null"; Dir::Etc::SourceParts "$PWD/sources";
+Debug::NoLocking "true";
+END
+shift
+apt-get --config-file=apt.conf --error-on=any update
+apt-get --config-file=apt.conf install --download-only --yes --no-install-recommends "$@"
+for package in archives/*.deb; do dpkg-deb --extract "$package" root; done`;
+
+/**
+ * Unpacks packages and their dependencies, with this host's apt or else in a container.
+ * @param {{packages: readonly string[], arch: string, work: string, log: string}} task `work` is a folder that does not exist yet
+ * @returns {Promise<string>} the folder with their files
+ */
+export async function unpackDebian({ packages, arch, work, log }) {
+  const sources = join(work, 'sources');
+  await mkdir(sources, { recursive: true });
+  const [own] = await sourcesOfHost();
+  await (own === undefined ? writeFile(join(sources, 'debian.list'), usualSources) : copyFile(own, join(sources, basename(own))));
+  const args = ['-c', script, 'sh', arch, ...packages];
+  const hasApt = existsSync('/usr/bin/apt-get') && existsSync(keyring);
+  if (!hasApt && !(await findOrPull(image, { log, timeoutMs: 5 * 60_000 }))) throw noWay();
+  try {
+    const inContainer = ['run', '--rm', '--name', containerName('apt'), `--volume=${work}:/work`, '--workdir=/work', image];
+    await (hasApt ? runCommand('sh', args, { cwd: work, log }) : docker([...inContainer, 'sh', ...args], { log }));
+  } catch (error) {
+    if (!(error instanceof CommandError) || !/Failed to fetch/.test(error.message)) throw error;
+    throw registryProblem({ registry: 'the Debian package archive', evidence: error.tail.slice(-3).join(' / ') });
+  }
+  return join(work, 'root');
+}
+
+function noWay() {
+  return new SetupProblem({
+    code: exitCodes.registry,
+    what: `the software for hosts needs Debian's packages, but this host has no apt with Debian's keys, and Docker cannot pull ${image}`,
+    unchanged: 'finished parts are kept; no software file was written',
+    next: [
+      'on Ubuntu: sudo apt-get install debian-archive-keyring; elsewhere let Docker pull that image,',
+      `then run: ${again}; or copy the file from another host (docs/hosts.md)`,
+    ],
+  });
+}
