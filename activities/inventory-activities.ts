@@ -13,7 +13,7 @@ import type { SecretBox } from './store/secret-box.ts';
 import type { ProvisionedPool } from '../api/host-pool.ts';
 import type { Probe } from '../api/probe.ts';
 import { stateOfHost } from '../domain/hosts/host-state.ts';
-import type { PoolState } from '../domain/hosts/order.ts';
+import { isBastion, type PoolState } from '../domain/hosts/order.ts';
 import { HostInUseError } from './hosts/errors.ts';
 import { PoolInUseError } from './provisioner/errors.ts';
 import { discardHost, removeUnknown } from './provisioner/order-hosts.ts';
@@ -92,9 +92,12 @@ export function createInventoryActivities(deps: {
     async savePools({ pools, dryRun }: { readonly pools: readonly string[]; readonly dryRun: boolean }): Promise<readonly string[]> {
       const read = pools.map((sealed): ProvisionedPool => JSON.parse(readSealedText(box.unseal(sealed, 'host-pool'))));
       // The user cannot add ordered hosts again, so they get their pool's new jump host here.
+      const orders = (await inventory.pools.list()).flatMap((pool) => pool.orders);
+      const ofBastions = new Set(orders.filter((order) => isBastion(order) || order.isBehindBastion).map(({ id }) => id));
       for (const { host } of dryRun ? [] : await inventory.list()) {
         const pool = host.ordered && read.find(({ name }) => name === host.pool);
-        if (pool === undefined || isDeepStrictEqual(pool.jumpHost, await inventory.loadJumpLogin(host))) continue;
+        if (pool === undefined || ofBastions.has(host.name) || isDeepStrictEqual(pool.jumpHost, await inventory.loadJumpLogin(host)))
+          continue;
         await inventory.save(host, undefined, pool.jumpHost ?? 'none');
       }
       return (await Promise.all(read.map(async (pool) => ((await inventory.pools.save(pool, { dryRun })) ? [pool.name] : [])))).flat();

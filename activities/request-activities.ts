@@ -1,6 +1,6 @@
 import { isDelivered, mapSecretsAsync } from '../api/secrets/map-secrets.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
-import type { JumpHost } from '../api/host-pool.ts';
+import type { JumpAccess } from '../api/host-pool.ts';
 import type { SecretValue } from '../api/secrets/secret-value.ts';
 import { seal } from '../api/secrets/sealed-box.ts';
 import { readSealedText } from '../api/secrets/sealed-text.ts';
@@ -48,7 +48,7 @@ export type InstallationDescription = EngineDescription & {
 export function createRequestActivities(
   deps: Services & {
     readonly findMoved: Inventory['findMoved'];
-    readonly findJumpHost: (target: Pick<SshTarget, 'host' | 'port' | 'hostKey'>) => Promise<JumpHost | undefined>;
+    readonly findJumpHost: (target: Pick<SshTarget, 'host' | 'port' | 'hostKey'>) => Promise<JumpAccess | undefined>;
     readonly describe: () => Promise<EngineDescription & { readonly workerVersion: string }>;
   },
 ) {
@@ -96,7 +96,6 @@ export function createRequestActivities(
       const [key, hostKey] = await Promise.all([secrets.loadSshKey(uid), secrets.ensureHostKey(uid, request.machine.uid)]);
       const address = sshAddress(request.machine);
       const moved = address.hostKey === undefined ? undefined : await deps.findMoved(address.hostKey, address);
-      // The jump host's private key stays in the store, because it may open more than this cluster.
       const jumpHost = address.hostKey === undefined ? undefined : await deps.findJumpHost({ ...address, ...moved });
       const access = { hostKey: hostKey.publicKey, ...address, ...moved, privateKey: key.privateKey, jumpHost };
       return { sealed: seal(request.recipient, JSON.stringify(access), 'machine-access') };

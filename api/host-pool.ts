@@ -34,6 +34,9 @@ export type JumpHost = {
 /** A jump host with the content of its user's OpenSSH private key file. */
 export type JumpLogin = JumpHost & { readonly privateKey: string };
 
+/** A jump host as `slipway ssh` gets it. Without `privateKey`, the user's own keys log in there. */
+export type JumpAccess = JumpHost & { readonly privateKey?: string };
+
 /** A host as described by an SSHHostPool. Slipway has not connected to it yet, so its host key may be unknown. */
 export type WantedHost = {
   /** Name of the SSHHostPool that lists the host. */
@@ -70,6 +73,8 @@ export type Provisioner = {
   /** Environment variables of the program. `isSecret`: the value comes from a Secret and is removed from messages. */
   readonly env: readonly { readonly name: string; readonly value: string; readonly isSecret?: true }[];
   readonly parameters: KnownParameters;
+  /** Parameters of the bastion that each cluster of the pool gets. They replace the pool's key by key. Undefined: no bastion. */
+  readonly bastion?: KnownParameters;
   /** Smallest number of machines, idle ones included, that the pool keeps for each cluster that uses it. */
   readonly minMachines: number;
   /** Largest number of machines in the pool, over all clusters. */

@@ -63,6 +63,7 @@ export const openStackParametersSchema = z
     serverGroupPolicy: z.enum(['soft-anti-affinity', 'anti-affinity']),
     endpointFixedIP: z.ipv4(),
     endpointFloatingIP: z.ipv4(),
+    bastionFloatingIP: z.ipv4(),
     loadBalancer: z.strictObject({ flavor: word, image: selector, rootVolume }).partial(),
     tags: words,
 

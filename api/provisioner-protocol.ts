@@ -32,6 +32,10 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
       .object({ port })
       .optional()
       .describe('Set if Slipway runs a load balancer on machines of this pool. The answer then needs `endpoint`.'),
+    hasBastion: z
+      .boolean()
+      .optional()
+      .describe("True if Slipway orders a machine with the role `bastion`, for an OpenStackCluster's `bastion`."),
   }),
   z.object({
     kind: z.literal('CreateRequest'),
@@ -39,7 +43,11 @@ export const provisionerRequestSchema = z.discriminatedUnion('kind', [
     cluster,
     shared,
     order,
-    role: z.enum(['control-plane', 'worker', 'load-balancer']),
+    role: z.enum(['control-plane', 'worker', 'load-balancer', 'bastion']),
+    isBehindBastion: z
+      .boolean()
+      .optional()
+      .describe("True if the worker reaches the machine through the cluster's bastion, so it needs no public address."),
     failureDomain: word.optional().describe("The Machine's failure domain, else the parameter `zone`. If it is missing, use any zone."),
     userData: z.string().describe('For cloud-init: the line `#cloud-config`, then JSON. It holds a private key.'),
   }),

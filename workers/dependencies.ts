@@ -22,7 +22,7 @@ import { createHelmActivities } from '../activities/helm-activities.ts';
 import { createHelmRunner } from '../activities/helm/run-helm.ts';
 import { createHistoryActivities } from '../activities/history-activities.ts';
 import { createForgetNode } from '../activities/hosts/forget-node.ts';
-import { findHostAt } from '../activities/hosts/host-of-machine.ts';
+import { findJumpAccess } from '../activities/hosts/host-of-machine.ts';
 import { maintainHosts } from '../activities/hosts/maintain-hosts.ts';
 import { createInfrastructureActivities } from '../activities/infrastructure-activities.ts';
 import { createInventoryActivities } from '../activities/inventory-activities.ts';
@@ -150,7 +150,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createRequestActivities({
       ...services,
       findMoved: (hostKey, before) => hosts.inventory.findMoved(hostKey, before),
-      findJumpHost: async (target) => (await findHostAt(hosts.inventory, target))?.jumpHost,
+      findJumpHost: (target) => findJumpAccess(hosts.inventory, target),
       describe: async () => ({ ...(await describeEngine(docker)), dockerEndpoint: engine, workerVersion }),
     }),
     ...createObserveActivities(services),

@@ -10,7 +10,6 @@ import type { createApiClients } from '../activities/kubernetes/api-client.ts';
 import { isServingOnHosts } from '../activities/kubernetes/is-serving.ts';
 import { createNodeMaintenance } from '../activities/kubernetes/node-maintenance.ts';
 import { createWorkloadCluster } from '../activities/kubernetes/workload-cluster.ts';
-import { findHostAt } from '../activities/hosts/host-of-machine.ts';
 import { createHostInfrastructure } from '../activities/hosts/infrastructure.ts';
 import type { Infrastructure, Provider } from '../activities/seams/provider.ts';
 import type { Store } from '../activities/seams/store.ts';
@@ -44,7 +43,7 @@ export function createProviders(deps: {
     ...deps,
     findMoved: (hostKey, before) => inventory.findMoved(hostKey, before),
     findJump: async (target) => {
-      const found = await findHostAt(inventory, target);
+      const found = await inventory.findAt(target);
       return found && inventory.findJump(found);
     },
   });

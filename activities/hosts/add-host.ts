@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
 import type { Host, OrderedHost } from '../../domain/hosts/host.ts';
+import { networkOf } from '../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
 import { matchHost, type DescribedHost, type HostRefusal } from '../../domain/hosts/match-host.ts';
 import { moveNodeScript } from '../../domain/hosts/move-node-script.ts';
@@ -48,7 +49,9 @@ export async function addHost({
   readonly signal: AbortSignal;
   readonly now: () => number;
 }): Promise<AddedHost> {
-  const entries = await inventory.list();
+  // Behind a jump host, an ordered machine has an address in its cluster's own network, which a host elsewhere may have too.
+  const isApart = ordered !== undefined && described.jumpHost !== undefined;
+  const entries = (await inventory.list()).filter(({ host }) => !isApart || networkOf(host) === ordered.cluster);
   const first = matchHost(described, entries);
   if ('refused' in first) return first;
   const { address, port } = first.host;

@@ -115,8 +115,11 @@ export function createHostAddresses(deps: {
       if (allocation.loadBalancer !== undefined) await claimLoadBalancer(inventory, cluster, allocation.loadBalancer.hosts);
       const entries = await inventory.list();
       for (const [machine, { ssh, sshPort }] of Object.entries(places)) {
+        // Hosts behind the bastions of two clusters may have the same address.
+        const there = entries.filter(({ host }) => host.address === ssh?.host && host.port === sshPort);
         const found =
-          entries.find(({ host }) => host.address === ssh?.host && host.port === sshPort) ??
+          there.find(({ host }) => host.hostKey === ssh?.hostKey) ??
+          there[0] ??
           // Falls back to the SSH host key to find the host, because its address may have changed.
           entries.find(({ host }) => host.hostKey === ssh?.hostKey);
         if (found === undefined) {

@@ -38,7 +38,7 @@ export async function checkHosts(
   const seen = new Map(looked.flatMap(({ name, look }) => ('failure' in look ? [] : [[name, look]])));
   const others = (await inventory.list()).map((entry) => ({ ...entry, ...seen.get(entry.host.name) }));
   const reached: ReachFinding[] = [];
-  const reachable = others.filter(({ host }) => seen.has(host.name));
+  const reachable = others.filter(({ host }) => seen.has(host.name) && host.ordered?.isBastion !== true);
   for (const neighbours of Map.groupBy(reachable, ({ host }) => networkOf(host)).values()) {
     for (let start = 0; start < neighbours.length; start += sideBySide) {
       reached.push(...(await testReach(runner, neighbours.slice(start, start + sideBySide), signal)));
@@ -47,6 +47,9 @@ export async function checkHosts(
   return Promise.all(
     looked.map(async ({ name, look }): Promise<HostEntry> => {
       const entry = await inventory.find(name);
+      // A bastion runs no Machine, so only its login counts. A stored failure would make its pool replace it.
+      if (entry.host.ordered?.isBastion === true)
+        return { ...entry, host: { ...entry.host, findings: 'failure' in look ? [look.failure] : [] } };
       const between = reached.flatMap(({ host, ...finding }) => (host === name ? [finding] : []));
       const findings =
         'failure' in look

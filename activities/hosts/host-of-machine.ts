@@ -1,6 +1,7 @@
-import type { Host, HostEntry } from '../../domain/hosts/host.ts';
+import type { JumpAccess } from '../../api/host-pool.ts';
+import type { HostEntry } from '../../domain/hosts/host.ts';
+import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import type { SshTarget } from '../seams/command-runner.ts';
 import { HostNotClaimedError } from './errors.ts';
 import type { Inventory } from './inventory.ts';
 
@@ -8,13 +9,14 @@ export async function findHostOf(inventory: Inventory, cluster: ClusterIdentity,
   return (await inventory.listOf(cluster)).find(({ claim }) => claim?.machine === machine);
 }
 
-/** Returns the host that a Machine's SSH target leads to. Prefers the address to the host key alone, because a clone has the same key. */
-export async function findHostAt(
-  inventory: Inventory,
-  { host: address, port, hostKey }: Pick<SshTarget, 'host' | 'port' | 'hostKey'>,
-): Promise<Host | undefined> {
-  const hosts = (await inventory.list()).map(({ host }) => host).filter((host) => host.hostKey === hostKey);
-  return hosts.find((host) => host.address === address && host.port === port) ?? hosts[0];
+/**
+ * Returns a Machine's jump host for `slipway ssh`. Only a bastion comes with its private key. The key of another jump host stays in the
+ * store, because it may open more than this cluster.
+ */
+export async function findJumpAccess(inventory: Inventory, target: Parameters<Inventory['findAt']>[0]): Promise<JumpAccess | undefined> {
+  const jumpHost = (await inventory.findAt(target))?.jumpHost;
+  const own = jumpHost && (await inventory.findAt({ ...jumpHost, host: jumpHost.address }));
+  return own?.ordered?.isBastion === true ? asJumpLogin(own, await inventory.loadKey(own.name)) : jumpHost;
 }
 
 /** @throws HostNotClaimedError if no host is claimed for the Machine */

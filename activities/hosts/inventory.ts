@@ -5,7 +5,7 @@ import type { JumpLogin } from '../../api/host-pool.ts';
 import type { Host, HostClaim, HostEntry, MadeMachine } from '../../domain/hosts/host.ts';
 import { describeAddress, type HostAndPort } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import type { CommandRunner } from '../seams/command-runner.ts';
+import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { Store } from '../seams/store.ts';
 import type { Jump } from '../ssh/connection.ts';
 import { createJumpHosts, type JumpHosts } from '../ssh/jump-hosts.ts';
@@ -32,6 +32,8 @@ export type Inventory = {
   listOf(cluster: Pick<ClusterIdentity, 'uid'>): Promise<readonly HostEntry[]>;
   /** @throws HostNotFoundError */
   find(name: string): Promise<HostEntry>;
+  /** Returns the host that an SSH target leads to. Prefers the address to the host key alone, because a clone has the same key. */
+  findAt(target: Pick<SshTarget, 'host' | 'port' | 'hostKey'>): Promise<Host | undefined>;
   /**
    * Saves the host without changing its claim. `privateKey` is the SSH key with which Slipway logs in; the store keeps
    * it encrypted. `jump` replaces the host's jump host and that one's key; "none" removes them.
@@ -126,10 +128,13 @@ export function createInventory({
   const loadJumpLogin: Inventory['loadJumpLogin'] = async ({ name, jumpHost }) =>
     jumpHost && { ...jumpHost, privateKey: await loadSecret(name, jumpSecretKey(name)) };
   const jumpHosts = createJumpHosts();
+  /** The hosts of the latest `list`. `findAt` takes only a name from them, so that a new SSH connection reads one host and not all. */
+  let listed: readonly HostEntry[] = [];
   const list: Inventory['list'] = async () => {
     const names = (await store.list('hosts/')).flatMap((key) => /^hosts\/([^/]+)\/host\.json$/.exec(key)?.[1] ?? []);
     const entries = await Promise.all(names.map(findEntry));
-    return entries.filter((entry) => entry !== undefined);
+    listed = entries.filter((entry) => entry !== undefined);
+    return listed;
   };
   return {
     pools: createPools({ store, box, now }),
@@ -138,6 +143,14 @@ export function createInventory({
     list,
     listOf: async ({ uid }) => (await list()).filter(({ claim }) => claim?.cluster.uid === uid),
     find,
+    async findAt({ host: address, port, hostKey: key }) {
+      const isThere = ({ host }: HostEntry): boolean => host.hostKey === key && host.address === address && host.port === port;
+      const name = listed.find(isThere)?.host.name;
+      const known = name === undefined ? undefined : await findEntry(name);
+      if (known !== undefined && isThere(known)) return known.host;
+      const entries = await list();
+      return (entries.find(isThere) ?? entries.find(({ host }) => host.hostKey === key))?.host;
+    },
     save,
     async update(name, change) {
       const changed = change((await find(name)).host);

@@ -1,7 +1,9 @@
 import { defined } from '../../api/defined.ts';
-import type { ProvisionedPool } from '../../api/host-pool.ts';
+import type { JumpLogin, ProvisionedPool } from '../../api/host-pool.ts';
 import { replaceHostKeyScript } from '../../domain/hosts/first-contact.ts';
-import { nodeLabelsOf, type Order } from '../../domain/hosts/order.ts';
+import { findBastion, isBastion, nodeLabelsOf, type Order } from '../../domain/hosts/order.ts';
+import type { Host } from '../../domain/hosts/host.ts';
+import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { addHost, withKey } from '../hosts/add-host.ts';
 import { hostTarget } from '../hosts/host-target.ts';
 import type { Inventory } from '../hosts/inventory.ts';
@@ -25,7 +27,8 @@ export async function admitMachine(
 ): Promise<Admission> {
   const { login, firstHostKey, hostKey } = await inventory.pools.ensureKeys(order);
   const reached = { name: order.id, address: machine.address, port: machine.port, user: pool.user };
-  const { jumpHost } = pool;
+  const jumpHost = order.isBehindBastion === true ? await loadBastion(inventory, order) : pool.jumpHost;
+  if (order.isBehindBastion === true && jumpHost === undefined) return { outcome: 'notYet', reason: 'its cluster has no bastion' };
   const jump = jumpHost && inventory.jumpHosts.through(jumpHost);
   try {
     const { fingerprint } = await readHostKey({ host: machine.address, port: machine.port, timeoutMs: 10_000, jump });
@@ -35,6 +38,8 @@ export async function admitMachine(
         runner.run(hostTarget(host), replaceHostKeyScript, { signal, timeoutMs: pool.provisioner.timeoutMs, input: hostKey.privateKey }),
       );
       if (exitCode !== 0) return { outcome: 'notYet', reason: `replacing its host key failed: ${lastLines(scrub(stderr || stdout), 1)}` };
+      // No `addHost` follows that would confirm a bastion's new key, so the next attempt does.
+      if (isBastion(order)) return { outcome: 'notYet', reason: 'it still shows the host key from its user data' };
     } else if (fingerprint !== parsePinnedHostKey(hostKey.publicKey).fingerprint) {
       return {
         outcome: 'notYet',
@@ -46,6 +51,19 @@ export async function admitMachine(
     throw error;
   }
   const { spec, cluster } = order;
+  const ordered = {
+    spec: spec.hash,
+    cluster: cluster.name,
+    machineId: machine.id,
+    since: machine.at,
+    nodeLabels: nodeLabelsOf(spec),
+    ...defined({ providerID: machine.providerID }),
+  };
+  if (isBastion(order)) {
+    const host: Host = { ...reached, pool: pool.name, hostKey: hostKey.publicKey, labels: {}, ordered: { ...ordered, isBastion: true } };
+    await addBastion(inventory, order, host, login.privateKey);
+    return { outcome: 'added' };
+  }
   const added = await addHost({
     inventory,
     described: {
@@ -61,14 +79,7 @@ export async function admitMachine(
         jumpHostKey: jumpHost?.hostKey,
       }),
     },
-    ordered: {
-      spec: spec.hash,
-      cluster: cluster.name,
-      machineId: machine.id,
-      since: machine.at,
-      nodeLabels: nodeLabelsOf(spec),
-      ...defined({ providerID: machine.providerID }),
-    },
+    ordered,
     privateKey: login.privateKey,
     jumpKey: jumpHost?.privateKey,
     trustOnFirstUse: false,
@@ -78,4 +89,25 @@ export async function admitMachine(
   if ('refused' in added) return { outcome: 'notYet', reason: added.refused.what };
   const failures = (added.host.findings ?? []).filter(({ severity }) => severity === 'failure');
   return failures.length === 0 ? { outcome: 'added' } : { outcome: 'unfit', reason: failures.map(({ message }) => message).join('; ') };
+}
+
+async function listOrdersBeside(inventory: Inventory, { pool, cluster }: Order): Promise<readonly Order[]> {
+  const state = (await inventory.pools.list()).find(({ name }) => name === pool);
+  return state?.orders.filter((order) => order.cluster.uid === cluster.uid) ?? [];
+}
+
+/** Returns the login to the bastion of an order's cluster, or undefined if no bastion is ready. */
+async function loadBastion(inventory: Inventory, order: Order): Promise<JumpLogin | undefined> {
+  const bastion = findBastion(order.cluster, await listOrdersBeside(inventory, order));
+  if (bastion?.phase !== 'ready') return undefined;
+  return asJumpLogin((await inventory.find(bastion.id)).host, await inventory.loadKey(bastion.id));
+}
+
+/** Stores a bastion, and makes it the jump host of the hosts that were behind the cluster's former bastion. */
+async function addBastion(inventory: Inventory, order: Order, bastion: Host, privateKey: string): Promise<void> {
+  await inventory.save(bastion, privateKey);
+  const behind = (await listOrdersBeside(inventory, order)).filter(({ isBehindBastion, phase }) => isBehindBastion && phase !== 'leaving');
+  for (const { host } of await inventory.list()) {
+    if (behind.some(({ id }) => id === host.name)) await inventory.save(host, undefined, asJumpLogin(bastion, privateKey));
+  }
 }

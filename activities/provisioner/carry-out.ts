@@ -6,9 +6,8 @@ import { writeSeconds } from '../../api/validation/durations.ts';
 import type { PoolTask } from '../../domain/hosts/decide-orders.ts';
 import { renderUserData } from '../../domain/hosts/first-contact.ts';
 import { removalOf } from '../../domain/hosts/host-state.ts';
-import { findSpec, isOrderOf, removalOrder } from '../../domain/hosts/order.ts';
+import { isOrderOf, preparationHash, removalOrder } from '../../domain/hosts/order.ts';
 import type { ListedMachine, Order, PoolState, PoolUse, FailedCall } from '../../domain/hosts/order.ts';
-import { canonicalHash } from '../../domain/rollout/canonical-hash.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Inventory } from '../hosts/inventory.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
@@ -46,11 +45,7 @@ export async function carryOut(task: PoolTask, ofPool: PoolContext): Promise<voi
     return noteFailure(create(sent, context), context, order.setback, (setback) => pools.saveOrder({ ...sent, setback }));
   }
   const { use } = task;
-  if (task.action === 'orderSpare') {
-    const found = findSpec({ requirements: { pool: name } }, use.cluster, [context.state]);
-    if (found !== undefined) await pools.addOrders(context.state, use.cluster, [{ spec: found.spec }]);
-    return;
-  }
+  if (task.action === 'order') return void (await pools.addOrders(context.state, use.cluster, [{ spec: task.spec }]));
   if (task.action === 'prepare') {
     return noteFailure(prepare(use, context), context, use.setback, (setback) => pools.saveUse(name, { ...use, setback }));
   }
@@ -102,7 +97,8 @@ async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolCo
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
   const wanted = (await context.records.load(cluster.uid))?.desired.endpoint;
   const endpoint = wanted?.ordered?.pool === pool.name ? { port: wanted.port } : undefined;
-  const answer = await callProvisioner(pool, { kind: 'PrepareRequest', ...request, ...defined({ endpoint }) }, signal);
+  const hasBastion = pool.provisioner.bastion && true;
+  const answer = await callProvisioner(pool, { kind: 'PrepareRequest', ...request, ...defined({ endpoint, hasBastion }) }, signal);
   if (endpoint !== undefined && answer.kind === 'PrepareAnswer' && answer.endpoint === undefined) {
     throw new ProvisionerError(
       `pool ${pool.name}: PrepareRequest: ${pool.provisioner.command} answered without the endpoint that loadBalancer.pool of cluster ${cluster.name} needs`,
@@ -112,7 +108,7 @@ async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolCo
     pool.name,
     answer.kind === 'Refusal'
       ? { ...before, cluster, setback: refusedSetback(answer, setback, context) }
-      : { cluster, ...defined({ installation: before.installation }), prepared: answer, preparedFor: canonicalHash(request.parameters) },
+      : { cluster, ...defined({ installation: before.installation }), prepared: answer, preparedFor: preparationHash(pool.provisioner) },
   );
 }
 
@@ -141,7 +137,7 @@ async function create(order: Order, context: PoolContext): Promise<void> {
       shared: (await inventory.pools.findUse(pool.name, cluster.uid))?.prepared?.shared ?? {},
       order: order.id,
       role: spec.role,
-      ...defined({ failureDomain: spec.failureDomain }),
+      ...defined({ failureDomain: spec.failureDomain, isBehindBastion: order.isBehindBastion || undefined }),
       userData: renderUserData({ user: pool.user, loginKey: login.publicKey, hostKey: firstHostKey }),
     },
     signal,

@@ -84,13 +84,13 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
         saved
           .filter((each) => each !== undefined)
           .map(async ({ savedAt, pool: { name, provisioner } }): Promise<PoolState> => {
-            const { parameters, minMachines, maxMachines, idleTimeoutMs } = provisioner;
+            const { parameters, bastion, minMachines, maxMachines, idleTimeoutMs } = provisioner;
             const [orders, uses, listing] = await Promise.all([
               getAll<Order>(keys, `pools/${name}/orders/`),
               getAll<PoolUse>(keys, `pools/${name}/uses/`),
               get<PoolListing>(`pools/${name}/listing.json`),
             ]);
-            return { name, savedAt, parameters, minMachines, maxMachines, idleTimeoutMs, orders, uses, ...defined({ listing }) };
+            return { name, savedAt, parameters, minMachines, maxMachines, idleTimeoutMs, orders, uses, ...defined({ bastion, listing }) };
           }),
       );
     },

@@ -3,7 +3,8 @@ import { defined } from '../../api/defined.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import type { BackupOrder, BackupPool } from '../../domain/backup/backup-manifest.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
-import { removalOrder, type NewStoredOrder } from '../../domain/hosts/order.ts';
+import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
+import { isBastion, removalOrder, type NewStoredOrder } from '../../domain/hosts/order.ts';
 import { decideRestoredOrder, hasLostMachine, nodeNameScript, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -64,7 +65,8 @@ async function restore(context: Context, { pools, machines, loadBalancer }: Requ
     const states = await inventory.pools.list();
     const stored = new Set(states.flatMap((state) => state.orders.map(({ id }) => id)));
     const left = orders.filter(({ order }) => !stored.has(order.id)).map((each) => withCurrentHash(each, machines, states));
-    const known = await settleAll(left.map((each) => restoreHost(context, each, listed.has(each.order.id))));
+    const bastion = orders.find(({ order }) => isBastion(order));
+    const known = await settleAll(left.map((each) => restoreHost(context, each, { listed, bastion })));
     // Removes machines that were ordered after the backup, because their SSH keys were lost with the store.
     const newer = [...listed].filter((id) => !ordered.has(id)).map(removalOrder);
     return { pool, use, known, newer };
@@ -110,16 +112,26 @@ async function findMachines({ inventory, cluster, signal }: Context, saved: Back
 }
 
 /** Puts an ordered machine back into the inventory, unless it has to go. Returns its order for the store. */
-async function restoreHost(context: Context, saved: BackupOrder, isListed: boolean): Promise<NewStoredOrder> {
+async function restoreHost(
+  context: Context,
+  saved: BackupOrder,
+  { listed, bastion }: { readonly listed: ReadonlySet<string>; readonly bastion: BackupOrder | undefined },
+): Promise<NewStoredOrder> {
   const { inventory, runner, signal } = context;
-  const { id, spec, machine } = saved.order;
-  const { action } = decideRestoredOrder(saved, isListed);
+  const { id, spec, machine, isBehindBastion } = saved.order;
+  const { action } = decideRestoredOrder(saved, listed.has(id));
   if (action === 'delete' || saved.entry === undefined) return removalOrder(id);
   const { host, claim, privateKey } = saved.entry;
-  const jumpHost = (await inventory.pools.load(host.pool))?.jumpHost;
+  // Without a bastion in the backup, the host's own key is a stand-in. The host is unknown until the pool has made another bastion.
+  const jumpHost =
+    isBehindBastion === true
+      ? host.jumpHost && asJumpLogin(host.jumpHost, bastion?.entry?.privateKey ?? privateKey)
+      : (await inventory.pools.load(host.pool))?.jumpHost;
+  const isBastionLost =
+    isBehindBastion === true && (bastion === undefined || decideRestoredOrder(bastion, listed.has(bastion.order.id)).action === 'delete');
   await inventory.save(host, privateKey, jumpHost ?? 'none');
-  // Stops the recovery if the jump host is away, because a host that cannot be cleaned is deleted.
-  if (jumpHost !== undefined) await inventory.jumpHosts.through(jumpHost).check(checkTimeoutMs);
+  // Stops the recovery if the jump host is away, because a host that cannot be cleaned is deleted. A lost bastion never returns.
+  if (jumpHost !== undefined && !isBastionLost) await inventory.jumpHosts.through(jumpHost).check(checkTimeoutMs);
   const isCleaned = action === 'clean' || (action === 'check' && (await runsOtherThanClaimed(context, saved.entry)));
   const failure = isCleaned ? await cleanHost(runner, host, signal) : undefined;
   if (failure !== undefined) await discardHost(inventory, id, failure);
@@ -131,7 +143,7 @@ async function restoreHost(context: Context, saved: BackupOrder, isListed: boole
     // An earlier, interrupted run of this activity may have restored the host's claim, so release it.
     await inventory.release(id, claim);
   }
-  return { id, spec, phase: 'ready', ...defined({ machine }) };
+  return { id, spec, phase: 'ready', ...defined({ machine, isBehindBastion }) };
 }
 
 /** True if the host runs another Machine than its claim names, or none. False if it does not answer, because it may only be off. */

@@ -41,8 +41,13 @@ export const withOpenStackPool = (
   // The idle timeout is 0, so that an OpenStack server is deleted together with its Machine, as in Cluster API.
   const usual = { name: poolName, ...DEFAULT_HOST, provisioner: withDefaults({ command: OPENSTACK_PROGRAM, idleTimeout: '0s' }) };
   const pool: ProvisionedPool = pools.find((one) => one.name === poolName) ?? usual;
+  const bastion = spec.bastion && {
+    ...withoutEmpty(spec.bastion.flavor === undefined ? { flavor, image, rootVolume } : { image }),
+    ...spec.bastion,
+  };
   const provisioner = {
     ...pool.provisioner,
+    ...(pool.jumpHost === undefined && defined({ bastion })),
     env: [...pool.provisioner.env, ...env.filter(({ value }) => value.trim() !== '')],
     parameters: { loadBalancer: withoutEmpty({ flavor, image, rootVolume }), ...pool.provisioner.parameters, ...spec.parameters },
   };

@@ -29,8 +29,16 @@ const containerSchema = z.object({
 const volumeSchema = z.object({ hostPath: z.object({ path: z.string() }).optional() });
 const podSchema = z.object({ spec: z.object({ containers: z.array(containerSchema), volumes: z.array(volumeSchema).catch([]) }) });
 
+/** Results of `findKubeVip`, because several rules and the conversion ask for one manifest's. */
+const found = new WeakMap<readonly Resource[], KubeVip | undefined>();
+
 /** Returns the kube-vip in the control plane's `files`; undefined if there is none, or if it serves only Services. */
 export const findKubeVip = (resources: readonly Resource[]): KubeVip | undefined => {
+  if (!found.has(resources)) found.set(resources, readKubeVip(resources));
+  return found.get(resources);
+};
+
+const readKubeVip = (resources: readonly Resource[]): KubeVip | undefined => {
   const document = findResource(resources, 'KubeadmControlPlane')?.document;
   if (document === undefined) return undefined;
   for (const index of itemsAt(document, FILES).slice(0, LIMITS.files).keys()) {

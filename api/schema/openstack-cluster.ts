@@ -3,11 +3,13 @@ import { z } from 'zod';
 import { defined } from '../defined.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import { DEFAULT_OPENSTACK_CIDR, type OpenStackParameters, type OpenStackRule } from '../openstack-parameters.ts';
+import { isMap } from '../read/manifest-document.ts';
+import { toPrintable } from '../validation/hidden.ts';
 import { checkEndpointHost } from '../validation/hosts.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkCidr, checkNetwork } from '../validation/networks.ts';
 import { notUsed, type Warning } from '../validation/warning.ts';
-import { integer, isUnset, list, notSupported, object, text } from './fields.ts';
+import { integer, isUnset, list, notSupported, object, orUnset, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 import {
   atMostOne,
@@ -20,6 +22,7 @@ import {
   word,
   words,
 } from './openstack-fields.ts';
+import { machineSpecOf } from './openstack-machine.ts';
 
 const address = text((value) =>
   ipaddr.IPv4.isValidFourPartDecimal(value)
@@ -113,11 +116,45 @@ const commonFields = {
     .optional()
     .describe('Failure domains over which Slipway spreads the control planes. Default: Nova chooses.'),
   controlPlaneOmitAvailabilityZone: flag,
-  bastion: ignored("Slipway makes no bastion. To use one of yours, name it as the jumpHost of the cluster's SSHHostPool"),
+};
+
+const BASTION = ['spec', 'bastion'];
+
+type Bastion = { readonly parameters?: OpenStackParameters & { readonly zone?: string }; readonly warnings: readonly Warning[] };
+
+const withoutBastion = (why: string, expected?: string): Bastion => ({
+  warnings: [{ path: BASTION, wrong: notUsed(`${why}, so Slipway makes no bastion`, expected) }],
+});
+
+/** Schema of a bastion. An invalid one causes only a warning, because earlier versions accepted any value here. */
+const bastionOf = (version: 'v1beta1' | 'v1beta2') => {
+  const schema = object({
+    enabled: flag,
+    spec: machineSpecOf(version, [...BASTION, 'spec']).optional(),
+    availabilityZone: optionalWord,
+    floatingIP: orUnset(address),
+  });
+  const read = (value: unknown): Bastion => {
+    if (isUnset(value) || (isMap(value) && value['enabled'] === false)) return { warnings: [] };
+    const { data, error } = schema.safeParse(value);
+    if (data === undefined) {
+      const [issue] = error.issues;
+      const field = ['bastion', ...(issue?.path ?? []), ...(issue?.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [])].join('.');
+      return withoutBastion(`${toPrintable(field, 100)} is not valid or not supported`, 'write its spec as in an OpenStackMachineTemplate');
+    }
+    const own = withoutEmpty({ zone: data.availabilityZone, bastionFloatingIP: data.floatingIP });
+    return { parameters: { ...data.spec?.parameters, ...own }, warnings: data.spec?.warnings ?? [] };
+  };
+  return z
+    .unknown()
+    .transform(read)
+    .optional()
+    .describe('A [jump host](../openstack.md#bastion): `enabled`, `spec` as in a template, `availabilityZone`, `floatingIP`.');
 };
 
 const specV1Beta2 = object({
   ...commonFields,
+  bastion: bastionOf('v1beta2'),
   managedNetwork: object({ mtu, enablePortSecurity: flag.describe(`Not used: ${KEEPS_SECURITY}.`) }).optional(),
   managedRouter: object({ externalIPs: routerIPs }).optional(),
   enableExternalNetwork: flag.describe("false: no router and no floating IPs. The worker must then reach the cluster's network."),
@@ -138,6 +175,7 @@ const specV1Beta2 = object({
 
 const specV1Beta1 = object({
   ...commonFields,
+  bastion: bastionOf('v1beta1'),
   networkMTU: mtu,
   disablePortSecurity: ignored(KEEPS_SECURITY),
   externalRouterIPs: routerIPs,
@@ -222,7 +260,10 @@ const listOverridden = (spec: Spec, balancer: readonly string[]): readonly Warni
   return cases.filter(([applies]) => applies).map(([, path, wrong]) => ({ path: ['spec', ...path], wrong }));
 };
 
-/** Converts an OpenStackCluster's spec to the parameters of slipway-openstack, plus credentials reference, endpoint and zones. */
+const judgeBastion = ({ bastion = { warnings: [] }, enableExternalNetwork }: Spec): Bastion =>
+  bastion.parameters !== undefined && enableExternalNetwork === false ? withoutBastion('the cluster has no external network') : bastion;
+
+/** Converts an OpenStackCluster's spec to the parameters of slipway-openstack, plus credentials reference, endpoint, bastion and zones. */
 const convertSpec = (spec: Spec, warnings: readonly Warning[]) => ({
   identityRef: spec.identityRef,
   parameters: toParameters(spec),
@@ -230,9 +271,10 @@ const convertSpec = (spec: Spec, warnings: readonly Warning[]) => ({
     host: spec.controlPlaneEndpoint?.host || undefined,
     port: spec.controlPlaneEndpoint?.port || spec.apiServer?.port || undefined,
   }),
+  bastion: judgeBastion(spec).parameters,
   hasLoadBalancer: spec.apiServer?.managedLoadBalancer?.enabled === true,
   zones: spec.controlPlaneOmitAvailabilityZone === true ? [] : (spec.controlPlaneAvailabilityZones ?? []),
-  warnings,
+  warnings: [...judgeBastion(spec).warnings, ...warnings],
 });
 
 const clusterOf = <Schema extends z.ZodType>(version: 'v1beta1' | 'v1beta2', spec: Schema) =>

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import { DISK_NAME, type OpenStackParameters, type OpenStackSelector } from '../openstack-parameters.ts';
+import type { Path } from '../read/manifest-document.ts';
 import { integer, list, notSupported, object, only, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 import {
@@ -156,24 +157,24 @@ const toParameters = (spec: Spec, flavor: string | undefined): OpenStackParamete
 };
 
 /** Converts an OpenStackMachineTemplate's machine spec to the parameters of slipway-openstack. */
-const convertSpec = (spec: Spec, flavor: string | undefined) => ({
+const convertSpec = (spec: Spec, flavor: string | undefined, path: Path) => ({
   parameters: toParameters(spec, flavor),
   identityRef: spec.identityRef,
-  warnings: listIgnored(spec, ['spec', 'template', 'spec']),
+  warnings: listIgnored(spec, path),
 });
 
-const templateOf = <Schema extends z.ZodType>(version: 'v1beta1' | 'v1beta2', spec: Schema) =>
+/** Returns the schema of a server's spec in a template or a bastion. `path` is the spec's place in its document, for warnings. */
+export const machineSpecOf = (version: 'v1beta1' | 'v1beta2', path: Path) =>
+  version === 'v1beta1'
+    ? specV1Beta1.transform((spec) => convertSpec(spec, spec.flavorID || spec.flavor, path))
+    : specV1Beta2.transform((spec) => convertSpec(spec, toName(spec.flavor), path));
+
+const templateOf = (version: 'v1beta1' | 'v1beta2') =>
   object({
     ...headOf('OpenStackMachineTemplate', version),
-    spec: object({ template: object({ spec }) }),
+    spec: object({ template: object({ spec: machineSpecOf(version, ['spec', 'template', 'spec']) }) }),
     status,
   });
 
-export const openStackMachineTemplateSchema = templateOf(
-  'v1beta1',
-  specV1Beta1.transform((spec) => convertSpec(spec, spec.flavorID || spec.flavor)),
-);
-export const openStackMachineTemplateV1Beta2 = templateOf(
-  'v1beta2',
-  specV1Beta2.transform((spec) => convertSpec(spec, toName(spec.flavor))),
-);
+export const openStackMachineTemplateSchema = templateOf('v1beta1');
+export const openStackMachineTemplateV1Beta2 = templateOf('v1beta2');

@@ -92,6 +92,13 @@ const findCloudsWarnings = (resources: readonly Resource[]): readonly ManifestPr
   return [error, ...warnings].flatMap((wrong) => problemsAt(secret.document, placeOf(secret, CLOUDS_SECRET.clouds), wrong));
 };
 
+const findBastionWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const cluster = findResource(resources, 'OpenStackCluster');
+  const pool = findResource(resources, 'SSHHostPool', nameOpenStackPool(findResource(resources, 'Cluster')?.name ?? ''));
+  if (cluster?.manifest?.spec.bastion === undefined || pool?.manifest?.spec.jumpHost === undefined) return [];
+  return [problemAt(cluster.document, ['spec', 'bastion'], notUsed(`pool ${pool.name} has a jumpHost, so Slipway makes no bastion`))];
+};
+
 /** Returns a warning for each field of a manifest for OpenStack that has no effect. */
 export const findOpenStackWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...ofKind(resources, 'OpenStackCluster').flatMap(({ document, manifest }) =>
@@ -100,6 +107,7 @@ export const findOpenStackWarnings = (resources: readonly Resource[]): readonly 
   ...ofKind(resources, 'OpenStackMachineTemplate').flatMap(({ document, manifest }) =>
     (manifest?.spec.template.spec.warnings ?? []).map(({ path, wrong }) => problemAt(document, path, wrong)),
   ),
+  ...findBastionWarnings(resources),
   ...findCloudsWarnings(resources),
   ...onlyWarnings(judgeFixedAddresses(resources)),
 ];

@@ -60,10 +60,16 @@ export async function fetchKubeconfig(session: TemporalSession, name: string, ho
 /** Says how kubectl reaches an API server that is behind a jump host. The kubeconfig names no proxy, because its user may need none. */
 async function tellJumpHost(session: TemporalSession, { identity, machines }: ClusterState): Promise<void> {
   if (machines.every(({ ssh }) => ssh === undefined)) return;
-  const [jumpHost] = findApiHosts(await askInventory(session, 'listHosts', {}), identity).flatMap((host) => host.jumpHost ?? []);
+  const entries = await askInventory(session, 'listHosts', {});
+  const [jumpHost] = findApiHosts(entries, identity).flatMap((host) => host.jumpHost ?? []);
   if (jumpHost === undefined) return;
-  const { address, port, user } = jumpHost;
-  writeStory(`The API server is behind jump host ${describeJumpHost(jumpHost)}. From outside its network, open a tunnel for kubectl:`);
+  const isBastion = entries.some(({ host }) => host.ordered?.isBastion === true && host.hostKey === jumpHost.hostKey);
+  const { address, port, user } = isBastion ? { ...jumpHost, user: 'USER' } : jumpHost;
+  writeStory(
+    isBastion
+      ? "If kubectl cannot reach the endpoint, open a tunnel through the bastion, as its image's default user with the key of its sshKeyName:"
+      : `The API server is behind jump host ${describeJumpHost(jumpHost)}. From outside its network, open a tunnel for kubectl:`,
+  );
   writeStory(`  ssh -fN -D 1080 ${port === DEFAULT_HOST.port ? '' : `-p ${port} `}${user}@${address}`);
   writeStory(`  kubectl config set-cluster slipway-${identity.name} --proxy-url socks5://localhost:1080`);
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { JumpHost } from '../../api/host-pool.ts';
+import type { JumpAccess } from '../../api/host-pool.ts';
 import type { MachineAccess } from '../../workflows/contracts/request-contracts.ts';
 import { GeneralError, messageOf, SetupError } from '../errors.ts';
 import { shellWord } from '../render/shell-word.ts';
@@ -26,7 +26,7 @@ function isMachineAccess(value: unknown): value is MachineAccess {
 }
 
 /** File names relative to the folder in which ssh runs, because ssh would interpret spaces, quotes, % and $ in a full path. */
-const [KEY, KNOWN_HOSTS] = ['key', 'known_hosts'];
+const [KEY, JUMP_KEY, KNOWN_HOSTS] = ['key', 'jump_key', 'known_hosts'];
 /** Name of the jump host in KNOWN_HOSTS. No host has it, because it is not a DNS name. */
 const JUMP_ALIAS = 'jump_host';
 
@@ -38,7 +38,9 @@ export async function runSsh(access: MachineAccess, remote: readonly string[]): 
   const { host, port, user, privateKey, hostKey, jumpHost } = access;
   const directory = await mkdtemp(join(tmpdir(), 'slipway-ssh-'));
   try {
-    await writeFile(join(directory, KEY), privateKey.endsWith('\n') ? privateKey : `${privateKey}\n`, { mode: 0o600 });
+    const writeKey = (name: string, key: string) => writeFile(join(directory, name), `${key.trimEnd()}\n`, { mode: 0o600 });
+    await writeKey(KEY, privateKey);
+    if (jumpHost?.privateKey !== undefined) await writeKey(JUMP_KEY, jumpHost.privateKey);
     // In known_hosts, a host with port 22 is listed without the port.
     const known = port === 22 ? host : `[${host}]:${port}`;
     const ofJumpHost = jumpHost === undefined ? '' : `${JUMP_ALIAS} ${jumpHost.hostKey}\n`;
@@ -62,13 +64,14 @@ export async function runSsh(access: MachineAccess, remote: readonly string[]): 
   }
 }
 
-/** Returns the command that leads through a jump host. It logs in with the user's own SSH configuration and keys. */
-function proxyCommand({ address, port, user }: JumpHost): string {
+/** Returns the command that leads through a jump host. It uses the user's own SSH configuration, and keys unless it has one. */
+function proxyCommand({ address, port, user, privateKey }: JumpAccess): string {
   const pinned = [`UserKnownHostsFile=${KNOWN_HOSTS}`, `HostKeyAlias=${JUMP_ALIAS}`, 'StrictHostKeyChecking=yes'].flatMap((option) => [
     '-o',
     option,
   ]);
-  return ['ssh', ...pinned, '-p', String(port), '-l', user, '-W', '[%h]:%p', '--', address].map(shellWord).join(' ');
+  const login = privateKey === undefined ? [] : ['-i', JUMP_KEY, '-o', 'IdentitiesOnly=yes'];
+  return ['ssh', ...pinned, ...login, '-p', String(port), '-l', user, '-W', '[%h]:%p', '--', address].map(shellWord).join(' ');
 }
 
 async function spawnSsh(cwd: string, args: readonly string[]): Promise<number> {

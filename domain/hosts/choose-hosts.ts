@@ -10,7 +10,7 @@ export type HostRequest = {
   readonly requirements: HostRequirements;
   readonly failureDomain?: string;
   /** Role that Slipway passes to the provisioner when it orders the host; undefined means worker. */
-  readonly role?: MachineRole | 'load-balancer';
+  readonly role?: MachineRole | 'load-balancer' | 'bastion';
   /** Hash of the required machine specification. A provisioner's host matches only if it was ordered with it; undefined: none does. */
   readonly spec?: string;
 };

@@ -1,9 +1,19 @@
 import type { ClusterIdentity } from '../state/identity.ts';
-import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { chooseHosts, describeLack, type HostRequest } from './choose-hosts.ts';
 import { isQuarantined } from './host-state.ts';
 import type { HostEntry } from './host.ts';
-import { findSpec, isComing, isLasting, failedCallOf, withSpec } from './order.ts';
+import {
+  chooseRoute,
+  findBastionSpec,
+  findSpec,
+  isBastion,
+  isComing,
+  isLasting,
+  failedCallOf,
+  preparationHash,
+  withoutBastions,
+  withSpec,
+} from './order.ts';
 import type { Order, OrderSpec, PoolState, PoolUse, FailedCall } from './order.ts';
 
 export type NewOrder = { readonly pool: PoolState; readonly spec: OrderSpec };
@@ -49,7 +59,7 @@ export function decideSupply(
     supplyFrom(
       pool,
       wanted,
-      pool.orders.filter((order) => order.cluster.uid === cluster.uid && order.phase === 'ready' && idle.has(order.id)),
+      withoutBastions(pool.orders).filter((order) => order.cluster.uid === cluster.uid && order.phase === 'ready' && idle.has(order.id)),
     ),
   );
   return (
@@ -65,20 +75,21 @@ export function decideSupply(
 /** @param idle the cluster's idle machines that none of its requests can use */
 function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly Order[]): SupplyDecision {
   const isHeld = (order: Order): boolean => isLasting(failedCallOf(order, pool));
-  const coming = pool.orders.filter(isComing).toSorted((a, b) => Number(isHeld(a)) - Number(isHeld(b)));
+  const orders = withoutBastions(pool.orders);
+  const coming = orders.filter(isComing).toSorted((a, b) => Number(isHeld(a)) - Number(isHeld(b)));
   const bySpec = [...Map.groupBy(wanted, ({ spec }) => spec.hash)].map(([hash, all]) => {
     const awaited = coming.filter(({ spec }) => spec.hash === hash).slice(0, all.length);
     return { awaited, missing: all.slice(awaited.length) };
   });
   const [awaited, missing] = [bySpec.flatMap((each) => each.awaited), bySpec.flatMap((each) => each.missing)];
-  const staying = pool.orders.filter(({ phase }) => phase !== 'leaving').length;
+  const staying = orders.filter(({ phase }) => phase !== 'leaving').length;
   const surplus = missing.length === 0 ? 0 : Math.max(0, staying + missing.length - pool.maxMachines);
   if (surplus > idle.length) {
     const lack = `pool ${pool.name} has ${staying} of at most ${pool.maxMachines} machines (maxMachines), and ${missing.length} more ${missing.length === 1 ? 'is' : 'are'} needed`;
     return { action: 'lack', ...nothing, reasons: [lack] };
   }
-  const order = missing.slice(0, Math.max(0, pool.maxMachines - pool.orders.length));
-  const blocking = order.length < missing.length ? pool.orders.filter(({ phase }) => phase === 'leaving') : [];
+  const order = missing.slice(0, Math.max(0, pool.maxMachines - orders.length));
+  const blocking = order.length < missing.length ? orders.filter(({ phase }) => phase === 'leaving') : [];
   const setbacks = [...new Set([...awaited, ...blocking].flatMap((each) => failedCallOf(each, pool)?.message ?? []))];
   // Reports a provisioner's failure only after all pending machines have failed, so that the autoscaler knows how many were delivered.
   if (missing.length === 0 && awaited.every(isHeld)) return { action: 'held', ...nothing, reasons: setbacks };
@@ -96,7 +107,8 @@ function supplyFrom(pool: PoolState, wanted: readonly NewOrder[], idle: readonly
  */
 export type PoolTask =
   | { readonly action: 'create' | 'admit' | 'delete' | 'retire'; readonly order: Order; readonly reasons: readonly string[] }
-  | { readonly action: 'prepare' | 'cleanUp' | 'orderSpare'; readonly use: PoolUse; readonly reasons: readonly string[] };
+  | { readonly action: 'prepare' | 'cleanUp'; readonly use: PoolUse; readonly reasons: readonly string[] }
+  | { readonly action: 'order'; readonly use: PoolUse; readonly spec: OrderSpec; readonly reasons: readonly string[] };
 
 export type PoolFacts = {
   readonly pool: PoolState;
@@ -122,7 +134,7 @@ export function decidePool(facts: PoolFacts): readonly PoolTask[] {
 
 function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly PoolTask[] {
   const { pool, deleted, now } = facts;
-  let aboveLeast = orders.filter(({ phase }) => phase !== 'leaving').length - pool.minMachines;
+  let aboveLeast = withoutBastions(orders).filter(({ phase }) => phase !== 'leaving').length - pool.minMachines;
   // When a pool shrinks, machines that are still being created are dropped first, so that the pool keeps those that already work.
   return orders
     .toSorted((a, b) => Number(isComing(b)) - Number(isComing(a)))
@@ -131,15 +143,21 @@ function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly Pool
       if (order.phase === 'leaving') return isDue(order.setback, pool, now) ? task('delete', 'its machine has to go') : [];
       if (deleted.has(order.cluster.uid)) return task('retire', 'its cluster is deleted');
       const useless = whyUseless(order, facts);
-      if (useless !== undefined || (aboveLeast > 0 && isUnneeded(order, facts))) {
-        aboveLeast -= 1;
+      if (
+        useless !== undefined ||
+        (isBastion(order) ? isUnneededBastion(order, orders, pool) : aboveLeast > 0 && isUnneeded(order, facts))
+      ) {
+        if (!isBastion(order)) aboveLeast -= 1;
         return task('retire', useless ?? 'no Machine needs it');
       }
       if (order.phase === 'made') return task('admit', 'its machine has an address');
       if (order.phase === 'undoing') return task('delete', 'the attempt has failed');
       const use = pool.uses.find(({ cluster }) => cluster.uid === order.cluster.uid);
-      const mayCreate = order.phase === 'sent' || (order.phase === 'ordered' && use !== undefined && isPrepared(use, pool));
-      return mayCreate && isDue(order.setback, pool, now) ? task('create', 'it has no machine yet') : [];
+      if (order.phase === 'ready' || !isDue(order.setback, pool, now)) return [];
+      if (order.phase === 'sent') return task('create', 'it has no machine yet');
+      const route = chooseRoute(order, pool);
+      if (use === undefined || !isPrepared(use, pool) || route === 'wait') return [];
+      return [{ action: 'create', order: { ...order, isBehindBastion: route === 'bastion' }, reasons: ['it has no machine yet'] }];
     });
 }
 
@@ -155,11 +173,21 @@ function whyUseless(order: Order, { pool, hosts }: PoolFacts): string | undefine
 function isUnneeded(order: Order, { pool, wanted, idleSince, now }: PoolFacts): boolean {
   if (wanted.has(order.spec.hash)) return false;
   if (order.phase === 'ready') return now - (idleSince.get(order.id) ?? Number.POSITIVE_INFINITY) >= pool.idleTimeoutMs;
-  return order.phase === 'ordered' || (order.phase === 'sent' && order.setback !== undefined);
+  return isUnmade(order);
+}
+
+/** A changed specification replaces only a bastion that could not be made, because replacing one cuts the worker off from the cluster. */
+function isUnneededBastion(bastion: Order, orders: readonly Order[], pool: PoolState): boolean {
+  if (bastion.phase !== 'ready') return isUnmade(bastion) && bastion.spec.hash !== findBastionSpec(bastion.cluster, pool)?.hash;
+  return pool.bastion === undefined && !orders.some(({ isBehindBastion }) => isBehindBastion === true);
+}
+
+function isUnmade({ phase, setback }: Order): boolean {
+  return phase === 'ordered' || (phase === 'sent' && setback !== undefined);
 }
 
 function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now }: PoolFacts): readonly PoolTask[] {
-  const task = (action: 'prepare' | 'cleanUp' | 'orderSpare', reason: string) => [{ action, use, reasons: [reason] }];
+  const task = (action: 'prepare' | 'cleanUp', reason: string) => [{ action, use, reasons: [reason] }];
   if (deleted.has(use.cluster.uid)) {
     const mayBegin = use.phase !== 'leaving' || isDue(use.setback, pool, now);
     return orders.length === 0 && mayBegin ? task('cleanUp', 'the last machine of the cluster is gone') : [];
@@ -167,12 +195,18 @@ function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now 
   if (!isPrepared(use, pool) && orders.some(({ phase }) => phase === 'ordered')) {
     return isDue(use.setback, pool, now) ? task('prepare', 'an order waits for it') : [];
   }
-  const isShort = use.isRestoring !== true && orders.filter(({ phase }) => phase !== 'leaving').length < pool.minMachines;
-  return isShort && pool.orders.length < pool.maxMachines ? task('orderSpare', 'the cluster has fewer than minMachines') : [];
+  if (use.isRestoring === true) return [];
+  const order = (spec: OrderSpec | undefined, reason: string): readonly PoolTask[] =>
+    spec === undefined ? [] : [{ action: 'order', use, spec, reasons: [reason] }];
+  // Waits until a former bastion is gone, because the next one may need its floating IP.
+  if (pool.bastion !== undefined && !orders.some(isBastion)) return order(findBastionSpec(use.cluster, pool), 'the cluster has no bastion');
+  const isShort = withoutBastions(orders).filter(({ phase }) => phase !== 'leaving').length < pool.minMachines;
+  if (!isShort || withoutBastions(pool.orders).length >= pool.maxMachines) return [];
+  return order(findSpec({ requirements: { pool: pool.name } }, use.cluster, [pool])?.spec, 'the cluster has fewer than minMachines');
 }
 
-function isPrepared({ preparedFor }: PoolUse, { parameters }: PoolState): boolean {
-  return preparedFor === canonicalHash(parameters);
+function isPrepared({ preparedFor }: PoolUse, pool: PoolState): boolean {
+  return preparedFor === preparationHash(pool);
 }
 
 /**

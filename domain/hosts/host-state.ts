@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { Host, HostClaim, HostEntry } from './host.ts';
 
-export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked' | 'being removed';
+export type HostState = 'free' | 'in use' | 'cordoned' | 'quarantined' | 'never checked' | 'being removed' | 'bastion';
 
 /** Stands in for a cluster UID to reserve a host that a provisioner is about to delete. */
 const removalUid = 'removal';
@@ -17,6 +17,7 @@ export function stateOfHost({ host, claim }: HostEntry): { readonly state: HostS
   if (claim?.cluster.uid === removalUid) return { state: 'being removed' };
   if (claim !== undefined) return { state: 'in use', ...defined({ reason: outage?.reason }) };
   if (quarantined !== undefined) return { state: 'quarantined', reason: quarantined.reason };
+  if (host.ordered?.isBastion === true) return { state: 'bastion' };
   const failures = findings.filter(({ severity }) => severity === 'failure');
   if (failures.length > 0) return { state: 'quarantined', reason: failures.map(({ message }) => message).join('; ') };
   if (cordoned !== undefined) return { state: 'cordoned', reason: cordoned.reason };

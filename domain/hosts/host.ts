@@ -52,6 +52,8 @@ export type OrderedHost = {
   /** When the provisioner reported the machine, in epoch milliseconds. */
   readonly since: number;
   readonly nodeLabels: Readonly<Record<string, string>>;
+  /** Set if the host is the jump host of its cluster's machines. It runs no Machine. */
+  readonly isBastion?: true;
 };
 
 /** Who or what cordoned or quarantined a host or reported its outage, why, and when (epoch milliseconds). */

@@ -1,4 +1,4 @@
-import type { JumpHost } from '../../api/host-pool.ts';
+import type { JumpHost, JumpLogin } from '../../api/host-pool.ts';
 import { describeAddress } from '../network/reach.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { Host, HostEntry } from './host.ts';
@@ -8,6 +8,10 @@ import { sshFingerprint } from './ssh-fingerprint.ts';
 /** Formats a jump host as ssh's option -J takes it: "ann@192.0.2.1", or "ann@192.0.2.1:2222". */
 export function describeJumpHost({ user, address, port }: Omit<JumpHost, 'hostKey'>): string {
   return `${user}@${describeAddress({ host: address, port }).replace(/:22$/, '')}`;
+}
+
+export function asJumpLogin({ address, port, user, hostKey }: JumpHost, privateKey: string): JumpLogin {
+  return { address, port, user, hostKey, privateKey };
 }
 
 /**

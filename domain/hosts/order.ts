@@ -55,6 +55,8 @@ export type Order = {
   readonly spec: OrderSpec;
   readonly phase: OrderPhase;
   readonly orderedAt: number;
+  /** True if only the cluster's bastion leads to the machine. It is decided anew whenever the order leaves the phase `ordered`. */
+  readonly isBehindBastion?: boolean;
   readonly machine?: {
     readonly id: string;
     readonly address: string;
@@ -66,7 +68,7 @@ export type Order = {
 };
 
 /** The fields that a caller gives for a new order. Without `id` and `phase`, the order gets a random ID and the phase `ordered`. */
-export type NewStoredOrder = Pick<Order, 'spec'> & Partial<Pick<Order, 'id' | 'phase' | 'machine'>>;
+export type NewStoredOrder = Pick<Order, 'spec'> & Partial<Pick<Order, 'id' | 'phase' | 'machine' | 'isBehindBastion'>>;
 
 /** Records that a cluster uses a provisioner, from its first ordered machine until the provisioner has cleaned up after the cluster. */
 export type PoolUse = {
@@ -79,7 +81,7 @@ export type PoolUse = {
   /** Set until a recovery has restored all orders of the cluster. */
   readonly isRestoring?: true;
   readonly prepared?: ProvisionerAnswer<'PrepareRequest'>;
-  /** Hash of the parameters that the pool had when the provisioner answered the PrepareRequest. */
+  /** The `preparationHash` that the pool had when the provisioner answered the PrepareRequest. */
   readonly preparedFor?: string;
   /** Set once the provisioner has failed to clean up after the cluster. While unset, a recorded failure is that of a PrepareRequest. */
   readonly phase?: 'leaving';
@@ -99,7 +101,7 @@ export type PoolListing = {
 };
 
 /** A host pool and its ordered machines. Omits the provisioner's command and environment, so that it is safe in Temporal's histories. */
-export type PoolState = Pick<Provisioner, 'parameters' | 'minMachines' | 'maxMachines' | 'idleTimeoutMs'> & {
+export type PoolState = Pick<Provisioner, 'parameters' | 'bastion' | 'minMachines' | 'maxMachines' | 'idleTimeoutMs'> & {
   readonly name: string;
   /** When the pool was last changed, in epoch milliseconds. */
   readonly savedAt: number;
@@ -122,6 +124,41 @@ export function findSpec(
   if (requirements.hostSelector !== undefined && !selects(requirements.hostSelector, parameters.labels ?? {})) return undefined;
   const spec = { role, parameters, ...defined({ failureDomain: wanted ?? parameters.zone }) };
   return { pool, spec: { ...spec, hash: canonicalHash({ ...spec, pool: pool.name, cluster: cluster.uid }) } };
+}
+
+/** Returns the specification of a cluster's bastion, or undefined if the pool asks for none. */
+export function findBastionSpec(cluster: Pick<ClusterIdentity, 'uid'>, pool: PoolState): OrderSpec | undefined {
+  return pool.bastion && findSpec({ role: 'bastion', requirements: { pool: pool.name, parameters: pool.bastion } }, cluster, [pool])?.spec;
+}
+
+export function isBastion({ spec }: Pick<Order, 'spec'>): boolean {
+  return spec.role === 'bastion';
+}
+
+/** Returns the order of a cluster's bastion, unless it is being deleted. */
+export function findBastion({ uid }: Pick<ClusterIdentity, 'uid'>, orders: readonly Order[]): Order | undefined {
+  return orders.find((order) => isBastion(order) && order.cluster.uid === uid && order.phase !== 'leaving');
+}
+
+/** Returns the orders that count for minMachines and maxMachines. A bastion does not, so that it takes no running cluster's room. */
+export function withoutBastions(orders: readonly Order[]): readonly Order[] {
+  return orders.filter((order) => !isBastion(order));
+}
+
+/**
+ * Returns how the worker will reach a machine that is created now. A cluster that has machines without a bastion does not wait for one, so
+ * that a bastion which cannot be made stops no repair of a cluster that ran without it.
+ */
+export function chooseRoute(order: Order, { bastion, orders }: PoolState): 'direct' | 'bastion' | 'wait' {
+  if (bastion === undefined || isBastion(order)) return 'direct';
+  if (findBastion(order.cluster, orders)?.phase === 'ready') return 'bastion';
+  const own = withoutBastions(orders).filter(({ cluster, phase }) => cluster.uid === order.cluster.uid && phase === 'ready');
+  return own.some(({ isBehindBastion }) => isBehindBastion !== true) ? 'direct' : 'wait';
+}
+
+/** Returns the hash of what a PrepareRequest depends on. Without a bastion it is that of the parameters, as earlier versions stored it. */
+export function preparationHash({ parameters, bastion }: Pick<Provisioner, 'parameters' | 'bastion'>): string {
+  return canonicalHash(bastion === undefined ? parameters : [parameters, 'bastion']);
 }
 
 /** Adds the machine specification's hash to a host request, so that hosts ordered from a provisioner can match the request. */
@@ -164,7 +201,7 @@ export function countRoom(
   if (found === undefined) return free;
   const { pool, spec } = found;
   const coming = pool.orders.filter((order) => isComing(order) && order.spec.hash === spec.hash).length;
-  return free + coming + Math.max(0, pool.maxMachines - pool.orders.length);
+  return free + coming + Math.max(0, pool.maxMachines - withoutBastions(pool.orders).length);
 }
 
 /** Returns the labels for the Node of a machine with this specification. */
@@ -172,11 +209,15 @@ export function nodeLabelsOf({ parameters, failureDomain }: Omit<OrderSpec, 'has
   return { ...parameters.labels, ...defined({ 'topology.kubernetes.io/zone': failureDomain }) };
 }
 
-/** Returns the provisioner error that delays an ordered machine: either from creating it, or from preparing for its cluster. */
-export function failedCallOf(order: Order, { uses }: PoolState): FailedCall | undefined {
+/** Returns the provisioner error that delays an ordered machine: from creating it or its bastion, or from preparing for its cluster. */
+export function failedCallOf(order: Order, pool: PoolState): FailedCall | undefined {
   if (order.phase === 'made') return undefined;
   if (order.setback !== undefined || order.phase !== 'ordered') return order.setback;
-  const { setback } = uses.find(({ cluster }) => cluster.uid === order.cluster.uid) ?? {};
+  const bastion = chooseRoute(order, pool) === 'wait' ? findBastion(order.cluster, pool.orders) : undefined;
+  if (bastion?.setback !== undefined && bastion.phase !== 'made') {
+    return { ...bastion.setback, message: `the cluster's bastion is not ready: ${bastion.setback.message}` };
+  }
+  const { setback } = pool.uses.find(({ cluster }) => cluster.uid === order.cluster.uid) ?? {};
   // A provisioner's failure from before this machine was ordered counts only if it caused a long back-off.
   return setback !== undefined && (setback.at >= order.orderedAt || setback.isUndone === true) ? setback : undefined;
 }

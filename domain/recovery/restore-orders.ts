@@ -1,5 +1,5 @@
 import type { BackupOrder } from '../backup/backup-manifest.ts';
-import { findSpec, type PoolState } from '../hosts/order.ts';
+import { findSpec, isBastion, type PoolState } from '../hosts/order.ts';
 import type { Machine } from '../state/machine.ts';
 
 /**
@@ -22,6 +22,7 @@ export function decideRestoredOrder(
   // The cluster's allocation names the load balancer's hosts, so even a deleted one must be in the inventory.
   if (claim !== undefined && claim.machine === undefined) return fate('keep', 'it is part of the load balancer');
   if (!isListed) return fate('delete', 'it was deleted after the backup');
+  if (isBastion(order)) return fate('keep', 'it is the bastion');
   if (claim?.made === undefined) return fate('clean', 'a Machine may have used it after the backup');
   if (claim.made.role === 'worker') return fate('check', 'a rollout may have given it to another Machine');
   return fate('clean', 'the recovery replaces all control-plane Machines');

@@ -9,19 +9,22 @@ type CleanUpRequest = Extract<ProvisionerRequest, { kind: 'CleanUpRequest' }>;
 
 /**
  * Schema of the OpenStack resources that all machines of a cluster share. The maps hold IDs by machine role; the security group "all"
- * applies to every machine.
+ * applies to every machine but the bastion.
  */
 export const sharedSchema = z.object({
   network: z.string(),
   subnet: z.string(),
   /** Network from which machines get floating IPs; undefined if they get none. */
   floatingNetwork: z.string().optional(),
+  /** Network of the bastion's floating IP. */
+  bastionNetwork: z.string().optional(),
   securityGroups: z.record(z.string(), z.string()),
   serverGroups: z.record(z.string(), z.string()),
   /** IP address of the Neutron port that is reserved for the cluster's API endpoint. */
   virtualAddress: z.string().optional(),
 });
 
+const SSH_PORT = 22;
 const NODE_PORTS = { portRangeMin: 30_000, portRangeMax: 32_767 };
 
 /** Makes what the machines of a cluster share: network, router, security groups, server groups and the endpoint's port. */
@@ -38,20 +41,27 @@ export async function prepare(
     : await findNetwork(client, parameters);
   const floatingNetwork = parameters.floatingIPs === false ? undefined : external;
 
-  const openPorts = new Set([22, request.endpoint?.port ?? request.cluster.apiServerPort]);
+  const ensureGroup = (role: string): Promise<string> =>
+    ensure(client, 'security group', `${owner.name}-${role}`, { description: owner.description, tag: parameters.tags });
+  const allow = (portRangeMin: number): readonly OpenStackRule[] =>
+    (parameters.allowedCIDRs ?? ['0.0.0.0/0']).map((remoteIPPrefix) => ({ protocol: 'tcp', portRangeMin, remoteIPPrefix }));
+  const apiPort = request.endpoint?.port ?? request.cluster.apiServerPort;
+  const securityGroups: Record<string, string> = {};
+  const bastion = request.hasBastion === true ? await ensureGroup('bastion') : undefined;
+  if (bastion !== undefined) {
+    for (const rule of allow(SSH_PORT)) await addRule(client, bastion, rule);
+    securityGroups['bastion'] = bastion;
+  }
   const rules: readonly OpenStackRule[] = [
-    ...(parameters.allowedCIDRs ?? ['0.0.0.0/0']).flatMap((remoteIPPrefix) =>
-      [...openPorts].map((port) => ({ protocol: 'tcp', portRangeMin: port, remoteIPPrefix })),
-    ),
+    ...(bastion === undefined
+      ? allow(SSH_PORT)
+      : [SSH_PORT, apiPort].map((portRangeMin) => ({ protocol: 'tcp', portRangeMin, remoteGroupID: bastion }))),
+    ...allow(apiPort),
     ...['tcp', 'udp'].map((protocol) => ({ protocol, ...NODE_PORTS, remoteIPPrefix: cidr })),
     ...(parameters.securityGroupRules ?? []),
   ];
-  const securityGroups: Record<string, string> = {};
   for (const role of new Set(rules.map((rule) => rule.role))) {
-    const group = await ensure(client, 'security group', `${owner.name}-${role ?? 'all'}`, {
-      description: owner.description,
-      tag: parameters.tags,
-    });
+    const group = await ensureGroup(role ?? 'all');
     // The cluster's machines accept all traffic from each other, because the ports and protocols of Pod networks and of VRRP vary.
     const ofMembers = role === undefined ? [{ remoteGroupID: group }] : [];
     for (const rule of [...ofMembers, ...rules.filter((one) => one.role === role)]) await addRule(client, group, rule);
@@ -64,7 +74,14 @@ export async function prepare(
     serverGroups[role] = await ensure(client, 'server group', `${owner.name}-${role}`, { policy });
   }
 
-  const shared: z.input<typeof sharedSchema> = { network, subnet, floatingNetwork, securityGroups, serverGroups };
+  const shared: z.input<typeof sharedSchema> = {
+    network,
+    subnet,
+    floatingNetwork,
+    bastionNetwork: bastion && external,
+    securityGroups,
+    serverGroups,
+  };
   if (request.endpoint === undefined) return { shared };
   // The endpoint's Neutron port is attached to no server. It reserves keepalived's virtual IP address and carries the floating IP.
   const port = await ensurePort(client, owner, async () => ({

@@ -47,8 +47,11 @@ export async function createMachine(
   const shared = sharedSchema.parse(request.shared);
   const owner = ofOrder(request);
   const port = await ensurePort(client, owner, () => describePort(client, request, parameters, shared));
-  const network = shared.floatingNetwork;
-  const address = network === undefined ? port.address : await ensureFloatingIP(client, { owner, port: port.id, network, tags });
+  const { network, ...wanted } =
+    request.role === 'bastion'
+      ? { network: shared.bastionNetwork, address: parameters.bastionFloatingIP }
+      : { network: request.isBehindBastion === true ? undefined : shared.floatingNetwork };
+  const address = network === undefined ? port.address : await ensureFloatingIP(client, { owner, port: port.id, network, tags, ...wanted });
 
   const found = await findServers(client, request);
   const known = (found.find(({ Status }) => Status !== 'ERROR') ?? found[0])?.ID;
@@ -89,7 +92,7 @@ async function describePort(
   return {
     network: await select(client, 'network', network ?? shared.network),
     'fixed-ip': subnet === undefined ? undefined : `subnet=${await select(client, 'subnet', subnet)}`,
-    'security-group': [...['all', role].flatMap((name) => shared.securityGroups[name] ?? []), ...groups],
+    'security-group': [...(role === 'bastion' ? [role] : ['all', role]).flatMap((name) => shared.securityGroups[name] ?? []), ...groups],
     // Neutron drops packets from any address that is neither the port's own nor listed as an allowed address.
     'allowed-address': [...virtual, ...allowedAddresses].map((address) => `ip-address=${address}`),
     'vnic-type': vnicType,

@@ -1,4 +1,4 @@
-import type { JumpHost } from '../../api/host-pool.ts';
+import type { JumpAccess } from '../../api/host-pool.ts';
 import type { InstallationDescription as Described } from '../../activities/request-activities.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { SshReach } from '../../domain/network/reach.ts';
@@ -30,7 +30,7 @@ export type MachineAccess = {
   readonly privateKey: string;
   /** Host key as in known_hosts, for example "ssh-ed25519 AAAA…". */
   readonly hostKey: string;
-  readonly jumpHost?: JumpHost;
+  readonly jumpHost?: JumpAccess;
 };
 
 export type ClusterAccessReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };

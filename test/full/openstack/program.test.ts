@@ -205,6 +205,23 @@ describe.for(CLIENTS)('with the client $version', (client) => {
     expect(await listEverything(cloud)).toEqual([]);
   });
 
+  test('the OpenStack provisioner gives the bastion a floating IP and the only open SSH port, and a machine behind it neither', async () => {
+    const { shared } = await program.ask('PrepareRequest', { hasBastion: true });
+    const [bastion] = await Promise.all([
+      program.ask('CreateRequest', { order: 'gate', shared, role: 'bastion' }),
+      program.ask('CreateRequest', { order: 'inner', shared, isBehindBastion: true }),
+    ]);
+    expect(await listResources(cloud, 'floatingips')).toMatchObject([{ floating_ip_address: bastion.address }]);
+    const open = (await listResources(cloud, 'security_groups')).filter(({ security_group_rules: rules }) =>
+      rules.some((rule) => rule.port_range_min === 22 && rule.remote_ip_prefix === '0.0.0.0/0'),
+    );
+    expect(open.map(({ name }) => name)).toEqual([expect.stringMatching(/-bastion$/)]);
+    expect((await findPort(bastion.id))?.security_groups).toEqual([open[0]?.id]);
+    await Promise.all(['gate', 'inner'].map((name) => program.ask('DeleteRequest', { order: name })));
+    await program.ask('CleanUpRequest');
+    expect(await listEverything(cloud)).toEqual([]);
+  });
+
   test('the OpenStack provisioner can use an existing network and floating IP of the project, and does not delete them', async () => {
     const make = async (kind: string, fields: object) =>
       z

@@ -104,6 +104,21 @@ test('a provisioner that is killed while it creates a machine gets the same requ
   expect(await cloud.inventory.pools.listKeys()).toEqual(['pools/cloud/listing.json', 'pools/cloud/pool']);
 });
 
+test("a new cluster's machines wait for its bastion and report its failure, and deleting the cluster removes it", async () => {
+  const cloud = await openCloud({ bastion: {}, maxMachines: 1 });
+  await cloud.write('CreateRequest', `answer '"Refusal", "reason": "NoCapacity", "message": "no host"'`);
+  await cloud.start();
+  await expect.poll(() => cloud.claim(1), patient).toContain("the cluster's bastion is not ready: pool cloud: no capacity");
+  await cloud.remove('CreateRequest');
+  cloud.world.skippedMs = 121_000;
+  const phases = async () => (await cloud.inventory.pools.list())[0]?.orders.map(({ spec, phase }) => `${spec.role} ${phase}`);
+  await expect.poll(phases, patient).toContain('bastion made');
+  expect(await cloud.machines()).toHaveLength(1);
+  cloud.world.isDeleted = true;
+  await cloud.cleanedUp();
+  expect(await cloud.machines()).toEqual([]);
+});
+
 test("a new machine is contacted through its pool's jump host", async () => {
   const [{ inventory }, { port }, { target, hostKey, clientKey }] = await Promise.all([
     openInventory(),

@@ -67,7 +67,7 @@ async function openCloud() {
     servers: () => readdir(`${folder}/machines`),
     calls: async () => [...new Set((await readFile(`${folder}/calls`, 'utf8')).trim().split('\n'))],
     /** Adds a ready order with its server. The host is idle without `role`; else it serves the load balancer or the Machine "on-ID". */
-    async addHost(id: string, role?: OrderSpec['role'], cluster = prod) {
+    async addHost(id: string, role?: Exclude<OrderSpec['role'], 'bastion'>, cluster = prod) {
       const [lent, pools] = [await lendHost(), await inventory.pools.list()];
       const spec = findSpec({ requirements, ...defined({ role }) }, cluster, pools)?.spec;
       if (spec === undefined) throw new Error('the pool is missing');

@@ -181,7 +181,7 @@ test('each OpenStack field that Slipway ignores causes a warning, and does not c
   const full = read(
     manifest({
       cluster: {
-        bastion: { enabled: true },
+        bastion: { enabled: true, instance: { flavor: 'tiny' } },
         apiServer: { managedLoadBalancer: { provider: 'ovn' } },
         managedNetwork: { enablePortSecurity: false },
         managedSecurityGroups: { clusterNodesSecurityGroupRules: [{ name: 'BGP', direction: 'ingress', remoteManagedGroups: ['worker'] }] },
@@ -207,6 +207,14 @@ test('each OpenStack field that Slipway ignores causes a warning, and does not c
     'spec.template.spec.joinConfiguration.nodeRegistration.kubeletExtraArgs[0]',
     'spec.template.spec.joinConfiguration.nodeRegistration.kubeletExtraArgs[1]',
   ]);
+});
+
+test('a bastion changes only the pool, so it replaces no Machine', () => {
+  const bastion = { spec: { flavor: { id: 'tiny' } }, availabilityZone: 'north', floatingIP: '192.0.2.7' };
+  const [plain, on, off] = [{}, { bastion }, { bastion: { ...bastion, enabled: false } }].map((cluster) => read(manifest({ cluster })));
+  const parameters = { flavor: 'tiny', image: 'debian-12', zone: 'north', bastionFloatingIP: '192.0.2.7' };
+  expect(on?.pool?.provisioner).toEqual({ ...plain?.pool?.provisioner, bastion: parameters });
+  expect([on?.cluster, on?.warned, off?.pool]).toEqual([plain?.cluster, [], plain?.pool]);
 });
 
 describe('an OpenStack manifest is refused', () => {
