@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
-import type { ListedHost, WrittenHost } from '../../domain/hosts/import/listed-host.ts';
-import { readHost } from '../../domain/hosts/import/read-host.ts';
+import type { ListProblem, WrittenHost } from '../../domain/hosts/import/listed-host.ts';
+import { readHost, readHostFields } from '../../domain/hosts/import/read-host.ts';
 import { nameFiles, readManifests } from '../change/manifest-input.ts';
 import { ConflictError, HostUnfitError, PartialError, UsageError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
@@ -30,7 +30,7 @@ export type AddFlags = JumpFlags & {
  * @throws UsageError before anything is sent; ConflictError or HostUnfitError if the host is refused
  */
 export async function addHost(address: string, flags: AddFlags): Promise<void> {
-  const { keyFile: _path, jumpKeyFile, ...described } = readFlags(address, flags);
+  const { keyFile: _path, jumpKeyFile, ...described } = orRefuse(readHost(toFields({ ...flags, address }), 1));
   if (typeof described.jumpHost !== 'object' && (jumpKeyFile ?? described.jumpHostKey) !== undefined) {
     throw new UsageError({ what: '--jump-key-file and --jump-fingerprint need a jump host in --jump', unchanged: 'nothing was sent' });
   }
@@ -58,18 +58,16 @@ async function requireKey(path: string): Promise<string> {
   return read.key;
 }
 
-/**
- * Converts the flags of `slipway host add` to a host, by the same rules as for a line of a host list.
- * @throws UsageError
- */
-function readFlags(address: string, flags: Partial<AddFlags>): ListedHost {
-  const { user, port, keyFile, name, pool, label, failureDomain, fingerprint, jump, jumpKeyFile, jumpFingerprint } = flags;
+/** Converts flags to the fields of a host, so that the rules for a line of a host list apply to them. */
+function toFields(flags: Partial<AddFlags> & { readonly address?: string }): WrittenHost {
+  const { address, user, port, keyFile, name, pool, label, failureDomain, fingerprint, jump, jumpKeyFile, jumpFingerprint } = flags;
   const ofJump = { jumpHost: jump, jumpKeyFile, jumpHostKey: jumpFingerprint };
   const texts = { address, user, port, keyFile, name, pool, labels: label?.join(';'), failureDomain, hostKey: fingerprint, ...ofJump };
-  const written: WrittenHost = Object.fromEntries(
-    Object.entries(texts).flatMap(([field, text]) => (text === undefined ? [] : [[field, { text, line: 1 }]])),
-  );
-  const { host, problems } = readHost(written, 1);
+  return Object.fromEntries(Object.entries(texts).flatMap(([field, text]) => (text === undefined ? [] : [[field, { text, line: 1 }]])));
+}
+
+/** @throws UsageError */
+function orRefuse<Host>({ host, problems }: { readonly host: Host; readonly problems: readonly ListProblem[] }): Host {
   const [first] = problems;
   if (first !== undefined) throw new UsageError({ what: first.message, unchanged: 'nothing was sent', next: [first.expected] });
   return host;
@@ -84,7 +82,7 @@ export type ImportFlags = JumpFlags &
  */
 export async function importHosts(flags: ImportFlags): Promise<void> {
   const { user, keyFile, pool, jump, jumpKeyFile, jumpFingerprint } = flags;
-  const { address: _any, ...ofJump } = readFlags('localhost', defined({ jump, jumpKeyFile, jumpFingerprint }));
+  const ofJump = orRefuse(readHostFields(toFields(defined({ jump, jumpKeyFile, jumpFingerprint })), 1));
   const defaults = { ...defined({ user, keyFile, pool }), ...ofJump };
   const files = await readManifests({ paths: flags.filename, what: 'the list of hosts' });
   const read = await Promise.all(files.map(async (file) => readHosts(file, defaults)));

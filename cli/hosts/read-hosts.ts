@@ -45,9 +45,9 @@ async function readPools(
     keyFile === undefined || result.hosts.every(({ privateKey }) => privateKey !== undefined) ? undefined : await readPrivateKey(keyFile);
   const problems: PlacedProblem[] = [];
   const ofJump = jumpKeyFile === undefined ? undefined : await readPrivateKey(jumpKeyFile);
-  if (ofJump !== undefined && 'problem' in ofJump) problems.push({ place: source, message: ofJump.problem, expected: ofJump.next });
+  const commonJumpKey = takeKey(ofJump, (problem) => problems.push({ place: source, ...problem }));
   const hosts = result.hosts.flatMap((host): readonly HostWithKey[] => {
-    const { described: wanted, key, jumpKey = ofJump && 'key' in ofJump ? ofJump.key : undefined } = describeWanted(host);
+    const { described: wanted, key, jumpKey = commonJumpKey } = describeWanted(host);
     const described = { ...defined({ jumpHost, jumpHostKey }), ...wanted };
     const own = key === undefined ? common : { key };
     const place = `${source}, host ${host.name}`;
@@ -90,8 +90,7 @@ async function readList({ text, source }: ManifestText, defaults: HostDefaults):
       problems.push({ line, message: `${host.address} has no user`, expected: 'add it to the list, or set it for all hosts with --user' });
     }
     const ofJump = jumpKeyFile === undefined ? undefined : keys.get(jumpKeyFile);
-    if (ofJump !== undefined && 'problem' in ofJump) problems.push({ line, message: ofJump.problem, expected: ofJump.next });
-    const jumpKey = ofJump !== undefined && 'key' in ofJump ? ofJump.key : undefined;
+    const jumpKey = takeKey(ofJump, (problem) => problems.push({ line, ...problem }));
     const key = path === undefined ? undefined : keys.get(path);
     if (key === undefined) {
       problems.push({
@@ -108,6 +107,13 @@ async function readList({ text, source }: ManifestText, defaults: HostDefaults):
   if (problems.length > 0) throw explainList(source, problems);
   for (const key of keys.values()) if ('warning' in key && key.warning !== undefined) writeStory(key.warning);
   return ready;
+}
+
+/** Returns the text of an optional key file, or reports why it cannot be used. */
+function takeKey(read: PrivateKey | undefined, report: (problem: Omit<ListProblem, 'line'>) => void): string | undefined {
+  if (read === undefined || 'key' in read) return read?.key;
+  report({ message: read.problem, expected: read.next });
+  return undefined;
 }
 
 export type PlacedProblem = Omit<ListProblem, 'line'> & { readonly place: string };

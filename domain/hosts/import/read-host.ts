@@ -18,8 +18,17 @@ const fieldNames: Readonly<Partial<Record<HostField, string>>> = {
   jumpHostKey: 'jump host key',
 };
 
-/** Checks and converts the fields of a host. Empty texts count as missing. */
-export function readHost(written: WrittenHost, line: number): { readonly host: ListedHost; readonly problems: readonly ListProblem[] } {
+type Read<Host> = { readonly host: Host; readonly problems: readonly ListProblem[] };
+
+/** Checks and converts the fields of a host, which needs an address. */
+export function readHost(written: WrittenHost, line: number): Read<ListedHost> {
+  const { host, problems } = readHostFields(written, line);
+  const missing = { line, message: 'a host without an address', expected: 'say where SSH reaches it: an IP address or a DNS name' };
+  return { host: { address: '', ...host }, problems: host.address === undefined && problems.length === 0 ? [missing] : problems };
+}
+
+/** Checks and converts those fields of a host that are written. Empty texts count as missing. */
+export function readHostFields(written: WrittenHost, line: number): Read<Partial<ListedHost>> {
   const problems: ListProblem[] = [];
   const read = <T>(field: HostField, parse: (text: string) => T | { readonly wrong: Wrong }): T | undefined => {
     const { text, line: at }: Written = written[field] ?? { text: '', line };
@@ -30,25 +39,20 @@ export function readHost(written: WrittenHost, line: number): { readonly host: L
     return undefined;
   };
   const address = read('address', (text) => checked(checkHostAddress)(text.toLowerCase().replace(/^\[(.*)\]$/, '$1')));
-  const host = {
-    address: address ?? '',
-    ...defined({
-      port: read('port', readPort),
-      user: read('user', checked(checkLogin)),
-      name: read('name', (text) => checked(checkObjectName)(toObjectName(text))),
-      pool: read('pool', (text) => checked(checkObjectName)(toObjectName(text))),
-      failureDomain: read('failureDomain', checked(checkFailureDomain)),
-      labels: read('labels', readLabels),
-      keyFile: read('keyFile', checked(checkKeyFile)),
-      hostKey: read('hostKey', readHostKeyText),
-      jumpHost: read('jumpHost', readJumpHost),
-      jumpKeyFile: read('jumpKeyFile', checked(checkKeyFile)),
-      jumpHostKey: read('jumpHostKey', readHostKeyText),
-    }),
-  };
-  if (address === undefined && problems.length === 0) {
-    problems.push({ line, message: 'a host without an address', expected: 'say where SSH reaches it: an IP address or a DNS name' });
-  }
+  const host = defined({
+    address,
+    port: read('port', readPort),
+    user: read('user', checked(checkLogin)),
+    name: read('name', (text) => checked(checkObjectName)(toObjectName(text))),
+    pool: read('pool', (text) => checked(checkObjectName)(toObjectName(text))),
+    failureDomain: read('failureDomain', checked(checkFailureDomain)),
+    labels: read('labels', readLabels),
+    keyFile: read('keyFile', checked(checkKeyFile)),
+    hostKey: read('hostKey', readHostKeyText),
+    jumpHost: read('jumpHost', readJumpHost),
+    jumpKeyFile: read('jumpKeyFile', checked(checkKeyFile)),
+    jumpHostKey: read('jumpHostKey', readHostKeyText),
+  });
   return { host, problems };
 }
 
