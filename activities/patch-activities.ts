@@ -15,7 +15,7 @@ export function createPatchActivities({ bootstrapper }: Services) {
       return bootstrapper.installUpdates(
         sshTarget(task),
         { step: task.generation, generation: attemptGeneration(task) },
-        { signal: cancellationSignal(), onOutput: reportOutput('apt') },
+        { signal: cancellationSignal(), onOutput: reportOutput('updates') },
       );
     },
   };

@@ -80,7 +80,7 @@ export async function refuseCopy(
     kind: 'conflict',
     what: `host ${host.name} still answers at ${old}, where cluster ${claim.cluster.name} reaches it, and ${other} shows the same host key`,
     next: [
-      'if the second host is a clone of the first, give the clone new host keys: sudo rm /etc/ssh/ssh_host_*; sudo ssh-keygen -A; sudo systemctl restart ssh',
+      'if the second host is a clone of the first, give the clone new host keys: sudo rm /etc/ssh/ssh_host_*; sudo ssh-keygen -A; sudo systemctl restart ssh || sudo systemctl restart sshd',
     ],
   };
 }

@@ -1,9 +1,7 @@
 import { parseHostFacts, type HostFacts } from '../../domain/hosts/host-facts.ts';
 import { fail, type HostFinding } from '../../domain/hosts/host-finding.ts';
 import type { Installation } from '../../domain/hosts/judge-among-others.ts';
-import { supportedSystems } from '../../domain/hosts/judge-host.ts';
 import { lookScript } from '../../domain/hosts/look-script.ts';
-import { debian } from '../../domain/hosts/system/debian.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult, CommandRunner } from '../seams/command-runner.ts';
@@ -13,12 +11,7 @@ import { explainUnreachable } from './explain-unreachable.ts';
 import { hostTarget, type HostLogin } from './host-target.ts';
 
 const lookTimeoutMs = 30_000;
-
-/**
- * Maps Node.js's names of CPU architectures to those of `uname -m`. Hosts must have the worker's architecture, because `slipway setup`
- * builds programs only for that one.
- */
-const architectures: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
+const useLinux = 'Use a host that runs Linux with systemd.';
 
 export type HostLook = { readonly facts: HostFacts; readonly installation: Installation };
 
@@ -33,9 +26,7 @@ export async function lookAtHost(
     const result = await runner.run(hostTarget(host), lookScript, { signal, timeoutMs: lookTimeoutMs });
     const clock = now();
     const facts = parseHostFacts(result.stdout, host.address);
-    return facts === undefined
-      ? { failure: explainAnswer(host, result) }
-      : { facts, installation: { clock, architecture: architectures[process.arch] ?? process.arch } };
+    return facts === undefined ? { failure: explainAnswer(host, result) } : { facts, installation: { clock } };
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
     return { failure: explainError(host, error) };
@@ -72,13 +63,13 @@ function explainAnswer({ user }: HostLogin, { exitCode, stdout, stderr }: Comman
   const said = lastLines(scrub(stderr), 1) || lastLines(scrub(stdout), 1) || `exit code ${exitCode}`;
   const kernel = /^kernel-name=(.*)$/m.exec(stdout)?.[1];
   if (kernel === 'Linux') return fail('ssh', `the check of the host ended early: ${said}`, 'Check it again.');
-  if (kernel !== undefined) return fail('system', `it runs ${kernel}, not Linux`, `Use a host with ${supportedSystems}.`);
+  if (kernel !== undefined) return fail('system', `it runs ${kernel}, not Linux`, useLinux);
   const wanted = /Please login as the user "([^"]+)"/.exec(stdout)?.[1];
   if (wanted !== undefined) {
     return fail('ssh', `its image requires logging in as ${wanted}, not as ${user}`, `Add it with --user ${wanted}`);
   }
   if (user !== 'root' && /\bsudo: (not found|command not found)/.test(stderr)) {
-    return fail('sudo', 'it has no sudo', `Install it there (${debian.installByHand(['sudo'])}), or log in as root.`);
+    return fail('sudo', 'it has no sudo', 'Install the package sudo there, or log in as root.');
   }
   // Detects that sudo refused by exit status 1 without script output, because sudo's messages are localized. A missing `timeout` program
   // also gives status 1, but means that the host does not run Linux.
@@ -89,5 +80,5 @@ function explainAnswer({ user }: HostLogin, { exitCode, stdout, stderr }: Comman
       `On the host: echo '${user} ALL=(ALL) NOPASSWD: ALL' | sudo tee /etc/sudoers.d/slipway`,
     );
   }
-  return fail('system', `the host does not run Linux shell commands: ${said}`, `Use a host with ${supportedSystems}.`);
+  return fail('system', `the host does not run Linux shell commands: ${said}`, useLinux);
 }

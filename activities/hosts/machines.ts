@@ -3,7 +3,7 @@ import { removeBalancerScript } from '../../domain/hosts/balancer-scripts.ts';
 import { cleanScript } from '../../domain/hosts/clean-script.ts';
 import { setUpDisksScript } from '../../domain/hosts/disk-scripts.ts';
 import { setUpNtpScript } from '../../domain/hosts/ntp-scripts.ts';
-import { debian } from '../../domain/hosts/system/debian.ts';
+import { installTools } from '../../domain/hosts/system/linux.ts';
 import { SshJumpHostError } from '../ssh/errors.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { hostTarget } from './host-target.ts';
@@ -104,7 +104,7 @@ export function createHostMachines(
       if (missing.length > 0) {
         onProgress(`packages ${missing.join(', ')}`);
         const from = host.packageRepository === undefined ? '' : ` from ${host.packageRepository.uri}`;
-        await runOn(host, `installing ${missing.join(', ')}${from}`, debian.install(missing, host.packageRepository), {
+        await runOn(host, `installing ${missing.join(', ')}${from}`, installTools(missing, host.packageRepository), {
           signal,
           timeoutMs: installTimeoutMs,
         });

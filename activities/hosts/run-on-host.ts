@@ -13,10 +13,10 @@ import { hostTarget } from './host-target.ts';
  */
 export function requireSuccess(host: Host, what: string, result: Omit<CommandResult, 'stdout'> & Partial<CommandResult>): void {
   if (result.exitCode === 0) return;
-  // Searches for English messages, because all commands run in the C locale. apt and tar have their own wording.
+  // Searches for English messages, because all commands run in the C locale. apt, rpm and tar have their own wording.
   const full = `${result.stderr}\n${result.stdout ?? ''}`
     .split('\n')
-    .find((line) => /no space left on device|enough free space in|wrote only \d+ of \d+ bytes/i.test(line));
+    .find((line) => /no space left on device|enough free space in|on the \S+ filesystem|wrote only \d+ of \d+ bytes/i.test(line));
   if (full !== undefined) throw new HostDiskFullError(host.name, what, scrub(full.trim()).replace(/\.$/, '').slice(0, 300));
   throw new CommandFailedError({ target: hostTarget(host), what, result: { stdout: '', ...result }, next: 'Slipway retries.' });
 }

@@ -1,6 +1,6 @@
 import { createHash, randomUUID, X509Certificate } from 'node:crypto';
 import { noSourcesExitCode, readUpdates } from '../../domain/hosts/system-updates.ts';
-import { debian } from '../../domain/hosts/system/debian.ts';
+import { findUpdatesScript, installUpdatesScript } from '../../domain/hosts/system/linux.ts';
 import { printCertificatesScripts, renewalScript } from '../../domain/kubeadm/certificate-scripts.ts';
 import { keysLoadedWithinSeconds, waitForKeysScript } from '../../domain/kubeadm/encryption-config.ts';
 import { bootstrapFolder, encryptionConfigPath, uploadKubeconfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
@@ -87,13 +87,13 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       return runner.runDurable(target, command, { signal, onOutput: () => undefined });
     },
     async findUpdates(target, signal) {
-      const result = await runner.run(target, debian.updates.find, { signal, timeoutMs: updatesTimeoutSeconds * 1000 });
+      const result = await runner.run(target, findUpdatesScript, { signal, timeoutMs: updatesTimeoutSeconds * 1000 });
       if (result.exitCode === 0) return readUpdates(result.stdout);
       if (result.exitCode === noSourcesExitCode) throw new NoPackageSourcesError(target.machine);
       throw new CommandFailedError({ target, what: 'looking for updates', result, next: 'No package was installed.' });
     },
     async installUpdates(target, { step, generation }, options) {
-      const command = { operation: `updates-${step}`, generation, script: debian.updates.install, timeoutSeconds: updatesTimeoutSeconds };
+      const command = { operation: `updates-${step}`, generation, script: installUpdatesScript, timeoutSeconds: updatesTimeoutSeconds };
       const result = await runner.runDurable(target, command, options);
       if (result.exitCode === 0) return readUpdates(result.stdout);
       throw new UpdatesFailedError(target.machine, result);

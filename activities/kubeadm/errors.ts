@@ -53,16 +53,18 @@ export class KubeadmFailedError extends Error {
   }
 }
 
-/** apt on a host has no package sources. Looking for updates again would fail too. */
+/** A host has no package sources, or no package manager. Looking for updates again would fail too. */
 export class NoPackageSourcesError extends Error {
   override readonly name = 'NoPackageSourcesError';
 
   constructor(machine: string) {
-    super(`apt has no package sources on Machine ${machine}. No package was installed. Add sources in /etc/apt/sources.list.d there.`);
+    super(
+      `Machine ${machine} has no package sources for apt, dnf or zypper. No package was installed. Add sources there, or update it by other means.`,
+    );
   }
 }
 
-/** apt could not install a host's updates. Running it again without a change would fail too. */
+/** The package manager could not install a host's updates. Running it again without a change would fail too. */
 export class UpdatesFailedError extends Error {
   override readonly name = 'UpdatesFailedError';
 

@@ -101,7 +101,7 @@ export const sshHostPoolSchema = object({
     packageRepository: packageRepository
       .optional()
       .describe(
-        "The only apt repository from which Slipway installs missing packages, such as containerd. The host's own sources are not changed. Default: the host's own sources.",
+        "The only apt repository from which Slipway installs missing packages, such as containerd. The host's own sources are not changed. Hosts with dnf or zypper then get no packages. Default: the host's own sources.",
       ),
     livenessProbes: list(probe, { max: LIMITS.probes })
       .optional()

@@ -157,7 +157,7 @@ function registerPatch(command: Command): void {
   addFollowFlags(command.command('patch'))
     .summary("install system updates on a cluster's hosts")
     .description(
-      "Installs system updates on the hosts of a cluster's Machines, one at a time and workers first: drain, apt upgrade, reboot if the host\n" +
+      "Installs system updates on the hosts of a cluster's Machines, one at a time and workers first: drain, update, reboot if the host\n" +
         'requires it, wait until the Node is Ready, uncordon. A host without updates is not drained. A host that fails stops the rest.',
     )
     .argument(...clusterArgument)

@@ -3,11 +3,12 @@ import { cleanEgress } from './egress-scripts.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { balancerPaths, balancerUnits, renderBalancerUnits } from './balancer-units.ts';
 import { cleanMark, cleanScript } from './clean-script.ts';
-import { debian } from './system/debian.ts';
+import { installTools, lookForTools } from './system/linux.ts';
 
-/** Package names in Debian and Ubuntu. Installing haproxy or keepalived also starts a service of the same name. */
+/** On Debian and Ubuntu, installing haproxy or keepalived also starts a service of the same name. */
 const services = ['haproxy', 'keepalived'] as const;
-const packages = [...services, 'socat'] as const;
+/** The units and keepalived's configuration run these paths, which are the same on Debian, Red Hat and SUSE. */
+const tools = [...services.map((name) => `/usr/sbin/${name}`), '/usr/bin/socat', 'cmp'];
 
 const allUnits = Object.values(balancerUnits).join(' ');
 /** Command that succeeds if keepalived or slipway-address runs, the two units that can hold the virtual address. */
@@ -19,7 +20,7 @@ const configFiles = Object.values(balancerPaths).filter((path) => path.startsWit
 const balancerTrace = `${unitFolder}/${balancerUnits.keepalived}`;
 
 /** Prints the state of a host of a load balancer, for parseBalancerLook. */
-export const lookForBalancerScript = `${debian.listMissing(packages)}
+export const lookForBalancerScript = `${lookForTools(tools)}
 ip -4 -o address show | awk '{ print "address=" $2 " " $4 }'
 ! ${isHolderActive} || echo keepalived=active
 echo config:
@@ -29,7 +30,7 @@ true`;
 /** Installs missing packages and disables the services that they start, because Slipway runs units of its own. */
 export function installBalancerScript(missing: readonly string[], repository?: PackageRepository): string {
   const unwanted = services.filter((name) => missing.includes(name));
-  return `${debian.install(missing, repository)}${unwanted.length === 0 ? '' : `systemctl disable --quiet --now ${unwanted.join(' ')}\n`}`;
+  return `${installTools(missing, repository)}${unwanted.length === 0 ? '' : `systemctl disable --quiet --now ${unwanted.join(' ')}\n`}`;
 }
 
 /**

@@ -5,7 +5,7 @@ type Link = { readonly interface: string; readonly address: string; readonly pre
 
 /** What Slipway reads from a host before it sets up the load balancer there. */
 export type BalancerLook = {
-  /** Names of packages that the load balancer needs and the host lacks. */
+  /** Names of tools that the load balancer needs and the host lacks. */
   readonly missing: readonly string[];
   readonly links: readonly Link[];
   /** True if keepalived or slipway-address runs, so a host of this load balancer already has the virtual address. */

@@ -3,7 +3,7 @@ import type { PackageRepository } from '../../api/host-pool.ts';
 import { asFolder } from '../../api/validation/paths.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { completeMount } from '../kubeadm/render-machine.ts';
-import { debian } from './system/debian.ts';
+import { installTools } from './system/linux.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
 
 export type ServerDisks = DiskSetup & { readonly mounts: readonly (readonly string[])[] };
@@ -138,8 +138,7 @@ export function setUpDisksScript({ partitions, filesystems, mounts }: ServerDisk
     `exec 9>${hostFolder}/clean.lock`,
     'flock 9',
     ...[...programs].map(
-      (program) =>
-        `command -v ${quote(program)} >/dev/null || sh -c ${quote(debian.install([debian.packageOf(program)], repository))} >&2 9>&-`,
+      (program) => `command -v ${quote(program)} >/dev/null || sh -c ${quote(installTools([program], repository))} >&2 9>&-`,
     ),
     functions,
     ...[...partitions.map(tableCommand), ...filesystems.map(filesystemCommand), ...mounts.map(mountCommand)].map((words) =>

@@ -1,4 +1,4 @@
-import { debian } from './system/debian.ts';
+import { findTrustStore } from './system/linux.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { egressFolder } from './system/proxy.ts';
 
@@ -6,6 +6,8 @@ export const ownConfigPath = '/etc/containerd/config.toml';
 /** The part of containerd's configuration that is added to config.toml at each start. */
 export const registriesPath = `${egressFolder}/registries.toml`;
 export const mergedConfigPath = '/run/slipway-containerd.toml';
+/** The company's certificate authorities. `startEgressScript` copies them to where the host's system looks for them. */
+export const authoritiesPath = `${egressFolder}/authorities.pem`;
 export const hostsFolder = '/etc/containerd/certs.d';
 /** File with the hash of the settings that are in effect. */
 const markPath = `${egressFolder}/mark`;
@@ -28,7 +30,8 @@ export const removeEgressScript = `for file in ${hostsFolder}/*/hosts.toml; do
 done
 for file in ${hostsFolder}/*/hosts.toml.before-slipway; do [ ! -e "$file" ] || mv -n "$file" "\${file%.before-slipway}"; done
 for file in ${egressFolder}/hosts/*; do rmdir "${hostsFolder}/\${file##*/}" 2>/dev/null || true; done
-if [ -e ${debian.trust.path} ]; then rm ${debian.trust.path}; ${debian.trust.refresh}; fi
+${findTrustStore}
+if [ -e "$anchor" ]; then rm "$anchor"; "$refresh_trust" >/dev/null; fi
 rm -rf ${dropInOf('containerd')} ${dropInOf('kubelet')} ${mergedConfigPath} ${egressFolder}/*`;
 
 /** Running containers outlive both restarts. */
@@ -49,7 +52,8 @@ for file in ${egressFolder}/hosts/*; do
   [ ! -e "$link" ] || mv "$link" "$link.before-slipway"
   ln -s "$file" "$link"
 done
-[ ! -e ${debian.trust.path} ] || ${debian.trust.refresh}
+${findTrustStore}
+if [ -e ${authoritiesPath} ]; then install -D -m 0644 ${authoritiesPath} "$anchor"; "$refresh_trust" >/dev/null; fi
 ${hasRuntime ? restartRuntime : ''}
 ${mark === undefined ? `rmdir ${egressFolder}` : `mkdir -p ${egressFolder}; printf '%s' ${quote(mark)} >${markPath}`}`;
 }

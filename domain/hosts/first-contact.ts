@@ -33,5 +33,7 @@ ssh-keygen -y -f "$key.new" >"$key.pub"
 chmod 0644 "$key.pub"
 mv "$key.new" "$key"
 sync "$key"
-systemctl try-reload-or-restart ssh.service
+unit=sshd.service
+! systemctl cat ssh.service >/dev/null 2>&1 || unit=ssh.service
+systemctl try-reload-or-restart $unit
 `;

@@ -1,11 +1,15 @@
 import { defined } from '../../api/defined.ts';
+import { parseFirewalld, type Firewalld } from './firewalld.ts';
 import type { HostSummary } from './host.ts';
 
 /** The operating system, hardware and network settings that Slipway reads when it checks a host. */
 export type HostFacts = {
   /** The host's distribution from /etc/os-release, for example id "debian", version "12", name "Debian GNU/Linux 12 (bookworm)". */
   readonly system: { readonly id: string; readonly version: string; readonly name: string };
-  readonly systemd: boolean;
+  /** Version of systemd, for example 252; 0 if the host was not started with systemd. */
+  readonly systemd: number;
+  /** Command of the host's package manager, for example "dnf"; undefined if it has none that Slipway knows. */
+  readonly packageManager?: string;
   /** Architecture of the host's processor, for example "x86_64". */
   readonly architecture: string;
   /** Version of the host's kernel, for example "6.1.0-32-amd64". */
@@ -17,8 +21,6 @@ export type HostFacts = {
   readonly diskMiB: number;
   /** Size of the file system that contains /var/lib, in MiB. */
   readonly diskSizeMiB: number;
-  /** Version of containerd that is installed, else the version that the host's package sources offer; "" if there is none. */
-  readonly containerd: { readonly installed: string; readonly offered: string };
   readonly hasDefaultRoute: boolean;
   /** Free space of the host in /run, in MiB. */
   readonly runMiB: number;
@@ -40,9 +42,13 @@ export type HostFacts = {
    * Traces of a Kubernetes cluster on the host. `networks`: configuration files of its Pod network; `server`: address of its API server.
    */
   readonly cluster: { readonly files: readonly string[]; readonly networks: readonly string[]; readonly server?: string };
+  /** Those of `hostTools` and `machineTools` that the host lacks. */
   readonly missingTools: readonly string[];
   /** True if a firewall drops incoming packets by default. */
   readonly firewall: boolean;
+  readonly firewalld?: Firewalld;
+  /** "enforcing", or "enforcing-after-boot" if SELinux is permissive only until the next boot; otherwise undefined. */
+  readonly selinux?: string;
   /** Time on the host, in epoch milliseconds. */
   readonly clock: number;
 };
@@ -57,12 +63,18 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
   const all = readNamedValues(stdout);
   const text = (name: string): string => all(name)[0] ?? '';
   const mebibytes = (name: string): number => Math.floor(Number(text(name)) / 1024);
-  const clock = Number(text('clock'));
+  const clock = Math.round(Number(text('clock')) * 1000);
   if (!(clock > 0)) return undefined;
   const [id, version] = [text('system-id').toLowerCase(), text('system-version')];
+  const nodeAddress = findNodeAddress(all('link'), { address, defaultRoute: text('default-route') });
+  const link =
+    all('link')
+      .find((line) => line.includes(` inet ${nodeAddress}/`))
+      ?.split(/\s+/)[1] ?? '';
+  const firewalld = nodeAddress === undefined ? undefined : parseFirewalld(all, { address: nodeAddress, link });
   return {
     system: { id, version, name: text('system-name') || `${id} ${version}`.trim() || 'an unknown Linux distribution' },
-    systemd: text('systemd') === 'yes',
+    systemd: Number(text('systemd')),
     architecture: text('architecture'),
     kernel: text('kernel'),
     cpus: Number(text('cpus')),
@@ -70,7 +82,6 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     swapMiB: mebibytes('swap-kib'),
     diskMiB: mebibytes('disk-kib'),
     diskSizeMiB: mebibytes('disk-size-kib'),
-    containerd: { installed: text('containerd'), offered: text('containerd-offered') },
     hasDefaultRoute: text('default-route') !== '',
     runMiB: mebibytes('run-kib'),
     cgroups: { version: Number(text('cgroup-version')), controllers: text('cgroup-controllers').split(/\s+/) },
@@ -80,7 +91,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     nameServers: all('name-server'),
     hostName: { name: text('host-name'), resolves: text('host-name-resolves') === 'yes' },
     machineId: /^[0-9a-f]{32}$/.exec(text('machine-id'))?.[0] ?? '',
-    ...defined({ nodeAddress: findNodeAddress(all('link'), { address, defaultRoute: text('default-route') }) }),
+    ...defined({ nodeAddress, firewalld, packageManager: all('package-manager')[0], selinux: all('selinux')[0] }),
     cluster: {
       files: all('cluster-file'),
       networks: all('cluster-network'),

@@ -19,6 +19,7 @@ export type HostCheck =
   | 'ports'
   | 'pull'
   | 'reach'
+  | 'selinux'
   | 'ssh'
   | 'sudo'
   | 'swap'

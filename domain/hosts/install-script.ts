@@ -1,12 +1,21 @@
 import { configureContainerd, importImages, restoreImages, restoreImagesTimer, runtimeFolder } from './containerd-scripts.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
 import { setNetworksAside } from './pod-networks.ts';
-import { debian } from './system/debian.ts';
+import { lookForTools } from './system/linux.ts';
 
 /** Commands that a Machine needs. A missing one means that its package must be installed. */
-const commands = ['iptables', 'conntrack', 'ethtool', 'ebtables', 'ipset', 'socat', 'curl'];
-
-const lookFor = (command: string): string => `command -v ${command} >/dev/null 2>&1 || echo missing=${debian.packageOf(command)}`;
+export const machineTools = [
+  // For the CNI plugin portmap.
+  'iptables',
+  // For kubeadm's preflight checks.
+  'losetup',
+  'mount',
+  // For Slipway's scripts.
+  'cmp',
+  'curl',
+  'gzip',
+  'tar',
+];
 
 /** Revision of the install script, part of the software ID that a host records. Raise it to make hosts run the installation again. */
 export const installRevision = 3;
@@ -14,16 +23,13 @@ export const installRevision = 3;
 /** Prints which software was installed last, and which packages of the distribution are missing. */
 export const lookForSoftwareScript = `echo "software=$(cat ${softwarePath} 2>/dev/null)"
 echo "unpacked=$(cat ${hostFolder}/unpacked 2>/dev/null)"
-PATH=$PATH:/usr/sbin:/sbin
-${commands.map(lookFor).join('\n')}
-# A package that an installation has left half-way has its command already.
-${debian.listHalfInstalled(commands.map(debian.packageOf))}`;
+${lookForTools(machineTools)}`;
 
 /**
  * Adds nftables to the missing packages of `lookForSoftwareScript`. Cleaning a host needs nft to delete the rules of a kube-proxy in
  * nftables mode. Other hosts do not get it, because their pool's packageRepository may lack it.
  */
-export const lookForNftScript = lookFor('nft');
+export const lookForNftScript = lookForTools(['nft']);
 
 /** Unpacks Kubernetes' programs and images on a host. Expects the compressed tar archive on standard input. */
 export function unpackScript({ id }: { readonly id: string }): string {

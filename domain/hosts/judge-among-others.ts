@@ -2,12 +2,10 @@ import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fail, type HostFinding } from './host-finding.ts';
 
-/** The clock and CPU architecture of the Slipway installation. Each host's values are compared with them. */
+/** The clock of the Slipway installation, with which each host's is compared. */
 export type Installation = {
   /** Time on Slipway's own clock when the host was checked, in epoch milliseconds. */
   readonly clock: number;
-  /** Architecture for which Slipway's programs for Machines were built, for example "x86_64". */
-  readonly architecture: string;
 };
 
 /** A host of the inventory. `facts` and `installation` are set only if it was checked just now. */
@@ -48,7 +46,7 @@ export function* judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): 
     yield fail(
       'host-key',
       `it has the same host key as ${nameHosts(sameKey)}, as happens with copied images, so each can impersonate the other`,
-      `On the copy: sudo sh -c 'rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh'. Then add it again. If it is the same host, keep one name: slipway host remove ${host.name}`,
+      `On the copy: sudo sh -c 'rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh || systemctl restart sshd'. Then add it again. If it is the same host, keep one name: slipway host remove ${host.name}`,
     );
   }
   if (sameId.length > 0) {

@@ -1,9 +1,10 @@
-import { tooOldContainerd } from './containerd-scripts.ts';
+import { judgeFirewalld } from './firewalld.ts';
 import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fail, warn, type HostFinding } from './host-finding.ts';
 import { judgeAmongOthers, type Installation, type SeenHost } from './judge-among-others.ts';
-import { debian } from './system/debian.ts';
+import { hostTools } from './look-script.ts';
+import { findSystem, installByHand, packageManagers } from './system/linux.ts';
 
 type Question = HostEntry & {
   readonly facts: HostFacts;
@@ -12,8 +13,11 @@ type Question = HostEntry & {
   readonly others: readonly SeenHost[];
 };
 
-const supported: Readonly<Record<string, readonly string[]>> = { debian: ['12', '13'], ubuntu: ['22.04', '24.04'] };
-export const supportedSystems = 'Debian 12 or 13, or Ubuntu 22.04 or 24.04';
+/** Systems on which the tests in test/full/hosts run clusters. */
+const tested = { id: 'debian', versions: ['12', '13'], name: 'Debian 12 and 13' };
+const architectures = ['x86_64', 'aarch64'];
+/** Durable commands need Type=exec. It came with systemd 240, and Red Hat added it to its 239. */
+const oldestSystemd = 239;
 
 const gibibyte = 1024;
 const needed = { memoryMiB: 700, diskMiB: 3 * gibibyte, runMiB: 16 };
@@ -36,13 +40,14 @@ const clusterProcesses = ['kubelet', 'kube-apiserver', 'kube-controller', 'kube-
 export function judgeHost({ host, claim, facts, installation, others }: Question): readonly HostFinding[] {
   const isClaimed = claim !== undefined;
   return [
-    ...judgeSystem(facts, installation),
-    ...judgeContainerd(facts, host),
+    ...judgeSystem(facts),
+    ...judgeTools(facts, host),
     ...judgeSize(facts),
     ...judgeKernel(facts, isClaimed),
     ...(isClaimed ? [] : judgeLeftovers(facts, host)),
     ...judgePorts(facts, isClaimed),
     ...judgeNetwork(facts),
+    ...(facts.firewalld === undefined ? [] : judgeFirewalld(facts.firewalld)),
     ...judgeAmongOthers(
       { host, facts, installation },
       others.filter((other) => other.host.name !== host.name),
@@ -50,40 +55,57 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
   ];
 }
 
-function* judgeSystem({ system, systemd, architecture, missingTools }: HostFacts, installation: Installation): Iterable<HostFinding> {
-  const isSupported = supported[system.id]?.includes(system.version) === true;
-  if (!isSupported) yield fail('system', `it runs ${system.name}, which is not supported`, `Use a host with ${supportedSystems}.`);
-  if (!systemd) yield fail('system', 'its init system is not systemd, which Slipway needs to start the kubelet', 'Start it with systemd.');
-  if (architecture !== installation.architecture) {
-    yield fail(
-      'architecture',
-      `the host is ${architecture}, but Slipway's programs are built for ${installation.architecture}`,
-      `Use a host that is ${installation.architecture}, or run Slipway's worker on a machine that is ${architecture}.`,
+function* judgeSystem({ system, systemd, architecture, selinux }: HostFacts): Iterable<HostFinding> {
+  if (system.id !== tested.id || !tested.versions.includes(system.version)) {
+    yield warn(
+      'system',
+      `it runs ${system.name}, and Slipway has been run only on ${tested.name}`,
+      'Slipway uses any Linux that passes the other checks. Try a cluster on it before you depend on it.',
     );
   }
-  const tools = missingTools.filter((tool) => tool !== debian.packageManager);
-  if (tools.length > 0) {
-    const missingPackages = new Set(tools.map(debian.packageOf));
-    yield fail('tools', `it lacks ${tools.join(', ')}`, `On the host: sudo ${debian.installByHand([...missingPackages])}`);
-  }
-  if (isSupported && missingTools.includes(debian.packageManager)) {
+  if (systemd === 0) {
+    yield fail('system', 'its init system is not systemd, which Slipway needs to start the kubelet', 'Start it with systemd.');
+  } else if (systemd < oldestSystemd) {
     yield fail(
-      'tools',
-      `it lacks ${debian.packageManager}, which installs what a Machine needs`,
-      `Use a standard installation of ${supportedSystems}.`,
+      'system',
+      `it has systemd ${systemd}, and Slipway needs ${oldestSystemd} or newer`,
+      'Install a newer release of its system.',
+    );
+  }
+  if (!architectures.includes(architecture)) {
+    yield fail(
+      'architecture',
+      `the host is ${architecture}, for which Slipway has no programs`,
+      `Use a host that is ${architectures.join(' or ')}.`,
+    );
+  }
+  if (selinux !== undefined) {
+    yield warn(
+      'selinux',
+      `SELinux ${selinux === 'enforcing' ? 'is enforcing' : 'will be enforcing after the next boot'}, which kubeadm does not support: it can deny the host's files to Pods such as flannel, and port 6443 to an endpoint's HAProxy`,
+      "On the host: sudo setenforce 0 && sudo sed -i 's/^SELINUX=enforcing/SELINUX=permissive/' /etc/selinux/config",
     );
   }
 }
 
-function* judgeContainerd({ containerd: { installed, offered } }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
-  // If containerd is missing, checks the version that apt would install, unless Slipway installs from the pool's own package repository.
-  const version = installed === '' && packageRepository === undefined ? offered : installed;
-  if (!tooOldContainerd.test(version)) return;
-  yield fail(
-    'tools',
-    `${installed === '' ? 'its package sources offer' : 'it has'} containerd ${version}, and the kubelet needs 1.6 or newer`,
-    `Add the distribution's updates to its package sources (Ubuntu 22.04: jammy-updates), then on the host: sudo ${debian.packageManager} update && sudo ${debian.installByHand(['containerd'])}`,
-  );
+/** Reports the missing tools that Slipway will not install itself. */
+function* judgeTools({ missingTools, packageManager }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
+  const system = findSystem(packageManager);
+  if (system === undefined) {
+    if (missingTools.length === 0) return;
+    yield fail('tools', `it lacks ${missingTools.join(', ')}, and has no ${packageManagers}`, 'Install these tools on the host.');
+    return;
+  }
+  const canInstall = packageRepository === undefined || system.installFrom !== undefined;
+  if (!canInstall) {
+    yield warn(
+      'tools',
+      `${packageManager} cannot read the packageRepository of its pool, which is for apt, so Slipway installs no package on it`,
+      `Move the host to a pool without a packageRepository. Slipway then installs from ${packageManager}'s own sources.`,
+    );
+  }
+  const tools = missingTools.filter((tool) => !canInstall || hostTools.includes(tool));
+  if (tools.length > 0) yield fail('tools', `it lacks ${tools.join(', ')}`, `On the host: sudo ${installByHand(system, tools)}`);
 }
 
 function* judgeSize({ cpus, memoryMiB, diskMiB, diskSizeMiB, runMiB, swapMiB, cgroups }: HostFacts): Iterable<HostFinding> {
@@ -154,7 +176,7 @@ function* judgeKernel({ kernel, cgroups, modules, forwarding }: HostFacts, isCla
     yield fail(
       'kernel',
       `its kernel, ${kernel}, has no module ${name}`,
-      `Install the kernel's other modules there (Ubuntu: linux-modules-extra-${kernel}), or the distribution's usual kernel.`,
+      `Install the kernel's other modules there (Ubuntu: linux-modules-extra-${kernel}; with dnf: kernel-modules-extra-${kernel}), or the distribution's usual kernel.`,
     );
   }
   for (const name of inState('unknown')) {

@@ -1,6 +1,10 @@
-import { containerdVersion } from './containerd-scripts.ts';
+import { lookAtFirewalld } from './firewalld.ts';
+import { machineTools } from './install-script.ts';
 import { forEachNetwork } from './pod-networks.ts';
-import { debian } from './system/debian.ts';
+import { namePackageManager } from './system/linux.ts';
+
+/** Tools that Slipway does not install, because it needs them earlier: to check, prepare and clean a host. */
+export const hostTools = ['ip', 'ss', 'sysctl', 'pgrep', 'awk', 'bash', 'find', 'flock', 'xargs'];
 
 /** Ports of kubelet, API server, controller manager, scheduler and etcd. */
 const ports = [6443, 10250, 10257, 10259, 2379, 2380];
@@ -34,8 +38,9 @@ echo
 say kernel-name "$(uname -s)"
 [ "$(uname -s)" = Linux ] || exit 0
 (. /etc/os-release && say system-id "$ID" && say system-version "$VERSION_ID" && say system-name "$PRETTY_NAME") 2>/dev/null
-for tool in ip ss sysctl pgrep ${debian.packageManager}; do has $tool || say missing-tool $tool; done
-[ ! -d /run/systemd/system ] || say systemd yes
+for tool in ${[...hostTools, ...machineTools].join(' ')}; do has $tool || say missing-tool $tool; done
+say package-manager "$(${namePackageManager})"
+[ ! -d /run/systemd/system ] || say systemd "$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')"
 say architecture "$(uname -m)"
 say kernel "$(uname -r)"
 say cpus "$(nproc)"
@@ -43,8 +48,6 @@ say memory-kib "$(sed -n 's/^MemTotal: *\\([0-9]*\\).*/\\1/p' /proc/meminfo)"
 say swap-kib "$(sed -n 's/^SwapTotal: *\\([0-9]*\\).*/\\1/p' /proc/meminfo)"
 say disk-kib "$(free /var/lib)"
 say disk-size-kib "$(df -k --output=size /var/lib 2>/dev/null | tail -n 1)"
-if has containerd; then say containerd "$(${containerdVersion})"
-else say containerd-offered "$(${debian.offeredVersion('containerd')})"; fi
 say run-kib "$(free /run)"
 if [ -e /sys/fs/cgroup/cgroup.controllers ]; then
   say cgroup-version 2
@@ -73,5 +76,9 @@ for file in ${clusterFiles}; do [ ! -e "$file" ] || say cluster-file "$file"; do
 ${forEachNetwork('say cluster-network "$file"')}
 say cluster-server "$(sed -n 's/^ *server: *//p' /etc/kubernetes/kubelet.conf 2>/dev/null | head -n 1)"
 ! { nft list chains; iptables -w 2 -S INPUT; } 2>/dev/null | grep -qE 'hook input .*policy drop|^-P INPUT DROP' || say firewall drops
-say clock "$(date +%s%3N)"
+${lookAtFirewalld}
+! grep -qsx 1 /sys/fs/selinux/enforce || say selinux enforcing
+[ ! -e /sys/fs/selinux/enforce ] || ! grep -qs '^SELINUX=enforcing' /etc/selinux/config || say selinux enforcing-after-boot
+# The date of Ubuntu 26.04 ignores the width in %3N.
+say clock "$(date +%s.%N)"
 `;

@@ -1,5 +1,5 @@
 import { quote } from '../kubeadm/quote.ts';
-import { debian } from './system/debian.ts';
+import { guardAgainstUpdates, removeUpdateGuards, writeLines } from './system/linux.ts';
 
 /** Folder in which Slipway stores data on a host: which cluster uses it, and which software was installed. */
 export const hostFolder = '/var/lib/slipway/host';
@@ -7,6 +7,14 @@ export const hostFolder = '/var/lib/slipway/host';
 const keyPath = `${hostFolder}/authorized-key`;
 /** File with the ID of the installed software. */
 export const softwarePath = `${hostFolder}/software`;
+
+const networkManagerPath = '/etc/NetworkManager/conf.d/slipway.conf';
+/** Keeps NetworkManager from changing the addresses and routes of flannel's and Calico's interfaces. It ignores Pods' veth by itself. */
+const unmanagedLinks = [
+  '[device-slipway]',
+  `match-device=${['flannel*', 'cni0', 'cali*', 'tunl0', 'vxlan.calico'].map((name) => `interface-name:${name}`).join(',')}`,
+  'managed=0',
+];
 
 /**
  * Authorizes the cluster's SSH key on a host that becomes a Machine, and keeps automatic updates from restarting the container runtime. The
@@ -21,15 +29,18 @@ install -d -m 0700 -o ${quote(user)} "$home/.ssh"
 printf '%s\\n' ${quote(authorizedKey)} >${keyPath}
 # A last line may have no end.
 grep -qxF ${quote(authorizedKey)} "$keys" || { [ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"; cat ${keyPath} >>"$keys"; }
-${Object.entries(debian.updateGuards)
-  .map(([path, line]) => `mkdir -p ${path.replace(/\/[^/]+$/, '')}; printf '%s\\n' ${quote(line)} >${path}; chmod 0644 ${path}`)
-  .join('\n')}
+${guardAgainstUpdates}
+if systemctl is-active --quiet NetworkManager; then
+  ${writeLines(networkManagerPath, unmanagedLinks)}
+  systemctl reload NetworkManager
+fi
 `;
 }
 
-/** Removes the cluster's key from authorized_keys, and allows automatic updates again. */
+/** Removes the cluster's key from authorized_keys, and undoes the other settings of `admitClusterScript`. */
 export function removeClusterKeyScript(user: string): string {
-  return `rm -f ${Object.keys(debian.updateGuards).join(' ')}
+  return `${removeUpdateGuards}
+! rm ${networkManagerPath} 2>/dev/null || ! systemctl is-active --quiet NetworkManager || systemctl reload NetworkManager
 if [ -s ${keyPath} ]; then
 ${withKeysFile(user)}
 if [ -e "$keys" ]; then

@@ -1,8 +1,7 @@
 import { ANY_REGISTRY, type ClusterEgress, type Registry } from '../../api/cluster-egress.ts';
 import type { Login } from '../../api/helm-release.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
-import { debian } from './system/debian.ts';
-import { dropInOf, hostsFolder, mergedConfigPath, ownConfigPath, registriesPath } from './egress-scripts.ts';
+import { authoritiesPath, dropInOf, hostsFolder, mergedConfigPath, ownConfigPath, registriesPath } from './egress-scripts.ts';
 import { egressFolder, proxyVariables, proxyVariablesPath } from './system/proxy.ts';
 
 export type EgressFile = { readonly path: string; readonly content: string; readonly mode: string };
@@ -31,7 +30,7 @@ export function renderForSystem(
             Object.entries(variables).map(([name, value]) => `${name}='${value}'`),
           ),
         ]),
-    ...(caCertificates === undefined ? [] : [publicly(debian.trust.path, [revealed.text(caCertificates).trim()])]),
+    ...(caCertificates === undefined ? [] : [publicly(authoritiesPath, [revealed.text(caCertificates).trim()])]),
   ];
 }
 

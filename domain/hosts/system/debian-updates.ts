@@ -1,4 +1,3 @@
-import { useProxy } from './proxy.ts';
 import { noSourcesExitCode } from '../system-updates.ts';
 
 /** apt options that keep locally edited configuration files. dpkg would otherwise ask about each file, and fail without a terminal. */
@@ -11,9 +10,7 @@ const preferences = '/run/slipway-apt-preferences';
  * Defines the shell function `upgrade`, which updates packages and may add some, such as a new kernel. It removes none, and keeps edited
  * configuration files. It skips the Kubernetes packages of adopted hosts, because only the manifest may change their version.
  */
-const prelude = `set -eu
-${useProxy}
-export DEBIAN_FRONTEND=noninteractive LC_ALL=C
+const prelude = `export DEBIAN_FRONTEND=noninteractive
 printf 'Package: kubeadm kubelet kubectl\\nPin: version *\\nPin-Priority: -1\\n\\n' >${preferences}
 [ ! -e /etc/apt/preferences ] || cat /etc/apt/preferences >>${preferences}
 upgrade() {

@@ -1,25 +1,21 @@
 import type { PackageRepository } from '../../../api/host-pool.ts';
 
-/** What differs between the Linux distributions of hosts. The functions return POSIX shell, which runs as root. */
+/** What differs between the package managers of hosts. Scripts are POSIX shell, and run as root. `linux.ts` chooses on the host. */
 export type HostSystem = {
-  /** The command without which the scripts cannot run. */
+  /** The package manager's command. */
   readonly packageManager: string;
-  /** Returns the package that has a command. */
-  readonly packageOf: (command: string) => string;
-  /** Prints "missing=NAME" for each of these packages that is not installed. */
-  readonly listMissing: (packages: readonly string[]) => string;
-  /** Prints "missing=NAME" for each of these packages that an installation has left half-way. */
-  readonly listHalfInstalled: (packages: readonly string[]) => string;
-  /** Prints the version of a package that the host's sources offer, or nothing. */
-  readonly offeredVersion: (name: string) => string;
-  /** Installs packages, and removes none. `repository` replaces the host's own package sources. */
-  readonly install: (packages: readonly string[], repository?: PackageRepository) => string;
-  /** Returns the command with which a person installs packages, for advice. */
-  readonly installByHand: (packages: readonly string[]) => string;
+  /** Succeeds if this package manager manages the host. */
+  readonly isPresent: string;
+  /** Packages that are not called like their tool, by the tool's name. */
+  readonly packages: Readonly<Record<string, string>>;
+  /** Prints "missing=NAME" for each of these packages that an installation has left half-way. Undefined: there is no such state. */
+  readonly listHalfInstalled?: (packages: readonly string[]) => string;
+  /** Installs packages from the host's own sources, and removes none. */
+  readonly install: (packages: readonly string[]) => string;
+  /** Like `install`, but only from `repository`. Undefined if the package manager cannot read apt's format. */
+  readonly installFrom?: (packages: readonly string[], repository: PackageRepository) => string;
   /** Files that keep automatic updates from restarting the container runtime on many Nodes at once, by path. */
   readonly updateGuards: Readonly<Record<string, string>>;
-  /** A file for further certificate authorities, and the command that makes programs trust what it holds now. */
-  readonly trust: { readonly path: string; readonly refresh: string };
   /** Both scripts end with the lines that `readUpdates` parses. */
   readonly updates: {
     /** Downloads the updates, so that the Node is drained only for their installation. May exit with `noSourcesExitCode`. */

@@ -17,7 +17,7 @@ let company: Awaited<ReturnType<typeof startCompany>>;
 
 beforeAll(async () => {
   lent = await startTestHosts({ count: 2, label: 'egress' });
-  company = await startCompany(lent.network, ['conntrack', 'socat']);
+  company = await startCompany(lent.network, ['curl', 'libcurl4', 'socat']);
 });
 afterAll(async () => {
   await company.repository.remove();
@@ -47,7 +47,7 @@ test("hosts get their packages through the proxy and their Pods from the company
   await readInside(
     host,
     `${useOnly(company.repository)}
-apt-get purge --yes conntrack; apt-get clean
+apt-get purge --yes curl; apt-get clean
 mkdir -p /etc/containerd/certs.d/${registries.own} /etc/containerd/certs.d/owner.test; cd /etc/containerd/certs.d
 echo '# of the owner' >${registries.own}/hosts.toml
 printf '[host."https://${registries.company}"]\\n' >owner.test/hosts.toml`,
@@ -63,7 +63,7 @@ printf '[host."https://${registries.company}"]\\n' >owner.test/hosts.toml`,
   const generated = writeDocuments(readValues(plain).map((document) => withSettings(document, set('SSHCluster', 'spec', endpoint))));
 
   await apply(generated + (await egressOf(cluster, company.address)));
-  expect(await company.readProxyLog()).toMatch(/packages.company.test\/pool\/socat[^]*pool\/conntrack/);
+  expect(await company.readProxyLog()).toMatch(/packages.company.test\/pool\/socat[^]*pool\/curl/);
   for (const registry of [...Object.values(registries), 'owner.test']) expect(await runFrom(cluster, registry)).toBe('Running');
   const pull = (registry: string) => installed().run(['host', 'check', host, '--pull', `${registry}/tools/box:1`]);
   expect(await pull(registries.own)).toMatchObject({ code: 0 });

@@ -16,7 +16,7 @@ import { startPackageRepository, type TestRepository } from './package-repositor
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
 /** Some of the packages that a host needs. containerd has a service and depends on runc. */
-const packages = ['containerd', 'runc', 'conntrack'];
+const packages = ['containerd', 'runc', 'curl'];
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-demo' };
 const version = versions.kubernetes;
 
@@ -25,7 +25,10 @@ let repository: TestRepository;
 let access: HostAccess;
 beforeAll(async () => {
   lent = await startTestHosts({ count: 1, label: 'install' });
-  repository = await startPackageRepository({ network: lent.network, packages: [...packages, 'nftables', 'libnftables1', 'libjansson4'] });
+  repository = await startPackageRepository({
+    network: lent.network,
+    packages: [...packages, 'libcurl4', 'nftables', 'libnftables1', 'libjansson4'],
+  });
 });
 afterAll(async () => {
   await repository.remove();
@@ -63,7 +66,7 @@ async function install(packageRepository: PackageRepository, needsNft = false): 
 const signed = (): PackageRepository => ({ uri: repository.uri, signingKey: readSigningKey(repository.signingKey) ?? '' });
 const expectInstalled = async (): Promise<void> => {
   expect(await inHost(`dpkg-query --show --showformat='\${Package} \${db:Status-Status}\\n' ${packages.join(' ')} | sort`)).toBe(
-    'conntrack installed\ncontainerd installed\nrunc installed',
+    'containerd installed\ncurl installed\nrunc installed',
   );
   expect(await inHost('ctr --namespace k8s.io images list --quiet')).toContain(`registry.k8s.io/kube-proxy:${version}`);
 };

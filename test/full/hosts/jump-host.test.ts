@@ -46,7 +46,7 @@ test(
     onTestFinished(lent.remove);
     const repository = await startChartRepository([{ version: '1.0.0' }]);
     onTestFinished(repository.stop);
-    const company = await startCompany(lent.network, ['conntrack']);
+    const company = await startCompany(lent.network, ['curl', 'libcurl4']);
     onTestFinished(company.repository.remove);
     const [gate = { name: '', address: '' }, ...hosts] = lent.hosts;
 
@@ -59,7 +59,7 @@ test(
     const closeDirectWay = `iptables -N DIRECT; iptables -A DIRECT -j DROP
 iptables -I INPUT -p tcp --syn -s "$(ip -4 route show default | cut -d' ' -f3)" -j DIRECT`;
     for (const { name } of hosts) {
-      await readInside(name, `${closeDirectWay}\n${useOnly(company.repository)}\napt-get purge --yes conntrack; apt-get clean`);
+      await readInside(name, `${closeDirectWay}\n${useOnly(company.repository)}\napt-get purge --yes curl; apt-get clean`);
     }
     const countDirect = () =>
       Promise.all(hosts.map(async ({ name }) => Number.parseInt(await readInside(name, 'iptables -nvxL DIRECT | tail -1'), 10)));

@@ -3,7 +3,7 @@ import { findArchitecture } from '../../../activities/hosts/run-on-host.ts';
 import { hostTarget } from '../../../activities/hosts/host-target.ts';
 import type { Host } from '../../../domain/hosts/host.ts';
 import { installScript, lookForSoftwareScript, readyScript, unpackScript } from '../../../domain/hosts/install-script.ts';
-import { debian } from '../../../domain/hosts/system/debian.ts';
+import { installTools } from '../../../domain/hosts/system/linux.ts';
 import { renderDocuments } from '../../../domain/kubeadm/render-documents.ts';
 import { describeAddress, type HostAndPort } from '../../../domain/network/reach.ts';
 import { flannelImage, releaseOf } from '../../../api/versions.mjs';
@@ -74,7 +74,7 @@ async function installByHand(
   { host, version, run }: { readonly host: string; readonly version: string; readonly run: PlainCluster['run'] },
 ): Promise<void> {
   const missing = [...(await run(host, lookForSoftwareScript)).matchAll(/^missing=(.+)$/gm)].map(([, name = '']) => name);
-  if (missing.length > 0) await run(host, debian.install(missing));
+  if (missing.length > 0) await run(host, installTools(missing));
   const { host: found } = await inventory.find(host);
   const target = hostTarget(found);
   const file = await software.open({ version, architecture: await findArchitecture(runner, found, signal()) });

@@ -102,11 +102,11 @@ test("creating a cluster on SSH hosts shows apt's last error lines if apt fails,
   expect(plan).toContain('would be created');
   expect(plan).not.toContain('load balancer');
 
-  await vm.run('cp /usr/sbin/ethtool /root; dpkg --purge ethtool');
+  await vm.run('cp /usr/bin/curl /root; dpkg --purge curl');
   expect(await vm.run('modprobe nf_conntrack').then(readConntrackSize)).not.toBe('131072');
   const create = installed().start(['apply', '-f', pathOf('lab.yaml'), '--yes']);
-  await expect.poll(create.story).toMatch(/installing ethtool failed with exit code 100: E: .*ethtool/);
-  await vm.run('mv /root/ethtool /usr/sbin');
+  await expect.poll(create.story).toMatch(/installing curl failed with exit code 100: E: .*curl/);
+  await vm.run('mv /root/curl /usr/bin');
   const { code, stderr } = await create.ended;
   expect(code === 0 ? '' : stderr).toBe('');
   kubectl = await kubectlFor(installed(), cluster);
@@ -134,7 +134,7 @@ test('an OS patch asks for confirmation first, and stops at a host on which apt 
     new RegExp(`${worker} .*drain[^]*control-plane.*interrupts the API`),
   );
   await expect(slipway('host', 'patch', cluster)).rejects.toThrow('--yes');
-  await expect(slipway('host', 'patch', cluster, '--yes')).rejects.toThrow('apt has no package sources');
+  await expect(slipway('host', 'patch', cluster, '--yes')).rejects.toThrow('has no package sources');
   expect(await describeCluster()).toContain('Hosts left in this patch: 2');
   await slipway('resume', 'cluster', cluster, '--abort');
 });

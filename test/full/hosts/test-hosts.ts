@@ -28,11 +28,19 @@ export type TestHosts = {
  * Starts hosts that no Docker provider knows: systemd containers in a separate network, reached only by SSH. The
  * engine is used only for events such as a power failure.
  */
-export async function startTestHosts({ count, label }: { readonly count: number; readonly label: string }): Promise<TestHosts> {
+export async function startTestHosts({
+  count,
+  label,
+  image = `slipway/base:${versions.debian}`,
+}: {
+  readonly count: number;
+  readonly label: string;
+  readonly image?: string;
+}): Promise<TestHosts> {
   const id = `${label}-${randomBytes(3).toString('hex')}`;
   const key = createSshKey('owner');
   const signal = AbortSignal.timeout(60_000);
-  const limits = await createEngineLimits(docker)({ image: `slipway/base:${versions.debian}`, labels: {}, signal });
+  const limits = await createEngineLimits(docker)({ image, labels: {}, signal });
   const labels = { [ownerLabel]: describeOwner() };
   const network = await docker.createNetwork({ Name: id, Labels: labels });
   const script = await readFile(entrypoint, 'utf8');
@@ -41,7 +49,7 @@ export async function startTestHosts({ count, label }: { readonly count: number;
     const container = await docker.createContainer({
       name,
       Hostname: name,
-      Image: `slipway/base:${versions.debian}`,
+      Image: image,
       Entrypoint: ['/bin/bash', '-c', script],
       Cmd: [],
       Env: ['container=docker', `OWNER_KEY=${key.publicKey}`],

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { hostname } from 'node:os';
+import { hostname, machine } from 'node:os';
 import { expect, test } from 'vitest';
 import { lookAtHost } from '../../../activities/hosts/look-at-host.ts';
 import type { Host } from '../../../domain/hosts/host.ts';
@@ -22,7 +22,7 @@ test("inspecting a host as a user with sudo returns the host's facts", async () 
   if ('failure' in seen) throw new Error(seen.failure.message);
   const { facts, installation } = seen;
   expect(facts.kernel).toBe(execFileSync('uname', ['-r'], { encoding: 'utf8' }).trim());
-  expect(facts.architecture).toBe(installation.architecture);
+  expect(facts.architecture).toBe(machine());
   expect(facts.cpus).toBe(Number(execFileSync('nproc', { encoding: 'utf8' })));
   expect(facts.hostName.name).toBe(hostname());
   expect(facts.cgroups.controllers).toContain('memory');

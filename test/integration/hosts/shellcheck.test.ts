@@ -18,7 +18,7 @@ import { setUpNtpScript } from '../../../domain/hosts/ntp-scripts.ts';
 import { tcp, udp } from '../../../domain/hosts/reach-between.ts';
 import { awaitListenersScript, connectScript, listenScript } from '../../../domain/hosts/reach-scripts.ts';
 import { receiveStagedScript } from '../../../domain/hosts/stage-script.ts';
-import { debian } from '../../../domain/hosts/system/debian.ts';
+import { installTools } from '../../../domain/hosts/system/linux.ts';
 import { renewalScript } from '../../../domain/kubeadm/certificate-scripts.ts';
 import { waitForKeysScript } from '../../../domain/kubeadm/encryption-config.ts';
 import { nodeOptions, upgradeScript } from '../../../domain/kubeadm/upgrade-scripts.ts';
@@ -90,7 +90,7 @@ test('shellcheck finds nothing in the scripts that Slipway sends to machines', a
   const functions = exported.flatMap(([name, value]) => (typeof value === 'function' ? name : []));
   expect(functions.toSorted()).toEqual([...Object.keys(rendered), ...inGoldenFiles].toSorted());
   const golden = globSync(join(root, 'test/golden/**/*.sh')).map((file) => [basename(file, '.sh'), readFileSync(file, 'utf8')] as const);
-  const scripts = [...exported, ...Object.entries(rendered), ...golden, ...Object.entries(debian.updates)];
+  const scripts = [...exported, ...Object.entries(rendered), ...golden, ['installTools', installTools(['curl'])] as const];
   const folder = scratchOfTest();
   const files = scripts.flatMap(([name, text]) => {
     if (typeof text !== 'string') return [];

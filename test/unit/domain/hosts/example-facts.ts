@@ -5,7 +5,8 @@ import type { Host } from '../../../../domain/hosts/host.ts';
 export function createFacts(change: Partial<HostFacts> = {}): HostFacts {
   return {
     system: { id: 'debian', version: '13', name: 'Debian GNU/Linux 13 (trixie)' },
-    systemd: true,
+    systemd: 257,
+    packageManager: 'apt-get',
     architecture: 'x86_64',
     kernel: '6.12.0-amd64',
     cpus: 2,
@@ -13,7 +14,6 @@ export function createFacts(change: Partial<HostFacts> = {}): HostFacts {
     swapMiB: 0,
     diskMiB: 10 * 1024,
     diskSizeMiB: 20 * 1024,
-    containerd: { installed: '1.6.20', offered: '' },
     hasDefaultRoute: true,
     runMiB: 16,
     cgroups: { version: 2, controllers: ['cpu', 'memory', 'pids'] },

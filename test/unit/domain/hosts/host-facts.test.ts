@@ -7,7 +7,8 @@ kernel-name=Linux
 system-id=ubuntu
 system-version=24.04
 system-name=Ubuntu 24.04.2 LTS
-systemd=yes
+package-manager=apt-get
+systemd=255
 architecture=x86_64
 kernel=6.8.0-55-generic
 cpus=4
@@ -15,7 +16,6 @@ memory-kib=8131204
 swap-kib=2097148
 disk-kib= 31457280
 disk-size-kib= 62914560
-containerd=1.7.24
 run-kib=812044
 cgroup-version=2
 cgroup-controllers=cpuset cpu io memory hugetlb pids rdma misc
@@ -40,12 +40,13 @@ cluster-file=/etc/kubernetes/kubelet.conf
 cluster-network=/etc/cni/net.d/10-calico.conflist
 cluster-server="https://10.0.0.9:6443"
 firewall=drops
-clock=1797828053124
+clock=1797828053.124000000
 `;
 
 const expected: HostFacts = {
   system: { id: 'ubuntu', version: '24.04', name: 'Ubuntu 24.04.2 LTS' },
-  systemd: true,
+  systemd: 255,
+  packageManager: 'apt-get',
   architecture: 'x86_64',
   kernel: '6.8.0-55-generic',
   cpus: 4,
@@ -53,7 +54,6 @@ const expected: HostFacts = {
   swapMiB: 2047,
   diskMiB: 30_720,
   diskSizeMiB: 61_440,
-  containerd: { installed: '1.7.24', offered: '' },
   hasDefaultRoute: true,
   runMiB: 793,
   cgroups: { version: 2, controllers: ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids', 'rdma', 'misc'] },
@@ -97,6 +97,27 @@ describe('parsing the facts of a host', () => {
     const isolated = controlPlane.replace(/^default-route=.*\n/m, '');
     expect(parseHostFacts(isolated, '10.0.0.5')?.nodeAddress).toBe('10.0.0.5');
     expect(parseHostFacts(isolated, 'rack-1')).not.toHaveProperty('nodeAddress');
+  });
+
+  test.each<[string, readonly string[], Partial<HostFacts['firewalld']>]>([
+    ['the default zone', ['public ports: 80/tcp', 'dmz interfaces: ens4'], { zone: 'public', open: ['80/tcp'], trustsPods: false }],
+    ["the zone of the Node's interface", ['dmz interfaces: ens3', 'dmz protocols: vrrp'], { zone: 'dmz', open: ['vrrp'] }],
+    [
+      "a trusted network of hosts, which is not the Pods'",
+      ['dmz interfaces: ens3', 'trusted sources: 10.0.0.0/16'],
+      { zone: 'trusted', open: 'all', trustsPods: false },
+    ],
+    ['a trusted network with hosts and Pods', ['trusted sources: 10.0.0.0/8'], { open: 'all', trustsPods: true }],
+    ['a trusted Pod network', ['trusted sources: 172.20.0.0/16'], { zone: 'public', trustsPods: true }],
+    [
+      'trusted single hosts',
+      ['trusted sources: 10.0.0.6', 'trusted sources: 10.0.0.7/32', 'trusted sources: fd00::/8'],
+      { trustsPods: false },
+    ],
+    ['a default zone that accepts everything', ['public target: ACCEPT'], { open: 'all', trustsPods: true }],
+  ])("firewalld's facts follow %s", (_, settings, firewalld) => {
+    const lines = ['trusted target: ACCEPT', ...settings].map((line) => `firewalld=${line}\n`).join('');
+    expect(parseHostFacts(`firewalld-default=public\n${lines}${controlPlane}`, '10.0.0.5')).toMatchObject({ firewalld });
   });
 
   test('parseHostFacts returns undefined if the output of the host inspection script was cut off', () => {

@@ -6,7 +6,7 @@ import type { SeenHost } from '../../../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../../../domain/hosts/judge-host.ts';
 import { createFacts } from './example-facts.ts';
 
-const installation = { clock: 1_000_000, architecture: 'x86_64' };
+const installation = { clock: 1_000_000 };
 const host: Host = { name: 'a', pool: 'default', address: '10.0.0.1', port: 22, user: 'admin', hostKey: 'ssh-ed25519 KEYA', labels: {} };
 const good = createFacts();
 const claim: HostClaim = { cluster: { installation: 'i', name: 'demo', uid: 'u' }, machine: 'demo-cp-1', at: 1 };
@@ -29,32 +29,68 @@ test('the host check reports a Pod network that a former cluster has left behind
   expect(judge({ cluster, forwarding: { on: true, fixed: false, offIn: [] } }, { claim })).toEqual([]);
 });
 
-test.each([
-  ['Debian 12', { id: 'debian', version: '12', name: 'Debian 12' }],
-  ['Ubuntu 22.04', { id: 'ubuntu', version: '22.04', name: 'Ubuntu 22.04' }],
-  ['Ubuntu 24.04', { id: 'ubuntu', version: '24.04', name: 'Ubuntu 24.04' }],
-])('a host with %s that just meets the minimum requirements has no findings', (_, system) => {
-  expect(judge({ system })).toEqual([]);
+test.each<Partial<HostFacts>>([
+  { system: { id: 'debian', version: '12', name: 'Debian 12' } },
+  { architecture: 'aarch64' },
+  { packageManager: 'dnf', missingTools: ['iptables', 'tar'] },
+  { firewalld: { zone: 'trusted', open: 'all', trustsPods: true } },
+  { firewalld: { zone: 'public', open: ['2379-10250/tcp', '8472/udp', 'vrrp'], trustsPods: true } },
+])('a host with %j that just meets the minimum requirements has no findings', (facts) => {
+  expect(judge(facts)).toEqual([]);
+});
+
+describe('the tools of a host', () => {
+  test.each([
+    ['apt-get', 'iproute2 procps mawk'],
+    ['dnf', 'iproute procps-ng gawk'],
+    ['zypper', 'iproute2 procps gawk'],
+  ])('the advice for %s names its packages of the tools that Slipway does not install', (packageManager, packages) => {
+    const facts = { ...good, packageManager, missingTools: ['ip', 'ss', 'pgrep', 'awk', 'curl'] };
+    expect(judgeHost({ host, facts, installation, others: [] })).toMatchObject([
+      { message: 'it lacks ip, ss, pgrep, awk', next: `On the host: sudo ${packageManager} install ${packages}` },
+    ]);
+  });
+
+  test('a host without a package manager is accepted only with all tools', () => {
+    const { packageManager: _none, ...facts } = good;
+    expect(judgeHost({ host, facts, installation, others: [] })).toEqual([]);
+    expect(judgeHost({ host, facts: { ...facts, missingTools: ['tar'] }, installation, others: [] })).toMatchObject([
+      { severity: 'failure', message: 'it lacks tar, and has no apt, dnf or zypper' },
+    ]);
+  });
+
+  test("a pool's packageRepository provides tools only to hosts with apt", () => {
+    const inPool = { host: { ...host, packageRepository: { uri: 'http://mirror/debian' } }, installation, others: [] };
+    const facts = { ...good, missingTools: ['iptables'] };
+    expect(judgeHost({ ...inPool, facts })).toEqual([]);
+    expect(judgeHost({ ...inPool, facts: { ...facts, packageManager: 'dnf' } })).toMatchObject([
+      { severity: 'warning', message: expect.stringContaining('dnf cannot read the packageRepository') },
+      { severity: 'failure', next: 'On the host: sudo dnf install iptables-nft' },
+    ]);
+  });
 });
 
 describe('the preflight check of a host with one fault', () => {
   test.each<[string, Partial<HostFacts>]>([
     [
-      'failure system: it runs Fedora Linux 41, which is not supported',
-      { system: { id: 'fedora', version: '41', name: 'Fedora Linux 41' }, missingTools: ['apt-get'] },
+      'warning system: it runs Ubuntu 26.04 LTS, and Slipway has been run only on Debian 12 and 13',
+      { system: { id: 'ubuntu', version: '26.04', name: 'Ubuntu 26.04 LTS' } },
     ],
     [
-      'failure system: it runs Debian GNU/Linux 11 (bullseye), which is not supported',
-      { system: { id: 'debian', version: '11', name: 'Debian GNU/Linux 11 (bullseye)' } },
+      'warning system: it runs Debian sid, and Slipway has been run only on Debian 12 and 13',
+      { system: { id: 'debian', version: '', name: 'Debian sid' } },
     ],
-    ['failure system: its init system is not systemd, which Slipway needs to start the kubelet', { systemd: false }],
-    ["failure architecture: the host is aarch64, but Slipway's programs are built for x86_64", { architecture: 'aarch64' }],
+    ['failure system: its init system is not systemd, which Slipway needs to start the kubelet', { systemd: 0 }],
+    ['failure system: it has systemd 219, and Slipway needs 239 or newer', { systemd: 219 }],
+    ['failure architecture: the host is riscv64, for which Slipway has no programs', { architecture: 'riscv64' }],
     ['failure tools: it lacks sysctl, pgrep', { missingTools: ['sysctl', 'pgrep'] }],
-    ['failure tools: it lacks apt-get, which installs what a Machine needs', { missingTools: ['apt-get'] }],
-    ['failure tools: it has containerd 1.5.9, and the kubelet needs 1.6 or newer', { containerd: { installed: '1.5.9', offered: '' } }],
     [
-      'failure tools: its package sources offer containerd 1.5.9, and the kubelet needs 1.6 or newer',
-      { containerd: { installed: '', offered: '1.5.9' } },
+      "warning selinux: SELinux is enforcing, which kubeadm does not support: it can deny the host's files to Pods such as flannel, and port 6443 to an endpoint's HAProxy",
+      { selinux: 'enforcing' },
+    ],
+    [
+      "warning firewall: firewalld's zone dmz blocks traffic between Pods (8472/udp), a control plane (2379/tcp, 2380/tcp)",
+      { firewalld: { zone: 'dmz', open: ['6443-10250/tcp', 'vrrp'], trustsPods: true } },
     ],
     [
       'failure network: it has no default route, without which flannel does not start and Services cannot be reached',
@@ -134,7 +170,7 @@ describe('the preflight check of a host with one fault', () => {
 
 test('the host check returns all findings of a host at once', () => {
   const all = judge({
-    systemd: false,
+    systemd: 0,
     cpus: 1,
     memoryMiB: 500,
     diskMiB: 5,
