@@ -102,9 +102,10 @@ export const suse: HostSystem = {
   packageManager: 'zypper',
   isPresent: 'command -v zypper >/dev/null',
   packages: { ...packages, ip: 'iproute2', ss: 'iproute2', sysctl: 'procps', pgrep: 'procps', 'mkfs.btrfs': 'btrfsprogs' },
-  // Exit code 106 means that zypper has installed the packages, although one of its sources does not answer.
-  install: (names) =>
-    `ZYPP_LOCK_TIMEOUT=120 zypper --non-interactive --quiet install --no-recommends --no-force-resolution ${names.join(' ')} || [ $? = 106 ]`,
+  // One source that does not answer fails the refresh, and makes a successful installation exit with 106.
+  install: (names) => `export ZYPP_LOCK_TIMEOUT=120
+zypper --non-interactive --quiet refresh || true
+zypper --non-interactive --quiet install --no-recommends --no-force-resolution ${names.join(' ')} || [ $? = 106 ]`,
   updateGuards: {},
   updates: renderUpdates(zypperUpdates),
 };
