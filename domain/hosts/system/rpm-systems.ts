@@ -90,7 +90,7 @@ has_sources() { zypper --xmlout repos | grep -q '<repo .* enabled="1"'; }
 refresh() { run_zypper refresh; }
 list_updates() {
   listed=$(run_zypper --no-refresh --xmlout list-updates) || { echo "$listed" >&2; exit 1; }
-  for name in $(echo "$listed" | sed -nE 's/.*<update ([^>]* )?name="([^"]+)".*/\\2/p'); do
+  for name in $(echo "$listed" | tr '<' '\\n' | sed -nE 's/^update ([^>]* )?name="([^"]+)".*/\\2/p'); do
     case $name in ${kubernetesPackages.join(' | ')}) ;; *) echo "$name" ;; esac
   done
 }

@@ -58,7 +58,9 @@ test("a cluster runs behind firewalld after host check's remedies, on Debian 13 
   await expect(askOtherPod()).rejects.toThrow(/no route to host|unreachable/);
   await onAll(trustPods);
   expect(await askOtherPod()).toContain('on-control-plane');
-  await expect.poll(() => kubectl('exec', 'on-worker', '--', '/probe', 'resolve', 'kubernetes.default.svc.cluster.local')).toMatch(/^\d+\./);
+  await expect
+    .poll(() => kubectl('exec', 'on-worker', '--', '/probe', 'resolve', 'kubernetes.default.svc.cluster.local'))
+    .toMatch(/^\d+\./);
   expect(await installation.succeed(['host', 'check', '--all'])).not.toMatch(/firewall|has been run only/);
 
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
