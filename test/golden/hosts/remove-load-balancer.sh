@@ -14,7 +14,11 @@ for file in /etc/containerd/certs.d/*/hosts.toml; do
 done
 for file in /etc/containerd/certs.d/*/hosts.toml.before-slipway; do [ ! -e "$file" ] || mv -n "$file" "${file%.before-slipway}"; done
 for file in /etc/slipway/egress/hosts/*; do rmdir "/etc/containerd/certs.d/${file##*/}" 2>/dev/null || true; done
-if [ -e /usr/local/share/ca-certificates/slipway.crt ]; then rm /usr/local/share/ca-certificates/slipway.crt; /usr/sbin/update-ca-certificates >/dev/null; fi
+refresh_trust=/usr/sbin/update-ca-certificates
+if command -v update-ca-trust >/dev/null; then anchor=/etc/pki/ca-trust/source/anchors/slipway.crt refresh_trust=update-ca-trust
+elif [ -d /usr/lib/ca-certificates/update.d ]; then anchor=/etc/pki/trust/anchors/slipway.crt
+else anchor=/usr/local/share/ca-certificates/slipway.crt; fi
+if [ -e "$anchor" ]; then rm "$anchor"; "$refresh_trust" >/dev/null; fi
 rm -rf /etc/systemd/system/containerd.service.d/zz-slipway-egress.conf /etc/systemd/system/kubelet.service.d/zz-slipway-egress.conf /run/slipway-containerd.toml /etc/slipway/egress/*
 rmdir /etc/slipway/egress
 systemctl daemon-reload
