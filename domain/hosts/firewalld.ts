@@ -1,6 +1,4 @@
 import { networksOverlap, parseIpv4Network, type Ipv4Network } from '../network/ipv4.ts';
-import { warn, type HostFinding } from './host-finding.ts';
-import { clusterPorts } from './reach-between.ts';
 
 /** What a host's running firewalld lets through. */
 export type Firewalld = {
@@ -13,7 +11,7 @@ export type Firewalld = {
 };
 
 /** The Pod network that `slipway generate cluster` writes for hosts. */
-const usualPodNetwork = '10.244.0.0/16';
+export const usualPodNetwork = '10.244.0.0/16';
 
 /** Prints "firewalld-default=ZONE", and "firewalld=ZONE SETTING VALUE" for each value of each zone. Prints nothing without firewalld. */
 export const lookAtFirewalld = `if systemctl is-active --quiet firewalld 2>/dev/null; then
@@ -49,43 +47,4 @@ export function parseFirewalld(
     open: accepts(zone) ? 'all' : [...valuesOf(zone, 'ports'), ...valuesOf(zone, 'protocols')],
     trustsPods: accepts(defaultZone) || zones.filter(accepts).flatMap(networksOf).some(mayHavePods),
   };
-}
-
-/** The ports and protocols that hosts need, by what needs them. */
-const needed: Readonly<Record<string, readonly string[]>> = {
-  'kubectl logs and exec': clusterPorts.node.map((port) => `${port}/tcp`),
-  'traffic between Pods': [`${clusterPorts.pods}/udp`],
-  'a control plane': clusterPorts.controlPlane.map((port) => `${port}/tcp`),
-  "an endpoint's keepalived": ['vrrp'],
-};
-
-/** Returns only warnings, because services and rich rules can open a port too. The connection test between hosts finds that out. */
-export function* judgeFirewalld({ zone, open, trustsPods }: Firewalld): Iterable<HostFinding> {
-  const change = (options: string): string => `On the host: sudo firewall-cmd --permanent ${options} && sudo firewall-cmd --reload`;
-  const closed = Object.entries(needed)
-    .map(([use, rules]) => ({ use, rules: rules.filter((rule) => open !== 'all' && !open.some((entry) => covers(entry, rule))) }))
-    .filter(({ rules }) => rules.length > 0);
-  if (closed.length > 0) {
-    const options = closed.flatMap(({ rules }) => rules.map((rule) => `--add-${rule.includes('/') ? 'port' : 'protocol'}=${rule}`));
-    yield warn(
-      'firewall',
-      `firewalld's zone ${zone} blocks ${closed.map(({ use, rules }) => `${use} (${rules.join(', ')})`).join(', ')}`,
-      change(`--zone=${zone} ${options.join(' ')}`),
-    );
-  }
-  if (!trustsPods) {
-    yield warn(
-      'firewall',
-      'firewalld trusts no Pod network, so it rejects traffic from Pods to other Pods and to the host',
-      `If the cluster's Pods have another network than ${usualPodNetwork}, write that one. ${change(`--zone=trusted --add-source=${usualPodNetwork}`)}`,
-    );
-  }
-}
-
-/** True if a zone's entry, such as "2379-2380/tcp" or "vrrp", opens this port or protocol. */
-function covers(entry: string, rule: string): boolean {
-  const [, from, to, protocol] = /^(\d+)-(\d+)(\/\w+)$/.exec(entry) ?? [];
-  if (protocol === undefined) return entry === rule;
-  const port = Number.parseInt(rule);
-  return rule.endsWith(protocol) && Number(from) <= port && port <= Number(to);
 }

@@ -1,4 +1,4 @@
-import { judgeFirewalld } from './firewalld.ts';
+import { judgeFirewalld } from './judge-firewalld.ts';
 import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
 import { fail, warn, type HostFinding } from './host-finding.ts';
