@@ -12,8 +12,6 @@ const needed: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns only warnings, because services and rich rules can open a port too. The connection test between hosts finds that out. */
 export function* judgeFirewalld({ zone, open, trustsPods }: Firewalld): Iterable<HostFinding> {
-  const change = (...changes: readonly string[]): string =>
-    `On the host: ${[...changes.map((options) => `--permanent ${options}`), '--reload'].map((args) => `sudo firewall-cmd ${args}`).join(' && ')}`;
   const closed = Object.entries(needed)
     .map(([use, rules]) => ({ use, rules: rules.filter((rule) => open !== 'all' && !open.some((entry) => covers(entry, rule))) }))
     .filter(({ rules }) => rules.length > 0);
@@ -45,4 +43,10 @@ function covers(entry: string, rule: string): boolean {
   if (protocol === undefined) return entry === rule;
   const port = Number.parseInt(rule);
   return rule.endsWith(protocol) && Number(from) <= port && port <= Number(to);
+}
+
+/** Returns the advice to make these changes, each given as options of firewall-cmd. */
+function change(...changes: readonly string[]): string {
+  const calls = [...changes.map((options) => `--permanent ${options}`), '--reload'];
+  return `On the host: ${calls.map((args) => `sudo firewall-cmd ${args}`).join(' && ')}`;
 }
