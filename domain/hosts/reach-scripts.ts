@@ -27,7 +27,8 @@ export function listenScript({ host, address, opened }: ReachSite, seconds: numb
       : `${listen} --datagram sh -c 'exec cat >&2' 2>&1 &`;
   });
   return `listeners=
-trap 'kill $listeners 2>/dev/null' EXIT
+# The timeout of the Rust coreutils does not pass the signal on to its child.
+trap 'for listener in $listeners; do pkill -P "$listener"; done; kill $listeners 2>/dev/null' EXIT
 trap 'exit 1' HUP INT TERM
 ${listeners.map((listener) => `${listener}\nlisteners="$listeners $!"`).join('\n')}
 cat >/dev/null
