@@ -28,7 +28,8 @@ export function listenScript({ host, address, opened }: ReachSite, seconds: numb
   });
   return `listeners=
 # The timeout of the Rust coreutils does not pass the signal on to its child.
-trap 'for listener in $listeners; do pkill -P "$listener"; done; kill $listeners 2>/dev/null' EXIT
+end_listeners() { for listener in $listeners; do pkill -P "$listener"; kill "$listener"; done 2>/dev/null; }
+trap end_listeners EXIT
 trap 'exit 1' HUP INT TERM
 ${listeners.map((listener) => `${listener}\nlisteners="$listeners $!"`).join('\n')}
 cat >/dev/null
