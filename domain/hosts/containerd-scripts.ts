@@ -14,9 +14,6 @@ const configTemplate = '/usr/lib/slipway/containerd.toml';
  */
 const appliedConfig = `${hostFolder}/containerd.toml`;
 
-export const tooOldContainerd = /^1[.][0-5][.]/;
-export const containerdVersion = `containerd --version`;
-
 /** It needs no [Install] section, because the kubelet's unit wants it. */
 const unitText = `[Unit]
 Description=containerd (Slipway)

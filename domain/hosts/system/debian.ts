@@ -9,7 +9,6 @@ export const debian: HostSystem = {
   // openSUSE has an apt-get that only calls zypper, and Fedora has one for building packages.
   isPresent: 'command -v apt-get >/dev/null && [ -s /var/lib/dpkg/status ]',
   packages: {
-    'host-local': 'containernetworking-plugins',
     awk: 'mawk',
     cmp: 'diffutils',
     find: 'findutils',
