@@ -29,7 +29,7 @@ await using installation = await startInstallation(flags);
 const lent = await startTestHosts({ count: 1 + Math.max(...counts), label: name });
 await using _hosts = { [Symbol.asyncDispose]: () => lent.remove() };
 await createOnHosts();
-// The first join of a host is an unmeasured warm-up, because it also extracts Kubernetes' software from the image.
+// The first join of a host is an unmeasured warm-up, because the worker then verifies the software file.
 await measureJoin(1);
 const rounds: HostRound[] = [];
 for (let round = 1; round <= flags.rounds; round += 1) {

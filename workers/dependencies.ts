@@ -88,7 +88,7 @@ import { composeBackups, etcdTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
 import { findHelm } from './set-up.ts';
-import { createHostAccess } from './hosts.ts';
+import { createHostAccess, usesOnlyHosts } from './hosts.ts';
 import { countNotices } from './metrics.ts';
 import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders, etcdImageTag } from './providers.ts';
@@ -151,7 +151,11 @@ export async function composeActivities({ config, client }: { readonly config: W
       ...services,
       findMoved: (hostKey, before) => hosts.inventory.findMoved(hostKey, before),
       findJumpHost: (target) => findJumpAccess(hosts.inventory, target),
-      describe: async () => ({ ...(await describeEngine(docker)), dockerEndpoint: engine, workerVersion }),
+      describe: async () => {
+        const described = await describeEngine(docker);
+        const isSpared = described.dockerVersion === undefined && (await usesOnlyHosts(hosts.inventory, store));
+        return { ...described, ...(isSpared && { needsNoDocker: true }), dockerEndpoint: engine, workerVersion };
+      },
     }),
     ...createObserveActivities(services),
     ...createHistoryActivities(services),

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type Docker from 'dockerode';
+import { listClaimedHosts } from '../activities/docker/claims.ts';
 import { createEngineImages, type EngineImages } from '../activities/hosts/engine-images.ts';
 import { createInventory, type Inventory } from '../activities/hosts/inventory.ts';
 import { createHostSoftware, type HostSoftware } from '../activities/hosts/software.ts';
@@ -25,4 +26,10 @@ export function createHostAccess(deps: { readonly store: Store; readonly box: Se
   });
   const files = createHostSoftware({ folder: softwareDir(), programsOf: (version) => join(cacheDir(), 'kubernetes', version), setUp });
   return { inventory, runner, software: { ...files, ...createEngineImages({ docker, folder: join(cacheDir(), 'hosts') }) } };
+}
+
+/** Returns whether the installation has hosts or pools, and no cluster in Docker. */
+export async function usesOnlyHosts(inventory: Inventory, store: Store): Promise<boolean> {
+  const [hosts, pools, withDocker] = await Promise.all([inventory.list(), inventory.pools.list(), listClaimedHosts(store)]);
+  return hosts.length + pools.length > 0 && withDocker.length === 0;
 }

@@ -111,7 +111,7 @@ function tellDocker(installation: InstallationDescription): void {
     );
   } else {
     writeWarning(
-      `${dockerProblem ?? 'Docker does not answer'}\n  Without Docker, only simulated clusters (backend.inMemory) can be created.`,
+      `${dockerProblem ?? 'Docker does not answer'}\n  Without Docker, clusters can be created only on hosts, in clouds, or simulated (backend.inMemory).`,
     );
   }
 }

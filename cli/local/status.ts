@@ -126,13 +126,13 @@ function simulatorStatus(home: LocalHome, record: ProcessRecord): ComponentStatu
 }
 
 function dockerStatus(
-  { dockerVersion, dockerEndpoint: address, kubernetesVersions }: InstallationDescription,
+  { dockerVersion, dockerEndpoint: address, kubernetesVersions, needsNoDocker = false }: InstallationDescription,
   otherEngine: string | undefined,
 ): ComponentStatus {
   const engine = { name: 'docker', ...defined({ address }) };
   const note = otherEngine === undefined ? '' : `; your docker command uses another engine: ${otherEngine}`;
   if (dockerVersion === undefined) {
-    return { ...engine, healthy: false, state: `does not answer; only simulated clusters work without Docker${note}` };
+    return { ...engine, healthy: needsNoDocker, state: `does not answer; only clusters in Docker need it${note}` };
   }
   const state = kubernetesVersions.length === 0 ? 'answers, without machine images' : `images for ${kubernetesVersions.join(', ')}`;
   return { ...engine, healthy: true, state: `${state}${note}`, version: dockerVersion };

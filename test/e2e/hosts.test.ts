@@ -9,7 +9,7 @@ import { untilTrue } from './harness/until.ts';
 import { useInstallation } from './harness/use-installation.ts';
 import { getMachines } from './harness/views.ts';
 
-const installed = useInstallation('hosts');
+const installed = useInstallation('hosts', { DOCKER_HOST: 'unix:///nonexistent/docker.sock' });
 let lent: TestHosts;
 beforeAll(async () => void (lent = await startTestHosts({ count: 2, label: 'e2e' })));
 afterAll(() => lent.remove());
@@ -22,7 +22,7 @@ const hostList = z.object({ items: z.array(z.object({ name: z.string(), state: z
  */
 const clusters = [['first', 1], ...(isFull ? [['next', 0] as const] : [])] as const;
 
-test('SSH hosts become a cluster, and are free again after it is deleted', async () => {
+test('SSH hosts become a cluster by a worker without Docker, and are free again after it is deleted', async () => {
   const installation = installed();
   const keyFile = join(installation.home.root, 'owner-key');
   await writeFile(keyFile, lent.key.privateKey, { mode: 0o600 });
@@ -35,6 +35,7 @@ test('SSH hosts become a cluster, and are free again after it is deleted', async
   const states = async () =>
     hostList.parse(JSON.parse(await installation.succeed(['host', 'list', '-o', 'json']))).items.map(({ state }) => state);
   expect(await states()).toEqual(['free', 'free']);
+  expect(await installation.succeed(['status'])).toContain('only clusters in Docker need it');
 
   for (const [short, workers] of clusters) {
     const cluster = installation.clusterName(short);

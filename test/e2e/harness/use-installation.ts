@@ -10,14 +10,14 @@ import { isGone, ownerLabel } from './owner.ts';
 
 /**
  * Provides an installation for all tests of a file, started before the first and removed after the last. After a
- * failed test, it first saves evidence and prints its path.
+ * failed test, it first saves evidence and prints its path. `env` has further variables for its worker.
  */
-export function useInstallation(name: string): () => Installation {
+export function useInstallation(name: string, env?: NodeJS.ProcessEnv): () => Installation {
   let installation: Installation | undefined;
   beforeAll(async () => {
     await sweepAbandoned();
     installation = await createInstallation(name);
-    await installation.up();
+    await installation.up(env);
     note(`installation ${name} is up: ${installation.home.root}`);
   });
   afterEach(async ({ task }) => {

@@ -36,7 +36,7 @@ if [[ ! -e /etc/lent ]]; then
   printf '[Service]\nExecStartPre=\nOOMScoreAdjust=0\nLimitNPROC=\nLimitCORE=\nLimitNOFILE=\n' >/etc/systemd/system/containerd.service.d/in-a-container.conf
   # The disk is that of the engine's host, and may be nearly full.
   echo 'KUBELET_EXTRA_ARGS=--eviction-hard=nodefs.available<0%,imagefs.available<0% --image-gc-high-threshold=100 --oom-score-adj=0' >/etc/default/kubelet
-  systemctl enable --quiet ssh.service containerd.service
+  systemctl enable --quiet ssh.service
   systemctl set-default --quiet multi-user.target
   touch /etc/lent
 fi

@@ -8,6 +8,7 @@ import { loadStoreKey } from '../../../activities/store/store-key.ts';
 import type { PackageRepository } from '../../../api/host-pool.ts';
 import { readSigningKey } from '../../../api/read/openpgp-key.ts';
 import { versions } from '../../../api/versions.mjs';
+import { restoreContainerd, restoreImages } from '../../../domain/hosts/containerd-scripts.ts';
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
@@ -15,8 +16,6 @@ import { lendHosts } from './lend-hosts.ts';
 import { startPackageRepository, type TestRepository } from './package-repository.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
-/** Some of the packages that a host needs. containerd has a service and depends on runc. */
-const packages = ['containerd', 'runc', 'curl'];
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-demo' };
 const version = versions.kubernetes;
 
@@ -27,7 +26,7 @@ beforeAll(async () => {
   lent = await startTestHosts({ count: 1, label: 'install' });
   repository = await startPackageRepository({
     network: lent.network,
-    packages: [...packages, 'libcurl4', 'nftables', 'libnftables1', 'libjansson4'],
+    packages: ['curl', 'libcurl4', 'nftables', 'libnftables1', 'libjansson4'],
   });
 });
 afterAll(async () => {
@@ -44,8 +43,8 @@ beforeEach(async () => {
     docker,
   });
   await lendHosts(access.inventory, lent);
-  await inHost(`systemctl stop containerd; apt-get purge --yes ${packages.join(' ')}; apt-get clean`);
-  await inHost('rm -rf /var/lib/slipway /var/lib/containerd');
+  await inHost(`systemctl stop containerd; apt-get purge --yes containerd runc containernetworking-plugins curl; apt-get clean`);
+  await inHost('rm -rf /var/lib/slipway /var/lib/containerd /etc/containerd /etc/systemd/system/containerd.service');
 });
 
 const hostName = (): string => lent.hosts[0]?.name ?? '';
@@ -65,9 +64,8 @@ async function install(packageRepository: PackageRepository, needsNft = false): 
 
 const signed = (): PackageRepository => ({ uri: repository.uri, signingKey: readSigningKey(repository.signingKey) ?? '' });
 const expectInstalled = async (): Promise<void> => {
-  expect(await inHost(`dpkg-query --show --showformat='\${Package} \${db:Status-Status}\\n' ${packages.join(' ')} | sort`)).toBe(
-    'containerd installed\ncurl installed\nrunc installed',
-  );
+  expect(await inHost('dpkg --audit; curl --version')).toMatch(/^curl /);
+  expect(await inHost('ctr version')).toMatch(new RegExp(`Server:\\s+Version: +${versions.containerd}`));
   expect(await inHost('ctr --namespace k8s.io images list --quiet')).toContain(`registry.k8s.io/kube-proxy:${version}`);
 };
 
@@ -76,7 +74,7 @@ describe('packages that a host lacks', () => {
     const ownSources = 'find /etc/apt -type f -exec sha256sum {} + | sort -k 2';
     const before = await inHost(ownSources);
     const otherKey = readSigningKey(await readFile(new URL('../../fixtures/packages-key.asc', import.meta.url), 'utf8')) ?? '';
-    await expect(install({ ...signed(), signingKey: otherKey })).rejects.toThrow(/installing .*containerd.* from http:[^]*is not signed/);
+    await expect(install({ ...signed(), signingKey: otherKey })).rejects.toThrow(/installing curl from http:[^]*is not signed/);
     await install(signed());
     await expectInstalled();
     expect(await inHost(ownSources)).toBe(before);
@@ -90,11 +88,21 @@ describe('packages that a host lacks', () => {
     expect(await inHost('nft --version')).toMatch(/^nftables v/);
   });
 
-  test("installing containerd on a host keeps the config.toml that the host's administrator has left there", async () => {
-    await inHost("rm -rf /etc/containerd; mkdir /etc/containerd; echo '# mine' >/etc/containerd/config.toml");
+  test("the unit and configuration of containerd that the host's administrator has left are set aside, and come back", async () => {
+    const own = '/etc/containerd/config.toml /etc/systemd/system/containerd.service';
+    await inHost(`mkdir /etc/containerd; printf '[Service]\\nExecStart=/bin/sleep 9999\\n' | tee ${own}; systemctl daemon-reload`);
+    const before = await inHost(`sha256sum ${own}`);
     await install(signed());
     await expectInstalled();
-    expect(await inHost('cat /etc/containerd/config.toml.before-slipway')).toBe('# mine');
+    await inHost(restoreContainerd);
+    expect(await inHost(`sha256sum ${own}`)).toBe(before);
+    expect(await inHost('pgrep -x containerd || pgrep -xf "/bin/sleep 9999" >/dev/null && echo own')).toBe('own');
+  });
+
+  test('an image that the kubelet has deleted is restored without a registry', async () => {
+    await install(signed());
+    await inHost(`ctr --namespace k8s.io images delete --sync registry.k8s.io/kube-proxy:${version}; ${restoreImages}`);
+    expect(await inHost(`ctr --namespace k8s.io images check name==registry.k8s.io/kube-proxy:${version}`)).toMatch(/ complete /);
   });
 
   test('packages that a host lacks are installed completely once a disk that was full has space again', async () => {
@@ -102,7 +110,8 @@ describe('packages that a host lacks', () => {
     // Fills the disk at each step of the installation: downloaded packages, installed packages, Slipway's programs and images.
     for (const [path, size] of [
       ['/var/cache/apt/archives', '1m'],
-      ['/usr/sbin', '1m'],
+      ['/usr/share/doc', '8k'],
+      ['/opt', '10m'],
       ['/var/lib/slipway', '100m'],
       ['/var/lib/containerd', '50m'],
     ]) {

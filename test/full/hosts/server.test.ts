@@ -80,15 +80,13 @@ test('importing the output of ansible-inventory adds each host with its SSH addr
   expect(await slipway('host', 'describe', 'vm-1')).toContain(address);
 });
 
-test('the host check reports a missing default route, an old containerd and leftover CNI configuration, and --clean removes that configuration', async () => {
+test('the host check reports a missing default route and leftover CNI configuration, and --clean removes that configuration', async () => {
   const route = await vm.run(`ip route show default; ip route delete default; mkdir -p /etc/cni/net.d
-printf '#!/bin/sh\\necho containerd 1.5.9\\n' >/usr/local/bin/containerd; chmod +x /usr/local/bin/containerd
 echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/cni/net.d/10-calico.conflist`);
   const { stdout } = await installed().run(['host', 'check', 'vm-1']);
-  await vm.run(`ip route add ${route}; rm /usr/local/bin/containerd`);
+  await vm.run(`ip route add ${route}`);
   await slipway('host', 'check', 'vm-1', '--clean', '--yes');
   expect(stdout).toContain('no default route');
-  expect(stdout).toContain('containerd 1.5.9');
   expect(stdout).toContain('10-calico.conflist');
   expect(await vm.run('ls /etc/cni/net.d')).toBe('');
 });
@@ -189,7 +187,7 @@ test("node-problem-detector reports the kernel's messages as conditions of the N
 test('unattended-upgrades and needrestart leave containerd alone', async () => {
   expect(await vm.run('unattended-upgrade --dry-run --verbose 2>&1')).toMatch(/blacklist: containerd runc/);
   const before = await vm.run('pgrep -x containerd');
-  const said = await vm.run('cd /usr/bin; cp containerd new; mv new containerd; needrestart -l -r a 2>&1');
+  const said = await vm.run('cd /opt/slipway/bin; cp containerd new; mv new containerd; needrestart -l -r a 2>&1');
   expect(said).toMatch(/deferred:[^]*containerd\.service/);
   expect(await vm.run('pgrep -x containerd')).toBe(before);
 });

@@ -1,10 +1,10 @@
 #!/bin/bash
-# virtual-host-image.sh FOLDER RELEASE PACKAGES: builds disk.img, vmlinuz and initrd.img of a small Debian server.
+# virtual-host-image.sh FOLDER RELEASE PACKAGES ARCHITECTURE: builds disk.img, vmlinuz and initrd.img of a small Debian server.
 # It reads its address and its owner's key from the kernel's command line, and has no package sources.
 set -o errexit -o nounset -o pipefail
 cd "$1"
 
-mmdebstrap --variant=minbase --dpkgopt=force-unsafe-io --include="$3" "$2" root
+mmdebstrap --architectures="$4" --skip=check/qemu --variant=minbase --dpkgopt=force-unsafe-io --include="$3" "$2" root
 cp root/boot/vmlinuz-* vmlinuz
 cp root/boot/initrd.img-* initrd.img
 rm -f root/etc/apt/sources.list root/etc/apt/sources.list.d/*

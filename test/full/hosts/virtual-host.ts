@@ -16,8 +16,24 @@ import type { TestHosts } from './test-hosts.ts';
 
 const execute = promisify(execFile);
 const recipe = fileURLToPath(new URL('virtual-host-image.sh', import.meta.url));
-const ofServers = ['linux-image-cloud-amd64', 'udev', 'apparmor', 'unattended-upgrades', 'needrestart'];
-const qemu = 'qemu-system-x86_64';
+const ofServers = ['udev', 'apparmor', 'unattended-upgrades', 'needrestart'];
+const ofEveryHost = ['systemd-sysv', 'udev', 'dbus', 'openssh-server', 'sudo', 'procps', 'kmod', 'iproute2', 'iptables', 'curl'];
+/** What differs by architecture. The arm64 host has no container runtime, and few packages, because an emulator installs them. */
+const kinds = {
+  amd64: {
+    qemu: ['qemu-system-x86_64'],
+    terminal: 'ttyS0',
+    packages: [...basePackages.filter((name) => name !== 'haproxy'), ...ofServers],
+    wrapper: [],
+  },
+  arm64: {
+    qemu: ['qemu-system-aarch64', '-machine', 'virt', '-cpu', 'cortex-a72'],
+    terminal: 'ttyAMA0',
+    packages: ofEveryHost,
+    wrapper: ['bash', fileURLToPath(new URL('run-with-arm64.sh', import.meta.url))],
+  },
+} as const;
+type Architecture = keyof typeof kinds;
 /** Kernel options that speed up a QEMU guest: it keeps the TSC clock on a busy host, and QEMU can reuse translated code. */
 const forEmulation = 'no_timer_check tsc=reliable mitigations=off norandmaps';
 
@@ -40,12 +56,20 @@ export type VirtualHost = {
  */
 export async function createVirtualHost(
   lent: TestHosts,
-  { folder, keyFile, emptyDisks = [] }: { readonly folder: string; readonly keyFile: string; readonly emptyDisks?: readonly string[] },
+  {
+    folder,
+    keyFile,
+    emptyDisks = [],
+    architecture = 'amd64',
+  }: { readonly folder: string; readonly keyFile: string; readonly emptyDisks?: readonly string[]; readonly architecture?: Architecture },
 ): Promise<VirtualHost> {
-  await execute('sh', ['-ec', `[ "$(id -u)" = 0 ]; command -v ${qemu}; command -v mmdebstrap`]).catch((cause: unknown) => {
-    throw new Error('the virtual host needs root, and: apt-get install qemu-system-x86 mmdebstrap', { cause });
+  const { qemu, terminal } = kinds[architecture];
+  await execute('sh', ['-ec', `[ "$(id -u)" = 0 ]; command -v ${qemu[0]}; command -v mmdebstrap`]).catch((cause: unknown) => {
+    throw new Error('the virtual host needs root, and: apt-get install qemu-system-x86 qemu-system-arm qemu-user-static mmdebstrap', {
+      cause,
+    });
   });
-  const image = await buildImage();
+  const image = await buildImage(architecture);
   await execute('cp', ['--sparse=always', join(image, 'disk.img'), folder]);
   for (const name of emptyDisks) await execute('truncate', ['--size=4G', join(folder, `${name}.img`)]);
   const bridge = `br-${(await docker.getNetwork(lent.network).inspect()).Id.slice(0, 12)}`;
@@ -78,10 +102,10 @@ export async function createVirtualHost(
       address = gateway.replace(/\d+$/, String(last));
       const given = `lend.address=${address}/24 lend.gateway=${gateway} lend.key=${btoa(`${lent.key.publicKey}\n`)}`;
       const args = [
-        ['--pdeathsig', 'KILL', 'nice', '-n', '5', qemu, '-accel', 'tcg', '-m', '2048', '-nodefaults', '-no-reboot'],
+        ['--pdeathsig', 'KILL', 'nice', '-n', '5', ...qemu, '-accel', 'tcg', '-m', '2048', '-nodefaults', '-no-reboot'],
         ['-display', 'none', '-serial', 'file:console.log', '-device', 'virtio-rng-pci'],
         ['-kernel', join(image, 'vmlinuz'), '-initrd', join(image, 'initrd.img')],
-        ['-append', `root=/dev/vda rw console=ttyS0 net.ifnames=0 ${forEmulation} ${given}`],
+        ['-append', `root=/dev/vda rw console=${terminal} net.ifnames=0 ${forEmulation} ${given}`],
         ['-drive', 'file=disk.img,format=raw,if=virtio,cache=unsafe'],
         ...emptyDisks.map((name, index) => [
           '-drive',
@@ -112,8 +136,9 @@ export async function createVirtualHost(
 }
 
 /** Returns the image's folder in set-up's cache. Builds it if its recipe has changed. */
-async function buildImage(): Promise<string> {
-  const args = [versions.debian, [...basePackages.filter((name) => name !== 'haproxy'), ...ofServers].join(',')];
+async function buildImage(architecture: Architecture): Promise<string> {
+  const { packages, wrapper } = kinds[architecture];
+  const args = [versions.debian, [...packages, `linux-image-cloud-${architecture}`].join(','), architecture];
   const hash = createHash('sha256')
     .update(await readFile(recipe))
     .update(args.join(' '))
@@ -122,7 +147,7 @@ async function buildImage(): Promise<string> {
   if (existsSync(image)) return image;
   note(`building ${image}`);
   const work = await mkdtemp(`${image}.part-`);
-  await execute('nice', ['bash', recipe, work, ...args], { maxBuffer: 16 * 1024 * 1024 });
+  await execute('nice', [...wrapper, 'bash', recipe, work, ...args], { maxBuffer: 16 * 1024 * 1024 });
   await rename(work, image);
   return image;
 }
