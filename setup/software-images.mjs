@@ -43,16 +43,21 @@ export async function writeImages({ release, arch, work, log, pathOf }) {
     await writeFile(path, JSON.stringify(value));
     return addBlob(`${type}.v1+json`, path);
   };
+  const addLayer = async (/** @type {string} */ path, /** @type {readonly Entry[]} */ entries) => {
+    const id = `sha256:${await writeTar(path, entries)}`;
+    return { id, blob: await addBlob('layer.v1.tar+gzip', path) };
+  };
+  const toolsLayer = await addLayer(join(work, 'tools.tgz'), tools);
   const writeImage = async (/** @type {import('./image-recipes.mjs').ImageRecipe} */ image, /** @type {number} */ index) => {
     const at = join(work, String(index));
     const programs = Object.entries(image.files).map(([path, { part, binary }]) => ({ name: path.slice(1), from: pathOf(part, binary) }));
-    const layerId = await writeTar(`${at}.tgz`, [...(image.networkTools ? tools : []), ...everyImage, ...programs]);
-    const rootfs = { type: 'layers', diff_ids: [`sha256:${layerId}`] };
+    const layers = [...(image.networkTools ? [toolsLayer] : []), await addLayer(`${at}.tgz`, [...everyImage, ...programs])];
+    const rootfs = { type: 'layers', diff_ids: layers.map(({ id }) => id) };
     const manifest = await addJson('manifest', `${at}.manifest`, {
       schemaVersion: 2,
       mediaType: 'application/vnd.oci.image.manifest.v1+json',
       config: await addJson('config', `${at}.config`, { ...imageConfig(image, arch), rootfs }),
-      layers: [await addBlob('layer.v1.tar+gzip', `${at}.tgz`)],
+      layers: layers.map(({ blob }) => blob),
     });
     return { ...manifest, annotations: { 'io.containerd.image.name': image.name } };
   };

@@ -9,6 +9,7 @@ import type { PackageRepository } from '../../../api/host-pool.ts';
 import { readSigningKey } from '../../../api/read/openpgp-key.ts';
 import { versions } from '../../../api/versions.mjs';
 import { restoreContainerd, restoreImages } from '../../../domain/hosts/containerd-scripts.ts';
+import { softwarePath } from '../../../domain/hosts/machine-scripts.ts';
 import { createHostAccess, type HostAccess } from '../../../workers/hosts.ts';
 import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
@@ -97,6 +98,14 @@ describe('packages that a host lacks', () => {
     await inHost(restoreContainerd);
     expect(await inHost(`sha256sum ${own}`)).toBe(before);
     expect(await inHost('pgrep -x containerd || pgrep -xf "/bin/sleep 9999" >/dev/null && echo own')).toBe('own');
+  });
+
+  test('containerd restarts when its program is replaced, as by an upgrade, and only then', async () => {
+    const installAndAsk = () => install(signed()).then(() => inHost('pgrep -x containerd'));
+    const first = await installAndAsk();
+    expect(await installAndAsk()).toBe(first);
+    await inHost(`rm ${softwarePath}`);
+    expect(await installAndAsk()).not.toBe(first);
   });
 
   test('an image that the kubelet has deleted is restored without a registry', async () => {

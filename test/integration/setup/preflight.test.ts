@@ -70,7 +70,7 @@ describe('arguments of set-up', () => {
   test('without arguments, set-up prepares everything that Slipway needs for the default Kubernetes version', () => {
     const wanted = parseSetupArguments([]);
     expect(wanted.otherVersions).toEqual([]);
-    expect([...wanted.only]).toEqual(['packages', 'tools', 'docker', 'image']);
+    expect([...wanted.only]).toEqual(['packages', 'tools', 'docker', 'image', 'hosts']);
     expect(wanted).toMatchObject({ check: false, help: false, kubernetesVersion: versions.kubernetes });
   });
 
@@ -82,9 +82,21 @@ describe('arguments of set-up', () => {
   });
 
   test.each([
+    [
+      ['--arch', 'aarch64', '--arch', 'amd64', '--arch', 'arm64'],
+      ['arm64', 'amd64'],
+    ],
+    [['--for-demo'], []],
+    [['--only', 'image'], []],
+  ])('set-up with %j writes software files for %j', (argv, wanted) => {
+    expect(parseSetupArguments(argv).software).toEqual(wanted.map((architecture) => ({ version: versions.kubernetes, architecture })));
+  });
+
+  test.each([
     [['--only', 'all'], /--only all: must be one of packages, tools, docker, image/],
     [['--kubernetes-version', '1.34'], /must be a full release/],
     [['--kubernetes-version', 'v1.2.3'], /known minors/],
+    [['--arch', 'riscv64'], /--arch riscv64: must be amd64 or arm64/],
     [['--force'], /--force/],
     [['image'], /image/],
   ])('set-up refuses the arguments %j', (argv, what) => {

@@ -63,6 +63,27 @@ describe("the autoscaler's node groups of a cluster", () => {
     expect(groupOf(cluster())).not.toHaveProperty('spareHosts');
   });
 
+  test.each([
+    [['aarch64', 'aarch64'], 'arm64'],
+    [['aarch64', 'x86_64'], undefined],
+    [[], 'amd64'],
+  ])('the predicted Node of a node group whose hosts are %j has the architecture %s', (architectures, expected) => {
+    const hosts = architectures.map((architecture, index) => ({
+      host: {
+        name: `h-${index}`,
+        pool: 'lab',
+        address: '',
+        port: 22,
+        user: 'root',
+        hostKey: '',
+        labels: {},
+        facts: { ...facts, architecture },
+      },
+    }));
+    const state = cluster({ infrastructure: { extraMounts: [], ssh: { pool: 'lab' } } });
+    expect(groupsOfCluster(state, { hosts, architecture: 'amd64' }).nodeGroups[0]?.manifest.labels['kubernetes.io/arch']).toBe(expected);
+  });
+
   test('a node group with a provisioner takes size, zone and labels from its parameters, and can grow to maxMachines', () => {
     const parameters = { cpu: 2, memory: '4Gi', zone: 'north', labels: { disk: 'ssd' } };
     const pool = { name: 'cloud', parameters, minMachines: 0, maxMachines: 4, idleTimeoutMs: 0, savedAt: 0, orders: [], uses: [] };
