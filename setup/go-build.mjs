@@ -4,9 +4,9 @@ import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { architectures, versions } from '../api/versions.mjs';
-import { CommandError } from './run-command.mjs';
+import { CommandError, runCommand } from './run-command.mjs';
 import { registryProblem } from './problems.mjs';
-import { unpackDebian } from './unpack-debian.mjs';
+import { downloadDebian } from './download-debian.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 /** @typedef {import('./parts.mjs').ModuleBuild} ModuleBuild */
@@ -186,7 +186,10 @@ export function gnuTriplet(platform) {
 async function provideC({ part: { platform }, cLibrary, work, log }) {
   const triplet = gnuTriplet(platform);
   // Go ignores folders whose names begin with an underscore.
-  const root = await unpackDebian({ packages: [`lib${cLibrary}-dev`], arch: platform.replace('linux-', ''), work: join(work, '_c'), log });
+  const root = join(work, '_c');
+  for (const tar of await downloadDebian({ packages: [`lib${cLibrary}-dev`], arch: platform.replace('linux-', ''), work: root, log })) {
+    await runCommand('tar', ['-xf', tar, '-C', root], { log });
+  }
   return {
     CGO_ENABLED: '1',
     CC: `${triplet}-gcc`,

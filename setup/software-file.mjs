@@ -12,7 +12,7 @@ import { contentHash } from './content-hash.mjs';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
 import { programPath } from './part-sources.mjs';
 import { writeImages } from './software-images.mjs';
-import { writeTar } from './write-tar.mjs';
+import { writeTar } from './tar-files.mjs';
 
 /** @typedef {{release: import('../api/versions.mjs').KubernetesRelease, arch: string, parts: readonly import('./parts.mjs').Part[]}} Wanted */
 
@@ -95,8 +95,8 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
     detail('compressing');
     const file = join(work, 'software.tgz');
     await writeTar(file, [
-      { name: 'opt/slipway/versions', text: await describeContent(wanted) },
-      { name: 'usr/lib/slipway/containerd.toml', text: config },
+      { name: 'opt/slipway/versions', content: await describeContent(wanted) },
+      { name: 'usr/lib/slipway/containerd.toml', content: config },
       ...sharedFiles.map((name) => ({ name, from: join(rootfs, name) })),
       ...programs,
       { name: imagesMember, from: images },

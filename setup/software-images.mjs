@@ -1,13 +1,13 @@
 // @ts-check
 /** Writes the container images of a software file. It runs no program of theirs, so it works for every architecture. */
-import { readdir, stat, writeFile } from 'node:fs/promises';
+import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256File } from '../config/software-files.mjs';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
-import { unpackDebian } from './unpack-debian.mjs';
-import { writeTar } from './write-tar.mjs';
+import { downloadDebian } from './download-debian.mjs';
+import { readTar, writeTar } from './tar-files.mjs';
 
-/** @typedef {import('./write-tar.mjs').Entry} Entry */
+/** @typedef {import('./tar-files.mjs').Entry} Entry */
 
 /** Debian's packages for images that change packet filters. */
 const networkPackages = ['iptables', 'nftables', 'ipset', 'conntrack', 'iproute2', 'dash', 'netbase'];
@@ -19,7 +19,7 @@ const iptablesLinks = ['iptables', 'ip6tables'].flatMap((program) =>
 /** @type {readonly Entry[]} */
 const everyImage = [
   { name: 'tmp', folder: 0o1777 },
-  { name: 'etc/passwd', text: 'root:x:0:0:root:/root:/bin/sh\n' },
+  { name: 'etc/passwd', content: 'root:x:0:0:root:/root:/bin/sh\n' },
 ];
 
 /**
@@ -28,9 +28,9 @@ const everyImage = [
  *   pathOf: (part: string, program: string) => string}} task
  */
 export async function writeImages({ release, arch, work, log, pathOf }) {
-  const root = await unpackDebian({ packages: networkPackages, arch, work: join(work, 'debian'), log });
-  const names = (await readdir(root, { recursive: true })).filter((name) => !unused.test(name)).toSorted();
-  const tools = [...names.map((name) => ({ name, from: join(root, name) })), ...iptablesLinks];
+  const packages = await downloadDebian({ packages: networkPackages, arch, work: join(work, 'debian'), log });
+  const files = (await Promise.all(packages.map(readTar))).flat().filter(({ name }) => !unused.test(name));
+  const tools = [...new Map([...files, ...iptablesLinks].map((entry) => [entry.name, entry])).values()];
 
   /** @type {Entry[]} */
   const blobs = [];
@@ -65,8 +65,8 @@ export async function writeImages({ release, arch, work, log, pathOf }) {
   const manifests = await Promise.all(imageRecipes(release).map(writeImage));
   const path = join(work, 'images.tar');
   await writeTar(path, [
-    { name: 'oci-layout', text: JSON.stringify({ imageLayoutVersion: '1.0.0' }) },
-    { name: 'index.json', text: JSON.stringify({ schemaVersion: 2, manifests }) },
+    { name: 'oci-layout', content: JSON.stringify({ imageLayoutVersion: '1.0.0' }) },
+    { name: 'index.json', content: JSON.stringify({ schemaVersion: 2, manifests }) },
     ...blobs.toSorted((one, other) => one.name.localeCompare(other.name)),
   ]);
   return path;

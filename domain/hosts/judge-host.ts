@@ -1,3 +1,4 @@
+import { architectures } from '../../api/versions.mjs';
 import { judgeFirewalld } from './judge-firewalld.ts';
 import type { Host, HostEntry } from './host.ts';
 import type { HostFacts } from './host-facts.ts';
@@ -15,7 +16,7 @@ type Question = HostEntry & {
 
 /** Systems on which the tests in test/full/hosts run clusters. */
 const tested = { id: 'debian', versions: ['12', '13'], name: 'Debian 12 and 13' };
-const architectures = ['x86_64', 'aarch64'];
+const machines = Object.keys(architectures);
 /** Durable commands need Type=exec. It came with systemd 240, and Red Hat added it to its 239. */
 const oldestSystemd = 239;
 
@@ -72,11 +73,11 @@ function* judgeSystem({ system, systemd, architecture, selinux }: HostFacts): It
       'Install a newer release of its system.',
     );
   }
-  if (!architectures.includes(architecture)) {
+  if (!machines.includes(architecture)) {
     yield fail(
       'architecture',
       `the host is ${architecture}, for which Slipway has no programs`,
-      `Use a host that is ${architectures.join(' or ')}.`,
+      `Use a host that is ${machines.join(' or ')}.`,
     );
   }
   if (selinux !== undefined) {

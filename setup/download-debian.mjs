@@ -1,7 +1,7 @@
 // @ts-check
-/** Downloads and unpacks Debian's packages of any architecture. Installs and runs none of them, so it needs no root and no emulator. */
+/** Downloads Debian's packages of any architecture. Installs and runs none of them, so it needs no root and no emulator. */
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { versions } from '../api/versions.mjs';
 import { sourcesOfHost } from './debian-image.mjs';
@@ -18,7 +18,7 @@ deb [signed-by=${keyring}] http://deb.debian.org/debian-security ${versions.debi
 /** Arguments: the architecture, then the packages. apt keeps its state in the current folder, and ignores the system's hooks. */
 const script = `set -eu
 trap 'chown -R --reference=. .' EXIT
-mkdir -p lists/partial archives/partial root
+mkdir -p lists/partial archives/partial tars
 cat >apt.conf <<END
 #clear APT::Architectures; #clear APT::Update; #clear DPkg;
 APT::Architecture "$1"; APT::Architectures { "$1"; }; APT::Sandbox::User "$(id -un)"; Acquire::Languages "none"; Acquire::Retries "3";
@@ -28,14 +28,15 @@ END
 shift
 apt-get --config-file=apt.conf --error-on=any update
 apt-get --config-file=apt.conf install --download-only --yes --no-install-recommends "$@"
-for package in archives/*.deb; do dpkg-deb --extract "$package" root; done`;
+for package in archives/*.deb; do dpkg-deb --fsys-tarfile "$package" >"tars/\${package##*/}"; done`;
 
 /**
- * Unpacks packages and their dependencies, with this host's apt or else in a container.
+ * Downloads packages and their dependencies, with this host's apt or else in a container.
  * @param {{packages: readonly string[], arch: string, work: string, log: string}} task `work` is a folder that does not exist yet
- * @returns {Promise<string>} the folder with their files
+ * @returns {Promise<string[]>} the path of a tar for each package. They stay packed, because iptables has files whose names differ only in
+ *   letter case, which macOS would mix up
  */
-export async function unpackDebian({ packages, arch, work, log }) {
+export async function downloadDebian({ packages, arch, work, log }) {
   const sources = join(work, 'sources');
   await mkdir(sources, { recursive: true });
   const [own] = await sourcesOfHost();
@@ -50,7 +51,7 @@ export async function unpackDebian({ packages, arch, work, log }) {
     if (!(error instanceof CommandError) || !/Failed to fetch/.test(error.message)) throw error;
     throw registryProblem({ registry: 'the Debian package archive', evidence: error.tail.slice(-3).join(' / ') });
   }
-  return join(work, 'root');
+  return (await readdir(join(work, 'tars'))).toSorted().map((name) => join(work, 'tars', name));
 }
 
 function noWay() {

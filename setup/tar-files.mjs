@@ -1,15 +1,40 @@
 // @ts-check
 import { createReadStream, createWriteStream } from 'node:fs';
-import { lstat, readlink } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { createHash } from 'node:crypto';
 
 /**
- * An entry of a tar: a file or link on this host, a text, a link, or a folder with its mode.
- * @typedef {{name: string} & ({from: string} | {text: string} | {link: string} | {folder: number})} Entry
+ * An entry of a tar: a file on this host, a file's content, a symbolic link, or a folder with its mode.
+ * @typedef {{name: string} & ({from: string} | {content: string | Buffer, mode?: number} | {link: string} | {folder: number})} Entry
  */
+
+/** Imported late, because set-up starts before the npm packages are installed. */
+const tarStream = () => import('tar-stream');
+
+/**
+ * Reads the entries of a small tar into memory.
+ * @param {string} path
+ */
+export async function readTar(path) {
+  const tar = (await tarStream()).extract();
+  /** @type {Entry[]} */
+  const entries = [];
+  const collect = async () => {
+    for await (const entry of tar) {
+      const { type, linkname, mode = 0o644 } = entry.header;
+      const [name, content] = [entry.header.name.replaceAll(/^\.\/|\/$/g, ''), await buffer(entry)];
+      if (type === 'directory') entries.push({ name, folder: mode });
+      else if (type === 'file') entries.push({ name, content, mode });
+      else entries.push({ name, link: type === 'link' ? String(linkname).replace(/^\./, '') : String(linkname) });
+    }
+  };
+  await Promise.all([pipeline(createReadStream(path), tar), collect()]);
+  return entries.filter(({ name }) => name !== '');
+}
 
 /**
  * Writes a tar whose entries belong to root and have no date, so that the same entries give the same file on every host.
@@ -18,8 +43,7 @@ import { createHash } from 'node:crypto';
  * @returns {Promise<string>} the SHA-256 of the tar before compression
  */
 export async function writeTar(path, entries) {
-  // Imported late, because set-up starts before the npm packages are installed.
-  const tar = (await import('tar-stream')).pack();
+  const tar = (await tarStream()).pack();
   const hash = createHash('sha256');
   const hashing = new PassThrough().on('data', (/** @type {Buffer} */ chunk) => hash.update(chunk));
   const compress = path.endsWith('.tgz') ? createGzip({ level: 1, chunkSize: 1024 * 1024 }) : new PassThrough();
@@ -38,12 +62,10 @@ export async function writeTar(path, entries) {
  */
 async function add(tar, entry) {
   const header = { name: entry.name, mtime: new Date(0) };
-  if ('text' in entry) return tar.entry(header, entry.text);
+  if ('content' in entry) return tar.entry({ ...header, mode: entry.mode ?? 0o644 }, entry.content);
   if ('link' in entry) return tar.entry({ ...header, type: 'symlink', linkname: entry.link });
   if ('folder' in entry) return tar.entry({ ...header, type: 'directory', mode: entry.folder });
-  const file = await lstat(entry.from);
-  if (file.isSymbolicLink()) return add(tar, { name: entry.name, link: await readlink(entry.from) });
-  if (file.isDirectory()) return add(tar, { name: entry.name, folder: 0o755 });
+  const file = await stat(entry.from);
   const content = createReadStream(entry.from, { highWaterMark: 1024 * 1024 });
   return pipeline(content, tar.entry({ ...header, size: file.size, mode: file.mode & 0o100 ? 0o755 : 0o644 }));
 }
