@@ -118,7 +118,7 @@ describe('packages that a host lacks', () => {
     const full = /its disk is full, so installing .* did not finish: .*the next attempt continues from there/;
     // Fills the disk at each step of the installation: downloaded packages, installed packages, Slipway's programs and images.
     for (const [path, size] of [
-      ['/var/cache/apt/archives', '1m'],
+      ['/var/cache/apt/archives', '100k'],
       ['/usr/share/doc', '8k'],
       ['/opt', '10m'],
       ['/var/lib/slipway', '100m'],
