@@ -1,13 +1,15 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { loseInstallation } from '../../e2e/harness/lose-installation.ts';
 import { note } from '../../e2e/harness/note.ts';
-import { until } from '../../e2e/harness/until.ts';
+import { until, untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { getMachines } from '../../e2e/harness/views.ts';
 import { scratchOfFile } from '../../scratch.ts';
 import { startCloud, type Cloud } from './cloud.ts';
 import { GUEST_NETWORK, runGuests } from './guests.ts';
@@ -31,8 +33,8 @@ afterAll(async () => {
 });
 const installed = useInstallation('openstack');
 
-/** Returns examples/openstack.yaml for the test's cloud, with one control plane and one worker. */
-async function writeManifest(cluster: string): Promise<string> {
+/** Writes examples/openstack.yaml for the test's cloud, with one control plane and one worker, and returns the file's path. */
+async function writeManifest(cluster: string, edit = (text: string) => text): Promise<string> {
   const example = (await readFile(new URL('../../../examples/openstack.yaml', import.meta.url), 'utf8'))
     .replace('cloudName: openstack', 'cloudName: test')
     .replaceAll(/(name|clusterName): openstack/g, `$1: ${cluster}`)
@@ -42,7 +44,7 @@ async function writeManifest(cluster: string): Promise<string> {
     .replace('m1.medium', 'small')
     .replace('m1.large', 'large')
     .replaceAll('debian-12', 'debian');
-  const documents = [...parseAllDocuments(example)];
+  const documents = [...parseAllDocuments(edit(example))];
   documents[0]?.setIn(['stringData', 'clouds.yaml'], cloud.cloudsYaml);
   const path = join(folder, 'cluster.yaml');
   await writeFile(path, documents.join(''));
@@ -94,4 +96,61 @@ test("a manifest with Cluster API's OpenStack kinds creates a cluster behind a f
 
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(await listEverything(cloud)).toEqual([]);
+});
+
+/** Longer than three health checks, each of which waits for its timeouts. Two that agree would start a remediation. */
+const outageMs = 100_000;
+
+describe('with a bastion', () => {
+  const own = useInstallation('bastion');
+
+  test('machines get no floating IP, are left alone while the bastion is down, and are reached through its replacement, also after a recovery', async () => {
+    const first = own();
+    const cluster = first.clusterName('os');
+    const manifest = await writeManifest(cluster, (text) =>
+      text
+        .replace(/ {2}apiServer:\n.*\n.*\n/, '  bastion: {spec: {flavor: {filter: {name: large}}, image: {filter: {name: ubuntu}}}}\n')
+        .replace('replicas: 1\n  selector', 'replicas: 0\n  selector'),
+    );
+    await first.succeed(['apply', '-f', manifest, '--yes']);
+    note(await first.succeed(['host', 'list']));
+    const kubectl = await kubectlFor(first, cluster);
+    expect((await getNodes(kubectl)).map(isReady)).toEqual([true]);
+    const servers = await listResources(cloud, 'servers');
+    expect(servers.map(({ flavor }) => flavor.original_name).toSorted()).toEqual(['large', 'small', 'small']);
+    const bastion = servers.find(({ flavor }) => flavor.original_name === 'large');
+    const floating = (await listResources(cloud, 'floatingips')).map(({ fixed_ip_address }) => fixed_ip_address);
+    const withFloatingIP = (await listResources(cloud, 'ports')).filter(({ fixed_ips }) => floating.includes(fixed_ips[0]?.ip_address ?? ''));
+    // The endpoint's port belongs to no server.
+    expect(withFloatingIP.map(({ device_id }) => device_id).toSorted()).toEqual(['', bastion?.id]);
+    const machines = await getMachines(first, cluster);
+    const machine = machines[0]?.name ?? '';
+    const logIn = ['ssh', machine, '--', 'echo', 'inside'];
+    expect(await first.succeed(logIn)).toBe('inside\n');
+
+    const history = await first.succeed(['get', 'operations', '-o', 'name']);
+    await docker.getContainer(bastion?.name ?? '').kill();
+    await delay(outageMs);
+    const isUnknown = async () => (await first.succeed(['host', 'list'])).includes(`${machine} (unknown)`);
+    await untilTrue('the host to be unknown', isUnknown, { everyMs: 3_000 });
+    note((await first.run(['describe', 'cluster', cluster])).stdout);
+    note(await first.succeed(['host', 'remove', bastion?.name ?? '']));
+    await untilTrue('a new bastion', async () => !(await isUnknown()), { everyMs: 5_000 });
+    note(await first.succeed(['host', 'list']));
+    expect(await first.succeed(logIn)).toBe('inside\n');
+    expect(await first.succeed(['get', 'operations', '-o', 'name'])).toBe(history);
+    expect(await getMachines(first, cluster)).toEqual(machines);
+
+    const before = await listEverything(cloud);
+    expect(before).not.toContain(`servers/${bastion?.name}`);
+    await first.succeed(['backup', 'create', cluster]);
+    const { installation, key } = await loseInstallation(first);
+    await installation.succeed(['recover', `cluster/${cluster}`, '--key', key, '--yes']);
+    expect(await installation.succeed(logIn)).toBe('inside\n');
+    expect(await listEverything(cloud)).toEqual(before);
+    note('a new installation has recovered the cluster');
+
+    await installation.succeed(['delete', 'cluster', cluster, '--yes']);
+    expect(await listEverything(cloud)).toEqual([]);
+  });
 });
