@@ -63,7 +63,7 @@ export async function lendHost({
   await writeFile(cleans, '');
   const sudo = `case $(cat) in
 *'${cleanMark}'*) echo done >>'${cleans}'; while [ -e '${busy}' ]; do sleep 0.1; done; echo '${cleanMark}' ;;
-*) cat '${facts}'; echo "clock=$(date +%s%3N)" ;;
+*) cat '${facts}'; echo "clock=$(date +%s.%N)" ;;
 esac`;
   const become = (change: Readonly<Record<string, string>>): Promise<void> =>
     writeFile(
