@@ -80,20 +80,23 @@ function apiWaits(seen: Seen): readonly ExplainedWait[] {
       reasons: [`the API server does not answer requests to list Nodes: ${unseen}`],
       waitsFor: 'the API server to answer again',
       since,
-      next: lookAtApiServer(seen.state),
+      next: lookAtApiServer(seen),
       tellAt: since + patienceMs,
     },
   ];
 }
 
 /** Returns commands that show why an API server does not answer, or that cure it if the cause is known. */
-function lookAtApiServer(state: ClusterState): readonly string[] {
+function lookAtApiServer({ state, infrastructure }: Seen): readonly string[] {
   const { machines, health } = state;
   const renew = nextForExpired(state);
   if (renew !== undefined) return [renew];
   const running = joinedControlPlanes(machines).find(({ name }) => !health?.lost.some((lost) => lost.name === name));
   if (running === undefined) return [];
-  return abilitiesOf(running.infrastructure).hasShell
+  // `slipway logs` needs SSH, which does not reach a host whose state is unknown, for example because its jump host is away.
+  const isUnknown =
+    infrastructure?.known === true && infrastructure.value.some(({ name, unknown }) => name === running.name && unknown !== undefined);
+  return abilitiesOf(running.infrastructure).hasShell && !isUnknown
     ? [`slipway logs ${running.name}   (the log of the kubelet that runs the API server)`]
     : [`slipway describe machine ${running.name}   (shows the state of the Machine and its API server)`];
 }
@@ -189,7 +192,7 @@ function holdUpWaits(seen: Seen, holdUp: DatedWait): readonly ExplainedWait[] {
   const general =
     state.health?.apiSilentSince === undefined
       ? [`slipway get machines --cluster ${state.identity.name}   (shows each Machine's phase)`]
-      : lookAtApiServer(state);
+      : lookAtApiServer(seen);
   const look = named === undefined ? general : [`slipway describe machine ${named.name}   (shows its conditions)`];
   return [{ ...wait, reasons, next: lost.length > 0 ? lost : look, ...(isControlPlane ? { tellAt: since + progressMs } : {}) }];
 }

@@ -304,3 +304,13 @@ describe('notifications about long waits', () => {
     expect(currentNotices({ ...whole, paused }, later)).toEqual([]);
   });
 });
+
+test.each([
+  [{}, 'slipway logs cp-1'],
+  [{ unknown: 'jump host hop@192.0.2.1 does not answer' }, 'slipway describe machine cp-1'],
+])('the log of a silent API server is suggested only if its machine can be reached: %j', (change, command) => {
+  const state = { ...whole, health: { lost: [], unseen: 'connect ETIMEDOUT', apiSilentSince: now } };
+  const value = whole.machines.map(({ name }) => ({ name, state: 'running' as const, ...change }));
+  const infrastructure = { known: true, at: now, value } as const;
+  expect(findWaits({ state, infrastructure }, later).flatMap(({ next }) => next)).toEqual([expect.stringContaining(command)]);
+});
