@@ -3,6 +3,16 @@ import { z } from 'zod';
 /** Name of the provisioner for OpenStack, which comes with Slipway. */
 export const OPENSTACK_PROGRAM = 'slipway-openstack';
 
+/** Returns why a pool gets no bastion although its OpenStackCluster asks for one, or undefined if it gets one. */
+export const explainNoBastion = (pool: {
+  readonly jumpHost?: unknown;
+  readonly provisioner?: { readonly command: string } | undefined;
+}): string | undefined => {
+  if (pool.jumpHost !== undefined) return 'has a jumpHost';
+  // Another program may not know the role `bastion`, and its clusters ran with this field before Slipway made bastions.
+  return pool.provisioner?.command === OPENSTACK_PROGRAM ? undefined : `has another provisioner than ${OPENSTACK_PROGRAM}`;
+};
+
 /** Environment variables that pass the content of a clouds.yaml and of a CA certificate to slipway-openstack, in place of files. */
 export const OPENSTACK_VARIABLES = { clouds: 'OS_CLOUDS_YAML', authority: 'OS_CACERT_PEM' } as const;
 

@@ -3,7 +3,7 @@ import { defined } from '../defined.ts';
 import type { DesiredEndpoint } from '../desired-cluster.ts';
 import { withoutEmpty } from '../generate/without-empty.ts';
 import type { ProvisionedPool, Provisioner } from '../host-pool.ts';
-import { CLOUDS_SECRET, OPENSTACK_PROGRAM, OPENSTACK_VARIABLES } from '../openstack-parameters.ts';
+import { CLOUDS_SECRET, OPENSTACK_PROGRAM, OPENSTACK_VARIABLES, explainNoBastion } from '../openstack-parameters.ts';
 import { ORDERED_LOAD_BALANCERS } from '../own-endpoint.ts';
 import { nameOpenStackPool } from '../provider-name.ts';
 import { findManifest } from '../read/find-manifest.ts';
@@ -47,7 +47,7 @@ export const withOpenStackPool = (
   };
   const provisioner = {
     ...pool.provisioner,
-    ...(pool.jumpHost === undefined && defined({ bastion })),
+    ...(explainNoBastion(pool) === undefined && defined({ bastion })),
     env: [...pool.provisioner.env, ...env.filter(({ value }) => value.trim() !== '')],
     parameters: { loadBalancer: withoutEmpty({ flavor, image, rootVolume }), ...pool.provisioner.parameters, ...spec.parameters },
   };

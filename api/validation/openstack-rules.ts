@@ -1,4 +1,4 @@
-import { CLOUDS_SECRET, DEFAULT_OPENSTACK_CIDR } from '../openstack-parameters.ts';
+import { explainNoBastion, CLOUDS_SECRET, DEFAULT_OPENSTACK_CIDR } from '../openstack-parameters.ts';
 import { nameOpenStackPool } from '../provider-name.ts';
 import { readCloud } from '../read/clouds-yaml.ts';
 import { readEmbeddedYaml } from '../read/embedded-yaml.ts';
@@ -95,8 +95,9 @@ const findCloudsWarnings = (resources: readonly Resource[]): readonly ManifestPr
 const findBastionWarnings = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const cluster = findResource(resources, 'OpenStackCluster');
   const pool = findResource(resources, 'SSHHostPool', nameOpenStackPool(findResource(resources, 'Cluster')?.name ?? ''));
-  if (cluster?.manifest?.spec.bastion === undefined || pool?.manifest?.spec.jumpHost === undefined) return [];
-  return [problemAt(cluster.document, ['spec', 'bastion'], notUsed(`pool ${pool.name} has a jumpHost, so Slipway makes no bastion`))];
+  const why = pool?.manifest && explainNoBastion(pool.manifest.spec);
+  if (cluster?.manifest?.spec.bastion === undefined || why === undefined) return [];
+  return [problemAt(cluster.document, ['spec', 'bastion'], notUsed(`pool ${pool?.name} ${why}, so Slipway makes no bastion`))];
 };
 
 /** Returns a warning for each field of a manifest for OpenStack that has no effect. */

@@ -217,6 +217,14 @@ test('a bastion changes only the pool, so it replaces no Machine', () => {
   expect([on?.cluster, on?.warned, off?.pool]).toEqual([plain?.cluster, [], plain?.pool]);
 });
 
+test.for([
+  ['slipway-openstack', true],
+  ['/opt/our-openstack', false],
+] as const)('only the built-in provisioner is asked for a bastion, and another causes a warning: %s', ([command, isAsked]) => {
+  const { pool, warned } = read(manifest({ cluster: { bastion: { enabled: true } }, pool: { provisioner: { command, maxMachines: 9 } } }));
+  expect([pool?.provisioner.bastion !== undefined, warned]).toEqual([isAsked, isAsked ? [] : ['spec.bastion']]);
+});
+
 describe('an OpenStack manifest is refused', () => {
   const machine = { flavor: { id: '1' }, image: { id: '2' } };
   test.for<readonly [string, Changes, RegExp]>([
