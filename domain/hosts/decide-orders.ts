@@ -9,8 +9,8 @@ import {
   isBastion,
   isComing,
   isLasting,
+  isPreparedFor,
   failedCallOf,
-  preparationHash,
   withoutBastions,
   withSpec,
 } from './order.ts';
@@ -143,20 +143,17 @@ function decideOrders(orders: readonly Order[], facts: PoolFacts): readonly Pool
       if (order.phase === 'leaving') return isDue(order.setback, pool, now) ? task('delete', 'its machine has to go') : [];
       if (deleted.has(order.cluster.uid)) return task('retire', 'its cluster is deleted');
       const useless = whyUseless(order, facts);
-      if (
-        useless !== undefined ||
-        (isBastion(order) ? isUnneededBastion(order, orders, pool) : aboveLeast > 0 && isUnneeded(order, facts))
-      ) {
+      const isSurplus = isBastion(order) ? isUnneededBastion(order, orders, pool) : aboveLeast > 0 && isUnneeded(order, facts);
+      if (useless !== undefined || isSurplus) {
         if (!isBastion(order)) aboveLeast -= 1;
         return task('retire', useless ?? 'no Machine needs it');
       }
       if (order.phase === 'made') return task('admit', 'its machine has an address');
       if (order.phase === 'undoing') return task('delete', 'the attempt has failed');
-      const use = pool.uses.find(({ cluster }) => cluster.uid === order.cluster.uid);
       if (order.phase === 'ready' || !isDue(order.setback, pool, now)) return [];
       if (order.phase === 'sent') return task('create', 'it has no machine yet');
       const route = chooseRoute(order, pool);
-      if (use === undefined || !isPrepared(use, pool) || route === 'wait') return [];
+      if (route === 'wait' || !isPreparedFor(order, pool)) return [];
       return [{ action: 'create', order: { ...order, isBehindBastion: route === 'bastion' }, reasons: ['it has no machine yet'] }];
     });
 }
@@ -192,7 +189,7 @@ function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now 
     const mayBegin = use.phase !== 'leaving' || isDue(use.setback, pool, now);
     return orders.length === 0 && mayBegin ? task('cleanUp', 'the last machine of the cluster is gone') : [];
   }
-  if (!isPrepared(use, pool) && orders.some(({ phase }) => phase === 'ordered')) {
+  if (orders.some((order) => order.phase === 'ordered' && !isPreparedFor(order, pool))) {
     return isDue(use.setback, pool, now) ? task('prepare', 'an order waits for it') : [];
   }
   if (use.isRestoring === true) return [];
@@ -203,10 +200,6 @@ function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now 
   const isShort = withoutBastions(orders).filter(({ phase }) => phase !== 'leaving').length < pool.minMachines;
   if (!isShort || withoutBastions(pool.orders).length >= pool.maxMachines) return [];
   return order(findSpec({ requirements: { pool: pool.name } }, use.cluster, [pool])?.spec, 'the cluster has fewer than minMachines');
-}
-
-function isPrepared({ preparedFor }: PoolUse, pool: PoolState): boolean {
-  return preparedFor === preparationHash(pool);
 }
 
 /**

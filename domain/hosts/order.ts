@@ -161,6 +161,16 @@ export function preparationHash({ parameters, bastion }: Pick<Provisioner, 'para
   return canonicalHash(bastion === undefined ? parameters : [parameters, 'bastion']);
 }
 
+/**
+ * True if the provisioner has prepared what an order's machine needs. A machine that is reached directly needs nothing of a bastion, so a
+ * PrepareRequest that fails after a bastion was switched on, for example for the quota of security groups, does not delay it.
+ */
+export function isPreparedFor(order: Order, pool: PoolState): boolean {
+  const { preparedFor } = pool.uses.find(({ cluster }) => cluster.uid === order.cluster.uid) ?? {};
+  const isDirect = !isBastion(order) && chooseRoute(order, pool) === 'direct';
+  return preparedFor === preparationHash(pool) || (isDirect && preparedFor === preparationHash({ parameters: pool.parameters }));
+}
+
 /** Adds the machine specification's hash to a host request, so that hosts ordered from a provisioner can match the request. */
 export function withSpec<Request extends Need>(
   request: Request,
@@ -217,6 +227,7 @@ export function failedCallOf(order: Order, pool: PoolState): FailedCall | undefi
   if (bastion?.setback !== undefined && bastion.phase !== 'made') {
     return { ...bastion.setback, message: `the cluster's bastion is not ready: ${bastion.setback.message}` };
   }
+  if (isPreparedFor(order, pool)) return undefined;
   const { setback } = pool.uses.find(({ cluster }) => cluster.uid === order.cluster.uid) ?? {};
   // A provisioner's failure from before this machine was ordered counts only if it caused a long back-off.
   return setback !== undefined && (setback.at >= order.orderedAt || setback.isUndone === true) ? setback : undefined;

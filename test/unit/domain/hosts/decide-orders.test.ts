@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { decidePool, decideSupply, type PoolFacts } from '../../../../domain/hosts/decide-orders.ts';
 import type { HostEntry } from '../../../../domain/hosts/host.ts';
-import { findSpec, type Order, type PoolState } from '../../../../domain/hosts/order.ts';
+import { failedCallOf, findBastionSpec, findSpec, preparationHash, type Order, type PoolState } from '../../../../domain/hosts/order.ts';
 import { createHost } from './example-facts.ts';
 
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-1' };
@@ -76,4 +76,60 @@ test.each<readonly [string, Partial<PoolFacts>, boolean]>([
     now: 600,
   };
   expect(decidePool({ ...idle, ...change }).map(({ action }) => action)).toEqual(goes ? ['retire'] : []);
+});
+
+const [off, on] = [empty, { ...empty, bastion: { flavor: 'tiny' } }];
+const bastion: Order = { ...order, id: 'bastion', spec: findBastionSpec(cluster, on) ?? expect.unreachable() };
+const behind: Order = { ...order, isBehindBastion: true };
+const next: Order = { ...order, id: 'next', phase: 'ordered' };
+const noQuota = { at: 0, since: 0, times: 1, message: 'quota exceeded', isUndone: true } as const;
+const failing: Order = { ...bastion, phase: 'ordered', setback: noQuota };
+const preparedAs = (before: PoolState) => ({ cluster, preparedFor: preparationHash(before) });
+const unprepared = {
+  ...on,
+  uses: [{ ...preparedAs(off), setback: noQuota }],
+  orders: [order, { ...bastion, phase: 'ordered' } as const, next],
+};
+const changed = { ...on, bastion: { flavor: 'small' } };
+
+test.each<readonly [string, PoolState, readonly string[]]>([
+  ['switched on is ordered, also in a full pool', { ...on, maxMachines: 1, orders: [order] }, ['order bastion']],
+  [
+    'switched on waits for a new PrepareRequest',
+    { ...on, uses: [preparedAs(off)], orders: [{ ...bastion, phase: 'ordered' }] },
+    ['prepare'],
+  ],
+  ['that is ready leads to new machines', { ...on, orders: [order, bastion, next] }, ['create next behind it']],
+  ['that cannot be made delays the machines of a cluster that has only machines behind it', { ...on, orders: [behind, failing, next] }, []],
+  ['that cannot be made delays no machine of a cluster that ran without it', { ...on, orders: [order, failing, next] }, ['create next']],
+  ['that cannot be prepared delays no machine of a cluster that ran without it', unprepared, ['create next']],
+  ['that is ready stays if its specification changes', { ...changed, orders: [behind, bastion] }, []],
+  ['that cannot be made is dropped if its specification changes', { ...changed, orders: [failing] }, ['retire bastion']],
+  [
+    'is retired if the cloud no longer lists it',
+    { ...on, orders: [behind, bastion], listing: { at: 0, unknown: [], missing: ['bastion'] } },
+    ['retire bastion'],
+  ],
+  ['is not replaced until it is deleted', { ...on, orders: [behind, { ...bastion, phase: 'leaving' }] }, ['delete bastion']],
+  ['switched off stays for the machines behind it, and leads to no new one', { ...off, orders: [behind, bastion, next] }, ['create next']],
+  ['switched off needs a new PrepareRequest, which opens SSH', { ...off, uses: [preparedAs(on)], orders: [behind, next] }, ['prepare']],
+  ['switched off is retired once no machine is behind it', { ...off, orders: [order, bastion] }, ['retire bastion']],
+])('a bastion %s', (_what, state, expected) => {
+  const tasks = decidePool({
+    pool: { ...state, uses: state.uses.length > 0 ? state.uses : [preparedAs(state)] },
+    hosts: new Map(state.orders.map(({ id }) => [id, { host }])),
+    deleted: new Set(),
+    wanted: new Set([spec.hash]),
+    idleSince: new Map(),
+    now: 1,
+  });
+  const described = tasks.map((task) => {
+    if ('order' in task) return `${task.action} ${task.order.id}${task.order.isBehindBastion === true ? ' behind it' : ''}`;
+    return task.action === 'order' ? `order ${task.spec.role}` : task.action;
+  });
+  expect(described).toEqual(expected);
+});
+
+test('a PrepareRequest that fails for a bastion is reported for the bastion, and not for a machine that needs none', () => {
+  expect(unprepared.orders.map((each) => failedCallOf(each, unprepared))).toEqual([undefined, noQuota, undefined]);
 });
