@@ -50,8 +50,9 @@ export async function addHost({
   readonly now: () => number;
 }): Promise<AddedHost> {
   // Behind a jump host, an ordered machine has an address in its cluster's own network, which a host elsewhere may have too.
-  const isApart = ordered !== undefined && described.jumpHost !== undefined;
-  const entries = (await inventory.list()).filter(({ host }) => !isApart || networkOf(host) === ordered.cluster);
+  const isApart = (host: Host): boolean =>
+    ordered !== undefined && (described.jumpHost ?? host.jumpHost) !== undefined && networkOf(host) !== ordered.cluster;
+  const entries = (await inventory.list()).filter(({ host }) => !isApart(host));
   const first = matchHost(described, entries);
   if ('refused' in first) return first;
   const { address, port } = first.host;

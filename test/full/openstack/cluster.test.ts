@@ -120,7 +120,9 @@ describe('with a bastion', () => {
     expect(servers.map(({ flavor }) => flavor.original_name).toSorted()).toEqual(['large', 'small', 'small']);
     const bastion = servers.find(({ flavor }) => flavor.original_name === 'large');
     const floating = (await listResources(cloud, 'floatingips')).map(({ fixed_ip_address }) => fixed_ip_address);
-    const withFloatingIP = (await listResources(cloud, 'ports')).filter(({ fixed_ips }) => floating.includes(fixed_ips[0]?.ip_address ?? ''));
+    const withFloatingIP = (await listResources(cloud, 'ports')).filter(({ fixed_ips }) =>
+      floating.includes(fixed_ips[0]?.ip_address ?? ''),
+    );
     // The endpoint's port belongs to no server.
     expect(withFloatingIP.map(({ device_id }) => device_id).toSorted()).toEqual(['', bastion?.id]);
     const machines = await getMachines(first, cluster);
