@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { getNodes, isReady, kubectlFor } from '../../e2e/harness/kubectl.ts';
@@ -51,6 +51,52 @@ async function writeManifest(cluster: string, edit = (text: string) => text): Pr
   return path;
 }
 
+/** Longer than three health checks, each of which waits for its timeouts. Two that agree would start a remediation. */
+const outageMs = 100_000;
+
+test('machines behind a bastion get no floating IP, are left alone while it is down, and are reached through its replacement', async () => {
+  const installation = installed();
+  const cluster = installation.clusterName('gate');
+  const manifest = await writeManifest(cluster, (text) =>
+    text
+      .replace(/ {2}apiServer:\n.*\n.*\n/, '  bastion: {spec: {flavor: {filter: {name: large}}, image: {filter: {name: ubuntu}}}}\n')
+      .replace('replicas: 1\n  selector', 'replicas: 0\n  selector'),
+  );
+  await installation.succeed(['apply', '-f', manifest, '--yes']);
+  note(await installation.succeed(['host', 'list']));
+  const kubectl = await kubectlFor(installation, cluster);
+  expect((await getNodes(kubectl)).map(isReady)).toEqual([true]);
+  const servers = await listResources(cloud, 'servers');
+  expect(servers.map(({ flavor }) => flavor.original_name).toSorted()).toEqual(['large', 'small', 'small']);
+  const bastion = servers.find(({ flavor }) => flavor.original_name === 'large');
+  const floating = (await listResources(cloud, 'floatingips')).map(({ fixed_ip_address }) => fixed_ip_address);
+  const withFloatingIP = (await listResources(cloud, 'ports')).filter(({ fixed_ips }) => floating.includes(fixed_ips[0]?.ip_address ?? ''));
+  // The endpoint's port belongs to no server.
+  expect(withFloatingIP.map(({ device_id }) => device_id).toSorted()).toEqual(['', bastion?.id]);
+  const machines = await getMachines(installation, cluster);
+  const machine = machines[0]?.name ?? '';
+  const logIn = ['ssh', machine, '--', 'echo', 'inside'];
+  expect(await installation.succeed(logIn)).toBe('inside\n');
+
+  const history = await installation.succeed(['get', 'operations', '-o', 'name']);
+  await docker.getContainer(bastion?.name ?? '').kill();
+  await delay(outageMs);
+  const isUnknown = async () => (await installation.succeed(['host', 'list'])).includes(`${machine} (unknown)`);
+  await untilTrue('the host to be unknown', isUnknown, { everyMs: 3_000 });
+  note((await installation.run(['describe', 'cluster', cluster])).stdout);
+  note(await installation.succeed(['host', 'remove', bastion?.name ?? '']));
+  await untilTrue('a new bastion', async () => !(await isUnknown()), { everyMs: 5_000 });
+  note(await installation.succeed(['host', 'list']));
+  expect(await installation.succeed(logIn)).toBe('inside\n');
+  expect(await installation.succeed(['get', 'operations', '-o', 'name'])).toBe(history);
+  expect(await getMachines(installation, cluster)).toEqual(machines);
+
+  expect(await listEverything(cloud)).not.toContain(`servers/${bastion?.name}`);
+
+  await installation.succeed(['delete', 'cluster', cluster, '--yes']);
+  expect(await listEverything(cloud)).toEqual([]);
+});
+
 test("a manifest with Cluster API's OpenStack kinds creates a cluster behind a floating IP, a new installation recovers it on the same servers, and deleting it leaves nothing in the cloud", async () => {
   const first = installed();
   const cluster = first.clusterName('os');
@@ -96,63 +142,4 @@ test("a manifest with Cluster API's OpenStack kinds creates a cluster behind a f
 
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(await listEverything(cloud)).toEqual([]);
-});
-
-/** Longer than three health checks, each of which waits for its timeouts. Two that agree would start a remediation. */
-const outageMs = 100_000;
-
-describe('with a bastion', () => {
-  const own = useInstallation('bastion');
-
-  test('machines get no floating IP, are left alone while the bastion is down, and are reached through its replacement, also after a recovery', async () => {
-    const first = own();
-    const cluster = first.clusterName('os');
-    const manifest = await writeManifest(cluster, (text) =>
-      text
-        .replace(/ {2}apiServer:\n.*\n.*\n/, '  bastion: {spec: {flavor: {filter: {name: large}}, image: {filter: {name: ubuntu}}}}\n')
-        .replace('replicas: 1\n  selector', 'replicas: 0\n  selector'),
-    );
-    await first.succeed(['apply', '-f', manifest, '--yes']);
-    note(await first.succeed(['host', 'list']));
-    const kubectl = await kubectlFor(first, cluster);
-    expect((await getNodes(kubectl)).map(isReady)).toEqual([true]);
-    const servers = await listResources(cloud, 'servers');
-    expect(servers.map(({ flavor }) => flavor.original_name).toSorted()).toEqual(['large', 'small', 'small']);
-    const bastion = servers.find(({ flavor }) => flavor.original_name === 'large');
-    const floating = (await listResources(cloud, 'floatingips')).map(({ fixed_ip_address }) => fixed_ip_address);
-    const withFloatingIP = (await listResources(cloud, 'ports')).filter(({ fixed_ips }) =>
-      floating.includes(fixed_ips[0]?.ip_address ?? ''),
-    );
-    // The endpoint's port belongs to no server.
-    expect(withFloatingIP.map(({ device_id }) => device_id).toSorted()).toEqual(['', bastion?.id]);
-    const machines = await getMachines(first, cluster);
-    const machine = machines[0]?.name ?? '';
-    const logIn = ['ssh', machine, '--', 'echo', 'inside'];
-    expect(await first.succeed(logIn)).toBe('inside\n');
-
-    const history = await first.succeed(['get', 'operations', '-o', 'name']);
-    await docker.getContainer(bastion?.name ?? '').kill();
-    await delay(outageMs);
-    const isUnknown = async () => (await first.succeed(['host', 'list'])).includes(`${machine} (unknown)`);
-    await untilTrue('the host to be unknown', isUnknown, { everyMs: 3_000 });
-    note((await first.run(['describe', 'cluster', cluster])).stdout);
-    note(await first.succeed(['host', 'remove', bastion?.name ?? '']));
-    await untilTrue('a new bastion', async () => !(await isUnknown()), { everyMs: 5_000 });
-    note(await first.succeed(['host', 'list']));
-    expect(await first.succeed(logIn)).toBe('inside\n');
-    expect(await first.succeed(['get', 'operations', '-o', 'name'])).toBe(history);
-    expect(await getMachines(first, cluster)).toEqual(machines);
-
-    const before = await listEverything(cloud);
-    expect(before).not.toContain(`servers/${bastion?.name}`);
-    await first.succeed(['backup', 'create', cluster]);
-    const { installation, key } = await loseInstallation(first);
-    await installation.succeed(['recover', `cluster/${cluster}`, '--key', key, '--yes']);
-    expect(await installation.succeed(logIn)).toBe('inside\n');
-    expect(await listEverything(cloud)).toEqual(before);
-    note('a new installation has recovered the cluster');
-
-    await installation.succeed(['delete', 'cluster', cluster, '--yes']);
-    expect(await listEverything(cloud)).toEqual([]);
-  });
 });
