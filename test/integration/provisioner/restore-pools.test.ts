@@ -13,6 +13,7 @@ import { DEFAULT_PROBE } from '../../../api/defaults.ts';
 import { defined } from '../../../api/defined.ts';
 import type { Provisioner } from '../../../api/host-pool.ts';
 import type { BackupPool } from '../../../domain/backup/backup-manifest.ts';
+import { asJumpLogin } from '../../../domain/hosts/jump-host.ts';
 import { findSpec, type OrderSpec } from '../../../domain/hosts/order.ts';
 import type { ClusterIdentity } from '../../../domain/state/identity.ts';
 import type { Machine } from '../../../domain/state/machine.ts';
@@ -22,6 +23,7 @@ import { machine } from '../../unit/domain/support/clusters.ts';
 import { sampleSecrets } from '../backup/sample-backup.ts';
 import { lendHost } from '../hosts/support/lent-host.ts';
 import { openInventory } from '../hosts/support/open-inventory.ts';
+import { serverOfTest } from '../ssh/connect.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { poolOf } from './pool-of.ts';
 
@@ -176,6 +178,32 @@ test('a recovery reuses the servers that still exist, removes those that are new
   await next.delete();
   expect([await cloud.servers(), await next.hosts()]).toEqual([[], {}]);
   expect(await cloud.calls()).toEqual(['DeleteRequest lost', 'PrepareRequest lost', 'CreateRequest lost', 'CleanUpRequest lost']);
+});
+
+test.for([
+  ['cleans the control plane through the bastion, and keeps both', true],
+  ['keeps the workers although the bastion was deleted after the backup', false],
+] as const)('a recovery %s', async ([_what, isKept]) => {
+  const [cloud, next, gate] = await Promise.all([openCloud(), openNew(), serverOfTest({ forwards: 'inner.invalid' })]);
+  onTestFinished(() => next.inventory.jumpHosts.close());
+  const plane = await cloud.addHost('prod-plane', 'control-plane');
+  await cloud.addHost('prod-worker', 'worker');
+  const bastion = { address: gate.target.host, port: gate.target.port, user: gate.target.user, hostKey: gate.hostKey.publicKey };
+  const login = asJumpLogin(bastion, gate.clientKey.privateKey);
+  for (const order of (await cloud.inventory.pools.list()).flatMap(({ orders }) => orders)) {
+    await cloud.inventory.pools.saveOrder({ ...order, isBehindBastion: true });
+    await cloud.inventory.save({ ...(await cloud.inventory.find(order.id)).host, address: 'inner.invalid' }, undefined, login);
+  }
+  await cloud.inventory.save({ name: 'prod-gate', pool: 'cloud', labels: {}, ...bastion }, login.privateKey);
+  const spec = { hash: '', role: 'bastion', parameters: {} } as const;
+  await cloud.inventory.pools.ensureOrders('cloud', prod, [{ id: 'prod-gate', spec, phase: 'ready' }]);
+  await (isKept ? cloud.addServer('prod-gate') : gate.close());
+
+  await next.restore(await cloud.backUp());
+  expect(await next.orders()).toEqual([`prod-gate ${isKept ? 'ready' : 'leaving'}`, 'prod-plane ready', 'prod-worker ready']);
+  expect([await plane.cleaned(), (await next.hosts())['prod-worker']]).toEqual([isKept ? 1 : 0, 'on-prod-worker']);
+  const behind = (await next.inventory.pools.list()).flatMap(({ orders }) => orders).filter(({ isBehindBastion }) => isBehindBastion);
+  expect(behind).toHaveLength(2);
 });
 
 test("a recovery and a delete leave other clusters' servers alone, even if the provisioner's listing ignores the cluster's tag", async () => {
