@@ -96,8 +96,8 @@ export function createInventoryActivities(deps: {
       const ofBastions = new Set(orders.filter((order) => isBastion(order) || order.isBehindBastion).map(({ id }) => id));
       for (const { host } of dryRun ? [] : await inventory.list()) {
         const pool = host.ordered && read.find(({ name }) => name === host.pool);
-        if (pool === undefined || ofBastions.has(host.name) || isDeepStrictEqual(pool.jumpHost, await inventory.loadJumpLogin(host)))
-          continue;
+        if (pool === undefined || ofBastions.has(host.name)) continue;
+        if (isDeepStrictEqual(pool.jumpHost, await inventory.loadJumpLogin(host))) continue;
         await inventory.save(host, undefined, pool.jumpHost ?? 'none');
       }
       return (await Promise.all(read.map(async (pool) => ((await inventory.pools.save(pool, { dryRun })) ? [pool.name] : [])))).flat();

@@ -40,6 +40,8 @@ export const versions = Object.freeze({
  */
 export const architectures = Object.freeze({ x86_64: 'amd64', aarch64: 'arm64' });
 
+/** @typedef {{readonly version: string, readonly architecture: string}} Software what a software file for hosts is for */
+
 /**
  * @typedef {object} KubernetesRelease
  * @property {string} kubernetes for example v1.34.4

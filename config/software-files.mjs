@@ -8,10 +8,7 @@ import { createReadStream, existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
-/** @typedef {{readonly version: string, readonly architecture: string}} Software `architecture` is amd64 or arm64 */
-
-/** Path of the archive of container images, inside a software file and on a host. */
-export const imagesMember = 'var/lib/slipway/host/images.tar';
+/** @typedef {import('../api/versions.mjs').Software} Software */
 
 /** @param {Software} software */
 const prefixOf = ({ version, architecture }) => `slipway-${version}-linux-${architecture}-`;

@@ -32,7 +32,7 @@ const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'ho
  * @property {boolean} forDemo true if a Machine image without node-problem-detector is enough
  * @property {string} kubernetesVersion
  * @property {readonly string[]} otherVersions further Kubernetes versions whose Machine images are needed
- * @property {readonly import('../config/software-files.mjs').Software[]} software the software files for hosts that are needed
+ * @property {readonly import('../api/versions.mjs').Software[]} software the software files for hosts that are needed
  */
 
 export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, the software for hosts, Temporal's CLI, kubectl.

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { createGunzip } from 'node:zlib';
-import { findSoftwareFiles, imagesMember, nameSoftwareFile } from '../config/software-files.mjs';
+import { findSoftwareFiles, nameSoftwareFile } from '../config/software-files.mjs';
 import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
 import { contentHash } from './content-hash.mjs';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
@@ -99,7 +99,7 @@ export async function writeSoftwareFile({ log, detail, ...wanted }) {
       { name: 'usr/lib/slipway/containerd.toml', content: config },
       ...sharedFiles.map((name) => ({ name, from: join(rootfs, name) })),
       ...programs,
-      { name: imagesMember, from: images },
+      { name: 'var/lib/slipway/host/images.tar', from: images },
     ]);
     const software = { version: release.kubernetes, architecture: arch };
     const path = join(softwareDir(), await nameSoftwareFile(software, file));

@@ -25,11 +25,11 @@ export async function readTar(path) {
   const entries = [];
   const collect = async () => {
     for await (const entry of tar) {
-      const { type, linkname, mode = 0o644 } = entry.header;
+      const { type, linkname, mode } = entry.header;
       const [name, content] = [entry.header.name.replaceAll(/^\.\/|\/$/g, ''), await buffer(entry)];
       if (type === 'directory') entries.push({ name, folder: mode });
       else if (type === 'file') entries.push({ name, content, mode });
-      else entries.push({ name, link: type === 'link' ? String(linkname).replace(/^\./, '') : String(linkname) });
+      else entries.push({ name, link: type === 'link' ? linkname.replace(/^\./, '') : linkname });
     }
   };
   await Promise.all([pipeline(createReadStream(path), tar), collect()]);

@@ -8,6 +8,7 @@ import type { CommandRunner } from '../activities/seams/command-runner.ts';
 import type { Store } from '../activities/seams/store.ts';
 import { createSshCommandRunner } from '../activities/ssh/command-runner.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
+import { findSoftwareFiles, nameSoftwareFile } from '../config/software-files.mjs';
 import { cacheDir, softwareDir } from '../config/tool-paths.mjs';
 import { setUp } from './set-up.ts';
 
@@ -24,7 +25,13 @@ export function createHostAccess(deps: { readonly store: Store; readonly box: Se
       findJump: async ({ machineUid: host }) => inventory.findJump((await inventory.find(host)).host),
     },
   });
-  const files = createHostSoftware({ folder: softwareDir(), programsOf: (version) => join(cacheDir(), 'kubernetes', version), setUp });
+  const files = createHostSoftware({
+    folder: softwareDir(),
+    findFiles: findSoftwareFiles,
+    nameFile: nameSoftwareFile,
+    programsOf: (version) => join(cacheDir(), 'kubernetes', version),
+    setUp,
+  });
   return { inventory, runner, software: { ...files, ...createEngineImages({ docker, folder: join(cacheDir(), 'hosts') }) } };
 }
 

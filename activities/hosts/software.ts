@@ -1,8 +1,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { architectures } from '../../api/versions.mjs';
-import { findSoftwareFiles, nameSoftwareFile, type Software } from '../../config/software-files.mjs';
+import { architectures, type Software } from '../../api/versions.mjs';
 import { VersionNotAvailableError } from '../docker/errors.ts';
 
 export type SoftwareFile = {
@@ -25,20 +24,24 @@ export type HostSoftware = {
 
 type Sources = {
   readonly folder: string;
+  /** Returns the paths of the files for this software, newest first. */
+  readonly findFiles: (software: Software, folder: string) => readonly string[];
+  /** Returns the name that a file with this content must have. */
+  readonly nameFile: (software: Software, path: string) => Promise<string>;
   /** Returns where set-up keeps a version's Kubernetes programs. Older versions of Slipway set up these, but wrote no software file. */
   readonly programsOf: (version: string) => string;
   /** Runs set-up with these flags. Returns what it printed if it failed. */
   readonly setUp: (flags: readonly string[]) => Promise<string | undefined>;
 };
 
-export function createHostSoftware({ folder, programsOf, setUp }: Sources): HostSoftware {
+export function createHostSoftware({ folder, findFiles, nameFile, programsOf, setUp }: Sources): HostSoftware {
   const verified = new Set<string>();
   const underWay = new Map<string, Promise<string>>();
 
   const write = async (software: Software): Promise<string> => {
     const flags = ['--only', 'hosts', '--kubernetes-version', software.version, '--arch', software.architecture];
     const said = await setUp(flags);
-    const [path] = findSoftwareFiles(software, folder);
+    const [path] = findFiles(software, folder);
     if (path !== undefined) return path;
     throw new VersionNotAvailableError(
       `Kubernetes ${software.version}: ${folder} has no software file for ${software.architecture} hosts, and the worker cannot write it. Nothing was installed. Run: slipway setup ${flags.join(' ')}\nSet-up said: ${said}`,
@@ -47,10 +50,10 @@ export function createHostSoftware({ folder, programsOf, setUp }: Sources): Host
 
   /** Returns the path of the file. Finds a damaged one here, because on a host it would look like that host's failure. */
   const provide = async (software: Software): Promise<string> => {
-    const path = findSoftwareFiles(software, folder)[0] ?? (await write(software));
+    const path = findFiles(software, folder)[0] ?? (await write(software));
     const { size, mtimeMs } = await stat(path);
     const state = `${path} ${size} ${mtimeMs}`;
-    if (!verified.has(state) && (await nameSoftwareFile(software, path)) !== basename(path)) {
+    if (!verified.has(state) && (await nameFile(software, path)) !== basename(path)) {
       throw new VersionNotAvailableError(
         `${path} does not match the checksum in its name, so it is incomplete or damaged. Nothing was installed. Copy it again, or delete it and run: slipway setup --only hosts --kubernetes-version ${software.version} --arch ${software.architecture}`,
       );
@@ -61,7 +64,7 @@ export function createHostSoftware({ folder, programsOf, setUp }: Sources): Host
 
   return {
     check(version) {
-      const hasFile = (architecture: string): boolean => findSoftwareFiles({ version, architecture }, folder).length > 0;
+      const hasFile = (architecture: string): boolean => findFiles({ version, architecture }, folder).length > 0;
       if (Object.values(architectures).some(hasFile) || existsSync(programsOf(version))) return;
       throw new VersionNotAvailableError(
         `Kubernetes ${version}: ${folder} has no software file for hosts. Nothing was changed. Run: slipway setup --only hosts --kubernetes-version ${version}`,
@@ -69,7 +72,7 @@ export function createHostSoftware({ folder, programsOf, setUp }: Sources): Host
     },
     async open(software, onWrite) {
       const key = `${software.version} for ${software.architecture}`;
-      if (findSoftwareFiles(software, folder).length === 0) onWrite?.(`set-up to write the software file of ${key}`);
+      if (findFiles(software, folder).length === 0) onWrite?.(`set-up to write the software file of ${key}`);
       // Hosts that need the same file wait for a single run, which continues if one of them is cancelled.
       const providing = underWay.get(key) ?? provide(software).finally(() => underWay.delete(key));
       underWay.set(key, providing);

@@ -23,7 +23,7 @@ import type { HostDeps, Inventory } from './inventory.ts';
 import { pickFromTar } from './pick-from-tar.ts';
 import { createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
 import { readKubeadmPki } from './read-kubeadm-pki.ts';
-import type { Software } from '../../config/software-files.mjs';
+import type { Software } from '../../api/versions.mjs';
 import type { HostSoftware, SoftwareFile } from './software.ts';
 
 const changeTimeoutMs = 30_000;
@@ -144,19 +144,20 @@ async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machi
  * seconds, or a minute on a busy worker.
  */
 function createToolsReader(software: HostSoftware): (wanted: Software) => Promise<readonly Uint8Array[]> {
-  const pick = async ({ read }: SoftwareFile): Promise<readonly Uint8Array[]> => {
-    const archive = ReadableStream.from(read()).pipeThrough(new DecompressionStream('gzip'));
-    const pieces: Uint8Array[] = [];
-    for await (const piece of pickFromTar(archive, ownTools)) pieces.push(piece);
-    return pieces;
-  };
   const tools = new Map<string, Promise<readonly Uint8Array[]>>();
   return async (wanted) => {
     const file = await software.open(wanted);
-    const reading = tools.get(file.id) ?? pick(file);
+    const reading = tools.get(file.id) ?? pickTools(file);
     tools.set(file.id, reading);
     return reading;
   };
+}
+
+async function pickTools({ read }: SoftwareFile): Promise<readonly Uint8Array[]> {
+  const archive = ReadableStream.from(read()).pipeThrough(new DecompressionStream('gzip'));
+  const pieces: Uint8Array[] = [];
+  for await (const piece of pickFromTar(archive, ownTools)) pieces.push(piece);
+  return pieces;
 }
 
 /** Saves the adopted cluster's record, with a higher version if an earlier attempt saved a different record. */

@@ -10,7 +10,7 @@ import { createVirtualHost } from './virtual-host.ts';
 
 const installed = useInstallation('arm64');
 /** An emulated processor is some twenty times slower. */
-const patiently = { timeout: 5 * 60_000, interval: 3000 };
+const patiently = { timeout: 10 * 60_000, interval: 3000 };
 
 test('an arm64 host without a container runtime joins an amd64 control plane, and their Pods reach each other', async () => {
   const installation = installed();
@@ -30,7 +30,7 @@ test('an arm64 host without a container runtime joins an amd64 control plane, an
   await writeFile(manifest, await installation.succeed(generate));
   await installation.succeed(['apply', '-f', manifest, '--yes']);
   await add(await virtual.boot(200));
-  await installation.succeed(['scale', `machinedeployment/${cluster}-md-0`, '--replicas', '1']);
+  await installation.succeed(['scale', `machinedeployment/${cluster}-md-0`, '--replicas', '1'], { silenceMs: 30 * 60_000 });
 
   const kubectl = await kubectlFor(installation, cluster);
   const facts = '{range .items[*].status.nodeInfo}{.architecture} {.containerRuntimeVersion}{"\\n"}{end}';

@@ -8,7 +8,7 @@ import Docker from 'dockerode';
 import { expect, onTestFinished, test } from 'vitest';
 import { createEngineImages } from '../../../activities/hosts/engine-images.ts';
 import { createHostImages } from '../../../activities/hosts/images.ts';
-import type { Software } from '../../../config/software-files.mjs';
+import type { Software } from '../../../api/versions.mjs';
 import { fakePrograms } from '../../fake-programs.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { serverOfTest } from '../ssh/connect.ts';

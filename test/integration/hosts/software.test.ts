@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { createHostSoftware } from '../../../activities/hosts/software.ts';
-import { nameSoftwareFile, type Software } from '../../../config/software-files.mjs';
+import type { Software } from '../../../api/versions.mjs';
+import { findSoftwareFiles, nameSoftwareFile } from '../../../config/software-files.mjs';
 import { scratchOfTest } from '../../scratch.ts';
 
 const version = 'v1.37.3';
@@ -21,7 +22,18 @@ function open() {
     return path;
   };
   const setUp = vi.fn<(flags: readonly string[]) => Promise<string | undefined>>(async () => 'error: Go is not installed');
-  return { folder, write, setUp, software: createHostSoftware({ folder, programsOf: (each) => join(folder, each), setUp }) };
+  return {
+    folder,
+    write,
+    setUp,
+    software: createHostSoftware({
+      folder,
+      findFiles: findSoftwareFiles,
+      nameFile: nameSoftwareFile,
+      programsOf: (each) => join(folder, each),
+      setUp,
+    }),
+  };
 }
 
 test('software files that were copied to the worker serve hosts of both architectures without set-up', async () => {

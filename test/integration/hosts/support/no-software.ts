@@ -5,7 +5,7 @@ const unused = (): Promise<never> => Promise.reject(new Error('not used here'));
 
 /** A stub of the software that Slipway installs on hosts, for tests that install nothing. */
 export const noSoftware: HostSoftware & EngineImages = {
-  check: unused,
+  check: () => undefined,
   open: unused,
   save: unused,
   checkImages: unused,
