@@ -48,8 +48,9 @@ export async function checkHosts(
     looked.map(async ({ name, look }): Promise<HostEntry> => {
       const entry = await inventory.find(name);
       // A bastion runs no Machine, so only its login counts. A stored failure would make its pool replace it.
-      if (entry.host.ordered?.isBastion === true)
+      if (entry.host.ordered?.isBastion === true) {
         return { ...entry, host: { ...entry.host, findings: 'failure' in look ? [look.failure] : [] } };
+      }
       const between = reached.flatMap(({ host, ...finding }) => (host === name ? [finding] : []));
       const findings =
         'failure' in look
