@@ -30,6 +30,8 @@ test('an arm64 host without a container runtime joins an amd64 control plane, an
   await writeFile(manifest, await installation.succeed(generate));
   await installation.succeed(['apply', '-f', manifest, '--yes']);
   await add(await virtual.boot(200));
+  // Unpacking an image takes the emulated processor longer than the kubelet's default of two minutes.
+  await virtual.run('echo KUBELET_EXTRA_ARGS=--runtime-request-timeout=15m >/etc/default/kubelet');
   await installation.succeed(['scale', `machinedeployment/${cluster}-md-0`, '--replicas', '1'], { silenceMs: 30 * 60_000 });
 
   const kubectl = await kubectlFor(installation, cluster);
