@@ -10,7 +10,7 @@ import { demoImageLabel, nftImageLabel, nodeImage, versions } from '../api/versi
 import { baseContent, makeBaseImage } from './base-image.mjs';
 import { contentHash } from './content-hash.mjs';
 import { containerName, contentLabel, docker } from './docker-cli.mjs';
-import { programPath } from './part-sources.mjs';
+import { findProgram } from './part-sources.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 /** @typedef {import('../api/versions.mjs').KubernetesRelease} KubernetesRelease */
@@ -100,12 +100,9 @@ export async function makeMachineImage({ release, arch, parts, log, detail }) {
  * @param {{folder: string, release: KubernetesRelease, arch: string, parts: readonly Part[]}} task
  */
 async function stage({ folder, release, arch, parts }) {
-  const byName = new Map(parts.map((part) => [part.name, part]));
   const place = async (/** @type {string} */ name, /** @type {string} */ program, /** @type {string} */ to) => {
-    const part = byName.get(name);
-    if (part === undefined) throw new TypeError(`no part named ${name}`);
     await mkdir(dirname(to), { recursive: true });
-    await link(programPath(part, program), to);
+    await link(findProgram(parts, name, program), to);
   };
   await cp(join(sources, 'rootfs'), join(folder, 'rootfs'), { recursive: true });
   await copyFile(join(sources, 'install-machine.sh'), join(folder, 'install-machine.sh'));

@@ -33,6 +33,18 @@ export function programPath(part, program) {
 }
 
 /**
+ * Returns the path of a program of the part with this name.
+ * @param {readonly Part[]} parts
+ * @param {string} name
+ * @param {string} program
+ */
+export function findProgram(parts, name, program) {
+  const part = parts.find((each) => each.name === name);
+  if (part === undefined) throw new TypeError(`no part named ${name}`);
+  return programPath(part, program);
+}
+
+/**
  * Chooses whether missing programs are copied from this host, downloaded or built. Called before any set-up step runs.
  * @param {Part} part
  * @returns {Promise<Exclude<Source, 'cache'>>}

@@ -78,20 +78,16 @@ export async function findCurrentFile(wanted) {
  */
 export async function writeSoftwareFile({ log, detail, ...wanted }) {
   const { release, arch, parts } = wanted;
-  const pathOf = (/** @type {string} */ name, /** @type {string} */ program) => {
-    const part = parts.find((each) => each.name === name);
-    if (part === undefined) throw new TypeError(`no part named ${name}`);
-    return programPath(part, program);
-  };
-  const programs = parts.flatMap(({ name, programs: all }) => {
-    const place = places[name];
-    return (place === undefined ? [] : (place.only ?? all)).map((each) => ({ name: `${place?.folder}/${each}`, from: pathOf(name, each) }));
+  const programs = parts.flatMap((part) => {
+    const place = places[part.name];
+    if (place === undefined) return [];
+    return (place.only ?? part.programs).map((program) => ({ name: `${place.folder}/${program}`, from: programPath(part, program) }));
   });
   const config = (await readFile(join(rootfs, containerdConfig), 'utf8')).replace('@PAUSE@', release.pause);
   const work = await mkdtemp(join(cacheDir(), '.work-'));
   try {
     detail('container images');
-    const images = await writeImages({ release, arch, work, log, pathOf });
+    const images = await writeImages({ release, arch, parts, work, log });
     detail('compressing');
     const file = join(work, 'software.tgz');
     await writeTar(file, [

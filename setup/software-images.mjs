@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { sha256File } from '../config/software-files.mjs';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
 import { downloadDebian } from './download-debian.mjs';
+import { findProgram } from './part-sources.mjs';
 import { readTar, writeTar } from './tar-files.mjs';
 
 /** @typedef {import('./tar-files.mjs').Entry} Entry */
 
-/** Debian's packages for images that change packet filters. */
+/** Debian's packages for the images whose recipe has `networkTools`: kube-proxy and flannel. */
 const networkPackages = ['iptables', 'nftables', 'ipset', 'conntrack', 'iproute2', 'dash', 'netbase'];
 const unused = /^(usr\/(share|include|bin|lib\/[^/]+\/(gconv|perl[^/]*))|var)(\/|$)/;
 /** Links that the installation of iptables would make. */
@@ -25,9 +26,9 @@ const everyImage = [
 /**
  * Writes all images of a Kubernetes version as one tar in the OCI image layout, and returns its path.
  * @param {{release: import('../api/versions.mjs').KubernetesRelease, arch: string, work: string, log: string,
- *   pathOf: (part: string, program: string) => string}} task
+ *   parts: readonly import('./parts.mjs').Part[]}} task
  */
-export async function writeImages({ release, arch, work, log, pathOf }) {
+export async function writeImages({ release, arch, parts, work, log }) {
   const packages = await downloadDebian({ packages: networkPackages, arch, work: join(work, 'debian'), log });
   const files = (await Promise.all(packages.map(readTar))).flat().filter(({ name }) => !unused.test(name));
   const tools = [...new Map([...files, ...iptablesLinks].map((entry) => [entry.name, entry])).values()];
@@ -50,7 +51,10 @@ export async function writeImages({ release, arch, work, log, pathOf }) {
   const toolsLayer = await addLayer(join(work, 'tools.tgz'), tools);
   const writeImage = async (/** @type {import('./image-recipes.mjs').ImageRecipe} */ image, /** @type {number} */ index) => {
     const at = join(work, String(index));
-    const programs = Object.entries(image.files).map(([path, { part, binary }]) => ({ name: path.slice(1), from: pathOf(part, binary) }));
+    const programs = Object.entries(image.files).map(([path, { part, binary }]) => ({
+      name: path.slice(1),
+      from: findProgram(parts, part, binary),
+    }));
     const layers = [...(image.networkTools ? [toolsLayer] : []), await addLayer(`${at}.tgz`, [...everyImage, ...programs])];
     const rootfs = { type: 'layers', diff_ids: layers.map(({ id }) => id) };
     const manifest = await addJson('manifest', `${at}.manifest`, {
