@@ -73,7 +73,7 @@ export type Provisioner = {
   /** Environment variables of the program. `isSecret`: the value comes from a Secret and is removed from messages. */
   readonly env: readonly { readonly name: string; readonly value: string; readonly isSecret?: true }[];
   readonly parameters: KnownParameters;
-  /** Parameters of the bastion that each cluster of the pool gets. They replace the pool's key by key. Undefined: no bastion. */
+  /** Parameters of the bastion that each cluster of the pool gets. Each overrides the same key of `parameters`. Undefined: no bastion. */
   readonly bastion?: KnownParameters;
   /** Smallest number of machines, idle ones included, that the pool keeps for each cluster that uses it. */
   readonly minMachines: number;

@@ -40,7 +40,7 @@ export const checkout = fileURLToPath(new URL('..', import.meta.url)).replace(/\
  */
 
 /**
- * What to look for. `hostsArch` asks for the software file for hosts of that architecture.
+ * What `survey` checks. With `hostsArch`, it also checks the software file for hosts of that architecture.
  * @typedef {Pick<import('./arguments.mjs').SetupArguments, 'only' | 'forDemo' | 'kubernetesVersion'> & {hostsArch?: string}} Target
  */
 

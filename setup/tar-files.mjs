@@ -12,7 +12,7 @@ import { createHash } from 'node:crypto';
  * @typedef {{name: string} & ({from: string} | {content: string | Buffer, mode?: number} | {link: string} | {folder: number})} Entry
  */
 
-/** Imported late, because set-up starts before the npm packages are installed. */
+/** Imports tar-stream on first use, because set-up starts before the npm packages are installed. */
 const tarStream = () => import('tar-stream');
 
 /**

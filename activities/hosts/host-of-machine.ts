@@ -11,7 +11,7 @@ export async function findHostOf(inventory: Inventory, cluster: ClusterIdentity,
 
 /**
  * Returns a Machine's jump host for `slipway ssh`. Only a bastion comes with its private key. The key of another jump host stays in the
- * store, because it may open more than this cluster.
+ * store, because it may also give access to other clusters' hosts.
  */
 export async function findJumpAccess(inventory: Inventory, target: Parameters<Inventory['findAt']>[0]): Promise<JumpAccess | undefined> {
   const jumpHost = (await inventory.findAt(target))?.jumpHost;

@@ -16,7 +16,7 @@ export type HostSoftware = {
   /** @throws VersionNotAvailableError if this Kubernetes version has not been set up for any architecture */
   check(version: string): void;
   /**
-   * Has set-up write a file that is missing.
+   * Returns the software file, after verifying its checksum. If it is missing, runs set-up first and reports that to `onWrite`.
    * @throws VersionNotAvailableError
    */
   open(software: Software, onWrite?: (doing: string) => void): Promise<SoftwareFile>;

@@ -6,7 +6,7 @@ import type { HostSystem } from './host-system.ts';
 /** Debian and Ubuntu. */
 export const debian: HostSystem = {
   packageManager: 'apt-get',
-  // openSUSE has an apt-get that only calls zypper, and Fedora has one for building packages.
+  // Also looks for dpkg's database, because openSUSE and Fedora can have an apt-get that does not manage their packages.
   isPresent: 'command -v apt-get >/dev/null && [ -s /var/lib/dpkg/status ]',
   packages: {
     awk: 'mawk',

@@ -8,7 +8,7 @@ export type HostSystem = {
   readonly isPresent: string;
   /** Packages that are not called like their tool, by the tool's name. */
   readonly packages: Readonly<Record<string, string>>;
-  /** Prints "missing=NAME" for each of these packages that an installation has left half-way. Undefined: there is no such state. */
+  /** Prints "missing=NAME" for each of these packages whose installation was interrupted. Only dpkg has such a state. */
   readonly listHalfInstalled?: (packages: readonly string[]) => string;
   /** Installs packages from the host's own sources, and removes none. */
   readonly install: (packages: readonly string[]) => string;
