@@ -104,9 +104,11 @@ describe('adding a host to the inventory', () => {
 
   test('the inventory keeps a new host that fails its check, but gives it to no Machine until a check passes', async () => {
     const [open, host] = [await openInventory(), await lendHost()];
-    await host.become({ 'system-id': 'fedora' });
-    expect(await add(open, host, { name: 'web-1' })).toMatchObject({ host: { findings: [{ check: 'system', severity: 'failure' }] } });
-    expect(await listed(open)).toEqual([{ name: 'web-1', state: 'quarantined', reason: expect.stringContaining('not supported') }]);
+    await host.become({ architecture: 'riscv64' });
+    expect(await add(open, host, { name: 'web-1' })).toMatchObject({
+      host: { findings: [{ check: 'architecture', severity: 'failure' }] },
+    });
+    expect(await listed(open)).toEqual([{ name: 'web-1', state: 'quarantined', reason: expect.stringContaining('riscv64') }]);
     await host.become({});
     expect(await open.run((activities) => activities.checkHosts({ names: ['web-1'] }))).toMatchObject([{ host: { findings: [] } }]);
     expect(await listed(open)).toEqual([{ name: 'web-1', state: 'free' }]);

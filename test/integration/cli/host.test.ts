@@ -76,11 +76,20 @@ describe('slipway host add', () => {
     await host.become({
       'system-id': 'fedora',
       'system-name': 'Fedora Linux 42',
+      architecture: 'riscv64',
       'swap-kib': '1048576',
       'cluster-file': '/etc/kubernetes/admin.conf',
     });
     const { code, stderr } = await add(host, 'web-1', '--trust-on-first-use');
-    for (const part of ['in quarantine', '✗ system ', 'Fedora Linux 42', '✗ cluster', '! swap', 'slipway host check web-1']) {
+    for (const part of [
+      'in quarantine',
+      '! system ',
+      'Fedora Linux 42',
+      '✗ architecture',
+      '✗ cluster',
+      '! swap',
+      'slipway host check web-1',
+    ]) {
       expect(stderr).toContain(part);
     }
     expect(code).toBe(1);
