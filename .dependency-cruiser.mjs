@@ -4,7 +4,7 @@
  */
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 const only = (folder, allowed) => ({
-  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|workflows|activities|simulator|workers|provisioners|cli|config|setup|test|bench)/`,
+  path: `^(?!${[folder, ...allowed].join('|')})(api|domain|workflows|activities|simulator|workers|provisioners|cli|client|config|setup|test|bench)/`,
 });
 
 const packagesBut = (allowed) => ({ path: `node_modules/(?!(${allowed.join('|')})/)` });
@@ -46,7 +46,7 @@ export default {
     forbid(
       'cli-is-thin',
       'The CLI knows messages, contracts, the types of workflows and what set-up made; never effects. helm only renders its templates.',
-      { path: '^cli/' },
+      { path: '^(cli|client)/' },
       {
         path: '^(activities|simulator|workers|setup|test|bench)/|^workflows/(?!contracts/|all\\.ts)',
         pathNot: '^activities/helm/(run-helm|render-templates)\\.ts',

@@ -13,6 +13,31 @@ export type Rendered = { readonly text?: string; readonly error?: string };
 
 export type RenderTemplates = (jobs: readonly TemplateJob[]) => Promise<readonly Rendered[]>;
 
+/**
+ * Combines the calls that are made at the same time into one, because starting helm takes longer than rendering. If a template fails, each
+ * call is repeated alone: helm would blame all jobs of that template.
+ */
+export const inOneRun = (render: RenderTemplates): RenderTemplates => {
+  let next: { readonly jobs: TemplateJob[]; readonly rendered: Promise<readonly Rendered[]> } | undefined;
+  let repeated: Promise<unknown> = Promise.resolve();
+  const renderSoon = async (jobs: readonly TemplateJob[]) => {
+    await new Promise((resolve) => setTimeout(resolve));
+    next = undefined;
+    return render(jobs);
+  };
+  return async (jobs) => {
+    const all = next?.jobs ?? [];
+    next ??= { jobs: all, rendered: renderSoon(all) };
+    const first = all.length;
+    all.push(...jobs.map((job) => (job.onlyIf === undefined ? job : { ...job, onlyIf: first + job.onlyIf })));
+    const rendered = await next.rendered;
+    if (rendered.every(({ error }) => error === undefined)) return rendered.slice(first, first + jobs.length);
+    const alone = repeated.then(() => render(jobs));
+    repeated = alone;
+    return alone;
+  };
+};
+
 /** Writes data as Cluster API gives variables to a template: as parsed JSON, in which all numbers are floats. */
 export const asParsedJson = (data: object): string => `(fromJson ${JSON.stringify(JSON.stringify(data))})`;
 

@@ -43,6 +43,7 @@ export const KINDS = {
   ClusterEgress: { group: GROUPS.slipway, versions: OWN },
   ClusterCheck: { group: GROUPS.slipway, versions: OWN },
   SSHHostPool: { group: GROUPS.slipway, versions: OWN },
+  Fleet: { group: GROUPS.slipway, versions: OWN },
 } as const;
 
 export type Kind = keyof typeof KINDS;

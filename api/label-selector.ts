@@ -36,3 +36,22 @@ const writeRequirement = ({ key, operator, values = [] }: Requirement): string =
   if (operator === 'Exists') return key;
   return operator === 'DoesNotExist' ? `!${key}` : `${key} ${operator.toLowerCase()} (${values.join(',')})`;
 };
+
+const REQUIREMENT =
+  /^(?:!\s*(?<absent>[\w./-]+)|(?<key>[\w./-]+)(?:\s*(?<sign>==?|!=)\s*(?<value>[\w.-]*)|\s+(?<set>in|notin)\s*\((?<values>[\w.,\s-]*)\))?)$/;
+
+/** Reads a selector as kubectl's -l does; undefined if it is not valid. */
+export const readSelector = (text: string): LabelSelector | undefined => {
+  const parts = text.trim() === '' ? [] : (`${text},`.match(/(?:\([^()]*\)|[^,])*,/g) ?? []);
+  const matchExpressions = parts.flatMap((part) => readRequirement(part.slice(0, -1).trim()) ?? []);
+  return matchExpressions.length === parts.length ? { matchExpressions } : undefined;
+};
+
+const readRequirement = (text: string): Requirement | undefined => {
+  const { absent, key, sign, value = '', set, values = '' } = REQUIREMENT.exec(text)?.groups ?? {};
+  if (absent !== undefined) return { key: absent, operator: 'DoesNotExist' };
+  if (key === undefined) return undefined;
+  if (sign !== undefined) return { key, operator: sign === '!=' ? 'NotIn' : 'In', values: [value] };
+  if (set === undefined) return { key, operator: 'Exists' };
+  return { key, operator: set === 'in' ? 'In' : 'NotIn', values: values.split(',').map((each) => each.trim()) };
+};

@@ -2,13 +2,16 @@
 export const LIMITS = {
   /** Largest manifest in UTF-8 bytes, roughly the largest request that a Kubernetes API server accepts. */
   manifestBytes: 2 * 1024 * 1024,
+  /** Largest size of all files of one command, which may describe a whole fleet. */
+  allFilesBytes: 16 * 1024 * 1024,
   /**
    * Largest size of the parsed cluster in bytes of JSON. Encrypted and encoded it is a third larger, and must fit into
    * Temporal's payload of 2 MiB.
    */
   clusterBytes: 1024 * 1024,
-  /** Largest number of values in all documents together, with aliases expanded. */
+  /** Largest number of values in a file, and in all files of one command, with aliases expanded. */
   yamlNodes: 50_000,
+  allFilesNodes: 400_000,
   yamlDepth: 64,
   /** Largest number of YAML tokens in a manifest, including comments and line ends. A typical line has about eight. */
   yamlTokens: 400_000,
@@ -16,6 +19,9 @@ export const LIMITS = {
   documents: 2000,
   /** Largest number of problems that are listed. A longer list would not help the user. */
   problems: 200,
+  /** Largest number of clusters in a fleet. Their specifications must fit into one compressed Temporal payload. */
+  clusters: 500,
+  waves: 20,
   /** Largest number of Machines in a cluster. */
   machines: 1000,
   /** Largest number of control-plane Machines. etcd recommends at most 7 members, because more slow down writes without adding safety. */

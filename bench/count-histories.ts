@@ -31,3 +31,17 @@ export async function countHistories(client: Client, cluster: string): Promise<H
   }
   return total;
 }
+
+/**
+ * Returns the length of the longest workflow history. Open workflows are queried one by one, because Temporal's workflow list shows an
+ * outdated length for them.
+ */
+export async function largestHistory(client: Client): Promise<number> {
+  let largest = 0;
+  for await (const { workflowId, runId, historyLength, status } of client.workflow.list()) {
+    const { historyLength: now } =
+      status.name === 'RUNNING' ? await client.workflow.getHandle(workflowId, runId).describe() : { historyLength };
+    largest = Math.max(largest, now);
+  }
+  return largest;
+}

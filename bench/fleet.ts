@@ -5,7 +5,6 @@
  *   npm run bench:fleet -- --clusters 20 [--parallel 20] [--speed 100] [--idle MINUTES] [--port 19370]
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Client } from '@temporalio/client';
 import { countHistories } from './count-histories.ts';
 import { createClusters } from './create-clusters.ts';
 import { startFleetInstallation, type FleetInstallation } from './fleet-installation.ts';
@@ -69,18 +68,4 @@ function report(from: Costs, to: Costs, clusters: number): void {
     );
   }
   print(`  all        ${total.toFixed(1).padStart(7)} CPU s  ${(total / clusters).toFixed(3)} each`);
-}
-
-/**
- * Returns the length of the longest workflow history. Open workflows are queried one by one, because Temporal's workflow list shows an
- * outdated length for them.
- */
-async function largestHistory(client: Client): Promise<number> {
-  let largest = 0;
-  for await (const { workflowId, runId, historyLength, status } of client.workflow.list()) {
-    const { historyLength: now } =
-      status.name === 'RUNNING' ? await client.workflow.getHandle(workflowId, runId).describe() : { historyLength };
-    largest = Math.max(largest, now);
-  }
-  return largest;
 }

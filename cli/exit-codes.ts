@@ -4,7 +4,7 @@ export const exitCodes = {
   differs: {
     code: 1,
     meaning:
-      'plan: there are changes; apply: the manifest is unchanged, but parts of the cluster are missing; status: something is not healthy; rollout status --no-watch: not complete; host add, import and check: a host is not fit for a Machine yet',
+      'plan: there are changes; apply: the manifest is unchanged, but parts of the cluster are missing; status: something is not healthy, or a fleet has waves left; rollout status --no-watch: not complete; host add, import and check: a host is not fit for a Machine yet',
   },
   usage: { code: 2, meaning: 'the command line is wrong; nothing was sent' },
   general: { code: 3, meaning: 'an error that has no more specific code' },
@@ -17,7 +17,7 @@ export const exitCodes = {
   noWorker: { code: 21, meaning: 'Temporal answers, but no Slipway worker does' },
   setup: { code: 22, meaning: 'this host lacks something: a tool, Docker, a free port' },
   notAllowed: { code: 23, meaning: 'Temporal refuses the token, or does not allow the request' },
-  operationBlocked: { code: 30, meaning: "the operation is Blocked and waits for a person's decision" },
+  operationBlocked: { code: 30, meaning: "the operation is Blocked, or the fleet has stopped, and waits for a person's decision" },
   operationFailed: { code: 31, meaning: 'the operation failed, or was undone' },
   operationCancelled: { code: 32, meaning: 'the operation was cancelled' },
   timeout: { code: 40, meaning: '--timeout has passed; the work continues' },

@@ -23,6 +23,11 @@ export const ownerClusterFlag = [
 /** Definition of the argument <cluster>, which accepts "cluster/NAME" or "NAME". The command's handler gets only the name. */
 export const clusterArgument = ['<cluster>', 'cluster/NAME or NAME', (text: string) => parseNameOf('cluster', [text])] as const;
 
+export const onlyClusterFlag = ['--cluster <name>', 'take only this cluster of a fleet, as if it were alone'] as const;
+
+/** Flags that say which manifests to read. */
+export type FileFlags = { readonly filename: readonly string[]; readonly recursive?: true; readonly cluster?: string };
+
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
 export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonly host?: string };
 
@@ -100,4 +105,10 @@ export function endpointArgument(text: string): { readonly host: string; readonl
 /** Collects the values of a flag that can be repeated. */
 export function collectArgument(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text];
+}
+
+/** Refuses the first of these flags that was given. `why` completes the sentence that begins with its name. */
+export function refuseFlags<Flags extends object>(flags: Flags, refused: readonly (keyof Flags & string)[], why: string): void {
+  const given = refused.find((flag) => flags[flag] !== undefined);
+  if (given !== undefined) throw new UsageError({ what: `--${given.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)} ${why}` });
 }

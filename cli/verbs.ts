@@ -14,7 +14,11 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
     { verb: 'setup', summary: 'install or build what this host lacks: Docker, images, tools', load: () => import('./commands/setup.ts') },
     { verb: 'up', summary: "start Temporal's dev server and a worker here", load: () => import('./commands/up.ts') },
     { verb: 'down', summary: 'stop what `up` started', load: () => import('./commands/down.ts') },
-    { verb: 'status', summary: 'show whether Temporal, the worker and Docker are running', load: () => import('./commands/status.ts') },
+    {
+      verb: 'status',
+      summary: 'show whether Temporal, the worker and Docker are running; or a fleet',
+      load: () => import('./commands/status.ts'),
+    },
   ],
   'Creating and changing clusters': [
     {
@@ -25,7 +29,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
     { verb: 'plan', summary: 'show what an apply would do, step by step', load: () => import('./commands/plan.ts') },
     {
       verb: 'apply',
-      summary: 'create or change the cluster of a manifest, or resume its operation',
+      summary: 'create or change the cluster of a manifest, or many clusters in waves',
       load: () => import('./commands/apply.ts'),
     },
     { verb: 'create', summary: 'create a cluster from flags: generate and apply in one', load: () => import('./commands/create.ts') },

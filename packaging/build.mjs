@@ -21,6 +21,11 @@ if (status !== 0) throw new Error(`tsc made no package: ${error?.message ?? `exi
 // Copies these folders unchanged, because a changed file could make set-up treat existing Machine images as outdated.
 for (const folder of ['setup', 'config', 'node-image', 'examples']) cpSync(join(root, folder), join(dist, folder), { recursive: true });
 
+// The client for programs shares modules with the CLI, so it is bundled before those are removed.
+const client = join(dist, 'client', 'client.js');
+await bundleCommands({ program: client, to: join(dist, 'client') });
+rmSync(client);
+
 // Bundles the CLI, and removes the modules that the bundle contains from dist/cli.
 const commands = join(dist, 'commands');
 const program = join(dist, 'cli', 'main.js');

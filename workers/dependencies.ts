@@ -12,12 +12,14 @@ import { createBackupScheduleActivities } from '../activities/backup-schedule-ac
 import { createBootstrapActivities } from '../activities/bootstrap-activities.ts';
 import { byProvider } from '../activities/by-provider.ts';
 import { createCertificateActivities } from '../activities/certificate-activities.ts';
+import { createCommandActivities } from '../activities/command-activities.ts';
 import { createDefragmentActivities } from '../activities/defragment-activities.ts';
 import { createDetectorActivities } from '../activities/detector-activities.ts';
 import { countSubnets, listClaimedHosts } from '../activities/docker/claims.ts';
 import { describeEngine, identifyEngine } from '../activities/docker/describe-engine.ts';
 import { createEgressActivities } from '../activities/egress-activities.ts';
 import { createEtcdActivities } from '../activities/etcd-activities.ts';
+import { createFleetActivities } from '../activities/fleet-activities.ts';
 import { createHelmActivities } from '../activities/helm-activities.ts';
 import { createHelmRunner } from '../activities/helm/run-helm.ts';
 import { createHistoryActivities } from '../activities/history-activities.ts';
@@ -60,11 +62,12 @@ import { createClusterSeeds } from '../activities/store/cluster-seeds.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createSupportActivities } from '../activities/support-activities.ts';
 import { createTakeOverActivities } from '../activities/take-over-activities.ts';
-import { createClusterLookup, createStepLookup, ifFound, isRunning } from '../activities/temporal/lookups.ts';
+import { createClusterLookup, createStepLookup, ifFound, isRunning, type RestingCluster } from '../activities/temporal/lookups.ts';
 import { createOlderWorkflows, type TakeOverStart } from '../activities/temporal/older-workflows.ts';
 import { createPatchSchedules } from '../activities/temporal/patch-schedules.ts';
 import type { ScheduleStart } from '../activities/temporal/schedules.ts';
 import { createRunOnHost, isPolled } from '../activities/temporal/run-on-host.ts';
+import type { ClusterStart } from '../activities/temporal/send-command.ts';
 import { createWorkflowHistories } from '../activities/temporal/workflow-histories.ts';
 import { createUpgradeActivities } from '../activities/upgrade-activities.ts';
 import { createControlPlaneLook } from '../activities/watch/look-at-control-plane.ts';
@@ -74,6 +77,7 @@ import { providerOf } from '../api/provider-name.ts';
 import type { ClusterObservation } from '../domain/state/observation.ts';
 import { describeEndpoint, dockerEndpoint } from '../config/docker-endpoint.mjs';
 import packageJson from '../package.json' with { type: 'json' };
+import { readClusterSummary } from '../workflows/contracts/cluster-summary.ts';
 import {
   controlTaskQueue,
   generationOf,
@@ -83,7 +87,7 @@ import {
   type AutoscaleInput,
 } from '../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId, alertsSignal } from '../workflows/contracts/messages.ts';
-import { clusterNameKey, startUnlisted } from '../workflows/contracts/search-attributes.ts';
+import { clusterNameKey, startUnlisted, clusterHealthyKey } from '../workflows/contracts/search-attributes.ts';
 import { composeBackups, etcdTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
@@ -179,6 +183,7 @@ export async function composeActivities({ config, client }: { readonly config: W
       addresses: providers.ssh.addresses,
       isServing: isServingOnHosts(hosts.inventory),
     }),
+    ...createCommandActivities({ client: client.workflow, start: clusterStart }),
     ...createTakeOverActivities({ older: createOlderWorkflows({ client, start: takeOverStart }) }),
   };
   // Workers on several hosts can share the store only if it is PostgreSQL.
@@ -245,7 +250,11 @@ export async function composeActivities({ config, client }: { readonly config: W
   const { logger } = Runtime.instance();
   const warn = logger.warn.bind(logger);
   return {
-    control: { ...local, ...routed },
+    control: {
+      ...local,
+      ...routed,
+      ...createFleetActivities({ ...services, store, routed, findResting: (name) => findResting(client, name) }),
+    },
     host,
     /** Health checks of this host's control planes. */
     watch,
@@ -289,6 +298,19 @@ export async function composeActivities({ config, client }: { readonly config: W
     },
   };
 }
+
+async function findResting(client: Client, name: string): Promise<RestingCluster | undefined> {
+  const found = await ifFound(client.workflow.getHandle(clusterWorkflowId(name)).describe());
+  const summary = found?.status.name === 'RUNNING' ? readClusterSummary(found.memo) : undefined;
+  return summary && { summary, isHealthy: found?.typedSearchAttributes.get(clusterHealthyKey) === true };
+}
+
+const clusterStart: ClusterStart = {
+  workflowType: workflowTypes.cluster,
+  taskQueue: controlTaskQueue,
+  workflowId: clusterWorkflowId,
+  searchAttributes: (cluster) => [{ key: clusterNameKey, value: cluster }],
+};
 
 const patchStart: ScheduleStart = {
   workflowType: workflowTypes.scheduledPatch,

@@ -1,6 +1,7 @@
 import { ScheduleNotFoundError, WorkflowNotFoundError, type WorkflowClient } from '@temporalio/client';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepReport } from '../../domain/state/step.ts';
+import type { ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 
 /** Returns the result of a call about a workflow or a schedule, or undefined if Temporal does not have it. */
 export async function ifFound<T>(call: Promise<T>): Promise<T | undefined> {
@@ -34,6 +35,9 @@ export function createClusterLookup(
     },
   };
 }
+
+/** What Temporal knows about a cluster in which no step runs, without asking its workflow. */
+export type RestingCluster = { readonly summary: ClusterSummary; readonly isHealthy: boolean };
 
 export type StepLookup = ReturnType<typeof createStepLookup>;
 

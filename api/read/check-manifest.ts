@@ -119,7 +119,8 @@ export const listWarnings = ({ documents, warnings }: ReadDocuments, { resources
   );
 
 /** Removes repeated problems, sorts them by file and line, and keeps at most LIMITS.problems. */
-const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => limit(sortProblems(removeRepeated(problems)));
+export const listProblems = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] =>
+  limit(sortProblems(removeRepeated(problems)));
 
 const limit = (problems: readonly ManifestProblem[]): readonly ManifestProblem[] => {
   const last = problems[LIMITS.problems - 1];

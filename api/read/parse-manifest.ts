@@ -20,18 +20,18 @@ import { withoutEmpty } from '../generate/without-empty.ts';
 import { readDocuments, type ReadDocuments } from './yaml-documents.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
+export type ParsedManifest = {
+  readonly cluster: DesiredCluster;
+  /** Hosts of the SSHHostPools in the same file. They are not part of the cluster. undefined if there are none. */
+  readonly hosts?: readonly WantedHost[];
+  /** The SSHHostPools of the file that have a provisioner; undefined if there are none. */
+  readonly pools?: readonly ProvisionedPool[];
+  /** The liveness probes of each SSHHostPool of the file; undefined if it has no pool. */
+  readonly probes?: readonly PoolProbes[];
+};
+
 export type ManifestResult =
-  | {
-      readonly ok: true;
-      readonly cluster: DesiredCluster;
-      /** Hosts of the SSHHostPools in the same file. They are not part of the cluster. undefined if there are none. */
-      readonly hosts?: readonly WantedHost[];
-      /** The SSHHostPools of the file that have a provisioner; undefined if there are none. */
-      readonly pools?: readonly ProvisionedPool[];
-      /** The liveness probes of each SSHHostPool of the file; undefined if it has no pool. */
-      readonly probes?: readonly PoolProbes[];
-      readonly warnings: readonly ManifestProblem[];
-    }
+  | (ParsedManifest & { readonly ok: true; readonly warnings: readonly ManifestProblem[] })
   | { readonly ok: false; readonly problems: readonly ManifestProblem[] };
 
 /**

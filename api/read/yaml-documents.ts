@@ -43,7 +43,7 @@ export type ReadDocuments = {
 export const TOO_LARGE: Wrong = {
   reason: 'Too long',
   message: 'the manifest is larger than 2 MiB',
-  expected: 'use a smaller one: a manifest describes one cluster',
+  expected: 'use a smaller one, or split it into several files',
 };
 const NOT_A_MAP: Wrong = {
   reason: 'Syntax error',
@@ -118,10 +118,16 @@ export const readDocuments = (
   return { documents, problems, warnings };
 };
 
-/** Parses a manifest that consists of several files. The limit on the number of values applies to all files together. */
+/** Parses several files. Each has its own limit on the number of values, and all together have a larger one. */
 export const readFiles = (files: readonly ManifestText[]): ReadDocuments => {
-  const budget: Budget = { nodes: LIMITS.yamlNodes, depth: LIMITS.yamlDepth };
-  const read = files.map(({ text, source }) => readDocuments(text, source, budget));
+  let left: number = LIMITS.allFilesNodes;
+  const read = files.map(({ text, source }) => {
+    const nodes = Math.min(left, LIMITS.yamlNodes);
+    const budget: Budget = { nodes, depth: LIMITS.yamlDepth };
+    const file = readDocuments(text, source, budget);
+    left -= nodes - Math.max(0, budget.nodes);
+    return file;
+  });
   return {
     documents: read.flatMap(({ documents }) => documents),
     problems: read.flatMap(({ problems }) => problems),

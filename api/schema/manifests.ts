@@ -4,6 +4,7 @@ import { backupScheduleSchema } from './backup-schedule.ts';
 import { clusterSchema, clusterV1Beta2 } from './cluster.ts';
 import { devClusterSchema, devClusterV1Beta2, devMachineTemplateSchema, devMachineTemplateV1Beta2 } from './dev.ts';
 import { dockerClusterSchema, dockerClusterV1Beta2, dockerMachineTemplateSchema, dockerMachineTemplateV1Beta2 } from './docker.ts';
+import { fleetSchema } from './fleet.ts';
 import { helmChartProxySchema } from './helm-chart-proxy.ts';
 import { kubeadmControlPlaneSchema, kubeadmControlPlaneV1Beta2 } from './kubeadm-control-plane.ts';
 import {
@@ -78,6 +79,7 @@ const schemas = {
   ClusterEgress: { v1alpha1: clusterEgressSchema },
   ClusterCheck: { v1alpha1: clusterCheckSchema },
   SSHHostPool: { v1alpha1: sshHostPoolSchema },
+  Fleet: { v1alpha1: fleetSchema },
 };
 
 /** The parsed document of a kind. v1beta2 is converted to the fields of v1beta1, without apiVersion and kind. */

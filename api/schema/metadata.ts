@@ -68,9 +68,10 @@ const objectMeta = (checkOwnName: Check<string>) =>
 
 const usualMeta = objectMeta(checkObjectName);
 
-/** Metadata of the kinds whose names become part of host names. */
+/** Metadata of the kinds whose names become part of host names or of the store's keys. */
 const ownMeta: Partial<Record<Kind, typeof usualMeta>> = {
   Cluster: objectMeta(checkName(NAME_LENGTHS.cluster)),
+  Fleet: objectMeta(checkName(NAME_LENGTHS.cluster)),
   KubeadmControlPlane: objectMeta(checkName(NAME_LENGTHS.controlPlane)),
   MachineDeployment: objectMeta(checkName(NAME_LENGTHS.machineDeployment)),
 };

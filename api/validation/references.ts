@@ -55,7 +55,7 @@ const checkSingleCluster = (resources: readonly Resource[]): readonly ManifestPr
       }),
     );
 
-const checkDuplicates = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+export const checkDuplicates = (resources: readonly Resource[]): readonly ManifestProblem[] => {
   const seen = new Map<string, Resource>();
   return resources.flatMap((resource) => {
     const id = `${resource.kind}/${resource.name}`;

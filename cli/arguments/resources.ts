@@ -1,12 +1,12 @@
 import { UsageError } from '../errors.ts';
 
-export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig';
+export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig' | 'fleet';
 
 export function pluralOf(kind: ResourceKind): string {
   return kind === 'kubeconfig' || kind === 'breakfix' ? kind : `${kind}s`;
 }
 
-export type ResourceArgument = { readonly kind: ResourceKind; readonly names: readonly string[] };
+export type ResourceArgument<Kind extends ResourceKind> = { readonly kind: Kind; readonly names: readonly string[] };
 
 /**
  * Names by which the command line accepts each kind of object. As in kubectl: singular, plural, Cluster API's short names and full group
@@ -19,6 +19,7 @@ const spellings: Readonly<Record<ResourceKind, readonly string[]>> = {
   remediation: ['remediation', 'remediations'],
   breakfix: ['breakfix', 'breakfixes'],
   kubeconfig: ['kubeconfig'],
+  fleet: ['fleet', 'fleets'],
 };
 
 /** Returns the kind that a command-line word such as "machines" or "ma" stands for; undefined if it is not among `kinds`. */
@@ -30,7 +31,7 @@ export function kindNamed<Kind extends ResourceKind>(word: string, kinds: readon
  * Parses kubectl-style arguments: `clusters`, `cluster NAME`, `cluster/NAME` or `cluster/A cluster/B`.
  * @throws UsageError that names the kinds that the command accepts
  */
-export function parseResources(args: readonly string[], allowed: readonly ResourceKind[]): ResourceArgument {
+export function parseResources<Kind extends ResourceKind>(args: readonly string[], allowed: readonly Kind[]): ResourceArgument<Kind> {
   const [first = '', ...rest] = args;
   if (!first.includes('/')) return { kind: resolveKind(first, allowed), names: rest.map(requireName) };
   const pairs = args.map((arg) => {
@@ -77,7 +78,7 @@ export function parseNameOrResource(
   return parseOneResource(args, allowed);
 }
 
-function resolveKind(text: string, allowed: readonly ResourceKind[]): ResourceKind {
+function resolveKind<Kind extends ResourceKind>(text: string, allowed: readonly Kind[]): Kind {
   const kind = kindNamed(text, allowed);
   if (kind !== undefined) return kind;
   throw new UsageError({

@@ -1,32 +1,30 @@
-import { WithStartWorkflowOperation, WorkflowNotFoundError } from '@temporalio/client';
+import { WorkflowNotFoundError } from '@temporalio/client';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ProvisionedPool } from '../../api/host-pool.ts';
-import type { PoolProbes } from '../../api/probe.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { providerOf } from '../../api/provider-name.ts';
+import type { ParsedManifest } from '../../api/read/parse-manifest.ts';
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
-import { controlTaskQueue, workflowTypes, type ClusterWorkflowInput } from '../../workflows/contracts/contracts.ts';
-import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import type { ApplyInput, ApplyResult } from '../../workflows/contracts/request-contracts.ts';
 import { currentCaller } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type CreateFlags } from '../flags.ts';
-import { bringHosts, findNewHosts, type HostsOfFile } from '../hosts/bring-hosts.ts';
-import { savePools, saveProbes } from '../hosts/send-hosts.ts';
+import { planInventory } from '../hosts/plan-inventory.ts';
 import { localHome, prepareHome } from '../local/home.ts';
 import { withHomeLock } from '../local/lock.ts';
 import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
 import { renderNext } from '../render/next.ts';
 import { renderPlan } from '../render/plan.ts';
 import { shellWord } from '../render/shell-word.ts';
-import { deliverToCluster } from '../temporal/deliver-update.ts';
+import { untilListed } from '../temporal/deliver-update.ts';
 import { translateFailure } from '../temporal/failures.ts';
-import { requestMetadata, runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
+import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession, withDeadline } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
 import { requestPlan, agreeToLose, admissionTimeoutOf } from './change-after-plan.ts';
@@ -43,37 +41,21 @@ export type Applied = CommandAccepted | undefined;
  * Prints the plan for a manifest, asks for confirmation, applies the manifest and shows the progress.
  * @throws UsageError if confirmation is needed but there is no terminal and no --yes
  */
-export async function applyAfterPlan(
-  desired: DesiredCluster,
-  flags: ConfirmedApplyFlags,
-  { hosts, pools, probes, source }: HostsOfFile & { readonly pools: readonly ProvisionedPool[]; readonly probes: readonly PoolProbes[] },
-): Promise<Applied> {
+export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedApplyFlags, source: string): Promise<Applied> {
+  const { cluster: desired } = manifest;
   return withTemporal(async (session) => {
-    const [coming, changedPools, probeChanges] = await Promise.all([
-      hosts.length === 0 ? [] : findNewHosts(session, { hosts, source }),
-      savePools(session, pools, { dryRun: true }),
-      saveProbes(session, probes, { dryRun: true }),
-    ]);
+    const inventory = await planInventory(session, [manifest], source);
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
     const force = defined({ force: flags.force });
     const plan = await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force } });
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
-      throw otherPlan(desired.name, { wanted: flags.plan, now: plan.order?.hash });
+      throw otherPlan(`cluster ${desired.name}`, { wanted: flags.plan, now: plan.order?.hash });
     }
     const agreement = agreeToLose(plan, flags);
     const changesCluster = hasChanges(plan) || agreement.mayLose !== undefined;
-    if (changesCluster || coming.length > 0 || changedPools.length > 0 || probeChanges.length > 0) {
-      writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
-      if (coming.length > 0) {
-        writeStory(`Hosts that are added to the inventory first: ${coming.map(({ described }) => described.name).join(', ')}`);
-      }
-      for (const { name, provisioner } of pools.filter((pool) => changedPools.includes(pool.name))) {
-        writeStory(
-          `Pool ${name} is stored first: the worker runs ${provisioner.command} to make up to ${provisioner.maxMachines} machines`,
-        );
-      }
-      for (const change of probeChanges) writeStory(`The ${change} first`);
+    if (changesCluster || inventory.changes.length > 0) {
+      writeStory([renderPlan(plan, colorsFor(process.stderr), flags), ...inventory.changes].join('\n'));
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,
         question: 'Apply these changes?',
@@ -84,9 +66,7 @@ export async function applyAfterPlan(
         return undefined;
       }
     }
-    if (coming.length > 0) await bringHosts(session, { coming, source });
-    if (changedPools.length > 0) await savePools(session, pools, { dryRun: false });
-    if (probeChanges.length > 0) await saveProbes(session, probes, { dryRun: false });
+    await inventory.carryOut();
     const applied = await carryOut(session, {
       desired: sealed,
       flags,
@@ -101,10 +81,10 @@ export async function applyAfterPlan(
   });
 }
 
-function otherPlan(cluster: string, { wanted, now }: { readonly wanted: string; readonly now: string | undefined }): ConflictError {
+export function otherPlan(where: string, { wanted, now }: { readonly wanted: string; readonly now: string | undefined }): ConflictError {
   return new ConflictError({
     what: `--plan ${wanted} does not match the current plan, which has ${now === undefined ? 'no hash: it has no steps, or not all are known in advance' : `the hash ${now}`}`,
-    where: `cluster ${cluster}`,
+    where,
     unchanged: 'nothing was changed',
     next: ['slipway plan -f FILE   (shows what would be done now, and its hash)'],
   });
@@ -155,16 +135,15 @@ async function carryOut(
   },
 ): Promise<CommandAccepted> {
   const { desired, flags, changeRequest, drifted = false } = request;
-  const admitted = await runWorkflow(session, {
-    type: 'admitCluster',
-    idPrefix: `${clusterWorkflowId(desired.name)}/admission`,
-    input: { desired, ...defined({ host: flags.host }) },
-    timeoutMs: admissionTimeoutOf(desired),
-    where: `cluster ${desired.name}`,
-    unchanged: 'nothing was created',
+  const accepted = await sendApply(session, {
+    desired,
+    isPlanned: true,
+    ...defined({ host: flags.host }),
+    ...onFailureOrDefault(flags),
+    ...currentCaller(),
+    ...changeRequest,
   });
-  if (admitted.isPlaced === true) writeStory(describePlace(admitted, flags));
-  const accepted = await sendApply(session, admitted, { flags, changeRequest });
+  if (accepted.placedOn !== undefined) writeStory(describePlace(desired, accepted.placedOn, flags));
   // Does not report the cluster as "unchanged" if some of its Machines are missing, because that would contradict the printed plan.
   if (accepted.result !== 'unchanged') writeStory(accepted.message);
   else if (!drifted) writeSuccess(accepted.message);
@@ -172,42 +151,39 @@ async function carryOut(
   return accepted;
 }
 
-function describePlace({ desired, placement: { host } }: ResultOf<'admitCluster'>, flags: ApplyFlags): string {
+function describePlace(desired: DesiredCluster, host: string, flags: ApplyFlags): string {
   const why = flags.host === undefined ? ', which has the fewest clusters of all suitable hosts' : '';
   const reach =
     providerOf(desired.controlPlane.infrastructure) === 'docker' ? '. Run kubectl and slipway ssh on that host to reach it' : '';
   return `cluster ${desired.name} will run on provider host ${host}${why}${reach}`;
 }
 
-async function sendApply(
-  session: TemporalSession,
-  admitted: ResultOf<'admitCluster'>,
-  { flags, changeRequest }: { readonly flags: ApplyFlags; readonly changeRequest: ChangeRequest },
-): Promise<CommandAccepted> {
-  const { desired, placement } = admitted;
-  const input: ClusterWorkflowInput = { name: desired.name };
-  // Each attempt to send the update needs a WithStartWorkflowOperation of its own.
-  const startOperation = () =>
-    new WithStartWorkflowOperation(workflowTypes.cluster, {
-      workflowId: clusterWorkflowId(desired.name),
-      taskQueue: controlTaskQueue,
-      args: [input],
-      workflowIdConflictPolicy: 'USE_EXISTING',
-      workflowIdReusePolicy: 'ALLOW_DUPLICATE',
-      ...requestMetadata(clusterWorkflowId(desired.name)),
-    });
-  const request = { desired, placement, ...onFailureOrDefault(flags), ...currentCaller(), ...changeRequest };
-  return deliverToCluster(session, desired.name, (updateId) =>
-    session.client.executeUpdateWithStart(commandUpdate('apply'), { args: [request], updateId, startWorkflowOperation: startOperation() }),
-  );
+/**
+ * Has a worker admit a manifest and send it to its cluster.
+ * @throws CliError if the manifest is refused
+ */
+export async function sendApply(session: TemporalSession, input: ApplyInput): Promise<ApplyResult> {
+  const { name } = input.desired;
+  const accepted = await runWorkflow(session, {
+    type: 'applyCluster',
+    idPrefix: `${clusterWorkflowId(name)}/apply`,
+    input,
+    timeoutMs: admissionTimeoutOf(input.desired) ?? 3 * 60_000,
+    where: `cluster ${name}`,
+    unchanged: 'nothing was changed',
+    unanswered: 'it is unknown whether the cluster has accepted the manifest; "slipway describe cluster" shows that',
+  });
+  await untilListed(session, name);
+  return accepted;
 }
 
 /**
- * Starts the local simulator if the cluster uses backend.inMemory and the simulator is not running yet. Does nothing unless `slipway up`
+ * Starts the local simulator if a cluster uses backend.inMemory and the simulator is not running yet. Does nothing unless `slipway up`
  * started Temporal on this host, because remote workers have their own simulator.
  */
-async function startSimulatorFor(session: TemporalSession, desired: DesiredCluster): Promise<void> {
-  if (providerOf(desired.controlPlane.infrastructure) !== 'simulator' || session.target.origin !== 'local') return;
+export async function startSimulatorFor(session: TemporalSession, ...clusters: readonly DesiredCluster[]): Promise<void> {
+  const isNeeded = clusters.some(({ controlPlane }) => providerOf(controlPlane.infrastructure) === 'simulator');
+  if (!isNeeded || session.target.origin !== 'local') return;
   const home = localHome();
   prepareHome(home);
   const { record, started } = await withHomeLock(home, () => ensureSimulator(home, defaultSimulatorSpeed));

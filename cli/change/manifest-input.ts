@@ -2,17 +2,16 @@ import { createReadStream, existsSync, globSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import http from 'node:http';
 import { join, relative } from 'node:path';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ProvisionedPool, WantedHost } from '../../api/host-pool.ts';
-import type { PoolProbes } from '../../api/probe.ts';
+import { defined } from '../../api/defined.ts';
+import type { DesiredFleet } from '../../api/fleet.ts';
+import type { RenderTemplates } from '../../api/go-template.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
-import type { ManifestDocument } from '../../api/read/manifest-document.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
-import { parseDocuments } from '../../api/read/parse-manifest.ts';
+import { type ClusterManifest, parseFiles } from '../../api/read/parse-files.ts';
 import { problemOfText } from '../../api/read/text-problem.ts';
-import { readFiles, TOO_LARGE, type ManifestText } from '../../api/read/yaml-documents.ts';
-import { expandTopologies } from '../../api/topology/expand-topology.ts';
+import type { ManifestText } from '../../api/read/yaml-documents.ts';
+import type { Wrong } from '../../api/validation/wrong.ts';
 import { InvalidManifestError, messageOf, UsageError } from '../errors.ts';
 import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
@@ -28,6 +27,12 @@ const isUrl = (path: string): boolean => /^https?:\/\//.test(path) && URL.canPar
 
 const DOWNLOAD_TIMEOUT_MS = 60_000;
 
+const tooLarge: Wrong = {
+  reason: 'Too long',
+  message: 'the files together are larger than 16 MiB',
+  expected: 'split them into several fleets',
+};
+
 /**
  * Reads manifests from files, folders, URLs and standard input.
  * @throws UsageError if one cannot be read; InvalidManifestError if they are too large or have an unknown encoding
@@ -40,7 +45,7 @@ export async function readManifests({ paths, recursive, what = 'the manifest' }:
     const file = await readManifest(path, what);
     length += file.text.length;
     // Stops reading manifests at the size limit, so that a large folder is not read completely.
-    if (length > LIMITS.manifestBytes) throw explainProblems([file], [problemOfText({ source: file.source, wrong: TOO_LARGE })]);
+    if (length > LIMITS.allFilesBytes) throw explainProblems([file], [problemOfText({ source: file.source, wrong: tooLarge })]);
     files.push(file);
   }
   return files;
@@ -113,32 +118,24 @@ async function readManifest(path: string, what: string): Promise<ManifestText> {
   return { text: decoded.text, source };
 }
 
-/** A parsed manifest: its cluster, and its SSH hosts, which belong to the installation and not to the cluster. */
-export type ReadManifest = {
-  readonly cluster: DesiredCluster;
-  readonly hosts: readonly WantedHost[];
-  readonly pools: readonly ProvisionedPool[];
-  readonly probes: readonly PoolProbes[];
-  /** The documents, with a topology expanded. */
-  readonly documents: readonly ManifestDocument[];
-};
+/** The manifests of a command. `fleet` is undefined if they describe one cluster and no Fleet. */
+export type ReadManifests = { readonly manifests: readonly [ClusterManifest, ...ClusterManifest[]]; readonly fleet?: DesiredFleet };
+
+/** Renders the templates of ClusterClasses. Loads the code for helm only if there are some. */
+export const renderTemplates: RenderTemplates = async (jobs) => (await import('./render-with-helm.ts')).renderWithHelm(jobs);
 
 /**
- * Parses manifests and prints warnings to stderr.
- * @throws InvalidManifestError after printing all problems
+ * Parses manifests and prints warnings to stderr. With `only`, returns the manifest of that cluster as if it were alone.
+ * @throws InvalidManifestError after printing all problems; UsageError if there is no cluster of that name
  */
-export async function parseOrExplain(files: readonly ManifestText[]): Promise<ReadManifest> {
-  const read = await expandTopologies(readFiles(files), async (jobs) => (await import('./render-with-helm.ts')).renderWithHelm(jobs));
-  const result = parseDocuments(read, files[0]?.source);
+export async function parseOrExplain(files: readonly ManifestText[], only?: string): Promise<ReadManifests> {
+  const result = await parseFiles(files, renderTemplates);
   if (!result.ok) throw explainProblems(files, result.problems);
   tellWarnings(result.warnings);
-  return {
-    cluster: result.cluster,
-    hosts: result.hosts ?? [],
-    pools: result.pools ?? [],
-    probes: result.probes ?? [],
-    documents: read.documents,
-  };
+  const [first, ...more] = result.manifests.filter(({ cluster }) => only === undefined || cluster.name === only);
+  if (first === undefined)
+    throw new UsageError({ what: `there is no Cluster "${only}" in ${nameFiles(files)}`, unchanged: 'nothing was started' });
+  return { manifests: [first, ...more], ...defined({ fleet: only === undefined ? result.fleet : undefined }) };
 }
 
 export function tellWarnings(warnings: readonly ManifestProblem[]): void {

@@ -10,7 +10,6 @@ import { requestPlan } from './change-after-plan.ts';
 import { sealSecrets } from './seal-secrets.ts';
 
 export type PlanFlags = {
-  readonly filename: readonly string[];
   readonly force?: true;
   readonly output: 'table' | 'wide' | 'json' | 'yaml';
 };

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { nameFiles, parseOrExplain, readManifests } from '../change/manifest-input.ts';
-import { addApplyFlags, type ConfirmedApplyFlags, dataLossFlag } from '../flags.ts';
+import { addApplyFlags, type ConfirmedApplyFlags, dataLossFlag, onlyClusterFlag, type FileFlags } from '../flags.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, because loading it would delay messages about mistakes. */
 export function register(command: Command): void {
@@ -8,7 +8,8 @@ export function register(command: Command): void {
     .description(
       'Creates or changes the cluster that a Cluster API manifest describes: shows the plan, asks, and shows the progress.\n' +
         'Hosts of the manifest (SSHHostPool) are first added to the inventory.\n' +
-        'With an unchanged manifest, it follows the running operation or resumes one that has stopped.',
+        'With an unchanged manifest, it follows the running operation or resumes one that has stopped.\n' +
+        'Several clusters are a fleet, which is changed in waves. That deletes no cluster, and ends no pause or cancel.',
     )
     .option('-y, --yes', 'do not ask for confirmation')
     .option(...dataLossFlag)
@@ -16,10 +17,12 @@ export function register(command: Command): void {
     .option('--plan <hash>', 'apply only if the plan still has this hash, which `slipway plan` prints')
     .requiredOption('-f, --filename <file...>', 'the manifest: files, folders or URLs; - reads standard input')
     .option('-R, --recursive', 'also read the folders inside a folder')
-    .action(async (flags: ConfirmedApplyFlags & { readonly filename: readonly string[]; readonly recursive?: true }) => {
+    .option(...onlyClusterFlag)
+    .action(async (flags: ConfirmedApplyFlags & FileFlags) => {
       const files = await readManifests({ paths: flags.filename, recursive: flags.recursive });
-      const { cluster: desired, hosts, pools, probes } = await parseOrExplain(files);
+      const { manifests, fleet } = await parseOrExplain(files, flags.cluster);
+      if (fleet !== undefined) return (await import('../fleet/apply-fleet.ts')).applyFleet({ fleet, manifests }, flags, nameFiles(files));
       const { applyAfterPlan, tellNextCommands } = await import('../change/apply-cluster.ts');
-      tellNextCommands(desired, await applyAfterPlan(desired, flags, { hosts, pools, probes, source: nameFiles(files) }), flags);
+      return tellNextCommands(manifests[0].cluster, await applyAfterPlan(manifests[0], flags, nameFiles(files)), flags);
     });
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { currentCaller } from '../actor.ts';
-import { parseNameOf, clusterOfOperation } from '../arguments/resources.ts';
+import { clusterOfOperation, parseNameOrResource } from '../arguments/resources.ts';
 import { carryOut } from '../change/send-command.ts';
 import { onlyFor, OperationCancelledError } from '../errors.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
@@ -11,14 +11,21 @@ export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Cancels an operation and stops its running steps. What it has created stays: `apply` continues later, and `delete` removes it.\n' +
-        'If the operation was started with --on-failure=undo, what it has created is removed.',
+        'If the operation was started with --on-failure=undo, what it has created is removed.\n' +
+        'For a fleet, cancels the operations that it has started, and begins no more until `slipway resume fleet NAME`.',
     )
-    .argument('<operation...>', 'an operation such as demo-create-1 (slipway get operations)')
+    .argument('<operation...>', 'an operation such as demo-create-1 (slipway get operations); or fleet NAME')
     .option(...reasonFlag)
     .action(async (args: readonly string[], flags: FollowFlags) => {
-      const operationId = parseNameOf('operation', args);
-      const cluster = clusterOfOperation(operationId);
-      const request = { operationId, ...currentCaller() };
+      const { kind, name } = parseNameOrResource(args, ['operation', 'fleet']);
+      if (kind === 'fleet') {
+        return (await import('../fleet/steer-fleet.ts')).steerFleet(
+          { name, command: 'cancel', request: currentCaller() },
+          { detach: true },
+        );
+      }
+      const cluster = clusterOfOperation(name);
+      const request = { operationId: name, ...currentCaller() };
       await withTemporal((session) => carryOut(session, { cluster, command: 'cancel', request }, flags)).catch(
         // `slipway cancel` succeeds when the operation ends as Cancelled, although other commands treat that as an error.
         onlyFor(OperationCancelledError, ({ facts }) =>

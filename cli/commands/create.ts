@@ -14,7 +14,7 @@ export function register(command: Command): void {
     )
     .option('-y, --yes', 'do not ask for confirmation')
     .action(async (name: string, flags: GenerateFlags & CreateFlags) => {
-      const { cluster: desired } = await parseOrExplain([{ text: await generateFrom(name, flags), source: 'generated' }]);
+      const [{ cluster: desired }] = (await parseOrExplain([{ text: await generateFrom(name, flags), source: 'generated' }])).manifests;
       tellNextCommands(desired, await createCluster(desired, flags), flags);
     });
 }

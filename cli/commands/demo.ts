@@ -40,7 +40,7 @@ export function register(command: Command): void {
 
 async function showReal(flags: ApplyFlags): Promise<void> {
   const { webUi } = await bringUp({});
-  const { cluster: desired } = await parseOrExplain(await readManifests({ paths: [join(examples, 'demo.yaml')] }));
+  const [{ cluster: desired }] = (await parseOrExplain(await readManifests({ paths: [join(examples, 'demo.yaml')] }))).manifests;
   const applied = await createCluster(desired, { ...flags, yes: true });
   if (applied?.result === 'unchanged') await tellTimings(desired.name);
   const kubeconfig = await storeKubeconfig(desired.name);

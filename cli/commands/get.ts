@@ -1,13 +1,15 @@
-import type { Command } from 'commander';
+import { InvalidArgumentError, type Command } from 'commander';
+import { type LabelSelector, readSelector } from '../../api/label-selector.ts';
 import { parseResources } from '../arguments/resources.ts';
 import { UsageError } from '../errors.ts';
-import { collectArgument, durationArgument } from '../flags.ts';
+import { collectArgument, durationArgument, refuseFlags } from '../flags.ts';
 import type { KubeconfigFlags } from '../kubeconfig/get-kubeconfig.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
 
 type GetFlags = KubeconfigFlags & {
   readonly output: OutputFormat;
   readonly cluster?: string;
+  readonly selector?: LabelSelector;
   readonly watch?: true;
   readonly blocked?: true;
   readonly timeout?: number;
@@ -30,6 +32,7 @@ export function register(command: Command): void {
     .addOption(outputOption(outputFormats))
     .option('--no-headers', 'tables: leave out the header line')
     .option('--cluster <name>', 'list only objects of this cluster')
+    .option('-l, --selector <selector>', 'clusters: only those with these labels, such as stage=prod,region!=eu', selectorArgument)
     .option('--blocked', 'operations: only those that wait for a person to decide')
     .option('-w, --watch', 'after listing, keep showing changes until Ctrl-C')
     .option('--timeout <duration>', 'with --watch: end after this long ("90s", "10m")', durationArgument)
@@ -65,10 +68,12 @@ export function register(command: Command): void {
       if (kind === 'kubeconfig') return (await import('../kubeconfig/get-kubeconfig.ts')).writeKubeconfig(names, flags);
       if (flags.timeout !== undefined && flags.watch !== true) throw new UsageError({ what: '--timeout needs --watch' });
       if (flags.blocked === true && kind !== 'operation') throw new UsageError({ what: '--blocked applies only to operations' });
+      if (kind !== 'cluster' || names.length > 0) refuseFlags(flags, ['selector'], 'applies only to clusters, and not together with names');
       const asked = {
         kind,
         names,
         cluster: flags.cluster,
+        selector: flags.selector,
         blocked: flags.blocked === true,
         format: { output: flags.output, headers: flags.headers },
       };
@@ -78,9 +83,11 @@ export function register(command: Command): void {
 }
 
 const kubeconfigFlags = ['filename', 'merge', 'keepContext', 'user', 'group', 'tenant', 'ttl', 'reason'] as const;
-const listFlags = ['cluster', 'watch', 'timeout', 'blocked'] as const;
+const listFlags = ['cluster', 'selector', 'watch', 'timeout', 'blocked'] as const;
 
-function refuseFlags(flags: GetFlags, refused: readonly (keyof GetFlags)[], why: string): void {
-  const given = refused.find((flag) => flags[flag] !== undefined);
-  if (given !== undefined) throw new UsageError({ what: `--${given.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)} ${why}` });
+function selectorArgument(text: string): LabelSelector {
+  const selector = readSelector(text);
+  if (selector === undefined)
+    throw new InvalidArgumentError('use key=value, key!=value, key, !key or "key in (a,b)", with commas between them.');
+  return selector;
 }

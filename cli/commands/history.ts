@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { defined } from '../../api/defined.ts';
-import { parseNameOf } from '../arguments/resources.ts';
+import { parseNameOrResource } from '../arguments/resources.ts';
 import { NotFoundError } from '../errors.ts';
-import { countArgument } from '../flags.ts';
+import { countArgument, refuseFlags } from '../flags.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
 import type { ClusterHistory } from '../history/history.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
@@ -30,14 +30,18 @@ export function register(command: Command): void {
       "Shows a cluster's history: every accepted command and every step, with start, duration, attempts, user and result.\n" +
         "Reads the store's journal, so it works for deleted clusters too.",
     )
-    .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME')
+    .argument('<cluster...>', 'cluster NAME, cluster/NAME or NAME; or fleet NAME')
     .option('--uid <uid>', 'choose among clusters that had the same name (default: the newest)')
     .option('--operation <id>', 'show only this operation, such as demo-create-1')
     .option('--limit <count>', 'number of journal entries to show, counted from the newest', countArgument(1), 500)
     .option('--timeline [file]', 'write an HTML timeline of the operations ("-": to standard output; default: NAME-timeline.html)')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (args: readonly string[], flags: HistoryFlags) => {
-      const name = parseNameOf('cluster', args);
+      const { kind, name } = parseNameOrResource(args, ['cluster', 'fleet']);
+      if (kind === 'fleet') {
+        refuseFlags(flags, ['uid', 'operation', 'timeline'], 'applies only to a cluster');
+        return (await import('../fleet/steer-fleet.ts')).showFleetHistory(name, flags);
+      }
       const { uid, operation, limit } = flags;
       const history = await withTemporal((session) => fetchHistory(session, { name, limit, ...defined({ uid, operation }) }));
       if (operation !== undefined && history.items.length === 0) throw noSuchOperation(name, operation);

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { stringify } from 'yaml';
 import { parseOrExplain, readManifests } from '../change/manifest-input.ts';
+import { onlyClusterFlag, type FileFlags } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import type { PlanFlags } from '../change/show-plan.ts';
 import { writeStory, writeData } from '../terminal.ts';
@@ -10,29 +11,33 @@ export function register(command: Command): void {
   command
     .description(
       'Shows what `slipway apply` of a manifest would do, step by step with reasons, and changes nothing.\n' +
-        'Similar steps are summarized in one line; -o wide shows all.\n' +
+        'Similar steps, and each cluster of a fleet, are summarized in one line; -o wide shows all.\n' +
         'Exits as `kubectl diff`: 0 nothing to do, 1 changes, above 1 an error.',
     )
     .requiredOption('-f, --filename <file...>', 'the manifest: files, folders or URLs; - reads standard input')
     .option('-R, --recursive', 'also read the folders inside a folder')
+    .option(...onlyClusterFlag)
     .option('--force', 'plan as for apply --force, which overrides values that other commands have set')
     .option('--expand', 'only print the manifest, Secrets included, with its ClusterClass expanded into plain objects')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
-    .action(async (flags: PlanFlags & { readonly recursive?: true; readonly expand?: true }) => {
-      const { cluster, hosts, pools, probes, documents } = await parseOrExplain(
+    .action(async (flags: PlanFlags & FileFlags & { readonly expand?: true }) => {
+      const { manifests, fleet } = await parseOrExplain(
         await readManifests({ paths: flags.filename, recursive: flags.recursive }),
+        flags.cluster,
       );
       if (flags.expand) {
-        return writeData(
-          documents
-            .map(({ value }) => stringify(value, { version: '1.1', lineWidth: 0 }))
-            .join('---\n')
-            .trimEnd(),
-        );
+        const documents = manifests.flatMap((manifest) => manifest.documents);
+        // Prints an object once, even if several clusters share it.
+        const texts = new Set(documents.map(({ value }) => stringify(value, { version: '1.1', lineWidth: 0 })));
+        return writeData([...texts].join('---\n').trimEnd());
       }
-      if (hosts.length > 0) writeStory("An apply first adds the manifest's missing hosts to the inventory.");
-      if (pools.length > 0) writeStory("An apply first stores the manifest's provisioners.");
-      if (probes.some((pool) => pool.probes.length > 0)) writeStory("An apply first stores the manifest's liveness probes.");
-      await (await import('../change/show-plan.ts')).showPlan(cluster, flags);
+      if (manifests.some(({ hosts }) => hosts !== undefined))
+        writeStory("An apply first adds the manifest's missing hosts to the inventory.");
+      if (manifests.some(({ pools }) => pools !== undefined)) writeStory("An apply first stores the manifest's provisioners.");
+      if (manifests.some(({ probes = [] }) => probes.some((pool) => pool.probes.length > 0))) {
+        writeStory("An apply first stores the manifest's liveness probes.");
+      }
+      if (fleet !== undefined) return (await import('../fleet/plan-fleet.ts')).showFleetPlan({ fleet, manifests }, flags);
+      return (await import('../change/show-plan.ts')).showPlan(manifests[0].cluster, flags);
     });
 }

@@ -6,7 +6,7 @@ import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.t
 import { carryOut, sendCommand } from '../change/send-command.ts';
 import { findWaits } from '../describe/find-waits.ts';
 import { UsageError, adviseOnConflict } from '../errors.ts';
-import { addFollowFlags, reasonFlag, dataLossFlag } from '../flags.ts';
+import { addFollowFlags, reasonFlag, dataLossFlag, refuseFlags } from '../flags.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
@@ -17,9 +17,10 @@ export function register(command: Command): void {
     .description(
       'Resumes a paused cluster. With a flag, decides about a Blocked operation: retry the failed phase, skip it, or abort the operation.\n' +
         "Only waits, drains and add-ons can be skipped, never changes of etcd's membership or of infrastructure.\n" +
-        '--skip also ends the drain or the wait for volumes of a running removal, including a remediation beside a Blocked operation.',
+        '--skip also ends the drain or the wait for volumes of a running removal, including a remediation beside a Blocked operation.\n' +
+        'A fleet goes on after a pause, a cancel or a failure, and retries the operations that have stopped it.',
     )
-    .argument('<cluster...>', 'cluster NAME, or operation ID if several operations are Blocked')
+    .argument('<cluster...>', 'cluster NAME, or operation ID if several operations are Blocked; fleet NAME')
     .option('--retry', 'retry the phase that failed')
     .option('--skip', 'skip the phase that failed or is waiting')
     .option('--machine <name>', 'with --skip: skip only for this machine')
@@ -29,7 +30,14 @@ export function register(command: Command): void {
     .option(...dataLossFlag)
     .option(...reasonFlag)
     .action(async (args: readonly string[], flags: ResumeFlags) => {
-      const asked = parseOneResource(args, ['cluster', 'operation']);
+      const asked = parseOneResource(args, ['cluster', 'operation', 'fleet']);
+      if (asked.kind === 'fleet') {
+        refuseFlags(flags, ['skip', 'abort', 'machine', 'dryRun', 'allowDataLoss'], 'applies only to a cluster');
+        return (await import('../fleet/steer-fleet.ts')).steerFleet(
+          { name: asked.name, command: 'resume', request: currentCaller() },
+          flags,
+        );
+      }
       const operation = asked.kind === 'operation' ? { operationId: asked.name } : {};
       const name = asked.kind === 'operation' ? clusterOfOperation(asked.name) : asked.name;
       const how = parseHow(flags);

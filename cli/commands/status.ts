@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { parseOneResource } from '../arguments/resources.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { localHome } from '../local/home.ts';
 import { observeStatus, type ComponentStatus, type LocalStatus } from '../local/status.ts';
@@ -11,10 +12,13 @@ import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Shows whether Temporal and the worker run and answer: addresses, process ids, versions. Exits with 1 if one of them does not.',
+      'Shows whether Temporal and the worker run and answer: addresses, process ids, versions. Exits with 1 if one of them does not.\n' +
+        'Or shows the waves and clusters of a fleet. Exits with 1 while it has waves left.',
     )
+    .argument('[fleet...]', 'fleet NAME or fleet/NAME')
     .addOption(outputOption())
-    .action(async (flags: { readonly output: OutputFormat }) => {
+    .action(async (args: readonly string[], flags: { readonly output: OutputFormat }) => {
+      if (args.length > 0) return (await import('../fleet/steer-fleet.ts')).showFleet(parseOneResource(args, ['fleet']).name, flags.output);
       const status = await observeStatus(localHome());
       if (flags.output === 'json' || flags.output === 'yaml') await writeValue(status, flags.output);
       else {

@@ -27,11 +27,7 @@ export async function runSimulatedDemo(manifest: string, flags: ApplyFlags): Pro
       ...file,
       text: file.text.replaceAll('in-memory', simulatedCluster).replaceAll(newestRelease, version),
     }));
-    return applyAfterPlan(
-      (await parseOrExplain(edited)).cluster,
-      { ...flags, yes: true },
-      { hosts: [], pools: [], probes: [], source: manifest },
-    );
+    return applyAfterPlan((await parseOrExplain(edited)).manifests[0], { ...flags, yes: true }, manifest);
   };
   await withTemporal(async (session) => {
     await deleteEarlierCluster(session);

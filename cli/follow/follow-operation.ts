@@ -68,7 +68,7 @@ export async function followOperation(request: FollowRequest): Promise<Followed>
   });
 }
 
-function isAtRest({ phase }: Operation): boolean {
+export function isAtRest({ phase }: Operation): boolean {
   return phase !== 'Running' && phase !== 'Cancelling' && phase !== 'Undoing';
 }
 

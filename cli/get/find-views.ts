@@ -1,3 +1,5 @@
+import { type LabelSelector, selects } from '../../api/label-selector.ts';
+import { labelsOfCluster } from '../../api/machine-labels.ts';
 import type { ClusterView, MachineView, OperationView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
@@ -9,11 +11,13 @@ import type { TemporalSession } from '../temporal/session.ts';
 export type View = ClusterView | MachineView | OperationView | RemediationView | BreakfixView;
 
 export type ViewQuestion = {
-  readonly kind: Exclude<ResourceKind, 'kubeconfig'>;
+  readonly kind: Exclude<ResourceKind, 'kubeconfig' | 'fleet'>;
   /** Names of the requested objects; empty: all objects. */
   readonly names: readonly string[];
   /** Limits Machines and operations to those of the cluster with this name; undefined: all clusters. */
   readonly cluster: string | undefined;
+  /** Limits clusters to those with these labels. */
+  readonly selector?: LabelSelector | undefined;
   /** True to return only operations that wait for the user's decision. */
   readonly blocked?: boolean;
 };
@@ -35,7 +39,9 @@ export type PresentViews = { readonly views: readonly View[]; readonly missing: 
 export async function findPresentViews(session: TemporalSession, question: ViewQuestion): Promise<PresentViews> {
   const answers = await fetchSummaries(session, question);
   const views = [...answers.values()].flatMap((answer) => (answer instanceof NotFoundError ? [] : viewsOf(question.kind, answer)));
-  const present = pick(views, { question, answers });
+  const { selector = {} } = question;
+  const selected = views.filter((view) => view.kind !== 'Cluster' || selects(selector, labelsOfCluster(view)));
+  const present = pick(selected, { question, answers });
   return question.blocked === true
     ? { ...present, views: present.views.filter((view) => view.kind === 'Operation' && view.phase === 'Blocked') }
     : present;

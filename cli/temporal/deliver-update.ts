@@ -9,7 +9,7 @@ import { hasWorker as anyWorker } from './run-workflow.ts';
 import { withDeadline, type TemporalSession } from './session.ts';
 import { isStuck, explainFailedCommand } from './cluster-failures.ts';
 
-const UPDATE_TIMEOUT_MS = 60_000;
+export const UPDATE_TIMEOUT_MS = 60_000;
 
 /**
  * How long to retry a Temporal update that reached a closing workflow run. The next run usually starts at once, but can be delayed if the
@@ -86,7 +86,7 @@ export async function deliverToCluster(
  * Waits until Temporal's eventually consistent workflow list shows the cluster's current state, so that the user's next command does not
  * print stale data. Gives up silently after a timeout.
  */
-async function untilListed(session: TemporalSession, cluster: string): Promise<void> {
+export async function untilListed(session: TemporalSession, cluster: string): Promise<void> {
   const { client } = session;
   const workflowId = clusterWorkflowId(cluster);
   const isListed = async (): Promise<boolean> => {

@@ -15,6 +15,7 @@ import {
   SetupError,
   VersionNotAvailableError,
   type ErrorFacts,
+  InvalidManifestError,
 } from '../errors.ts';
 import { noWorker, tooMany, tooSlow, type Attempt, unreachable } from './no-answer.ts';
 import { grpcCode } from './refusal.ts';
@@ -25,6 +26,7 @@ type ErrorClass = new (facts: ErrorFacts) => CliError;
 const byType: Readonly<Record<string, ErrorClass>> = {
   Conflict: ConflictError,
   ChangeNotSupported: NotSupportedError,
+  Invalid: InvalidManifestError,
   NotAllowed: NotAllowedError,
   NotFound: NotFoundError,
   AdmissionRefused: ConflictError,

@@ -6,6 +6,8 @@ import type { TemporalTarget } from './target.ts';
 export type Attempt = Pick<ErrorFacts, 'where' | 'unchanged' | 'next'> & {
   readonly session: { readonly target: TemporalTarget };
   readonly notFound?: ErrorFacts;
+  /** Replaces `unchanged` if the request may have been carried out although no answer came. */
+  readonly unanswered?: string;
 };
 
 /** Returns the error for a request that Temporal accepted but no worker answered. */
@@ -13,7 +15,7 @@ export function noWorker(attempt: Attempt, cause?: unknown): NoWorkerError {
   return new NoWorkerError({
     what: 'no Slipway worker answers',
     where: whereOf({ session: attempt.session }),
-    unchanged: attempt.unchanged ?? 'clusters keep running; accepted work continues when a worker is back',
+    unchanged: attempt.unanswered ?? attempt.unchanged ?? 'clusters keep running; accepted work continues when a worker is back',
     // With a user-configured Temporal server the worker may be on another host, so the advice is to run `slipway up` there.
     next:
       attempt.session.target.origin === 'environment'
@@ -42,7 +44,11 @@ export function tooMany(attempt: Attempt, cause: unknown): NoWorkerError {
 }
 
 function notYet(attempt: Attempt, facts: Pick<ErrorFacts, 'what' | 'next' | 'cause'>): NoWorkerError {
-  return new NoWorkerError({ ...facts, where: whereOf(attempt), unchanged: attempt.unchanged ?? 'clusters keep running' });
+  return new NoWorkerError({
+    ...facts,
+    where: whereOf(attempt),
+    unchanged: attempt.unanswered ?? attempt.unchanged ?? 'clusters keep running',
+  });
 }
 
 function whereOf({ where, session: { target } }: Pick<Attempt, 'where' | 'session'>): string {

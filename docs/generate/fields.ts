@@ -64,6 +64,7 @@ export function printFields(): string {
           'Secret',
           'BackupSchedule',
           'SSHHostPool',
+          'Fleet',
         ] as const
       ).map(kindSection),
       '## In v1beta1\n',
@@ -94,9 +95,12 @@ const limits: readonly (readonly [string, number])[] = [
   ["characters of a file's content, and of a command", LIMITS.textLength],
   ["characters of a ClusterCheck's expression", LIMITS.expressionLength],
   ['bytes of the annotations of an object', LIMITS.annotationBytes],
-  ['bytes of a manifest', LIMITS.manifestBytes],
+  ['clusters of a fleet', LIMITS.clusters],
+  ['bytes of a file', LIMITS.manifestBytes],
+  ['bytes of all files of one command', LIMITS.allFilesBytes],
   ['bytes of the parsed cluster, as JSON', LIMITS.clusterBytes],
-  ['values in a manifest', LIMITS.yamlNodes],
+  ['values in a file', LIMITS.yamlNodes],
+  ['values in all files of one command', LIMITS.allFilesNodes],
   ['levels of nesting', LIMITS.yamlDepth],
   ['problems that are listed', LIMITS.problems],
 ];

@@ -2,7 +2,9 @@ import { describeChange, describeImpossible, describeValue } from '../../api/com
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { newCluster } from '../state/new-cluster.ts';
+import { mapOwners } from '../state/owner.ts';
 import { mayReach } from './check-rollout.ts';
 import { scheduleConflicts, withoutTakenOver } from './schedule.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
@@ -10,7 +12,7 @@ import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
 import { mergeApply, type ApplyConflict, type MergedApply } from './merge-apply.ts';
-import type { AgreedPlan, OnFailure, Operation, PlanOrder } from '../state/operation.ts';
+import { type AgreedPlan, type OnFailure, type Operation, type PlanOrder, isStopped } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import type { Scope } from '../state/scope.ts';
 import { scopeOfChanges, changeDesired, mayChange, currentChange } from './change-cluster.ts';
@@ -33,11 +35,26 @@ export type ApplyRequest = Caller & {
   readonly force?: true;
   /** The plan that the user saw and confirmed. */
   readonly plan?: PlanOrder;
+  /**
+   * `specificationHash` of the cluster when the change was planned. Unlike `seenRevision`, it allows for scaling since then, so it suits a
+   * change that is sent days later.
+   */
+  readonly seenSpecification?: string;
+  /** True if no person is behind this apply. It then continues no stopped operation. */
+  readonly keepsStopped?: true;
 };
+
+/** Returns a hash of a specification without its replicas. */
+export function specificationHash(desired: DesiredCluster): string {
+  return canonicalHash(mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0 })));
+}
 
 /** Creates the cluster that a manifest describes, changes it, or resumes a stopped operation. */
 export function apply(state: ClusterState | undefined, request: ApplyRequest, now: number): Decision {
-  if (state === undefined) return create(request, now);
+  const { seenSpecification } = request;
+  if (state === undefined) {
+    return seenSpecification === undefined ? create(request, now) : refuse('NotFound', 'the cluster was deleted after the plan was made');
+  }
   const stale = refuseStale(state, request);
   if (stale !== undefined) return stale;
   if (state.phase === 'Deleting') {
@@ -46,7 +63,18 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   const { desired: manifest, force = false, plan } = request;
   const merged = mergeApply({ current: state.desired, overrides: state.overrides ?? [], manifest });
   const { changes, conflicts, desired } = merged;
+  const kept = request.keepsStopped === true ? unfinishedOperations(state).filter(isStopped) : [];
+  if (changes.length === 0 && kept[0] !== undefined) {
+    const { id, phase } = kept[0];
+    return accept(state, 'attached', { operation: id, message: `operation ${id} stays ${phase}` });
+  }
   if (changes.length === 0) return applySame(state, request, now);
+  // A changed manifest may be the remedy for a Blocked operation, but it would also continue what a person has cancelled.
+  const cancelled = kept.find(({ phase }) => phase === 'Cancelled');
+  if (cancelled !== undefined) return refuse('Conflict', `operation ${cancelled.id} was cancelled, and this change would continue it`);
+  if (seenSpecification !== undefined && seenSpecification !== specificationHash(state.desired)) {
+    return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
+  }
   const impossible = changes.filter(({ effect }) => effect === 'immutable');
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const taken = [...conflicts.map(describeConflict), ...scheduleConflicts(state, manifest)];

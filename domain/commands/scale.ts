@@ -6,7 +6,7 @@ import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { includesOwner } from '../state/scope.ts';
 import { replicasField } from './merge-apply.ts';
-import type { Operation } from '../state/operation.ts';
+import { type Operation, isStopped } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { isSameOwner, mapOwners, describeOwner, findDesired, findOwner, type Owner } from '../state/owner.ts';
 import { noSuchOwner, accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
@@ -59,8 +59,7 @@ function scaleToSame(state: ClusterState, request: ScaleRequest, now: number): D
  * plane or MachineDeployment, or left one of its Machines half removed.
  */
 function reasonsToResume(state: ClusterState, owner: Owner, { id, phase, verb, scope }: Operation): readonly string[] {
-  const isStopped = phase === 'Blocked' || phase === 'Cancelled' || phase === 'Failed';
-  if (!isStopped || verb === 'create' || verb === 'adopt' || verb === 'recover') return [];
+  if (!isStopped({ phase }) || verb === 'create' || verb === 'adopt' || verb === 'recover') return [];
   const isScaled = state.overrides?.some(({ field }) => field === replicasField(owner)) === true;
   const isOfOwner = verb === 'scale' && isScaled && includesOwner(scope, owner);
   const halfRemoved = state.machines.filter(

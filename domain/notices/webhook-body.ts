@@ -86,6 +86,8 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
       return `a change of ${subject} is held up`;
     case 'Draining':
       return `the drain of Machine ${subject} waits for Pods or volumes`;
+    case 'FleetStopped':
+      return `it has stopped ${subject}`;
     case 'NotManaged':
       return "the cluster's workflow keeps failing";
   }

@@ -13,6 +13,7 @@ import type { Operation } from './operation.ts';
  * RepairHeld   the remediation of unhealthy Machines has not begun for five minutes
  * HeldUp       a change waits for a person's approval, for data or for a hook, or a check has held a control plane for ten minutes
  * Draining     a removal without a time limit has waited for Pods or volumes for ten minutes
+ * FleetStopped the cluster has stopped the waves of a fleet
  * NotManaged   the cluster workflow has failed to do its own work for five minutes
  */
 export type NoticeKind =
@@ -28,6 +29,7 @@ export type NoticeKind =
   | 'RepairHeld'
   | 'HeldUp'
   | 'Draining'
+  | 'FleetStopped'
   | 'NotManaged';
 
 /** A message that Slipway sends to people by itself. Contains no secrets. */

@@ -153,6 +153,11 @@ export function isOpen(operation: Operation): boolean {
   return openPhases.includes(operation.phase);
 }
 
+/** True if the operation does nothing more until somebody continues it. */
+export function isStopped({ phase }: Pick<Operation, 'phase'>): boolean {
+  return phase === 'Blocked' || phase === 'Cancelled' || phase === 'Failed';
+}
+
 const finishedPhases: readonly OperationPhase[] = ['Succeeded', 'Superseded', 'Undone'];
 
 export function isMaintenance(verb: OperationVerb): verb is MaintenanceVerb {

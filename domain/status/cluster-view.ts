@@ -32,6 +32,7 @@ export function viewCluster(state: ClusterState) {
     kind: 'Cluster',
     name: identity.name,
     namespace: desired.namespace,
+    labels: desired.metadata.labels,
     uid: identity.uid,
     installation: identity.installation,
     /** Provider host whose workers reach the cluster's machines, or "*" for a cluster of SSH hosts, which every worker reaches. */

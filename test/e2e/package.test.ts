@@ -1,4 +1,4 @@
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -54,7 +54,7 @@ test('the installed command finds the recipes of add-ons', async () => {
   expect(parse(stdout)).toMatchObject({ kind: 'HelmChartProxy', metadata: { name: 'local-path' } });
 });
 
-test('the installed package can start a worker with its bundled workflows, and the simulator', async () => {
+test('the installed package can start a worker with its bundled workflows and the simulator, and a program can use its client', async () => {
   const up = await slipway(['up', '--simulator']);
   expect(up).toMatchObject({ code: 0 });
   const product = join(options.command, '../../lib/node_modules/slipway/dist');
@@ -62,6 +62,12 @@ test('the installed package can start a worker with its bundled workflows, and t
   expect(await programOf('simulator')).toBe(join(product, 'simulator', 'main.js'));
   expect((await slipway(['status'])).code).toBe(0);
   expect(await slipway(['describe', 'cluster', 'nobody'])).toMatchObject({ code: 11 });
+  const [program, manifest] = [join(product, 'examples', 'client.mjs'), join(options.cwd ?? '', 'small.yaml')];
+  await writeFile(manifest, (await readFile(join(product, 'examples', 'in-memory.yaml'), 'utf8')).replaceAll('replicas: 3', 'replicas: 1'));
+  expect(await installation.run([program, manifest], { ...options, command: process.execPath })).toMatchObject({
+    code: 0,
+    stdout: 'in-memory-scale-2 Succeeded\n',
+  });
   expect((await slipway(['down'])).code).toBe(0);
 });
 

@@ -167,6 +167,7 @@ export const stepWorkflowTypes = {
 /** Names of the workflow types that workers start or look for. */
 export const workflowTypes = {
   cluster: 'clusterWorkflow',
+  fleet: 'fleetWorkflow',
   takeOver: 'takeOverClusters',
   backup: 'backupCluster',
   scheduledPatch: 'startScheduledPatch',

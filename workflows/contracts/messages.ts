@@ -1,5 +1,7 @@
 import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
 import type { UpdateDefinition } from '@temporalio/common';
+import type { FleetCommand, FleetRequests } from '../../domain/fleet/fleet-commands.ts';
+import type { FleetView } from '../../domain/fleet/view-fleet.ts';
 import type { AlertReport } from '../../domain/state/alert.ts';
 import type { AutoscalerRequest } from '../../domain/commands/autoscale.ts';
 import type { PatchRun } from '../../domain/commands/patch.ts';
@@ -74,3 +76,17 @@ export function clusterWorkflowId(name: string): string {
  * CLI.
  */
 export type AnsweredUpdate = { readonly update: string; readonly answer: CommandAccepted };
+
+export function fleetWorkflowId(name: string): string {
+  return `fleet/${name}`;
+}
+
+/** Answer to a command of a fleet. `event` is the number of the newest event in its history. */
+export type FleetAnswer = { readonly message: string; readonly event: number };
+
+export function fleetUpdate<Name extends FleetCommand>(name: Name): UpdateDefinition<FleetAnswer, [FleetRequests[Name]]> {
+  return defineUpdate(name);
+}
+
+/** Returns a fleet with the events after the given number. Null: the workflow has not read the store yet. */
+export const fleetQuery = defineQuery<FleetView | null, [after: number]>('fleet');

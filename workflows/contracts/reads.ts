@@ -15,6 +15,7 @@ const reads = [
   'observeBackups',
   'observeCluster',
   'readAutoscalerLedger',
+  'readFleet',
   'readHistory',
   'readMachineLogs',
   'readRevisions',

@@ -1,5 +1,6 @@
 import type { JumpAccess } from '../../api/host-pool.ts';
 import type { InstallationDescription as Described } from '../../activities/request-activities.ts';
+import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { SshReach } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -18,6 +19,17 @@ export type PlanInput = { readonly cluster: string } & (
   | { readonly command: 'apply'; readonly request: Pick<Requests['apply'], 'desired' | 'force'> }
   | { readonly command: Exclude<CommandName, 'apply'>; readonly request: Requests[Exclude<CommandName, 'apply'>] }
 );
+
+/** Input of `applyCluster`. The secrets of `desired` are sealed, or are references. */
+export type ApplyInput = Omit<Requests['apply'], 'placement'> & {
+  /** Provider host for a new cluster. Undefined: the suitable host with the fewest clusters. */
+  readonly host?: string;
+  /** True if the caller has made the plan itself, to show it to a person. */
+  readonly isPlanned?: true;
+};
+
+/** `placedOn` is set if a new cluster was assigned to one of several provider hosts. */
+export type ApplyResult = CommandAccepted & { readonly placedOn?: string };
 
 /** An encrypted answer. Only the CLI that sent the one-time public key can read it (api/secrets/sealed-box.ts). */
 export type SealedAnswer = { readonly sealed: string };

@@ -80,8 +80,14 @@ async function refuseUnreadable(input: PlanInput, state: ClusterState | undefine
 async function planDecision({ cluster, command }: PlanInput, before: ClusterState | undefined, decision: Decision): Promise<ClusterPlan> {
   const { reasons } = decision;
   if (before === undefined) {
-    const steps = decision.action === 'accept' ? projectSteps(decision.state, decision.answer.operationId, nothingObserved) : nothing;
-    return { cluster, action: 'create', reasons, changes: [], ...steps };
+    if (decision.action === 'refuse') return { cluster, action: 'refuse', refusal: decision.refusal, reasons, ...nothing };
+    return {
+      cluster,
+      action: 'create',
+      reasons,
+      changes: [],
+      ...projectSteps(decision.state, decision.answer.operationId, nothingObserved),
+    };
   }
   const seen = { cluster, reasons, revision: before.revision };
   if (decision.action === 'refuse') return { ...seen, action: 'refuse', refusal: decision.refusal, ...nothing };

@@ -16,7 +16,13 @@ const sideBySide = 20;
  * Workflow types that are restarted when a new Slipway version takes over, because nothing else would restart them. Each skips work that is
  * already done.
  */
-const repeated: readonly string[] = [workflowTypes.backup, workflowTypes.recoverLost, workflowTypes.recoverOnto, 'tellPeople'];
+const repeated: readonly string[] = [
+  workflowTypes.fleet,
+  workflowTypes.backup,
+  workflowTypes.recoverLost,
+  workflowTypes.recoverOnto,
+  'tellPeople',
+];
 
 /**
  * Moves the workflows of an older Slipway version to this version. Clusters continue from their last recorded state, after their old steps

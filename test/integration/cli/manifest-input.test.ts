@@ -96,12 +96,12 @@ test('an object defined in two manifest files is reported in the second one, wit
 });
 
 test('manifest files that are too large together are refused at the one that exceeds the limit', async () => {
-  const half = `# ${'x'.repeat(1_200_000)}\n`;
-  const paths = [await write('first.yaml', half), await write('second.yaml', half), await write('third.yaml', half)];
+  const large = `# ${'x'.repeat(2_000_000)}\n`;
+  const paths = await Promise.all(Array.from({ length: 10 }, (_, index) => write(`part-${index + 1}.yaml`, large)));
   const { said, error } = await explained(async () => readManifests({ paths }));
   expect(error).toBeInstanceOf(InvalidManifestError);
-  expect(said).toContain('second.yaml:1:1');
-  expect(said).toContain('larger than 2 MiB');
+  expect(said).toContain('part-9.yaml:1:1');
+  expect(said).toContain('together are larger than 16 MiB');
 });
 
 test.for([

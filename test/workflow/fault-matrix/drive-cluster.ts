@@ -13,6 +13,7 @@ import type { ResumeHow } from '../../../domain/commands/resume.ts';
 import { clusterQuery } from '../../../workflows/contracts/messages.ts';
 import { clusterHandle, namesOf, sendTo } from '../cluster-fixture.ts';
 import { applyDesired } from '../simulated-world.ts';
+import { runRequest } from '../temporal.ts';
 import { startWriting } from '../write-sequence.ts';
 import { checkInvariants } from './check-invariants.ts';
 import type { OperationRuns } from './choose-faults.ts';
@@ -113,14 +114,19 @@ export function driveCluster(life: Life): {
     const desired = mapSecrets(manifest, (value) =>
       'plain' in value ? { sealed: sealText(world.sealingKey, value.plain, 'manifest') } : value,
     );
-    const options = scenario.continueAsNewEveryPass === undefined ? {} : { continueAsNewEveryPass: true };
+    // Only a test that starts the cluster's workflow itself can make it continue as new after every pass.
+    const send = () =>
+      scenario.continueAsNewEveryPass === undefined
+        ? runRequest(world.env, 'applyCluster', { desired, isPlanned: true, actor: 'tester', onFailure: 'block' })
+        : applyDesired(world.env, desired, { continueAsNewEveryPass: true });
     try {
-      return await applyDesired(world.env, desired, options);
+      return await send();
     } catch (error) {
-      // If an injected fault made admitCluster fail, the cluster has not seen the manifest, so the test applies it again.
-      if (!isInjected(error, 'admitCluster')) throw error;
-      await worker.lift('admitCluster');
-      return applyDesired(world.env, desired, options);
+      // If an injected fault made the apply fail, the test applies the manifest again, as a user would.
+      const failed = (['admitCluster', 'sendCommand'] as const).find((subject) => isInjected(error, subject));
+      if (failed === undefined) throw error;
+      await worker.lift(failed);
+      return send();
     }
   };
 

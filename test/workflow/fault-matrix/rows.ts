@@ -34,11 +34,17 @@ const takenOver = { not: "begins a cluster's workflow from an older release's: t
 const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
 const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kills the worker during it' } as const;
+const ofFleet = { not: 'belongs to a fleet: test/full/fleet.test.ts kills the worker during its waves' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
 /** Lists for each activity the test scenarios in which it runs. A missing activity is a compile error, and a wrong list fails a test. */
 export const rows: Readonly<Record<Subject, Row>> = {
   admitCluster: everywhere,
+  sendCommand: { in: ['control plane', 'workers', 'rollouts'] },
+  compareManifests: asked,
+  loadFleet: ofFleet,
+  recordFleet: ofFleet,
+  watchMembers: ofFleet,
   findBackupProbe: { not: 'answers a worker of another host as it starts: test/full/two-engines.test.ts' },
   recordCluster: everywhere,
   observePlanFacts: { ...everywhere, endless: true },

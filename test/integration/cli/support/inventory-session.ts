@@ -33,7 +33,10 @@ export function inventorySession(
     savePools: (input) => run((activities) => activities.savePools(input)),
     saveProbes: (input) => run((activities) => activities.saveProbes(input)),
     removePool: (input) => run((activities) => activities.removePool(input)),
-    admitCluster: async (input: object) => ({ ...input, placement: { installation: 'test', uid: 'uid', host: 'local' } }),
+    applyCluster: async () => {
+      await tell?.('apply');
+      return { operationId: 'demo-apply-1', result: 'unchanged', revision: 2, message: 'cluster demo is as the manifest says' };
+    },
     planCluster: async () => ({ cluster: 'demo', action: 'change', reasons: [], changes: [], steps: [], waiting: [] }),
   };
   const payloads: string[] = [];
@@ -52,10 +55,6 @@ export function inventorySession(
         payloads.push(JSON.stringify(input));
         const result = workflows[type]?.(input).catch(asWorkflowFailure);
         return { result: async () => JSON.parse(JSON.stringify((await result) ?? null)), terminate: async () => undefined };
-      },
-      executeUpdateWithStart: async () => {
-        await tell?.('apply');
-        return { operationId: 'demo-apply-1', result: 'unchanged', revision: 2, message: 'cluster demo is as the manifest says' };
       },
       getHandle: () => ({
         executeUpdate: async ({ name }: { readonly name: string }) => {

@@ -1,0 +1,91 @@
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredFleet } from '../../api/fleet.ts';
+import { LIMITS } from '../../api/limits.ts';
+import type { ParsedManifest } from '../../api/read/parse-manifest.ts';
+import { hashOfPlans, type MemberPlan } from '../../domain/fleet/fleet-plan.ts';
+import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
+import { sealSecrets } from '../change/seal-secrets.ts';
+import type { PlanFlags } from '../change/show-plan.ts';
+import { exitCodeOf } from '../exit-codes.ts';
+import { writeValue } from '../output.ts';
+import { renderFleetPlan } from '../render/fleet.ts';
+import { explainRefusedPlan } from '../temporal/cluster-failures.ts';
+import { runWorkflow } from '../temporal/run-workflow.ts';
+import { withTemporal, type TemporalSession } from '../temporal/session.ts';
+import { colorsFor, writeData, writeWarning } from '../terminal.ts';
+
+export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
+
+/** `sealed` has the clusters' specifications in the order of `members`. `hash` is undefined if no cluster would change. */
+export type FleetPlan = {
+  readonly members: readonly MemberPlan[];
+  readonly sealed: readonly DesiredCluster[];
+  readonly hash: string | undefined;
+};
+
+/** Largest number of clusters in one request. Their plans must fit into one payload too. */
+const clustersAtOnce = 25;
+
+/** Longest time for one request. It may have to download charts. */
+export const requestTimeoutMs = 10 * 60_000;
+
+/**
+ * Asks the worker what the apply of each cluster would do.
+ * @throws CliError with the reasons of all clusters that would refuse it
+ */
+export async function planFleet(
+  session: TemporalSession,
+  { fleet, manifests }: FleetManifests,
+  { force }: Pick<PlanFlags, 'force'>,
+): Promise<FleetPlan> {
+  const sealed = await Promise.all(manifests.map(({ cluster }) => sealSecrets(session, cluster)));
+  const members = await inParts(sealed, (part) =>
+    runWorkflow(session, {
+      type: 'planClusters',
+      idPrefix: `${fleetWorkflowId(fleet.name)}/plan`,
+      input: { manifests: part, ...defined({ force }) },
+      timeoutMs: requestTimeoutMs,
+      where: `fleet ${fleet.name}`,
+      unchanged: 'no cluster was changed',
+    }),
+  );
+  const plans = members.map(({ plan }) => plan);
+  const warnings = plans.flatMap(({ cluster, warnings: own = [] }) => own.map((warning) => ({ cluster, warning })));
+  for (const [warning, same] of Map.groupBy(warnings, (each) => each.warning)) {
+    writeWarning(`${same[0]?.cluster}${same.length === 1 ? '' : ` and ${same.length - 1} more`}: ${warning}`);
+  }
+  const refused = plans.filter(({ action }) => action === 'refuse');
+  if (refused[0] === undefined) return { members, sealed, hash: hashOfPlans(fleet, members) };
+  const reasons = refused.flatMap(({ cluster, reasons: own }) => own.map((reason) => `cluster ${cluster}: ${reason}`));
+  throw explainRefusedPlan({ ...refused[0], reasons });
+}
+
+/** Sends specifications in parts that each fit into a payload, one part after the other. */
+export async function inParts<Answer>(
+  clusters: readonly DesiredCluster[],
+  send: (part: readonly DesiredCluster[]) => Promise<readonly Answer[]>,
+): Promise<readonly Answer[]> {
+  const answers: Answer[] = [];
+  let [part, bytes]: [DesiredCluster[], number] = [[], 0];
+  for (const cluster of clusters) {
+    const { length } = JSON.stringify(cluster);
+    if (part.length === clustersAtOnce || (part.length > 0 && bytes + length > LIMITS.clusterBytes)) {
+      answers.push(...(await send(part)));
+      [part, bytes] = [[], 0];
+    }
+    part.push(cluster);
+    bytes += length;
+  }
+  return part.length === 0 ? answers : [...answers, ...(await send(part))];
+}
+
+/** Prints what the apply of a fleet would do. The exit code says whether there are changes. */
+export async function showFleetPlan(read: FleetManifests, flags: PlanFlags): Promise<void> {
+  const { members, hash = null } = await withTemporal((session) => planFleet(session, read, flags));
+  const { output } = flags;
+  const plans = members.map(({ plan }) => plan);
+  if (output === 'json' || output === 'yaml') await writeValue({ kind: 'FleetPlan', ...read.fleet, hash, clusters: plans }, output);
+  else writeData(renderFleetPlan({ ...read.fleet, plans, hash }, colorsFor(process.stdout), { wide: output === 'wide' }));
+  if (hash !== null) process.exitCode = exitCodeOf('differs');
+}

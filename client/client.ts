@@ -1,0 +1,89 @@
+import { defined } from '../api/defined.ts';
+import { describeProblem } from '../api/read/manifest-problem.ts';
+import { parseFiles } from '../api/read/parse-files.ts';
+import { currentActor } from '../cli/actor.ts';
+import { sendApply, startSimulatorFor } from '../cli/change/apply-cluster.ts';
+import { renderTemplates } from '../cli/change/manifest-input.ts';
+import { sealSecrets } from '../cli/change/seal-secrets.ts';
+import { sendCommand } from '../cli/change/send-command.ts';
+import { InvalidManifestError, NotFoundError, NotSupportedError } from '../cli/errors.ts';
+import { isAtRest } from '../cli/follow/follow-operation.ts';
+import { poll } from '../cli/follow/poll.ts';
+import { planInventory } from '../cli/hosts/plan-inventory.ts';
+import { fetchCluster, findCluster } from '../cli/temporal/clusters.ts';
+import { hasWorker } from '../cli/temporal/run-workflow.ts';
+import { openSession, type TemporalSession } from '../cli/temporal/session.ts';
+import { resolveTarget } from '../cli/temporal/target.ts';
+import { setVerbosity } from '../cli/terminal.ts';
+import { currentOperation } from '../domain/state/cluster-state.ts';
+import type { Owner } from '../domain/state/owner.ts';
+import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
+import type { Accepted, ApplyOptions, Slipway } from './slipway.d.ts';
+
+export async function connect(): Promise<Slipway> {
+  setVerbosity('quiet');
+  return createClient(await openSession(resolveTarget()));
+}
+
+export function createClient(session: TemporalSession): Slipway {
+  return {
+    apply: (manifest, options = {}) => apply(session, manifest, options),
+
+    async scale(target, replicas, { reason } = {}) {
+      const { cluster } = target;
+      const owner: Owner =
+        'controlPlane' in target
+          ? { role: 'control-plane', name: target.controlPlane }
+          : { role: 'worker', name: target.machineDeployment };
+      const request = { owner, replicas, actor: currentActor(), ...defined({ reason }) };
+      return { cluster, ...(await sendCommand(session, { cluster, command: 'scale', request })) };
+    },
+
+    follow: ({ cluster, operationId }, { signal = new AbortController().signal, onProgress } = {}) =>
+      poll(
+        { hasWorker: () => hasWorker(session), signal },
+        {
+          async once() {
+            const state = await fetchCluster(session, cluster);
+            const operation = currentOperation(state, operationId);
+            if (operation === undefined) throw new NotFoundError({ what: `cluster ${cluster} has no operation "${operationId}"` });
+            onProgress?.(viewCluster(state));
+            return isAtRest(operation) ? viewOperation(cluster, operation) : undefined;
+          },
+          pauseMs: () => 1000,
+          silent: () => undefined,
+          timedOut: { what: `${operationId} has not ended` },
+        },
+      ),
+
+    async get(name) {
+      const state = await findCluster(session, name);
+      return state && viewCluster(state);
+    },
+
+    close: () => session.connection.close(),
+  };
+}
+
+async function apply(session: TemporalSession, text: string, { reason, force, resume, onWarning }: ApplyOptions): Promise<Accepted> {
+  const source = 'manifest';
+  const parsed = await parseFiles([{ text, source }], renderTemplates);
+  if (!parsed.ok) throw new InvalidManifestError({ what: parsed.problems.map(describeProblem).join('\n') });
+  const [manifest] = parsed.manifests;
+  if (manifest === undefined || parsed.fleet !== undefined) {
+    throw new NotSupportedError({ what: 'the client applies one cluster at a time; "slipway apply" applies a fleet' });
+  }
+  for (const warning of parsed.warnings) onWarning?.(describeProblem(warning));
+  await (await planInventory(session, [manifest], source)).carryOut();
+  await startSimulatorFor(session, manifest.cluster);
+  const accepted = await sendApply(session, {
+    desired: await sealSecrets(session, manifest.cluster),
+    actor: currentActor(),
+    onFailure: 'block',
+    onFailureByDefault: true,
+    ...defined({ reason }),
+    ...(force === true && { force }),
+    ...(resume !== true && { keepsStopped: true }),
+  });
+  return { cluster: manifest.cluster.name, ...accepted };
+}

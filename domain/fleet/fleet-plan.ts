@@ -1,0 +1,42 @@
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredFleet } from '../../api/fleet.ts';
+import { specificationHash } from '../commands/apply.ts';
+import { mergeApply } from '../commands/merge-apply.ts';
+import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { ClusterIdentity } from '../state/identity.ts';
+
+/** How a manifest compares with its cluster. `identity` and `seenSpecification` are undefined for a new cluster. */
+export type Comparison = {
+  /** `idle`: the manifest changes nothing, but takes over fields that a command has set. */
+  readonly result: 'differs' | 'idle' | 'matches';
+  /** Hash of the manifest. */
+  readonly hash: string;
+  readonly identity?: ClusterIdentity;
+  readonly seenSpecification?: string;
+};
+
+/** The plan of one cluster of a fleet. */
+export type MemberPlan = Comparison & { readonly plan: ClusterPlan };
+
+/** @param manifest with references instead of secrets */
+export function compareManifest(
+  manifest: DesiredCluster,
+  cluster: Pick<ClusterState, 'identity' | 'desired' | 'overrides'> | undefined,
+): Comparison {
+  const hash = canonicalHash(manifest);
+  if (cluster === undefined) return { result: 'differs', hash };
+  const { identity, desired, overrides = [] } = cluster;
+  const merged = mergeApply({ current: desired, overrides, manifest });
+  const result = merged.changes.length > 0 ? 'differs' : merged.overrides.length < overrides.length ? 'idle' : 'matches';
+  return { result, hash, identity, seenSpecification: specificationHash(desired) };
+}
+
+/** Returns one hash for the waves and for all that would change in them. Undefined: nothing would. */
+export function hashOfPlans(fleet: DesiredFleet, plans: readonly MemberPlan[]): string | undefined {
+  const changes = plans
+    .filter(({ result }) => result === 'differs')
+    .map(({ plan, hash, seenSpecification }) => [plan.cluster, [hash, seenSpecification, plan.order?.hash]]);
+  return changes.length === 0 ? undefined : canonicalHash({ fleet, changes: Object.fromEntries(changes) });
+}

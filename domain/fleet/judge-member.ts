@@ -1,0 +1,99 @@
+import { hasRolloutLeft } from '../commands/change-cluster.ts';
+import type { CheckResult } from '../plan/plan-facts.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { failingReasons } from '../state/conditions.ts';
+import type { ClusterObservation } from '../state/observation.ts';
+import { autoscaler, followsSpecification, isStopped, type Operation } from '../state/operation.ts';
+import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
+import { describePause } from '../state/pause-cluster.ts';
+import { clusterConditions } from '../status/cluster-conditions.ts';
+import type { MemberProgress } from './fleet-state.ts';
+
+/** What one look at a cluster means for its fleet. `hasStopped`: the failure is an operation that has stopped. */
+export type Verdict = { readonly reasons: readonly string[] } & (
+  | { readonly action: 'changing' | 'healthy' }
+  | { readonly action: 'unhealthy'; readonly patienceMs: number }
+  | { readonly action: 'failed'; readonly hasStopped?: true }
+);
+
+/** How long a cluster may take to become available after its operation. Kubelets need over a minute to find a new API server. */
+const availableWithinMs = 2 * 60_000;
+
+/** How long a problem of a healthy cluster must last before it counts, so that an election in etcd stops no fleet. */
+const confirmedAfterMs = 10_000;
+
+/**
+ * Judges a cluster by the state of its workflow. Undefined: that depends on its health.
+ * @param since remediations that began before this time, or before the cluster's last apply, do not count
+ */
+export function judgeState(state: ClusterState | undefined, since: number): Verdict | undefined {
+  if (state === undefined || state.phase === 'Deleting') return { action: 'failed', reasons: ['it was deleted'] };
+  const { operations, remediations = [], health, paused, holdUps = [] } = state;
+  const stopped = unfinishedOperations(state).filter(isStopped);
+  if (stopped.length > 0) return { action: 'failed', reasons: stopped.map(describeStopped), hasStopped: true };
+  const appliedAt = operations.findLast(({ verb }) => verb === 'apply' || verb === 'create')?.startedAt ?? 0;
+  const harms = [
+    ...(health?.quorumLost === undefined ? [] : [health.quorumLost.message]),
+    ...remediations
+      .filter((remediation) => remediation.asked !== true && remediation.since >= Math.max(since, appliedAt))
+      .map(({ machine, message }) => `Machine ${machine} turned unhealthy: ${message}`),
+  ];
+  if (harms.length > 0) return { action: 'failed', reasons: harms };
+  if (!hasRolloutLeft(state) && !operations.some((operation) => isAtWork(state, operation))) return undefined;
+  // Leaves out the waits that come and go with each Machine, because every new reason is an event in the fleet's history.
+  const waits = holdUps.filter(({ recheck, until }) => recheck !== true || until !== undefined).flatMap(({ reasons }) => reasons);
+  return { action: 'changing', reasons: paused === undefined ? [...new Set(waits)] : [describePause(paused)] };
+}
+
+/** The autoscaler does not count, because a cluster whose load changes would never finish its soak. */
+function isAtWork(state: ClusterState, operation: Operation): boolean {
+  if (operation.actor === autoscaler || (operation.phase !== 'Running' && operation.phase !== 'Cancelling')) return false;
+  return followsSpecification(operation) || runningStepsOf(state, operation).length > 0;
+}
+
+function describeStopped({ id, phase, cancelled, evidence }: Operation): string {
+  if (phase === 'Cancelled') return `operation ${id} was cancelled${cancelled === undefined ? '' : ` by ${cancelled.actor}`}`;
+  return `operation ${id} is ${phase}${evidence === undefined ? '' : `: ${evidence.message.split('\n')[0]}`}`;
+}
+
+/** Judges whether a cluster is available and passes its ClusterChecks. */
+export function judgeHealth(state: ClusterState, observation: ClusterObservation, checks: readonly CheckResult[]): Verdict {
+  const { conditions, controlPlane, machineDeployments } = clusterConditions(withoutGrowth(state), observation);
+  const failing = checks.filter(({ problems }) => problems.length > 0);
+  const ofOwners = [controlPlane, ...machineDeployments].flatMap(({ name, conditions: own }) =>
+    failingReasons(own.slice(0, 1)).map((reason) => `${name} is not ${reason}`),
+  );
+  const reasons = [
+    ...(ofOwners.length > 0 ? ofOwners : failingReasons(conditions.slice(0, 1))),
+    ...failing.map(({ name, problems }) => `ClusterCheck ${name}: ${problems.join('; ')}`),
+  ];
+  if (reasons.length === 0) return { action: 'healthy', reasons };
+  const timeouts = (state.desired.checks ?? []).filter(({ name }) => failing.some((check) => check.name === name));
+  const patienceMs = timeouts.length === 0 ? availableWithinMs : Math.max(...timeouts.map(({ timeoutMs }) => timeoutMs));
+  return { action: 'unhealthy', reasons, patienceMs };
+}
+
+/** While the autoscaler is at work, expects only the Machines that have finished joining. */
+function withoutGrowth(state: ClusterState): ClusterState {
+  if (unfinishedOperations(state).length === 0) return state;
+  const machineDeployments = state.desired.machineDeployments.map((deployment) => {
+    const running = state.machines.filter(
+      ({ role, owner, phase }) => role === 'worker' && owner === deployment.name && phase === 'Running',
+    );
+    return { ...deployment, replicas: Math.min(deployment.replicas, running.length), minReadySeconds: 0 };
+  });
+  return { ...state, desired: { ...state.desired, machineDeployments } };
+}
+
+/** Returns a cluster's progress after a look at it. Undefined: nothing is new. */
+export function progressAfter(before: MemberProgress, verdict: Verdict, now: number): MemberProgress | undefined {
+  const { reasons } = verdict;
+  if (verdict.action === 'unhealthy') {
+    const { deadline } = before;
+    if (deadline !== undefined) return now < deadline ? undefined : { phase: 'Failed', since: now, reasons };
+    return { phase: 'Checking', since: now, reasons, deadline: now + (before.phase === 'Healthy' ? confirmedAfterMs : verdict.patienceMs) };
+  }
+  const phase = ({ changing: 'Changing', healthy: 'Healthy', failed: 'Failed' } as const)[verdict.action];
+  if (phase !== before.phase) return { phase, since: now, reasons };
+  return reasons.join() === before.reasons.join() ? undefined : { ...before, reasons };
+}

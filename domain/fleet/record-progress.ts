@@ -1,0 +1,74 @@
+import { defined } from '../../api/defined.ts';
+import type { Notice } from '../state/notice.ts';
+import type { ClusterIdentity } from '../state/identity.ts';
+import {
+  awaitsApproval,
+  currentWave,
+  isChanged,
+  mapMembers,
+  membersOf,
+  toBeSaved,
+  withEvent,
+  type FleetState,
+  type Member,
+  type MemberProgress,
+} from './fleet-state.ts';
+import { nextForFleet } from './view-fleet.ts';
+
+/** News about one cluster of a fleet. */
+export type MemberReport = MemberProgress & Pick<Member, 'operation' | 'hasStopped'> & { readonly name: string };
+
+export function recordReport(state: FleetState, { name, ...report }: MemberReport): FleetState {
+  const before = membersOf(state).find(({ identity }) => identity.name === name);
+  if (before === undefined) return state;
+  const { deadline: _deadline, mayResume: _used, hasStopped, ...kept } = before;
+  const after = { ...kept, ...(report.phase === 'Changing' && before.phase === 'Changing' && defined({ hasStopped })), ...report };
+  const recorded = mapMembers(state, (member) => (member === before ? after : member));
+  const message = describeNews(before, after);
+  const told = message === undefined ? recorded : withEvent(recorded, { at: report.since, message: `cluster ${name} ${message}` });
+  return after.phase === 'Failed' ? toBeSaved(told) : told;
+}
+
+function describeNews(before: Member, after: Member): string | undefined {
+  const { phase, operation, reasons } = after;
+  if (phase === 'Failed') return `has failed: ${reasons.join('; ')}`;
+  if (phase === 'Checking') return `is not healthy: ${reasons.join('; ')}`;
+  if (phase === 'Healthy') return isChanged(after) || before.reasons.length > 0 ? 'is healthy' : undefined;
+  if (before.phase === 'Pending') return isChanged(after) ? `begins operation ${operation}` : undefined;
+  return reasons.length === 0 ? undefined : `waits: ${reasons.join('; ')}`;
+}
+
+/** Ends the current wave. Its manifests are no longer needed. */
+export function passWave(state: FleetState, now: number): FleetState {
+  const { told: _told, ...rest } = state;
+  const done = currentWave(state);
+  const passed = mapMembers(rest, (member, wave) =>
+    wave === done
+      ? { identity: member.identity, phase: 'Done', since: now, reasons: [], ...defined({ operation: member.operation }) }
+      : member,
+  );
+  return toBeSaved(withEvent({ ...passed, since: now }, { at: now, message: `wave ${done?.name} is done` }));
+}
+
+type FleetNotice = { readonly cluster: ClusterIdentity; readonly notice: Notice };
+
+/** Returns the notice about a stop or a wait for approval that people have not been sent yet, and the state that remembers it. */
+export function noticeToSend(state: FleetState, now: number): (FleetNotice & { readonly state: FleetState }) | undefined {
+  const wave = currentWave(state);
+  const failed = membersOf(state).find(({ phase }) => phase === 'Failed');
+  const about = failed ?? (wave !== undefined && awaitsApproval(wave) ? wave.members.find(isChanged) : undefined);
+  if (about === undefined || state.hold !== undefined) return undefined;
+  // An apply that runs into the same failure again sends no second notice.
+  const told = failed === undefined ? `approval ${about.change?.hash}` : `stop ${wave?.name}`;
+  if (told === state.told) return undefined;
+  const waits = `wave ${wave?.name} waits for approval`;
+  const notice: Notice = {
+    kind: failed === undefined ? 'HeldUp' : 'FleetStopped',
+    subject: `fleet/${state.name}`,
+    since: now,
+    reasons: failed?.reasons ?? [waits],
+    next: nextForFleet(state),
+  };
+  const remembered = failed === undefined ? withEvent(state, { at: now, message: waits }) : state;
+  return { cluster: about.identity, notice, state: toBeSaved({ ...remembered, told }) };
+}

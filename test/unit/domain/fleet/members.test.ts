@@ -1,0 +1,88 @@
+import { describe, expect, test } from 'vitest';
+import { apply, specificationHash, type ApplyRequest } from '../../../../domain/commands/apply.ts';
+import { resultOf } from '../../../../domain/commands/command.ts';
+import { compareManifest } from '../../../../domain/fleet/fleet-plan.ts';
+import type { MemberProgress } from '../../../../domain/fleet/fleet-state.ts';
+import { judgeState, progressAfter, type Verdict } from '../../../../domain/fleet/judge-member.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { autoscaler, type Operation } from '../../../../domain/state/operation.ts';
+import type { Remediation } from '../../../../domain/state/remediation.ts';
+import { atRest } from '../support/at-rest.ts';
+import { desired, firstPool, now, placement, withOperations } from '../support/clusters.ts';
+import { actor, scaled } from '../support/commands.ts';
+
+const rested = atRest(desired());
+const pool = { role: 'worker', name: firstPool(desired()).name } as const;
+const after = (facts: Partial<Operation>): ClusterState => withOperations(rested, { verb: 'apply', ...facts });
+
+const remediated = (since: number, more: Partial<Remediation> = {}): ClusterState => ({
+  ...rested,
+  remediations: [
+    {
+      machine: 'm',
+      owner: pool,
+      phase: 'Recovered',
+      operation: 'o',
+      signal: 'NodeGone',
+      message: 'gone',
+      since,
+      attempt: 1,
+      tried: [],
+      ...more,
+    },
+  ],
+});
+
+describe("what a cluster's state means for its fleet", () => {
+  test.for<readonly [string, ClusterState | undefined, Verdict['action'] | undefined]>([
+    ['at rest, its health decides', rested, undefined],
+    ['an operation runs', after({ phase: 'Running' }), 'changing'],
+    ['the autoscaler does not hold the wave', after({ verb: 'scale', phase: 'Running', actor: autoscaler }), undefined],
+    ['an operation is Blocked', after({ phase: 'Blocked' }), 'failed'],
+    ['an operation was cancelled', after({ phase: 'Cancelled' }), 'failed'],
+    ['a Machine turned unhealthy, even if it has recovered', remediated(now + 2000), 'failed'],
+    ['an earlier remediation does not count', remediated(now + 500), undefined],
+    ['a remediation that a person asked for does not count', remediated(now + 2000, { asked: true }), undefined],
+    ['it was deleted', undefined, 'failed'],
+  ])('%s', ([, state, action]) => expect(judgeState(state, now + 1000)?.action).toBe(action));
+});
+
+test('a changed cluster gets time to become healthy, and a healthy one only the time to confirm its problem', () => {
+  const sick: Verdict = { action: 'unhealthy', reasons: ['a check fails'], patienceMs: 600_000 };
+  const failsAfter = (phase: MemberProgress['phase'], ms: number) => {
+    const checking = progressAfter({ phase, since: 0, reasons: [] }, sick, 0);
+    return checking && progressAfter(checking, sick, ms)?.phase === 'Failed';
+  };
+  expect([failsAfter('Changing', 599_000), failsAfter('Changing', 600_000)]).toEqual([false, true]);
+  expect([failsAfter('Healthy', 9000), failsAfter('Healthy', 10_000)]).toEqual([false, true]);
+});
+
+describe('an apply that no person is behind', () => {
+  const seenSpecification = specificationHash(rested.desired);
+  const renamed = { ...rested, desired: { ...rested.desired, metadata: { labels: { by: 'hand' }, annotations: {} } } };
+  const grown = { ...rested, desired: atRest(desired(1, 5)).desired };
+  test.for<readonly [string, ClusterState | undefined, workers: number, ReturnType<typeof resultOf>]>([
+    ['leaves a cancelled operation cancelled', after({ phase: 'Cancelled' }), 1, 'attached'],
+    ['leaves a Blocked operation Blocked', after({ phase: 'Blocked' }), 1, 'attached'],
+    ['does not continue a cancelled operation with another change', after({ phase: 'Cancelled' }), 2, 'refused'],
+    ['may bring the remedy for a Blocked operation', after({ phase: 'Blocked' }), 2, 'started'],
+    ['does not overwrite what was applied after its plan', renamed, 2, 'refused'],
+    ['does not mind that the cluster has grown since', grown, 2, 'started'],
+    ['does not make a deleted cluster again', undefined, 2, 'refused'],
+  ])('%s', ([, state, workers, result]) => {
+    const request: ApplyRequest = {
+      desired: desired(1, workers),
+      placement,
+      actor,
+      onFailure: 'block',
+      keepsStopped: true,
+      seenSpecification,
+    };
+    expect(resultOf(apply(state, request, now))).toBe(result);
+  });
+});
+
+test('a manifest that catches up with a scale must be sent, although it changes nothing', () => {
+  const results = [rested, scaled(rested, pool, 2), undefined].map((state) => compareManifest(desired(1, 2), state).result);
+  expect([compareManifest(desired(), rested).result, ...results]).toEqual(['matches', 'differs', 'idle', 'differs']);
+});

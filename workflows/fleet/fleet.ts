@@ -1,0 +1,156 @@
+import {
+  ActivityCancellationType,
+  allHandlersFinished,
+  ApplicationFailure,
+  CancellationScope,
+  condition,
+  continueAsNew,
+  executeChild,
+  ParentClosePolicy,
+  proxyActivities,
+  setCurrentDetails,
+  startChild,
+  workflowInfo,
+} from '@temporalio/workflow';
+import type { createCommandActivities } from '../../activities/command-activities.ts';
+import type { createFleetActivities } from '../../activities/fleet-activities.ts';
+import { defined } from '../../api/defined.ts';
+import { decideFleet, type FleetStep } from '../../domain/fleet/decide-fleet.ts';
+import { currentWave, membersOf, toBeSaved, type FleetState, type Member } from '../../domain/fleet/fleet-state.ts';
+import { noticeToSend, passWave, recordReport, type MemberReport } from '../../domain/fleet/record-progress.ts';
+import { viewFleet } from '../../domain/fleet/view-fleet.ts';
+import { tellPeople } from '../cluster/tell-people.ts';
+import { persistent, quick } from '../contracts/activity-options.ts';
+import { fleetWorkflowId } from '../contracts/messages.ts';
+import { clusterNameKey } from '../contracts/search-attributes.ts';
+import { renderFleetDetails } from '../details/fleet-details.ts';
+import { summaryLine } from '../details/markdown.ts';
+import { applyCluster } from '../requests/apply-cluster.ts';
+import { FleetInbox } from './fleet-inbox.ts';
+
+/**
+ * Changes the clusters of a fleet, wave after wave, and ends when all waves are done. Its state is in the store, so a later command starts
+ * it again (ADR 41).
+ */
+export async function fleetWorkflow(input: { readonly name: string }): Promise<void> {
+  const inbox = new FleetInbox(input.name);
+  // A cancel in Temporal's Web UI is a person's cancel like any other. The workflow stays, to be resumed.
+  void CancellationScope.current().cancelRequested.catch(() => inbox.cancelFromOutside());
+  return CancellationScope.nonCancellable(async () => {
+    await inbox.open();
+    for (;;) {
+      const state = inbox.state;
+      const step = state && decideFleet(state);
+      if (state !== undefined) setCurrentDetails(renderFleetDetails(viewFleet(state), workflowInfo().namespace));
+      const isOver = step === undefined || step.action === 'finish';
+      if (isOver || workflowInfo().continueAsNewSuggested) {
+        if (!isOver) inbox.update(toBeSaved);
+        const { commands } = inbox;
+        await condition(() => inbox.isSaved() && allHandlersFinished());
+        if (!isOver) await continueAsNew<typeof fleetWorkflow>(input);
+        if (inbox.commands === commands) return;
+      } else if (!(await sendNotice(inbox))) await perform(inbox, step);
+    }
+  });
+}
+
+async function perform(inbox: FleetInbox, step: FleetStep): Promise<void> {
+  const { commands } = inbox;
+  const isCommanded = (): boolean => inbox.commands !== commands;
+  switch (step.action) {
+    case 'begin':
+      await Promise.all(step.members.map((member) => begin(inbox, member)));
+      return;
+    case 'cancel':
+      await Promise.all(step.members.map((member) => cancel(inbox, member)));
+      return;
+    case 'watch': {
+      const scope = new CancellationScope();
+      const watching = scope.run(() => watch(inbox.current(), step));
+      const reports = await Promise.race([watching, condition(isCommanded)]);
+      scope.cancel();
+      // What was seen before a command is not recorded, because the command may have changed what it means.
+      if (reports === undefined || isCommanded()) return;
+      inbox.update((state) => (reports.length === 0 ? passWave(state, Date.now()) : reports.reduce(recordReport, state)));
+      return;
+    }
+    case 'pass':
+      return inbox.update((state) => passWave(state, Date.now()));
+    case 'wait':
+    case 'finish':
+      return condition(isCommanded);
+  }
+}
+
+/** Sends a cluster its change. A refusal stops the fleet like any other failure. */
+async function begin(inbox: FleetInbox, { identity: { name }, change, mayResume }: Member): Promise<void> {
+  if (change === undefined) return;
+  const state = inbox.current();
+  const { hash, isIdle: _isIdle, ...manifest } = change;
+  const outcome = await executeChild(applyCluster, {
+    workflowId: `${fleetWorkflowId(state.name)}/apply/${name}`,
+    args: [{ ...state.options, ...manifest, ...(mayResume !== true && { keepsStopped: true as const }) }],
+    typedSearchAttributes: [{ key: clusterNameKey, value: name }],
+    staticSummary: `wave ${currentWave(state)?.name}: apply ${name}`,
+  }).then(
+    ({ operationId }) => ({ phase: 'Changing', operation: operationId, reasons: [] }) as const,
+    (error: unknown) => ({ phase: 'Failed', reasons: [reasonOf(error)] }) as const,
+  );
+  const isStillWanted = membersOf(inbox.current()).some((member) => member.identity.name === name && member.change?.hash === hash);
+  if (isStillWanted) inbox.update((now) => recordReport(now, { name, since: Date.now(), ...outcome }));
+}
+
+async function cancel(inbox: FleetInbox, member: Member): Promise<void> {
+  const { hold, options } = inbox.current();
+  const { identity, operation: operationId = '', since, reasons } = member;
+  const { sendCommand } = proxyActivities<ReturnType<typeof createCommandActivities>>({ ...quick, summary: `cancel ${operationId}` });
+  const request = { operationId, actor: (hold ?? options).actor, ...defined({ reason: hold?.reason }) };
+  // The cluster refuses if the operation has just ended, which the watch then finds.
+  const refused = await sendCommand({ cluster: identity.name, command: 'cancel', request }).then(() => undefined, reasonOf);
+  const report = { name: identity.name, phase: 'Changing', since, reasons: refused === undefined ? reasons : [refused] } as const;
+  inbox.update((state) => toBeSaved(recordReport(state, { ...report, hasStopped: true })));
+}
+
+function watch(
+  { since }: FleetState,
+  { members, soakEnd, reasons }: Extract<FleetStep, { action: 'watch' }>,
+): Promise<readonly MemberReport[]> {
+  const { watchMembers } = proxyActivities<ReturnType<typeof createFleetActivities>>({
+    ...persistent,
+    startToCloseTimeout: '1 day',
+    cancellationType: ActivityCancellationType.TRY_CANCEL,
+    summary: summaryLine(reasons.join('; ')),
+  });
+  const healthy = members.filter(({ phase }) => phase === 'Healthy').map(({ identity }) => identity.name);
+  const others = members
+    .filter(({ phase }) => phase !== 'Healthy')
+    .map((member) => ({
+      name: member.identity.name,
+      phase: member.phase,
+      since: member.since,
+      reasons: member.reasons,
+      ...defined({ deadline: member.deadline }),
+    }));
+  return watchMembers({ since, healthy, others, ...defined({ soakEnd }) });
+}
+
+/** Tells people that the fleet has stopped or waits for approval. Returns false if they know already. */
+async function sendNotice(inbox: FleetInbox): Promise<boolean> {
+  const due = noticeToSend(inbox.current(), Date.now());
+  if (due === undefined) return false;
+  const { state, ...input } = due;
+  inbox.update(() => state);
+  await startChild(tellPeople, {
+    workflowId: `${fleetWorkflowId(state.name)}/notice/${input.notice.kind}-${state.version}`,
+    args: [input],
+    parentClosePolicy: ParentClosePolicy.ABANDON,
+    staticSummary: summaryLine(`tell people: ${input.notice.reasons.join('; ')}`),
+  });
+  return true;
+}
+
+/** Returns the message of the failure inside Temporal's wrappers. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error instanceof ApplicationFailure || error.cause === undefined ? error.message : reasonOf(error.cause);
+}
