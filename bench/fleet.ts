@@ -5,7 +5,7 @@
  *   npm run bench:fleet -- --clusters 20 [--parallel 20] [--speed 100] [--idle MINUTES] [--port 19370]
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { countHistories } from './count-histories.ts';
+import { countHistories, largestHistory } from './count-histories.ts';
 import { createClusters } from './create-clusters.ts';
 import { startFleetInstallation, type FleetInstallation } from './fleet-installation.ts';
 import { readProcessCost, type ProcessCost } from './process-cost.ts';

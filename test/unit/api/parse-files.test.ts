@@ -3,8 +3,8 @@ import { inOneRun, type RenderTemplates } from '../../../api/go-template.ts';
 import { readSelector, selects } from '../../../api/label-selector.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseFiles } from '../../../api/read/parse-files.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { listClusterExamples, readExample } from './support/edit-manifest.ts';
-import { parseGood } from './support/parse-good.ts';
 import { configMap, resourceSet } from './support/provided-documents.ts';
 import { writeDocuments } from './support/small-manifest.ts';
 
@@ -43,10 +43,9 @@ const addon = (value: string, labels: object): string =>
 
 describe('the files of several clusters', () => {
   test.for(listClusterExamples())('%s means the same beside another cluster as alone', async (name) => {
-    const { cluster: alone, hosts, pools } = parseGood(readExample(name));
     const { manifests } = await read({ [name]: readExample(name), 'other.yaml': cluster('other') });
-    expect(manifests[0]?.cluster).toEqual(alone);
-    expect([manifests[0]?.hosts, manifests[0]?.pools]).toEqual([hosts, pools]);
+    const { documents: _documents, ...beside } = manifests[0] ?? {};
+    expect(beside).toEqual(parseManifest(readExample(name), { source: name }));
   });
 
   test('one file with the documents of two clusters in any order means the same as two files', async () => {
