@@ -1,8 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
 import type { MemberProgress } from '../../domain/fleet/fleet-state.ts';
-import { progressAfter, type Verdict } from '../../domain/fleet/judge-member.ts';
+import { judgeUnseen, progressAfter, type Verdict } from '../../domain/fleet/judge-member.ts';
 import type { MemberReport } from '../../domain/fleet/record-progress.ts';
+import { scrub } from '../../domain/secrets/scrub.ts';
 import { inBatches } from '../until-all-ended.ts';
 
 export type WatchRequest = {
@@ -30,10 +31,16 @@ export function createMemberWatch({ judge, seemsHealthy, now }: Looks) {
   /** When each cluster is looked at next. It outlasts one call, because each piece of news ends a call. */
   const due = new Map<string, number>();
 
-  const look = async (member: WatchRequest['others'][number], since: number, isLast: boolean): Promise<readonly MemberReport[]> => {
+  const look = async (
+    member: WatchRequest['others'][number],
+    since: number,
+    isLast: boolean,
+    signal: AbortSignal,
+  ): Promise<readonly MemberReport[]> => {
     const { name, phase } = member;
     const isQuiet = phase === 'Healthy' && !isLast && (await seemsHealthy(name, since));
-    const verdict = isQuiet ? undefined : await judge(name, since);
+    const verdict = isQuiet ? undefined : await judge(name, since).catch((error: unknown) => judgeUnseen(scrub(String(error))));
+    signal.throwIfAborted();
     // An operation that has run for an hour, or waits for a window, need not be asked about every second.
     const pauseMs = phase === 'Healthy' ? healthyPauseMs : Math.min(healthyPauseMs, (now() - member.since) / 20);
     const progress = verdict && progressAfter(member, verdict, now());
@@ -49,7 +56,7 @@ export function createMemberWatch({ judge, seemsHealthy, now }: Looks) {
     for (;;) {
       const isLast = now() >= soakEnd;
       const asked = members.filter(({ name }) => isLast || (due.get(name) ?? 0) <= now());
-      const reports = (await inBatches(asked, sideBySide, (member) => look(member, since, isLast))).flat();
+      const reports = (await inBatches(asked, sideBySide, (member) => look(member, since, isLast, signal))).flat();
       if (isLast || reports.length > 0) return reports;
       await delay(shortestPauseMs, undefined, { signal });
     }

@@ -83,7 +83,7 @@ async function admit(
     const change = {
       desired,
       hash,
-      ...defined({ seenSpecification }),
+      seenSpecification,
       ...agreeToLose(plan, flags),
       ...(result === 'idle' && { isIdle: true as const }),
     };

@@ -44,17 +44,15 @@ export type ApplyRequest = Caller & {
   readonly keepsStopped?: true;
 };
 
-/** Returns a hash of a specification without its replicas. */
-export function specificationHash(desired: DesiredCluster): string {
-  return canonicalHash(mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0 })));
+/** Returns a hash of a specification without its replicas. A cluster that does not exist has a hash too. */
+export function specificationHash(desired: DesiredCluster | undefined): string {
+  return canonicalHash(desired && mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0 })));
 }
 
 /** Creates the cluster that a manifest describes, changes it, or resumes a stopped operation. */
 export function apply(state: ClusterState | undefined, request: ApplyRequest, now: number): Decision {
-  const { seenSpecification } = request;
-  if (state === undefined) {
-    return seenSpecification === undefined ? create(request, now) : refuse('NotFound', 'the cluster was deleted after the plan was made');
-  }
+  if (state === undefined)
+    return isAsPlanned(state, request) ? create(request, now) : refuse('NotFound', 'the cluster was deleted after the plan was made');
   const stale = refuseStale(state, request);
   if (stale !== undefined) return stale;
   if (state.phase === 'Deleting') {
@@ -72,9 +70,7 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   // A changed manifest may be the remedy for a Blocked operation, but it would also continue what a person has cancelled.
   const cancelled = kept.find(({ phase }) => phase === 'Cancelled');
   if (cancelled !== undefined) return refuse('Conflict', `operation ${cancelled.id} was cancelled, and this change would continue it`);
-  if (seenSpecification !== undefined && seenSpecification !== specificationHash(state.desired)) {
-    return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
-  }
+  if (!isAsPlanned(state, request)) return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
   const impossible = changes.filter(({ effect }) => effect === 'immutable');
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const taken = [...conflicts.map(describeConflict), ...scheduleConflicts(state, manifest)];
@@ -92,6 +88,10 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   const reasons = [...changes.map(describeChange), ...(versions.action === 'chain' ? versions.reasons : [])];
   const start = { ...operationFor(request, reasons, now), ...defined({ plan }) };
   return accept(withOverrides(withoutTakenOver(changeDesired(state, { verb: 'apply', desired }, start)), merged), 'started', { reasons });
+}
+
+function isAsPlanned(state: ClusterState | undefined, { seenSpecification }: ApplyRequest): boolean {
+  return seenSpecification === undefined || seenSpecification === specificationHash(state?.desired);
 }
 
 function create({ desired: manifest, placement, actor, reason, onFailure }: ApplyRequest, now: number): Decision {

@@ -7,14 +7,14 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 
-/** How a manifest compares with its cluster. `identity` and `seenSpecification` are undefined for a new cluster. */
+/** How a manifest compares with its cluster. `identity` is undefined for a new cluster. */
 export type Comparison = {
   /** `idle`: the manifest changes nothing, but takes over fields that a command has set. */
   readonly result: 'differs' | 'idle' | 'matches';
   /** Hash of the manifest. */
   readonly hash: string;
   readonly identity?: ClusterIdentity;
-  readonly seenSpecification?: string;
+  readonly seenSpecification: string;
 };
 
 /** The plan of one cluster of a fleet. */
@@ -26,11 +26,12 @@ export function compareManifest(
   cluster: Pick<ClusterState, 'identity' | 'desired' | 'overrides'> | undefined,
 ): Comparison {
   const hash = canonicalHash(manifest);
-  if (cluster === undefined) return { result: 'differs', hash };
+  const seenSpecification = specificationHash(cluster?.desired);
+  if (cluster === undefined) return { result: 'differs', hash, seenSpecification };
   const { identity, desired, overrides = [] } = cluster;
   const merged = mergeApply({ current: desired, overrides, manifest });
   const result = merged.changes.length > 0 ? 'differs' : merged.overrides.length < overrides.length ? 'idle' : 'matches';
-  return { result, hash, identity, seenSpecification: specificationHash(desired) };
+  return { result, hash, identity, seenSpecification };
 }
 
 /** Returns one hash for the waves and for all that would change in them. Undefined: nothing would. */

@@ -56,6 +56,11 @@ function describeStopped({ id, phase, cancelled, evidence }: Operation): string 
   return `operation ${id} is ${phase}${evidence === undefined ? '' : `: ${evidence.message.split('\n')[0]}`}`;
 }
 
+/** Judges a cluster that could not be looked at, for example because its provider host is away. */
+export function judgeUnseen(reason: string): Verdict {
+  return { action: 'unhealthy', reasons: [`it cannot be read: ${reason}`], patienceMs: availableWithinMs };
+}
+
 /** Judges whether a cluster is available and passes its ClusterChecks. */
 export function judgeHealth(state: ClusterState, observation: ClusterObservation, checks: readonly CheckResult[]): Verdict {
   const { conditions, controlPlane, machineDeployments } = clusterConditions(withoutGrowth(state), observation);

@@ -82,6 +82,17 @@ describe('an apply that no person is behind', () => {
   });
 });
 
+test('a planned create does not overwrite a cluster that somebody has made since', () => {
+  const request: ApplyRequest = {
+    desired: desired(1, 2),
+    placement,
+    actor,
+    onFailure: 'block',
+    seenSpecification: specificationHash(undefined),
+  };
+  expect([undefined, rested].map((state) => resultOf(apply(state, request, now)))).toEqual(['started', 'refused']);
+});
+
 test('a manifest that catches up with a scale must be sent, although it changes nothing', () => {
   const results = [rested, scaled(rested, pool, 2), undefined].map((state) => compareManifest(desired(1, 2), state).result);
   expect([compareManifest(desired(), rested).result, ...results]).toEqual(['matches', 'differs', 'idle', 'differs']);
