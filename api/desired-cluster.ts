@@ -17,6 +17,7 @@ import type { Amount, ControlPlaneRollout, DeploymentRollout } from './rollout-s
 import type { Safeguards } from './safeguards.ts';
 import type { SecretValue } from './secrets/secret-value.ts';
 import type { Taint } from './taint.ts';
+import type { MaintenanceSchedule } from './maintenance-schedule.ts';
 
 /** Command-line flags by name, without dashes. A repeated flag has a list of values, which requires Cluster API v1beta2. */
 export type ExtraArgs = Readonly<Record<string, string | readonly string[]>>;
@@ -361,6 +362,7 @@ export type DesiredCluster = {
   readonly pki?: ProvidedPki;
   /** Backup schedule from the manifest. A schedule that was set with the CLI is stored separately. */
   readonly backupSchedule?: BackupSchedule;
+  readonly maintenanceSchedule?: MaintenanceSchedule;
   readonly remediation?: DesiredRemediation;
   /** Settings that differ from Cluster Autoscaler's defaults; undefined: none. */
   readonly autoscaler?: DesiredAutoscaler;

@@ -15,6 +15,18 @@ export const dataLossFlag = ['--allow-data-loss', 'also delete Machines that hol
 
 export type DataLossFlags = { readonly allowDataLoss?: true };
 
+/** The flag with which one operation overrides the cluster's maintenance windows. */
+export const outsideWindowFlag = [
+  '--outside-window <reason>',
+  'do not wait for a maintenance window; the history records the reason',
+  (text: string): string => {
+    if (text.trim() === '' || text.startsWith('-')) throw new InvalidArgumentError('give a reason, such as "fixes CVE-2026-1234".');
+    return text;
+  },
+] as const;
+
+export type WindowFlags = { readonly outsideWindow?: string };
+
 export const ownerClusterFlag = [
   '--cluster <name>',
   'the cluster, if several have a control plane or MachineDeployment of that name',
@@ -34,7 +46,7 @@ export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonl
 /** Flags of `slipway create`. --yes skips the confirmation that is needed if the cluster already exists. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
 
-export type ConfirmedApplyFlags = CreateFlags & DataLossFlags & { readonly force?: true; readonly plan?: string };
+export type ConfirmedApplyFlags = CreateFlags & DataLossFlags & WindowFlags & { readonly force?: true; readonly plan?: string };
 
 export function addFollowFlags(command: Command): Command {
   return command

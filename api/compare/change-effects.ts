@@ -60,6 +60,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },
   { path: ['networkAddon'], kind: 'ClusterResourceSet', field: 'spec.resources', effect: 'immutable', show: showAddon },
   { path: ['backupSchedule'], kind: 'BackupSchedule', field: 'spec', effect: 'record' },
+  { path: ['maintenanceSchedule'], kind: 'MaintenanceSchedule', field: 'spec', effect: 'record' },
   { path: ['remediation', 'nodeProblemDetector'], kind: 'RemediationPolicy', field: 'spec.nodeProblemDetector', effect: 'nodes' },
   { path: ['remediation'], kind: 'RemediationPolicy', field: 'spec', effect: 'record' },
   { path: ['egress'], kind: 'ClusterEgress', field: 'spec', effect: 'nodes' },

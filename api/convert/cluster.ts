@@ -17,6 +17,7 @@ import type { DrainRule } from '../drain-rule.ts';
 import { unless, withoutEmpty } from '../generate/without-empty.ts';
 import type { Kind } from '../kinds.ts';
 import { readNaming } from '../machine-naming.ts';
+import { WEEKDAYS } from '../maintenance-schedule.ts';
 import { findManifest } from '../read/find-manifest.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
 import { usualReplicas } from '../usual-replicas.ts';
@@ -86,6 +87,18 @@ const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredClus
     ...(paused === true ? { paused } : {}),
   };
   return { backupSchedule };
+};
+
+const convertMaintenanceSchedule = (resources: readonly Resource[]): Pick<DesiredCluster, 'maintenanceSchedule'> => {
+  const spec = findResource(resources, 'MaintenanceSchedule')?.manifest?.spec;
+  if (spec === undefined) return {};
+  const windows = spec.windows?.map(({ days, start, end }) => ({
+    days: WEEKDAYS.filter((day) => days?.includes(day) ?? true),
+    start,
+    end,
+  }));
+  const blackouts = spec.blackouts?.map(({ from, to = from }) => ({ from, to }));
+  return { maintenanceSchedule: { ...inTimeZone(spec.timeZone), ...withoutEmpty({ windows, blackouts }) } };
 };
 
 const convertCheck = ({ metadata, spec }: Manifests['ClusterCheck']): ClusterCheck => {
@@ -243,6 +256,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...withoutEmpty({ failureDomains: convertFailureDomains(resources, cluster.spec.infrastructureRef) }),
     ...convertProvided(resources, cluster),
     ...convertBackupSchedule(resources),
+    ...convertMaintenanceSchedule(resources),
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
     ...defined({ egress: convertEgress(resources) }),

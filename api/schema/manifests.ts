@@ -5,6 +5,7 @@ import { clusterSchema, clusterV1Beta2 } from './cluster.ts';
 import { devClusterSchema, devClusterV1Beta2, devMachineTemplateSchema, devMachineTemplateV1Beta2 } from './dev.ts';
 import { dockerClusterSchema, dockerClusterV1Beta2, dockerMachineTemplateSchema, dockerMachineTemplateV1Beta2 } from './docker.ts';
 import { fleetSchema } from './fleet.ts';
+import { maintenanceScheduleSchema } from './maintenance-schedule.ts';
 import { helmChartProxySchema } from './helm-chart-proxy.ts';
 import { kubeadmControlPlaneSchema, kubeadmControlPlaneV1Beta2 } from './kubeadm-control-plane.ts';
 import {
@@ -78,6 +79,7 @@ const schemas = {
   ClusterSafeguards: { v1alpha1: clusterSafeguardsSchema },
   ClusterEgress: { v1alpha1: clusterEgressSchema },
   ClusterCheck: { v1alpha1: clusterCheckSchema },
+  MaintenanceSchedule: { v1alpha1: maintenanceScheduleSchema },
   SSHHostPool: { v1alpha1: sshHostPoolSchema },
   Fleet: { v1alpha1: fleetSchema },
 };

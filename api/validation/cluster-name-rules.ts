@@ -5,7 +5,14 @@ import { checkObjectName } from './names.ts';
 import type { Wrong } from './wrong.ts';
 
 /** Kinds of which a cluster may have only one, because two could contradict each other. */
-const SINGLE = ['BackupSchedule', 'RemediationPolicy', 'ClusterAutoscaler', 'ClusterSafeguards', 'ClusterEgress'] as const;
+const SINGLE = [
+  'BackupSchedule',
+  'RemediationPolicy',
+  'ClusterAutoscaler',
+  'ClusterSafeguards',
+  'ClusterEgress',
+  'MaintenanceSchedule',
+] as const;
 
 /** Kinds that belong to the cluster named in spec.clusterName. */
 const NAMING = ['MachineHealthCheck', 'ClusterCheck', ...SINGLE] as const;

@@ -47,7 +47,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
     const inventory = await planInventory(session, [manifest], source);
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
-    const force = defined({ force: flags.force });
+    const force = defined({ force: flags.force, outsideWindow: flags.outsideWindow });
     const plan = await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force } });
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
       throw otherPlan(`cluster ${desired.name}`, { wanted: flags.plan, now: plan.order?.hash });

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { nameFiles, parseOrExplain, readManifests } from '../change/manifest-input.ts';
-import { addApplyFlags, type ConfirmedApplyFlags, dataLossFlag, onlyClusterFlag, type FileFlags } from '../flags.ts';
+import { addApplyFlags, type ConfirmedApplyFlags, dataLossFlag, onlyClusterFlag, outsideWindowFlag, type FileFlags } from '../flags.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, because loading it would delay messages about mistakes. */
 export function register(command: Command): void {
@@ -13,6 +13,7 @@ export function register(command: Command): void {
     )
     .option('-y, --yes', 'do not ask for confirmation')
     .option(...dataLossFlag)
+    .option(...outsideWindowFlag)
     .option('--force', 'override values that other commands have set since the last apply')
     .option('--plan <hash>', 'apply only if the plan still has this hash, which `slipway plan` prints')
     .requiredOption('-f, --filename <file...>', 'the manifest: files, folders or URLs; - reads standard input')

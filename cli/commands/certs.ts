@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
+import { defined } from '../../api/defined.ts';
 import { currentCaller } from '../actor.ts';
 import { carryOut } from '../change/send-command.ts';
-import { addFollowFlags, clusterArgument, reasonFlag, type FollowFlags } from '../flags.ts';
+import { addFollowFlags, clusterArgument, outsideWindowFlag, reasonFlag, type FollowFlags, type WindowFlags } from '../flags.ts';
 import { withTemporal } from '../temporal/session.ts';
 
 export function register(command: Command): void {
@@ -14,8 +15,10 @@ export function register(command: Command): void {
         'have expired get new ones. Slipway does this by itself 60 days before the certificates expire.',
     )
     .argument(...clusterArgument)
+    .option(...outsideWindowFlag)
     .option(...reasonFlag)
-    .action(async (cluster: string, flags: FollowFlags) => {
-      await withTemporal((session) => carryOut(session, { cluster, command: 'renewCertificates', request: currentCaller() }, flags));
+    .action(async (cluster: string, flags: FollowFlags & WindowFlags) => {
+      const request = { ...defined({ outsideWindow: flags.outsideWindow }), ...currentCaller() };
+      await withTemporal((session) => carryOut(session, { cluster, command: 'renewCertificates', request }, flags));
     });
 }

@@ -3,6 +3,7 @@ import {
   addFollowFlags,
   clusterArgument,
   collectArgument,
+  outsideWindowFlag,
   reasonFlag,
   type FollowFlags,
   dataLossFlag,
@@ -164,6 +165,7 @@ function registerPatch(command: Command): void {
     .option('--machine <name>', 'only the host of this Machine; may be repeated', collectArgument)
     .option('--dry-run', 'show the steps, and do nothing')
     .option('-y, --yes', 'do not ask for confirmation')
+    .option(...outsideWindowFlag)
     .option(...reasonFlag)
     .action(async (cluster: string, flags: PatchFlags) => (await import('../hosts/patch-hosts.ts')).patchHosts(cluster, flags));
   command

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { defined } from '../../api/defined.ts';
 import type { ResumeHow } from '../../domain/commands/resume.ts';
 import { currentCaller } from '../actor.ts';
 import { parseOneResource, clusterOfOperation } from '../arguments/resources.ts';
@@ -6,11 +7,12 @@ import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.t
 import { carryOut, sendCommand } from '../change/send-command.ts';
 import { findWaits } from '../describe/find-waits.ts';
 import { UsageError, adviseOnConflict } from '../errors.ts';
-import { addFollowFlags, reasonFlag, dataLossFlag, refuseFlags } from '../flags.ts';
+import { addFollowFlags, reasonFlag, dataLossFlag, outsideWindowFlag, refuseFlags, type WindowFlags } from '../flags.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
-type ResumeFlags = ChangeFlags & { readonly retry?: true; readonly skip?: true; readonly abort?: true; readonly machine?: string };
+type ResumeFlags = ChangeFlags &
+  WindowFlags & { readonly retry?: true; readonly skip?: true; readonly abort?: true; readonly machine?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -28,11 +30,12 @@ export function register(command: Command): void {
     .option('--dry-run', 'with --abort: show the steps, and do nothing')
     .option('-y, --yes', 'with --abort: do not ask before Machines are removed')
     .option(...dataLossFlag)
+    .option(...outsideWindowFlag)
     .option(...reasonFlag)
     .action(async (args: readonly string[], flags: ResumeFlags) => {
       const asked = parseOneResource(args, ['cluster', 'operation', 'fleet']);
       if (asked.kind === 'fleet') {
-        refuseFlags(flags, ['skip', 'abort', 'machine', 'dryRun', 'allowDataLoss'], 'applies only to a cluster');
+        refuseFlags(flags, ['skip', 'abort', 'machine', 'dryRun', 'allowDataLoss', 'outsideWindow'], 'applies only to a cluster');
         return (await import('../fleet/steer-fleet.ts')).steerFleet(
           { name: asked.name, command: 'resume', request: currentCaller() },
           flags,
@@ -46,8 +49,13 @@ export function register(command: Command): void {
         throw new UsageError({ what: '--dry-run needs --abort', unchanged: 'nothing was changed' });
       }
       await withTemporal(async (session) => {
+        const { outsideWindow } = flags;
+        if (how === undefined && outsideWindow !== undefined) {
+          const request = { outsideWindow, ...operation, ...currentCaller() };
+          return carryOut(session, { cluster: name, command: 'resumeOutsideWindow', request }, flags);
+        }
         if (how === undefined) return unpause(session, name);
-        const request = { how, ...operation, ...currentCaller() };
+        const request = { how, ...operation, ...defined({ outsideWindow }), ...currentCaller() };
         // An abort removes the Machines that the operation has created, so it needs a plan and a confirmation like any removal.
         if (how === 'abort') {
           return changeAfterPlan(session, { cluster: name, command: 'resume', request, what: 'aborting the operation' }, flags);

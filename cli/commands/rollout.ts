@@ -1,7 +1,15 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { ownerHelp, parseOwner, parseRolloutTarget } from '../arguments/owner-argument.ts';
 import type { ChangeFlags } from '../change/change-after-plan.ts';
-import { addChangeFlags, countArgument, durationArgument, ownerClusterFlag, reasonFlag } from '../flags.ts';
+import {
+  addChangeFlags,
+  countArgument,
+  durationArgument,
+  outsideWindowFlag,
+  ownerClusterFlag,
+  reasonFlag,
+  type WindowFlags,
+} from '../flags.ts';
 import { outputOption } from '../output.ts';
 import type { HistoryFlags } from '../rollout/show-history.ts';
 import type { StatusFlags } from '../rollout/show-status.ts';
@@ -66,12 +74,13 @@ function registerPauseAndResume(command: Command): void {
 
 function registerRestart(command: Command): void {
   addChangeFlags(command)
+    .option(...outsideWindowFlag)
     .summary('replace all Machines of a control plane or MachineDeployment')
     .description(
       "Replaces all Machines of a control plane or MachineDeployment although its template is unchanged (Cluster API's rollout.after), and shows the progress.",
     )
     .argument('<owner>', ownerHelp)
-    .action(async (argument: string, flags: ChangeFlags) => {
+    .action(async (argument: string, flags: ChangeFlags & WindowFlags) => {
       const owner = parseOwner(argument, usage('restart', 'kubeadmcontrolplane'));
       return (await import('../rollout/steer-rollout.ts')).restartRollout(owner, flags);
     });
@@ -95,6 +104,7 @@ function registerHistory(command: Command): void {
 
 function registerUndo(command: Command): void {
   addChangeFlags(command)
+    .option(...outsideWindowFlag)
     .summary('roll back to an earlier revision')
     .description(
       'Rolls back to the template of an earlier revision, and shows the progress. With cluster/NAME, restores that whole revision.\n' +
@@ -106,7 +116,7 @@ function registerUndo(command: Command): void {
       'revision to roll back to (default: the newest earlier one with a different template)',
       revisionArgument,
     )
-    .action(async (argument: string, flags: ChangeFlags & { readonly toRevision?: number }) => {
+    .action(async (argument: string, flags: ChangeFlags & WindowFlags & { readonly toRevision?: number }) => {
       const target = parseRolloutTarget(argument, usage('undo', 'cluster'));
       return (await import('../rollout/steer-rollout.ts')).undoRollout(target, flags);
     });

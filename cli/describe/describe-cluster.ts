@@ -1,9 +1,11 @@
+import { defined } from '../../api/defined.ts';
 import { addonConditions, addonsOf } from '../../domain/status/addons.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { operationsToTell } from '../../domain/state/operations-of.ts';
 import { clusterConditions } from '../../domain/status/cluster-conditions.ts';
 import { nextForLost } from '../../domain/status/lost-next.ts';
+import { windowConditions, windowStatus } from '../../domain/status/window-status.ts';
 import { observeBackups } from '../backup/observe-backups.ts';
 import { renderOperationTree } from '../follow/operation-tree.ts';
 import { fetchProgress, focusProgress, type Progress } from '../follow/progress.ts';
@@ -12,6 +14,7 @@ import { formatAge } from '../render/age.ts';
 import { renderDescription } from '../render/describe.ts';
 import { renderNext } from '../render/next.ts';
 import { describeNotices } from '../render/notices.ts';
+import { printableLine } from '../render/printable.ts';
 import { indent, paintLines } from '../render/text.ts';
 import { renderWaits } from '../render/waits.ts';
 import { withTemporal } from '../temporal/session.ts';
@@ -44,10 +47,18 @@ export async function describeCluster(asked: {
   });
   const progress = { ...seen, infrastructure: observation.machines, backups };
   const all = clusterConditions(progress.state, observation);
-  const conditions = { ...all, conditions: [...all.conditions, ...carriers] };
+  const conditions = { ...all, conditions: [...all.conditions, ...windowConditions(progress.state, progress.at), ...carriers] };
   const addons = addonConditions(progress.state, observation);
   if (output === 'json' || output === 'yaml') {
-    return writeValue(viewDescription(progress.state, conditions, { backups, addons, waits: allWaits(progress) }), output);
+    return writeValue(
+      viewDescription(progress.state, conditions, {
+        backups,
+        addons,
+        waits: allWaits(progress),
+        ...defined({ window: windowStatus(progress.state, progress.at) }),
+      }),
+      output,
+    );
   }
   const colors = colorsFor(process.stdout);
   writeData(paintLines(renderDescription({ name, conditions, addons, backups, show: showConditions, grouping, now: Date.now() }), colors));
@@ -78,6 +89,10 @@ function describeOperation(progress: Progress, colors: Colors): readonly string[
   if (operation === undefined) return [];
   const by = `by ${operation.actor}${operation.reason === undefined ? '' : ` (${operation.reason})`}`;
   const lines = ['', `Operation ${operation.id}: ${operation.phase}, started ${formatAge(at - operation.startedAt)} ago ${by}`];
+  const { outsideWindow } = operation;
+  if (outsideWindow !== undefined) {
+    lines.push(printableLine(`  ${outsideWindow.actor} let it run outside of maintenance windows: ${outsideWindow.reason}`, 300));
+  }
   if (isOpen(operation)) lines.push('', paintLines(renderOperationTree(progress), colors));
   if (operation.evidence !== undefined) {
     const { at: where, error, attempts, message } = operation.evidence;

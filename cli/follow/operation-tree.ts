@@ -65,7 +65,8 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
   const down = machinesDown(state, progress.infrastructure);
   const operation = currentOperation(state, progress.operation);
   const shown = shownSteps(state, operation);
-  if (operation?.verb === 'patch') return [...failureRows(progress), ...patchRows(operation, shown, progress)];
+  const own = operation === undefined ? [] : holdUpRows(operation, progress);
+  if (operation?.verb === 'patch') return [...failureRows(progress), ...own, ...patchRows(operation, shown, progress)];
   const steps = new Map(shown.filter((step) => step.state !== 'Done').map((step) => [step.machine, step]));
   // If the planner gives several reasons why a Machine waits, the progress tree shows only the first.
   const plan = planSteps(state);
@@ -92,7 +93,7 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
         ],
       };
     });
-  return [...failureRows(progress), ...alone, ...owners];
+  return [...failureRows(progress), ...own, ...alone, ...owners];
 }
 
 /** Returns the rows for an operation that patches hosts: its latest steps, and the number of hosts that still wait. */
@@ -112,10 +113,10 @@ function patchRows(operation: Operation, steps: readonly Step[], progress: Progr
 
 const patchedShown = 10;
 
-/** Returns rows that say why changes of a control plane or MachineDeployment are waiting, and for how long. */
-function holdUpRows(owner: Owner, { state, at }: Progress): readonly TreeNode[] {
+/** Returns rows that say why an operation or the changes of a control plane or MachineDeployment are waiting, and for how long. */
+function holdUpRows(of: Owner | Operation, { state, at }: Progress): readonly TreeNode[] {
   return (state.holdUps ?? [])
-    .filter((holdUp) => concerns(holdUp, owner))
+    .filter((holdUp) => ('id' in of ? holdUp.subject === of.id : concerns(holdUp, of)))
     .map(({ reasons, since }) => row('waiting', { name: 'held up', took: formatAge(at - since), text: reasons.join('; ') }));
 }
 

@@ -42,7 +42,7 @@ function isCommand(entry: JournalEntry): boolean {
  * whereas a command has one for its start and one for its end.
  */
 function isDecision(id: string): boolean {
-  return /\/(word|decision)-\d+$/.test(id);
+  return /\/((word|decision)-\d+|outside-window)$/.test(id);
 }
 
 /** Returns the history item of a command. Prefers the journal entry for the command's end, which repeats the data of its start entry. */

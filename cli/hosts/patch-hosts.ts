@@ -8,6 +8,7 @@ import { readCronFlags } from '../arguments/cron-flags.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { sendCommand } from '../change/send-command.ts';
 import { UsageError } from '../errors.ts';
+import type { WindowFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
 import { renderFields } from '../render/table.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
@@ -15,10 +16,10 @@ import { runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
 
-export type PatchFlags = ChangeFlags & { readonly machine?: readonly string[] };
+export type PatchFlags = ChangeFlags & WindowFlags & { readonly machine?: readonly string[] };
 
 export async function patchHosts(cluster: string, flags: PatchFlags): Promise<void> {
-  const request = { ...defined({ machines: flags.machine }), ...currentCaller() };
+  const request = { ...defined({ machines: flags.machine, outsideWindow: flags.outsideWindow }), ...currentCaller() };
   const alwaysAsks = { question: `Patch the hosts of cluster ${cluster}?`, harm: 'drains Nodes and may reboot their hosts' };
   await withTemporal((session) => changeAfterPlan(session, { cluster, command: 'patch', request, what: 'a patch', alwaysAsks }, flags));
 }

@@ -12,6 +12,7 @@ const alwaysShown: ReadonlySet<string> = new Set([
   'RollingOut',
   'RolloutPaused',
   'Paused',
+  'MaintenanceWindowOpen',
   'Managed',
   'MachinesPresent',
   'EtcdHasQuorum',

@@ -1,9 +1,11 @@
+import { defined } from '../../api/defined.ts';
 import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import { currentCaller } from '../actor.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { sendCommand } from '../change/send-command.ts';
 import { NotFoundError, adviseOnConflict } from '../errors.ts';
+import type { WindowFlags } from '../flags.ts';
 import { fetchCluster, findOwnerCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
@@ -25,11 +27,12 @@ export async function pauseRollout(owner: Owner, flags: { readonly paused: boole
   });
 }
 
-export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<void> {
+export async function restartRollout(owner: Owner, flags: ChangeFlags & WindowFlags): Promise<void> {
   await withTemporal(async (session) => {
     const cluster = await findOwnerCluster(session, owner, flags.cluster);
+    const request = { owner, ...defined({ outsideWindow: flags.outsideWindow }), ...currentCaller() };
     // A rollout restart is not checked against the confirmed plan, because the plan's hash includes the restart time and would never match.
-    return changeAfterPlan(session, { cluster, command: 'restart', request: { owner, ...currentCaller() }, what: 'a restart' }, flags);
+    return changeAfterPlan(session, { cluster, command: 'restart', request, what: 'a restart' }, flags);
   });
 }
 
@@ -37,7 +40,10 @@ export async function restartRollout(owner: Owner, flags: ChangeFlags): Promise<
  * Returns a cluster, control plane or MachineDeployment to an earlier revision.
  * @throws NotFoundError if there is no such revision
  */
-export async function undoRollout(target: RolloutTarget, flags: ChangeFlags & { readonly toRevision?: number }): Promise<void> {
+export async function undoRollout(
+  target: RolloutTarget,
+  flags: ChangeFlags & WindowFlags & { readonly toRevision?: number },
+): Promise<void> {
   await withTemporal(async (session) => {
     const { cluster, ...scope } = await findTarget(session, target, flags.cluster);
     const { identity, revision, desired } = await fetchCluster(session, cluster);
@@ -56,7 +62,7 @@ export async function undoRollout(target: RolloutTarget, flags: ChangeFlags & { 
       });
     }
     writeStory(`rolling back to revision ${answer.undo.revision}:`);
-    const request = { ...scope, target: answer.undo, ...currentCaller() };
+    const request = { ...scope, target: answer.undo, ...defined({ outsideWindow: flags.outsideWindow }), ...currentCaller() };
     return changeAfterPlan(session, { cluster, command: 'undo', request, what: 'the rollback', holdsToPlan: true }, flags);
   });
 }

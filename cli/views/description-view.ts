@@ -6,6 +6,7 @@ import type { ClusterConditions, OwnerConditions } from '../../domain/status/clu
 import { isoTimeOrNull, viewCluster, viewMachine } from '../../domain/status/cluster-view.ts';
 import type { MachineConditions } from '../../domain/status/machine-conditions.ts';
 import type { ExplainedWait } from '../../domain/status/waiting.ts';
+import type { WindowStatus } from '../../domain/status/window-status.ts';
 
 /** Returns the value for `describe cluster -o json`: the cluster as `get` prints it, with the conditions of every object. */
 export function viewDescription(
@@ -15,7 +16,13 @@ export function viewDescription(
     backups,
     addons = [],
     waits = [],
-  }: { readonly backups?: Condition; readonly addons?: readonly AddonConditions[]; readonly waits?: readonly ExplainedWait[] } = {},
+    window,
+  }: {
+    readonly backups?: Condition;
+    readonly addons?: readonly AddonConditions[];
+    readonly waits?: readonly ExplainedWait[];
+    readonly window?: WindowStatus;
+  } = {},
 ): object {
   const viewOwner = (owner: OwnerConditions): object => ({
     kind: owner.kind,
@@ -32,6 +39,9 @@ export function viewDescription(
     backups: backups === undefined ? null : viewCondition(backups),
     notices: (state.notices ?? []).map(viewNotice),
     waits: waits.map(viewWaiting),
+    ...(window && {
+      maintenanceWindow: { open: window.isOpen, opensAt: isoTimeOrNull(window.opensAt), closesAt: isoTimeOrNull(window.closesAt) },
+    }),
     controlPlane: viewOwner(conditions.controlPlane),
     machineDeployments: conditions.machineDeployments.map(viewOwner),
     addons: addons.map(({ kind, name, pods, conditions: own }) => ({ kind, name, pods: pods ?? null, conditions: own.map(viewCondition) })),

@@ -63,6 +63,7 @@ export function printFields(): string {
           'ConfigMap',
           'Secret',
           'BackupSchedule',
+          'MaintenanceSchedule',
           'SSHHostPool',
           'Fleet',
         ] as const

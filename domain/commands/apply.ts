@@ -113,7 +113,7 @@ function applySame(state: ClusterState, request: ApplyRequest, now: number): Dec
   const { id, phase } = operation;
   switch (phase) {
     case 'Running':
-      return accept(state, 'attached', { reasons: [`operation ${id} is under way`] });
+      return accept(state, 'attached', { operation: id, reasons: [`operation ${id} is under way`] });
     case 'Cancelling':
     case 'Undoing':
       return refuse('Conflict', `operation ${id} is ${phase.toLowerCase()}; apply again when it has ended`);

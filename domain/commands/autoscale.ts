@@ -9,6 +9,7 @@ import { includesOwner, touchesOwner } from '../state/scope.ts';
 import { refuse, type Decision } from './command.ts';
 import { scale } from './scale.ts';
 import { letGoFirst } from '../state/machine-annotations.ts';
+import { restsUntilWindow } from '../state/windows.ts';
 
 /** A change of one MachineDeployment's replicas that the autoscaler wants. */
 export type GroupChange = {
@@ -35,13 +36,14 @@ export function whyNotScaled(state: ClusterState): string | undefined {
 /**
  * Returns the operation that the autoscaler must wait for before it scales a MachineDeployment, such as a user's change or a rollout. An
  * operation on several parts of the cluster counts only until it has finished with this MachineDeployment. Replacing a single Machine only
- * prevents shrinking.
+ * prevents shrinking, and so does a rollout that waits for a maintenance window.
  */
 export function operationAt(state: ClusterState, owner: Owner, change: 'grow' | 'shrink'): Operation | undefined {
   const isOfOthers = operationOfOwner(state, owner)?.actor !== autoscaler;
-  return unfinishedOperations(state).find(({ scope, actor }) => {
+  return unfinishedOperations(state).find(({ scope, actor, phase }) => {
     if (actor === autoscaler || !touchesOwner(scope, owner)) return false;
     if (!includesOwner(scope, owner)) return change === 'shrink';
+    if (change === 'grow' && phase === 'Running' && restsUntilWindow(state, owner)) return false;
     const isAlone = scope?.every((part) => isSameOwner(part, owner)) === true;
     return isAlone || (isOfOthers && !isSettled(state, owner));
   });

@@ -3,7 +3,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { addonsHash, publishedBefore } from '../rollout/published.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
-import { startOperation, type OperationStart } from '../state/accept-command.ts';
+import { continuesBeside, startOperation, type OperationStart } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { storedName } from './merge-apply.ts';
 import { type AgreedPlan, type OperationVerb, type Operation, followsSpecification } from '../state/operation.ts';
@@ -76,7 +76,9 @@ export function changeDesired(
 ): ClusterState {
   const scope = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), state.desired, desired) : undefined;
   // Only `scale` and `restart` inherit an earlier confirmed plan, because other commands may change Machine templates and so the steps.
-  const plan = changeRequest.plan ?? (verb === 'scale' || verb === 'restart' ? agreedBefore(state, scope) : undefined);
+  const inherited = verb === 'scale' || verb === 'restart' ? agreedBefore(state, scope) : undefined;
+  const isStillUsed = state.operations.some((other) => other.plan === inherited && continuesBeside(state, other, verb));
+  const plan = changeRequest.plan ?? (isStillUsed ? undefined : inherited);
   return startOperation(withDesired(state, desired), { verb, ...changeRequest, ...defined({ scope, plan }) });
 }
 

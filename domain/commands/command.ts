@@ -11,6 +11,8 @@ export type Caller = {
   readonly seenRevision?: number;
   /** Claims whose data the user agrees to lose in the command's operation (--allow-data-loss), each as "namespace/name". */
   readonly mayLose?: readonly string[];
+  /** Why the command's operation need not wait for a maintenance window (--outside-window). */
+  readonly outsideWindow?: string;
 };
 
 /** Type of the ApplicationFailure that refuses a command. The CLI derives its exit code from it. */

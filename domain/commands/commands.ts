@@ -9,6 +9,7 @@ import { remediate } from './remediate.ts';
 import { breakfix } from './breakfix.ts';
 import { cancel } from './cancel.ts';
 import { ofExisting, type Command, type Decision } from './command.ts';
+import { allowOutsideWindow, resumeOutsideWindow } from './outside-window.ts';
 import { patch, schedulePatches } from './patch.ts';
 import { pauseRollout } from './pause-rollout.ts';
 import { pause } from './pause.ts';
@@ -38,6 +39,7 @@ const table = {
   breakfix: ofExisting(breakfix),
   pause: ofExisting(pause),
   resume: ofExisting(resume),
+  resumeOutsideWindow: ofExisting(resumeOutsideWindow),
   cancel: ofExisting(cancel),
   recover: ofExisting(recover),
   schedule: ofExisting(schedule),
@@ -61,7 +63,7 @@ export function decide<Name extends CommandName>(
   now: number,
 ): Decision {
   const decision = commands[name](state, request, now);
-  return decision.action === 'accept' ? allowDataLoss(decision, request, now) : decision;
+  return decision.action === 'accept' ? allowOutsideWindow(allowDataLoss(decision, request, now), request, now) : decision;
 }
 
 export const commandNames: readonly CommandName[] = Object.keys(table).filter(isCommand);

@@ -9,6 +9,7 @@ import type { StepKind } from '../state/step.ts';
 import { planInPlace } from '../rollout/control-plane-rollout.ts';
 import { publishedBefore } from '../rollout/published.ts';
 import { mayRemediate } from '../remediation/decide-remediation.ts';
+import { isWaitingForWindow } from '../state/windows.ts';
 
 /** Starts an operation that restores settings which were removed or changed outside of Slipway. */
 export function correctDrift(state: ClusterState, now: number): ClusterState {
@@ -53,12 +54,14 @@ const changedByHand = 'changed by hand';
 
 /**
  * Starts an operation that corrects drift, for example of the load balancer or of Node labels. The operation reruns the original setup
- * steps, which restore only what is missing. Does nothing while another operation changes the control plane.
+ * steps, which restore only what is missing. Does nothing while another operation changes the control plane, unless it waits for a window.
  */
 function restoreSettings(state: ClusterState, now: number): ClusterState {
-  const drift = state.health?.drift ?? [];
   const controlPlane = ownerOfControlPlane(state.desired);
-  if (drift.length === 0 || operationOfOwner(state, controlPlane) !== undefined) return state;
+  const operation = operationOfOwner(state, controlPlane);
+  // kubeadm's configuration is left to a rollout that waits for a window, because an upload would already contain the new version.
+  const drift = (state.health?.drift ?? []).filter(({ part }) => part !== 'kubeadm configuration' || operation === undefined);
+  if (drift.length === 0 || (operation !== undefined && !isWaitingForWindow(state, operation))) return state;
   const has = (part: Drift['part']): boolean => drift.some((found) => found.part === part);
   const changes = drift.map(({ reason }) => reason);
   const changed = {

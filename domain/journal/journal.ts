@@ -67,9 +67,10 @@ function commandEntries(state: ClusterState, operation: Operation): readonly Jou
   const later = (id: string, action: string, { at, actor, reason = '' }: NonNullable<Operation['cancelled']>): JournalEntry => {
     return { ...common, id: `${operation.id}/${id}`, at, actor, action, reason, startedAt: at, outcome: 'accepted' };
   };
-  const decisions = (operation.decisions ?? []).map((decision, index) =>
-    later(`decision-${index + 1}`, `resume --${decision.how}`, decision),
-  );
+  const decisions = [
+    ...(operation.decisions ?? []).map((decision, index) => later(`decision-${index + 1}`, `resume --${decision.how}`, decision)),
+    ...(operation.outsideWindow === undefined ? [] : [later('outside-window', 'run outside the window', operation.outsideWindow)]),
+  ];
   const cancel = operation.cancelled === undefined ? [] : [later('cancel', 'cancel', operation.cancelled)];
   if (isOpen(operation) || operation.endedAt === undefined) return [accepted, ...decisions, ...cancel];
   const evidence = operation.evidence === undefined ? {} : { evidence: operation.evidence.message };

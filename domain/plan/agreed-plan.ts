@@ -1,6 +1,6 @@
 import type { DesiredMachineDeployment, DesiredCluster } from '../../api/desired-cluster.ts';
 import { withOperation } from '../state/update-state.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import type { Machine } from '../state/machine.ts';
 import type { Operation, PlanOrder, AgreedStep } from '../state/operation.ts';
@@ -108,7 +108,9 @@ type Rule = 'free' | 'asked' | 'ordered';
 
 function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule {
   if (!ordered.includes(step.kind)) return 'free';
-  if (step.kind !== 'RemoveMachine') return hasBegun(state, operation, step) ? 'free' : 'ordered';
+  // A repair corrects drift while the operation with the confirmed plan waits for a maintenance window.
+  const isRepair = step.kind === 'UpdateNodes' && currentOperation(state, operation)?.verb === 'repair';
+  if (step.kind !== 'RemoveMachine') return isRepair || hasBegun(state, operation, step) ? 'free' : 'ordered';
   const machine = state.machines.find(({ name }) => name === step.machine);
   if (machine === undefined || machine.phase === 'Deleting') return 'free';
   const deployment = state.desired.machineDeployments.find(({ name }) => name === machine.owner);
@@ -134,12 +136,13 @@ function isOwed({ machines }: ClusterState, { machine: name }: PlannedStep): boo
 }
 
 /**
- * True if the rollout of the Machine's owner is paused or waits for approval. Removing the Machine is then a scale-down, not a step of the
+ * True if the rollout of the Machine's owner is paused, or waits for approval or a window. Removing the Machine is then a scale-down, not a step of the
  * rollout.
  */
 function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachineDeployment | undefined): boolean {
-  if (role === 'control-plane') return controlPlaneRollout(state).heldUp?.person === true;
-  return deployment !== undefined && poolHeldUp(state, deployment) !== undefined;
+  if (role === 'worker') return deployment !== undefined && poolHeldUp(state, deployment) !== undefined;
+  const { heldUp } = controlPlaneRollout(state);
+  return heldUp?.person === true || heldUp?.cause?.type === 'window';
 }
 
 /**

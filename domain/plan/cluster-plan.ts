@@ -31,7 +31,7 @@ export type ClusterPlan = {
    * already `gone`.
    */
   readonly data?: readonly { readonly machine: string; readonly claims: readonly string[]; readonly gone?: true }[];
-  /** Hooks and ClusterChecks that will hold steps of the plan, one line each. */
+  /** Maintenance windows, hooks and ClusterChecks that will hold steps of the plan, one line each. */
   readonly holds?: readonly string[];
   /** Order of steps that `apply` must follow once the user has confirmed this plan. */
   readonly order?: PlanOrder;

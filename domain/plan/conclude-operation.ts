@@ -13,6 +13,7 @@ import { lacksMachines } from './name-machines.ts';
 import type { ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
 import { noSafeStepError } from './beside-blocked.ts';
+import { continueInWindow } from '../rollout/decide-windows.ts';
 
 /** Updates the phase of each operation according to the planner's result for it. Returns the same cluster state if nothing changes. */
 export function concludeOperations(
@@ -54,7 +55,7 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   if (verb === 'delete' || verb === 'patch') return end('Succeeded');
   // An operation must not succeed while Machines are missing, which can happen if a command arrived after planning.
   if (ownersIn(state.desired).some((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner))) return state;
-  return succeed(end('Succeeded', forgetDrift(state)), operation, plan);
+  return continueInWindow(succeed(end('Succeeded', forgetDrift(state)), operation, plan), operation, now);
 }
 
 /**

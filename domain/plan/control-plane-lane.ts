@@ -59,7 +59,8 @@ function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | 
   const { replicas } = state.desired.controlPlane;
   const isGrowing =
     machines.every(isStaying) && machines.length <= replicas && rollout.outdated.size === 0 && rollout.upgrades === undefined;
-  if (isGrowing && !mustLookFirst(operation)) return joinNewControlPlanes(state, operation);
+  const waitsForWindow = rollout.heldUp?.cause?.type === 'window';
+  if (isGrowing && !mustLookFirst(operation) && !waitsForWindow) return joinNewControlPlanes(state, operation);
   // A Machine that has joined and only waits for its Node no longer changes etcd's membership, so no other step waits for it.
   const upload = planUploadConfig(state, rollout);
   const isSettled = isGrowing && machines.every(hasJoined) && upload === undefined;

@@ -18,7 +18,7 @@ export function recordHoldUps(state: ClusterState, plan: StepPlan, now: number):
     const operation = operationOfOwner(state, { role, name: subject });
     return operation === undefined || !isOpen(operation);
   };
-  const held = plan.waiting.filter(({ recheck, person }) => recheck === true || person === true);
+  const held = plan.waiting.filter(({ recheck, person, cause }) => recheck === true || person === true || cause?.type === 'window');
   // Records only one wait for each control plane or MachineDeployment: the new plan's wait replaces the stored one.
   const isTold = (known: DatedWait): boolean => held.some(({ subject, role }) => subject === known.subject && role === known.role);
   const holdUps = [
@@ -51,14 +51,18 @@ export function recheckAfterMs(state: ClusterState, { recheckMs }: Pick<StepPlan
   if (recheckMs === undefined || runningSteps(state).length > 0) return recheckMs;
   const { holdUps = [] } = state;
   const lastChange = Math.max(0, ...holdUps.map(({ since }) => since));
-  if (holdUps.length > 0 && holdUps.every(({ cause }) => cause?.type === 'data' || cause?.type === 'hook')) {
+  if (holdUps.length > 0 && holdUps.every(({ cause }) => cause?.type === 'data' || cause?.type === 'hook' || cause?.type === 'window')) {
     return now - lastChange < lastingMs ? recheckMs : seldomMs;
   }
   return now - lastChange < settlingMs ? Math.min(soonMs, recheckMs) : recheckMs;
 }
 
 /** Builds the record of why a control plane or MachineDeployment waits. A check whose result is unchanged keeps its timestamp. */
-function newHoldUp({ subject, role, cause, reasons, person, checks = [] }: Wait, before: readonly DatedWait[], now: number): DatedWait {
+function newHoldUp(
+  { subject, role, cause, reasons, person, until, checks = [] }: Wait,
+  before: readonly DatedWait[],
+  now: number,
+): DatedWait {
   const own = before.filter((known) => known.subject === subject && known.role === role);
   const earlier = own.flatMap((known) => known.checks ?? []);
   const dated = (check: Condition): Condition => ({
@@ -67,7 +71,7 @@ function newHoldUp({ subject, role, cause, reasons, person, checks = [] }: Wait,
   });
   return {
     subject,
-    ...defined({ role, cause }),
+    ...defined({ role, cause, until }),
     ...(person === true ? {} : { recheck: true }),
     reasons,
     since: now,

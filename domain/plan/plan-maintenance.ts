@@ -1,10 +1,11 @@
 import { decideDefragmentation } from '../quorum/decide-defragmentation.ts';
 import { hasNoSpace } from '../quorum/etcd-member.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { maintenanceOfStep, maintenanceSteps, runningMaintenanceStep } from '../state/maintenance.ts';
+import { maintenanceOfStep, maintenanceSteps, openMaintenance, runningMaintenanceStep } from '../state/maintenance.ts';
 import type { MaintenanceVerb } from '../state/operation.ts';
 import { ownerOfStep } from '../state/operations-of.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
+import { windowWaitOf } from '../state/windows.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { recheckEveryMs, waitForRunning, waitingPlan, type StepPlan } from './step-plan.ts';
 
@@ -22,6 +23,9 @@ export function planMaintenance(state: ClusterState, verb: MaintenanceVerb, fact
   });
   const isBusy = runningSteps(state).some((step) => ownerOfStep(state, step).role === 'control-plane');
   if (verb === 'renew') {
+    const renewal = openMaintenance(state, verb);
+    const window = renewal && windowWaitOf(state, renewal);
+    if (window !== undefined) return waitingPlan([window], 'the renewal waits for a maintenance window');
     const isDown = state.health?.apiSilentSince !== undefined || state.health?.quorumLost !== undefined;
     return isBusy && !isDown ? waitForSteps : start('one API server restarts at a time');
   }

@@ -7,6 +7,7 @@ import type { Operation } from '../state/operation.ts';
 import { beforePatch, machinesToPatch } from '../state/patch.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
+import { windowWaitOf } from '../state/windows.ts';
 import { guardSteps } from './guard-steps.ts';
 import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
@@ -22,6 +23,8 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
     const reason = `${other.id} goes first`;
     return waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: other.id } }], reason);
   }
+  const window = windowWaitOf(state, operation);
+  if (window !== undefined) return waitingPlan([window], 'the next host waits for a maintenance window');
   if (facts === undefined) {
     return { action: 'observe', start: [], waiting: [], reasons: ["the control plane's health must be checked first"] };
   }

@@ -2,20 +2,22 @@ import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { writeSeconds } from '../../api/validation/durations.ts';
 import { claimsOn } from '../state/machine-data.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
-import { planUpgrade } from '../rollout/upgrade-way.ts';
+import { findWork, waitForWindow } from '../rollout/decide-windows.ts';
+import { planUpgrade, recordUpgradeWays } from '../rollout/upgrade-way.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { findDesired, ownerOf, ownersIn } from '../state/owner.ts';
 import { includesOwner } from '../state/scope.ts';
 import { draining } from '../state/step.ts';
+import { rolloutOperation } from '../state/windows.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { failingChecks } from './decide-disruption.ts';
 import { isGone, type PlanFacts } from './plan-facts.ts';
 
 type Projected = Pick<ClusterPlan, 'steps' | 'waiting'>;
 
-/** Predicts where data, hooks and checks will hold an operation's steps. */
+/** Predicts where data, hooks, checks and maintenance windows will hold an operation's steps. */
 export function projectHolds(
   state: ClusterState,
   operation: string,
@@ -32,7 +34,21 @@ export function projectHolds(
   const isChecked = projected.steps.some(
     ({ kind, machine }) => draining.includes(kind) && !state.machines.some((each) => each.name === machine && !isStaying(each)),
   );
-  return withoutEmpty({ data, holds: [...describeHooks(state, leaving), ...(isChecked ? describeChecks(state, facts) : [])] });
+  const windows = describeWindows(recordUpgradeWays(state, facts), operation, facts.nodes.at);
+  return withoutEmpty({ data, holds: [...windows, ...describeHooks(state, leaving), ...(isChecked ? describeChecks(state, facts) : [])] });
+}
+
+/** Returns a line for each rollout or patch of the operation that keeps to the cluster's maintenance windows. */
+function describeWindows(state: ClusterState, id: string, now: number): readonly string[] {
+  const { maintenanceSchedule: schedule } = state.desired;
+  if (schedule === undefined) return [];
+  return findWork(state)
+    .filter(({ subject, role }) => (role === undefined ? subject : rolloutOperation(state, { role, name: subject })?.id) === id)
+    .map((work) => {
+      const { reasons = ['a maintenance window is open; Machines that would not end within it wait for the next one'] } =
+        waitForWindow(schedule, work, now) ?? {};
+      return `${work.subject}: ${reasons.join('; ')}`;
+    });
 }
 
 /** Returns the existing Machines that the operation removes, including those whose steps cannot be predicted yet. */

@@ -4,7 +4,7 @@ import { recordStarted } from '../progress/record-started.ts';
 import { addMachines } from '../state/update-state.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { findOwner } from '../state/owner.ts';
 import type { StepKind } from '../state/step.ts';
@@ -18,6 +18,8 @@ import { recordEtcdVersions } from '../rollout/etcd-versions.ts';
 import { gatesAhead, withGatesOpen } from '../rollout/hold-rollout.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { recordUpgradeWays } from '../rollout/upgrade-way.ts';
+import { recordWindows } from '../rollout/decide-windows.ts';
+import { keepsToWindows } from '../state/windows.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 
@@ -41,8 +43,13 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   let seen = facts;
   let waits: ClusterPlan['waiting'] = [];
   let current = withGatesOpen(recordUpgradeWays(state, facts));
+  // The preview of a rollout or patch shows the steps of later windows too. That of a scale or repair ends where the operation does.
+  const { windows: _closed, ...unlimited } = current;
+  const waitsForWindows = keepsToWindows(currentOperation(state, operation)?.verb);
+  const heedWindows = (before: ClusterState): ClusterState => (waitsForWindows ? before : recordWindows(before, facts.nodes.at));
+  if (waitsForWindows) current = unlimited;
   for (let round = 1; round <= maximumRounds; round += 1) {
-    let look = lookAhead(nameNewMachines(current), state, seen);
+    let look = lookAhead(heedWindows(nameNewMachines(current)), state, seen);
     if (look.plan.action === 'wait' && waits.length === 0) {
       const settled = settleFacts(facts);
       const later = lookAhead(look.state, state, settled);

@@ -2,7 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { runningSteps, plannedId, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import { isBeingUncordoned } from '../progress/take-back.ts';
 import type { Step } from '../state/step.ts';
-import type { Operation, OperationVerb } from '../state/operation.ts';
+import { rolloutVerbs, type Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { ownerOfControlPlane, describeOwner, ownerOf, type Owner } from '../state/owner.ts';
@@ -76,14 +76,14 @@ export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan 
   return { action: 'wait', start: [], waiting, reasons: [reason] };
 }
 
-/** Operations that roll out Machines, and so must wait while a rollout is paused or unapproved. Other operations finish regardless. */
-const rollingOut: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
-
-/** True if the operation may finish although rollouts are pending, because they wait for a person or belong to another operation. */
+/** True if the operation may finish although rollouts are pending, because they wait for a person or a window, or belong to another operation. */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
   if (!waiting.every(({ recheck, cause }) => recheck !== true && cause?.type !== 'operation')) return false;
-  return waiting.some(({ person }) => person === true) || waiting.every((wait) => isSeenTo(state, operation, wait));
+  return (
+    waiting.some(({ person, cause }) => person === true || cause?.type === 'window') ||
+    waiting.every((wait) => isSeenTo(state, operation, wait))
+  );
 }
 
 function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: name, role, cause }: Wait): boolean {
@@ -98,7 +98,7 @@ function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: na
 
 /** True if the operation performs a rollout. A Machine replacement counts too if it has taken over a stopped rollout. */
 function isRollingOut({ verb, scope }: Operation): boolean {
-  return rollingOut.includes(verb) || (verb === 'replace' && scope?.every(({ machine }) => machine !== undefined) !== true);
+  return rolloutVerbs.includes(verb) || (verb === 'replace' && scope?.every(({ machine }) => machine !== undefined) !== true);
 }
 
 /** Planned steps and waits of the whole cluster, before they are divided among its operations. */

@@ -15,6 +15,7 @@ import type { StepKind } from '../state/step.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
+import { restsUntilWindow } from '../state/windows.ts';
 
 /** Plans the steps of each MachineDeployment separately, including removed ones that still have Machines. */
 export function planWorkerLanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
@@ -54,7 +55,8 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   const heldUp = isRolling && deployment !== undefined ? poolHeldUp(state, deployment) : undefined;
   const later = isRolling || isByHand || deployment === undefined ? undefined : poolToComeLater(state, deployment);
   const waiting = [heldUp, later].filter((wait) => wait !== undefined);
-  const excess = staying.length - (deployment?.replicas ?? 0) - (heldUp === undefined ? 0 : begunSurge(staying, deployment, outdated));
+  const keepsSurge = heldUp !== undefined && !restsUntilWindow(state, { role: 'worker', name: owner });
+  const excess = staying.length - (deployment?.replicas ?? 0) - (keepsSurge ? begunSurge(staying, deployment, outdated) : 0);
   const isBack = state.recovery?.restored === true;
   if (excess <= 0 && (!isRolling || heldUp !== undefined) && !isBack) return { start, waiting };
   if (facts === undefined) return { start, waiting, needsFacts: true };

@@ -18,6 +18,7 @@ import { forgetIfTooFar, keepMachine, takeBack } from './take-back.ts';
 import { blockOperation, bump, withOperation } from '../state/update-state.ts';
 import { recordUpgradeEnded } from './record-upgrade.ts';
 import type { MachinePhase } from '../state/machine.ts';
+import { recordDuration } from '../state/durations.ts';
 
 /** Applies a step's report to the state. Reports of an earlier generation or of a finished step change nothing. */
 export function applyReport(state: ClusterState, report: StepReport, now: number): ClusterState {
@@ -51,7 +52,8 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
       return recordServing(withStep({ ...state, machines: advanced('Joined') }, reported), step);
     case 'done': {
       const { journal, did, backup } = outcome;
-      const ticketed = step.kind === 'RemoveMachine' ? openTicket(state, step.machine, { now, ...defined({ journal }) }) : state;
+      const measured = recordDuration(state, reported, now);
+      const ticketed = step.kind === 'RemoveMachine' ? openTicket(measured, step.machine, { now, ...defined({ journal }) }) : measured;
       const done = { ...ended('Done'), reasons: did === undefined ? step.reasons : [did] };
       const recorded = withStep({ ...ticketed, machines: advanced(stepKinds[step.kind].done) }, done);
       if (maintenanceOfStep(step.kind) !== undefined) return recordMaintenance(recorded, step, outcome, now);

@@ -5,6 +5,7 @@ import type { Operation } from '../state/operation.ts';
 import { isStepRunning, runningSteps, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
 import type { Wait } from '../state/wait.ts';
+import { windowWait } from '../state/windows.ts';
 import { pauseReasons, gateWait } from './hold-rollout.ts';
 import { etcdStuckReasons, etcdToBeSeen } from './etcd-versions.ts';
 import { noDetector, publishedBefore, wantedPublished, noEgress } from './published.ts';
@@ -41,6 +42,8 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const fixed = replaced.size === 0 ? undefined : whyIrreplaceable(state.desired, { role });
   const stuck = fixed === undefined ? etcdStuckReasons(state) : [fixed];
   if (stuck.length > 0) return { outdated: new Map(), heldUp: { subject, role, reasons: stuck }, stuck };
+  const window = windowWait(state, { role, name: subject });
+  if (window !== undefined) return { outdated: new Map(), heldUp: window };
   const unseen = [
     ...etcdToBeSeen(state).map(
       ({ name }) => `the etcd version of ${name} is unknown, and must be checked before a member with a newer etcd joins`,
@@ -182,5 +185,7 @@ export function planSurge(state: ClusterState, { outdated }: ControlPlaneRollout
   if (staying.length !== replicas || !staying.every(hasJoined)) return undefined;
   const leaving = machines.filter((machine) => !isStaying(machine));
   if (!leaving.every((machine) => isStepRunning(state, machine, ['RemoveMachine']))) return undefined;
+  // The estimate for a maintenance window does not include a wait for the previous Machine's removal.
+  if (leaving.length > 0 && state.desired.maintenanceSchedule !== undefined) return undefined;
   return { owner, role: 'control-plane', count: 1, reasons: [...new Set([...outdated.values()].flat())] };
 }

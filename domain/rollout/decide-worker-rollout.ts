@@ -102,7 +102,7 @@ function selectRemovals(outdated: readonly PoolMachine[], fresh: readonly PoolMa
   return removals;
 }
 
-function waitReasons(machines: readonly PoolMachine[], fresh: readonly PoolMachine[]): readonly string[] {
+export function waitReasons(machines: readonly PoolMachine[], fresh: readonly PoolMachine[]): readonly string[] {
   const unavailable = machines.filter(({ available }) => !available);
   if (unavailable.length === 0) return ['Machines that are being removed must be gone first'];
   const canary = isProven(fresh) ? undefined : fresh[0];

@@ -10,9 +10,11 @@ import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-par
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isAvailable, viewWorker } from '../scale/view-worker.ts';
 import type { Wait } from '../state/wait.ts';
+import { closedWindow, windowWait } from '../state/windows.ts';
 import {
   toRemoval,
   decideWorkerRollout,
+  waitReasons,
   type PoolMachine,
   type PoolRollout,
   type PoolGoal,
@@ -45,7 +47,9 @@ export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeploy
   const turn = turnReasons(state, deployment);
   if (turn.length > 0) return { subject, role: 'worker', reasons: turn, cause: { type: 'turn' } };
   const paused = pauseReasons(state, { role: 'worker', name: subject });
-  return paused.length === 0 ? undefined : { subject, role: 'worker', reasons: paused, person: true };
+  return paused.length === 0
+    ? windowWait(state, { role: 'worker', name: subject })
+    : { subject, role: 'worker', reasons: paused, person: true };
 }
 
 /** Returns the wait of a pool whose desired Kubernetes version needs a newer control plane first. Undefined: it does not wait for one. */
@@ -68,16 +72,32 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
   const gate = isProven ? gateWait(state, 'after-canary', { role: 'worker', name: owner }) : undefined;
   const goal: PoolGoal = { replicas, deletePolicy, leaving: pool.leaving, ...amounts };
   if (gate !== undefined) return { start: [], remove: removeWhileHeld(machines, goal), waiting: [gate] };
-  const decision = decideWorkerRollout(machines, goal);
+  const wanted = decideWorkerRollout(machines, goal);
+  const decision = closedWindow(state, { role: 'worker', name: owner }) === undefined ? wanted : finishBegun(wanted, machines, goal);
   if (upgrades.length > 0) return upgradeInPlace(state, pool, { machines, upgrades, decision });
   // The progress deadline does not apply while all that is left waits for a person.
   const hasDeadline = !isProven || machines.some(({ outdated, held }) => outdated && held !== true);
-  if (decision.action === 'wait') return { start: [], remove: [], ...waitFor(pool, decision.reasons, hasDeadline) };
+  if (decision.action === 'wait') return { start: [], remove: [], ...waitFor(state, pool, decision.reasons, hasDeadline) };
   const surge =
     decision.create === 0
       ? {}
       : { surge: { owner, role: 'worker' as const, count: decision.create, reasons: [...new Set([...pool.outdated.values()].flat())] } };
   return { start: [], remove: decision.remove, waiting: [], ...surge };
+}
+
+/** Limits a rolling update to the Machines that it has begun: it creates none, and removes only those that surge Machines replace. */
+function finishBegun(wanted: PoolRollout, machines: readonly PoolMachine[], { replicas }: PoolGoal): PoolRollout {
+  const remove = wanted.remove.slice(0, Math.max(0, machines.length - replicas));
+  if (remove.length > 0) return { ...wanted, create: 0, remove };
+  return {
+    action: 'wait',
+    create: 0,
+    remove,
+    reasons: waitReasons(
+      machines,
+      machines.filter(({ outdated }) => !outdated),
+    ),
+  };
 }
 
 type InPlace = { readonly machines: readonly PoolMachine[]; readonly upgrades: readonly PlannedStep[]; readonly decision: PoolRollout };
@@ -103,7 +123,7 @@ function upgradeInPlace(state: ClusterState, pool: Pool, { machines, upgrades, d
   const busy = new Set([...runningSteps(state).map(({ machine }) => machine), ...unwell.map(({ name }) => name)]);
   const start = upgrades.filter(({ machine = '' }) => (due.includes(machine) || begun.includes(machine)) && !busy.has(machine));
   const reasons = [...decision.reasons, ...unwell.map(({ name }) => `${name} is not available, and is upgraded only once it is available`)];
-  return { start, remove, ...(reasons.length === 0 ? { waiting: [] } : waitFor(pool, reasons)) };
+  return { start, remove, ...(reasons.length === 0 ? { waiting: [] } : waitFor(state, pool, reasons)) };
 }
 
 /**
@@ -135,6 +155,7 @@ function viewMachine(state: ClusterState, machine: Machine, { nodes, outdated, d
  * keep running, and the operation waits for a person.
  */
 function waitFor(
+  { windows }: ClusterState,
   { operation, deployment, machines, seenAt }: Pool,
   reasons: readonly string[],
   hasDeadline = true,
@@ -144,6 +165,7 @@ function waitFor(
   const lastProgress = Math.max(
     decided,
     operation.startedAt,
+    windows?.waitEndedAt ?? 0,
     ...machines.map(({ phaseSince, upgradedAt = 0 }) => Math.max(phaseSince, upgradedAt)),
   );
   if (!hasDeadline || seenAt - lastProgress <= progressDeadlineSeconds * 1000) {

@@ -23,7 +23,8 @@ function rollingOut(state: ClusterState, { role, name, updated, outdated, canary
   const holdUp = (state.holdUps ?? []).find((each) => concerns(each, { role, name }));
   const isPaused = pauseOf(state, { role, name }) !== undefined;
   const waitsForApproval = APPROVAL_GATES.some((gate) => waitingAt(state, gate).some((each) => concerns(each, { role, name })));
-  const reason = isPaused ? 'RolloutPaused' : waitsForApproval ? 'WaitingForApproval' : holdUp === undefined ? 'RollingOut' : 'HeldUp';
+  const held = holdUp?.cause?.type === 'window' ? 'WaitingForWindow' : 'HeldUp';
+  const reason = isPaused ? 'RolloutPaused' : waitsForApproval ? 'WaitingForApproval' : holdUp === undefined ? 'RollingOut' : held;
   const progress = `${outdated} outdated, ${updated} up to date`;
   const first = canary === undefined ? [] : [`${canary} is the first Machine with the new template`];
   const since = holdUp?.since ?? currentOperation(state)?.startedAt;

@@ -11,6 +11,7 @@ import { publishedBefore, wantedPublished } from './published.ts';
 import { oldestServing, wantedTemplates, type WantedTemplates } from './wanted-templates.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { ownerOfControlPlane, machinesOf } from '../state/owner.ts';
+import { isOutsideWindow, windowWait } from '../state/windows.ts';
 
 /** Reasons for replacement, by name, for the outdated Machines of one control plane or MachineDeployment. */
 export type Outdated = ReadonlyMap<string, readonly string[]>;
@@ -59,7 +60,7 @@ export function etcdReasons({ etcd }: Machine, { olderEtcd }: MachineTemplate): 
 
 /**
  * Returns why no Machine of a pool may be replaced yet: the control plane comes first. Empty: it may. If the control
- * plane's rollout is paused, only pools that need its new version wait.
+ * plane's rollout is paused, or waits for a window that the pool's rollout overrides, only pools that need its new version wait.
  */
 export function turnReasons(state: ClusterState, deployment: DesiredMachineDeployment): readonly string[] {
   if (goesBesidePaused(state, deployment)) return [];
@@ -81,8 +82,10 @@ export function addonsFirst(state: ClusterState, deployment: DesiredMachineDeplo
 }
 
 function goesBesidePaused(state: ClusterState, deployment: DesiredMachineDeployment): boolean {
-  const isPaused = pauseReasons(state, ownerOfControlPlane(state.desired)).length > 0;
-  return isPaused && !needsNewer(state, deployment);
+  const controlPlane = ownerOfControlPlane(state.desired);
+  const isPaused = pauseReasons(state, controlPlane).length > 0;
+  const isOverridden = windowWait(state, controlPlane) !== undefined && isOutsideWindow(state, { role: 'worker', name: deployment.name });
+  return (isPaused || isOverridden) && !needsNewer(state, deployment);
 }
 
 /** Returns why a pool cannot get its desired Kubernetes version yet: the control plane must be upgraded first. Empty: it need not wait. */

@@ -1,6 +1,15 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { automatic, isAutomatic, isOpen, isUnfinished, type Operation, type OperationVerb, followsSpecification } from './operation.ts';
+import {
+  automatic,
+  isAutomatic,
+  isOpen,
+  isUnfinished,
+  type Operation,
+  type OperationVerb,
+  followsSpecification,
+  rolloutVerbs,
+} from './operation.ts';
 import { includesScope } from './scope.ts';
 
 /**
@@ -24,7 +33,7 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
   const id = `${state.identity.name}-${verb}-${count}`;
   const isCovered = (other: Operation): boolean =>
     followsSpecification(other) ? includesScope(scope, other.scope) : ['delete', 'recover', other.verb].includes(verb);
-  const superseded = state.operations.filter((other) => isUnfinished(other) && isCovered(other));
+  const superseded = state.operations.filter((other) => isUnfinished(other) && isCovered(other) && !continuesBeside(state, other, verb));
   const supersedes = superseded.length === 0 ? undefined : superseded.map((other) => other.id);
   const operation: Operation = {
     id,
@@ -43,6 +52,15 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
     operationCount: count,
     version: state.version + 1,
   };
+}
+
+/**
+ * True if a rollout is not superseded by a new operation of this kind. In a cluster with maintenance windows a scale or repair ends without
+ * waiting for a window, so the rollout needs its own operation afterwards.
+ */
+export function continuesBeside({ desired }: ClusterState, { verb, phase }: Operation, next: OperationVerb): boolean {
+  if (desired.maintenanceSchedule === undefined) return false;
+  return phase === 'Running' && rolloutVerbs.includes(verb) && (next === 'scale' || next === 'repair');
 }
 
 /** Starts an operation that no person has asked for. Without `changes`, the operation lists its reason as its only change. */

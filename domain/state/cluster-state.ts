@@ -17,7 +17,7 @@ import type { RolloutControl } from './rollout-control.ts';
 import type { SkippedPhase, Step } from './step.ts';
 import type { Failure } from './failure.ts';
 import type { CommandedSchedule, PatchSchedule } from './schedules.ts';
-import type { DatedWait } from './wait.ts';
+import type { DatedWait, WindowWait } from './wait.ts';
 
 /** Cluster API's Cluster phases. Failed: the creation of the cluster was given up. */
 export type ClusterPhase = 'Pending' | 'Provisioning' | 'Provisioned' | 'Deleting' | 'Failed';
@@ -75,6 +75,13 @@ export type ClusterState = {
   readonly rollouts?: RolloutControl;
   /** Control planes and MachineDeployments whose next change has to wait, with the reasons. */
   readonly holdUps?: readonly DatedWait[];
+  /**
+   * What the MaintenanceSchedule forbade to begin when the planner last ran, and when such a wait last ended (epoch milliseconds). The
+   * planner's waits go into `holdUps` as usual.
+   */
+  readonly windows?: { readonly waits: readonly WindowWait[]; readonly waitEndedAt?: number };
+  /** Milliseconds that the newest steps have taken, by a key such as "machinedeployment/demo-md-0 JoinWorker". */
+  readonly durations?: Readonly<Record<string, readonly number[]>>;
   /** Current notices to people, such as a lost etcd quorum, each with the state of its delivery. */
   readonly notices?: readonly ToldNotice[];
   /** Background tasks of the cluster workflow that have failed and are being retried. */

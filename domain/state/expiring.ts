@@ -40,6 +40,14 @@ function renewalDaysOf(desired: Wanted): number {
   return whyIrreplaceable(desired, { role: 'control-plane' }) === undefined ? days / 2 : days;
 }
 
+/** Number of days before their expiry from which certificates no longer wait for a maintenance window. */
+const urgentDays = 14;
+
+/** Returns the latest time (epoch milliseconds) for which a renewal waits. Short-lived certificates may wait for half of their last days. */
+export function renewAtLatest({ endsAt }: CertificateEnd, desired: Wanted): number {
+  return endsAt - Math.min(urgentDays, renewalDaysOf(desired) / 2) * dayMs;
+}
+
 export function describeEnd({ kind, name, endsAt }: CertificateEnd): string {
   const until = describeDate(endsAt);
   return kind === 'authority'

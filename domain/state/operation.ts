@@ -119,6 +119,8 @@ export type Operation = {
   readonly unpatched?: readonly string[];
   /** Claims whose data a user has agreed to lose (--allow-data-loss). The agreement ends with the operation. */
   readonly mayLose?: readonly string[];
+  /** Who let the operation run outside of maintenance windows, when (epoch milliseconds, workflow time) and why. */
+  readonly outsideWindow?: { readonly actor: string; readonly at: number; readonly reason: string };
   /** Name of the backup taken before the first control-plane Machine was replaced. */
   readonly snapshot?: string;
   /** When the operation began (epoch milliseconds, workflow time). */
@@ -146,6 +148,9 @@ export const autoscaler = 'autoscaler';
 export function isAutomatic({ actor }: Pick<Operation, 'actor'>): boolean {
   return actor === automatic || actor === autoscaler;
 }
+
+/** Operations that roll out Machines, and so must wait while a rollout is held. Other operations finish regardless. */
+export const rolloutVerbs: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
 
 export const openPhases: readonly OperationPhase[] = ['Running', 'Blocked', 'Cancelling', 'Undoing'];
 

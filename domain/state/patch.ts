@@ -3,6 +3,7 @@ import { hasJoined, isStaying, type Machine } from './machine.ts';
 import { isOpen, type Operation } from './operation.ts';
 import { unfinishedOperations } from './operations-of.ts';
 import { isStepRunning } from './plan-parts.ts';
+import { isWaitingForWindow } from './windows.ts';
 
 /** Returns the patch that is Running, Blocked or Cancelling. A cluster has at most one. */
 export function openPatch({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
@@ -17,11 +18,13 @@ export function machinesToPatch({ machines }: Pick<ClusterState, 'machines'>, { 
 
 /**
  * Returns a Running or Cancelling operation that must end before the next host is patched. While a Machine is half upgraded, any unfinished
- * operation counts.
+ * operation counts. One that waits for a maintenance window does not.
  */
 export function beforePatch(state: ClusterState): Operation | undefined {
   const isHalfUpgraded = state.machines.some(({ upgrading }) => upgrading !== undefined);
-  return unfinishedOperations(state).find(({ phase }) => isHalfUpgraded || phase === 'Running' || phase === 'Cancelling');
+  return unfinishedOperations(state).find(
+    (other) => isHalfUpgraded || other.phase === 'Cancelling' || (other.phase === 'Running' && !isWaitingForWindow(state, other)),
+  );
 }
 
 export function isBeingPatched(state: ClusterState, machine: Machine): boolean {

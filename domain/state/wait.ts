@@ -36,6 +36,8 @@ export type WaitCause =
   | { readonly type: 'gate'; readonly gate: ApprovalGate }
   /** A pool's rollout comes after that of the control plane or the add-ons. */
   | { readonly type: 'turn' }
+  /** The work would not end within a maintenance window. The wait's `until` is undefined if no window is long enough. */
+  | { readonly type: 'window' }
   /** Another operation goes first. */
   | { readonly type: 'operation'; readonly id: string }
   /** The removal of these Machines would lose data that no person has given up. */
@@ -49,6 +51,9 @@ export type WaitCause =
 
 /** A wait as the cluster state keeps it. */
 export type DatedWait = Wait & { readonly since: number };
+
+/** A wait for a maintenance window. `finishing`: the rollout first finishes the Machines that it has begun. */
+export type WindowWait = Wait & { readonly finishing?: true };
 
 /** Returns the cause of the wait if it has this type. */
 export function causeOf<Type extends WaitCause['type']>(

@@ -12,6 +12,7 @@ import { remediationsUnderWay } from '../state/remediation.ts';
 import { describePart } from '../state/scope.ts';
 import { machinesDown } from './machines-down.ts';
 import { servingHost } from '../state/serving-host.ts';
+import { windowHoldUps } from './window-status.ts';
 
 /** An object as the CLI prints it. Its phase may be any text, because `get --watch` shows removed objects as "Deleted". */
 export type ViewBy<Viewer extends (...facts: never[]) => object> = Omit<ReturnType<Viewer>, 'phase'> & { readonly phase: string };
@@ -48,9 +49,22 @@ export function viewCluster(state: ClusterState) {
     operation: operation === undefined ? null : viewOperation(identity.name, operation),
     operations: operations.filter(isOpen).map((each) => viewOperation(identity.name, each)),
     rollout: rolloutOf(state),
+    ...(desired.maintenanceSchedule !== undefined && { windowWaits: viewWindowWaits(state) }),
     ...(repairing.length === 0 ? {} : { repairing }),
     ...(paused === undefined ? {} : { paused: { actor: paused.actor, reason: paused.reason ?? null, since: isoTime(paused.at) } }),
   } as const;
+}
+
+/** Returns what waits for a maintenance window: an owner's rollout, a patch or a renewal. */
+function viewWindowWaits(state: ClusterState) {
+  return windowHoldUps(state).map(({ operationId, subject, since, until, reasons }) => ({
+    operation: operationId,
+    subject,
+    since: isoTime(since),
+    /** When the next window opens that is long enough. null: none is, so a person has to act. */
+    opensAt: isoTimeOrNull(until),
+    reasons,
+  }));
 }
 
 /** Returns the state of the first unfinished rollout, such as "RollingOut" or "WaitingForApproval". null: no Machine is outdated. */
@@ -100,7 +114,7 @@ function machineViewer(state: ClusterState) {
 }
 
 export function viewOperation(cluster: string, operation: Operation) {
-  const { id, verb, phase, actor, onFailure, reason, scope, supersededBy, startedAt, endedAt, evidence } = operation;
+  const { id, verb, phase, actor, onFailure, reason, scope, supersededBy, startedAt, endedAt, evidence, outsideWindow } = operation;
   return {
     kind: 'Operation',
     id,
@@ -113,6 +127,7 @@ export function viewOperation(cluster: string, operation: Operation) {
     /** Owners and Machines that the operation changes, for example "machinedeployment/demo-md-0". null: the whole cluster. */
     scope: scope?.map(describePart) ?? null,
     ...defined({ supersededBy }),
+    ...(outsideWindow !== undefined && { outsideWindow: { ...outsideWindow, at: isoTime(outsideWindow.at) } }),
     startedAt: isoTime(startedAt),
     endedAt: isoTimeOrNull(endedAt),
     evidence: evidence ?? null,

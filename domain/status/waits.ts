@@ -21,6 +21,7 @@ import { describeFailures } from './record-failure.ts';
 import { patienceMs, type ExplainedWait } from './waiting.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
+import { windowWaits } from './window-status.ts';
 
 /**
  * How long failing preflight checks may delay a control-plane change before users are notified. MachineDeployments use
@@ -43,6 +44,7 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...heldRemediations(state, now),
     ...driftWaits(state),
     ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp)),
+    ...windowWaits(state),
     ...patchWaits(state),
     ...breakfixWaits(state),
     ...cancelledWaits(state),
@@ -173,6 +175,7 @@ function driftWaits(state: ClusterState): readonly ExplainedWait[] {
 function holdUpWaits(seen: Seen, holdUp: DatedWait): readonly ExplainedWait[] {
   const { state } = seen;
   const { subject, role, reasons, since } = holdUp;
+  if (causeOf(holdUp, 'window') !== undefined) return [];
   const isControlPlane = role !== 'worker' && subject === state.desired.controlPlane.name;
   // If etcd has lost its quorum, that is reported separately and already explains why the control plane waits.
   if (isControlPlane && isMajorityLost(seen)) return [];

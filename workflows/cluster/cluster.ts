@@ -184,7 +184,13 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, busyLoop }: U
     return;
   }
   const state = inbox.current();
-  const dates = [nextDue(state, now)?.at, nextRemediation(state, now), nextNotice(state, now), ...maintenanceRetries(state, now)];
+  const dates = [
+    nextDue(state, now)?.at,
+    nextRemediation(state, now),
+    nextNotice(state, now),
+    ...maintenanceRetries(state, now),
+    ...(state.windows?.waits ?? []).map(({ until }) => until),
+  ];
   const waits = [...rechecks, ...dates.map((at) => (at === undefined ? undefined : Math.max(1, at - now)))].filter(
     (wait) => wait !== undefined,
   );

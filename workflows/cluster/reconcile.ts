@@ -12,6 +12,7 @@ import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import { correctDrift } from '../../domain/commands/correct-drift.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
+import { recordWindows } from '../../domain/rollout/decide-windows.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { ensureMachinesNamed } from './allocate-machines.ts';
@@ -46,7 +47,7 @@ export async function reconcile(
     failures,
   }: { readonly recorder: ClusterRecorder; readonly skips: SkipSignaller; readonly shortSteps: ShortSteps; readonly failures: Failures },
 ): Promise<StepPlan | undefined> {
-  inbox.update((state) => beginMaintenance(state, Date.now()));
+  inbox.update((state) => recordWindows(beginMaintenance(state, Date.now()), Date.now()));
   inbox.update((state) => beginDue(correctDrift(beginRemediations(state, Date.now()), Date.now()), Date.now()));
   await ifBlocked(inbox, askForHosts);
   await skips.deliver(inbox.current());
@@ -92,7 +93,7 @@ async function planWithFacts(
   inbox: ClusterInbox,
   awaited: readonly Wait[],
 ): Promise<{ readonly plan: ClusterStepPlan; readonly facts?: PlanFacts }> {
-  const plan = planSteps(inbox.current(), undefined, awaited);
+  const plan = planNow(inbox, undefined, awaited);
   const { allocation } = inbox.current();
   if (plan.action !== 'observe' || allocation === undefined) return { plan };
   const { machines } = inbox.current();
@@ -101,5 +102,11 @@ async function planWithFacts(
   inbox.update((state) => recordUpgradeWays(recordEtcdVersions(state, facts.etcd), facts));
   // A command may have changed the cluster's state while Nodes and etcd were being read. The observations are still valid, so the planner
   // combines them with the newest state.
-  return { plan: planSteps(inbox.current(), facts, awaited), facts };
+  return { plan: planNow(inbox, facts, awaited), facts };
+}
+
+/** Looks at the maintenance windows before it plans, because one may have closed while an activity ran. */
+function planNow(inbox: ClusterInbox, facts: PlanFacts | undefined, awaited: readonly Wait[]): ClusterStepPlan {
+  inbox.update((state) => recordWindows(state, Date.now()));
+  return planSteps(inbox.current(), facts, awaited);
 }

@@ -18,6 +18,7 @@ import { readExtendedResources } from '../../../api/extended-resources.ts';
 import { withoutEmpty } from '../../../api/generate/without-empty.ts';
 import { kubeletSettings, type HostSize } from '../../kubeadm/kubelet-drop-in.ts';
 import { countRoom, findSpec, nodeLabelsOf, withSpec, type OrderSpec, type PoolState } from '../../hosts/order.ts';
+import { restsUntilWindow } from '../../state/windows.ts';
 
 export type Installation = {
   /** Hosts in Slipway's inventory. Set only if the cluster's Machines run on hosts. */
@@ -76,7 +77,7 @@ function standingOf(
     namespace: state.desired.namespace,
     name: deployment.name,
     target: deployment.replicas,
-    ...(outdatedWorkers(state, deployment).size > 0 && { rollingOut: true as const }),
+    ...(outdatedWorkers(state, deployment).size > 0 && !restsUntilWindow(state, owner) && { rollingOut: true as const }),
     ...defined({ busy: findBusy(state, owner) }),
     manifest: {
       labels: { ...labelsOf(deployment, used.length === 0 ? architecture : only), ...(spec && nodeLabelsOf(spec)) },

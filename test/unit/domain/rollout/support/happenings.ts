@@ -12,6 +12,7 @@ import { hasJoined, isStaying, type Machine } from '../../../../../domain/state/
 import { planSteps } from '../../../../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../../../../domain/plan/step-plan.ts';
 import { recordEtcdVersions } from '../../../../../domain/rollout/etcd-versions.ts';
+import { recordWindows } from '../../../../../domain/rollout/decide-windows.ts';
 import { goOn } from '../../../../../domain/commands/go-on.ts';
 import { rolloutId } from '../../../../../domain/rollout/wanted-templates.ts';
 import { continueOperation } from '../../../../../domain/commands/continue-operation.ts';
@@ -48,7 +49,8 @@ const notReady = { phase: 'Node ready', error: 'NodeNotReadyError', message: 'it
 
 /** Simulates one pass of the cluster workflow's loop: plans steps and records them as started, without running them. */
 export function look(world: World): Look {
-  const before = nameMachines(world);
+  const named = nameMachines(world);
+  const before = { ...named, state: recordWindows(named.state, world.now) };
   const blind = planSteps(before.state);
   const facts = blind.action === 'observe' ? factsOf(before) : undefined;
   const seen = facts === undefined ? before : { ...before, state: recordEtcdVersions(before.state, facts.etcd) };

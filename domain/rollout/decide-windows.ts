@@ -1,0 +1,139 @@
+import { defined } from '../../api/defined.ts';
+import { describeLocalTime, findWindow, type MaintenanceSchedule } from '../../api/maintenance-schedule.ts';
+import { writeSeconds } from '../../api/validation/durations.ts';
+import { startAutomatic } from '../state/accept-command.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { estimateSteps, type Estimate, type MeasuredStep } from '../state/durations.ts';
+import { describeEnd, renewAtLatest } from '../state/expiring.ts';
+import { isStaying } from '../state/machine.ts';
+import { openMaintenance } from '../state/maintenance.ts';
+import { automatic, type Operation } from '../state/operation.ts';
+import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
+import { findDesired, machinesOf, ownerOf, ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
+import { machinesToPatch, openPatch } from '../state/patch.ts';
+import { touchesOwner } from '../state/scope.ts';
+import { bump, withOperation } from '../state/update-state.ts';
+import type { Wait, WindowWait } from '../state/wait.ts';
+import { closedWindow, isOutsideWindow, isWaitingForWindow, windowWaitOf } from '../state/windows.ts';
+import { pauseOf } from './hold-rollout.ts';
+import { behindTemplate, outdatedControlPlanes, outdatedWorkers } from './rollout-turn.ts';
+import { planUpgrade } from './upgrade-way.ts';
+
+/** The next Machine of a rollout or patch, or a renewal of certificates. It must fit into a maintenance window. */
+export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing'> & { readonly estimate: Estimate };
+
+/**
+ * Records what may not begin at `now` because of the cluster's MaintenanceSchedule. The planner has no clock and reads this record, so
+ * call this right before planning. Returns the same state if nothing changes.
+ */
+export function recordWindows(state: ClusterState, now: number): ClusterState {
+  const { maintenanceSchedule: schedule } = state.desired;
+  const waits = schedule === undefined ? [] : findWork(state).flatMap((work) => waitForWindow(schedule, work, now) ?? []);
+  const recorded = withWaits(state, waits, now);
+  const urgent = renewInTime(recorded, now);
+  return urgent === undefined ? withoutCheckAtStart(recorded) : recordWindows(urgent, now);
+}
+
+/** Returns the work that is left and that no override has freed from the windows. */
+export function findWork(state: ClusterState): readonly WindowWork[] {
+  // A cluster that is being created or deleted has no workloads to protect. An adoption or recovery has the phase of a creation.
+  const isTakenOver = unfinishedOperations(state).some(({ verb }) => verb === 'adopt' || verb === 'recover');
+  if (state.phase !== 'Provisioned' && !isTakenOver) return [];
+  const rollouts = ownersIn(state.desired).filter((owner) => isToRollOut(state, owner) && !isOutsideWindow(state, owner));
+  const patch = openPatch(state);
+  const [next] = patch === undefined ? [] : machinesToPatch(state, patch);
+  return [
+    ...rollouts.map((owner) => nextOfRollout(state, owner)),
+    ...(next === undefined ? [] : nextStep(state, patch, { kind: 'PatchMachine', owner: ownerOf(next), machine: next.name })),
+    ...nextStep(state, openMaintenance(state, 'renew'), { kind: 'RenewCertificates', owner: ownerOfControlPlane(state.desired) }),
+  ];
+}
+
+function isToRollOut(state: ClusterState, owner: Owner): boolean {
+  const wanted = findDesired(state.desired, owner);
+  if (wanted === undefined || pauseOf(state, owner) !== undefined) return false;
+  return !('nodeRegistration' in wanted && wanted.rollout?.strategy === 'OnDelete') && behindTemplate(state, wanted).size > 0;
+}
+
+function nextOfRollout(state: ClusterState, owner: Owner): WindowWork {
+  const pool = state.desired.machineDeployments.find(({ name }) => owner.role === 'worker' && name === owner.name);
+  const { replicas } = pool ?? state.desired.controlPlane;
+  const outdated = pool === undefined ? outdatedControlPlanes(state) : outdatedWorkers(state, pool);
+  // The unneeded replacement of a Machine that has recovered is no surge Machine, so no outdated Machine is drained for it.
+  const staying = machinesOf(state.machines, owner).filter(
+    (each) => isStaying(each) && (each.madeInVain !== true || outdated.has(each.name)),
+  );
+  const hasSurge = staying.length > replicas && staying.some(({ name }) => !outdated.has(name));
+  const hasBegun = hasSurge || staying.some(({ upgrading }) => upgrading !== undefined);
+  const work = { subject: owner.name, role: owner.role, ...(hasBegun && { finishing: true as const }) };
+  const next = staying.find(({ name }) => outdated.has(name));
+  if (next !== undefined && planUpgrade(state, next) !== undefined) {
+    return { ...work, estimate: estimateSteps(state, owner, ['UpgradeMachine']) };
+  }
+  const join: readonly MeasuredStep[] = pool === undefined ? ['PrepareControlPlane', 'JoinControlPlane'] : ['JoinWorker'];
+  const { ms, isMeasured } = estimateSteps(state, owner, ['ProvisionMachine', ...join, 'RemoveMachine']);
+  return { ...work, estimate: { ms: ms + (pool?.minReadySeconds ?? 0) * 1000, isMeasured } };
+}
+
+/** Returns the next step of a patch or renewal, unless the step has begun: a retry does not wait. */
+function nextStep(
+  state: ClusterState,
+  operation: Operation | undefined,
+  { kind, owner, machine }: { readonly kind: MeasuredStep; readonly owner: Owner; readonly machine?: string },
+): readonly WindowWork[] {
+  if (operation?.phase !== 'Running' || operation.outsideWindow !== undefined) return [];
+  const hasBegun = state.steps.some((step) => step.operation === operation.id && step.kind === kind && step.machine === machine);
+  return hasBegun ? [] : [{ subject: operation.id, estimate: estimateSteps(state, owner, [kind]) }];
+}
+
+/** Returns the wait of work that would not end within the current window. Undefined: it may begin now. */
+export function waitForWindow(schedule: MaintenanceSchedule, { estimate, ...work }: WindowWork, now: number): WindowWait | undefined {
+  const until = findWindow(schedule, now, estimate.ms)?.start;
+  if (until !== undefined && until <= now) return undefined;
+  const reason =
+    until === undefined
+      ? 'no maintenance window is long enough'
+      : `waits for the maintenance window that opens at ${describeLocalTime(until, schedule)}`;
+  const needs = `needs ${writeSeconds(Math.ceil(estimate.ms / 60_000) * 60)} of a window, as ${estimate.isMeasured ? 'measured' : 'assumed'}`;
+  return { ...work, cause: { type: 'window' }, reasons: [reason, needs], ...defined({ until }) };
+}
+
+function withWaits(state: ClusterState, waits: readonly WindowWait[], now: number): ClusterState {
+  const { waits: before = [] } = state.windows ?? {};
+  if (JSON.stringify(before) === JSON.stringify(waits)) return state;
+  const hasEnded = ({ subject, role }: Wait): boolean => !waits.some((wait) => wait.subject === subject && wait.role === role);
+  return bump({ ...state, windows: { ...state.windows, waits, ...(before.some(hasEnded) && { waitEndedAt: now }) } });
+}
+
+/** Overrides the windows for a renewal whose window opens too close to the expiry of a certificate. Undefined: there is no such renewal. */
+function renewInTime(state: ClusterState, now: number): ClusterState | undefined {
+  const renewal = openMaintenance(state, 'renew');
+  const wait = renewal && windowWaitOf(state, renewal);
+  const first = state.health?.expiring?.certificates.find(({ kind }) => kind === 'machine');
+  if (renewal === undefined || wait === undefined || first === undefined) return undefined;
+  if (wait.until !== undefined && wait.until <= renewAtLatest(first, state.desired)) return undefined;
+  const reason = `${describeEnd(first)}, and no maintenance window opens early enough`;
+  return withOperation(state, { ...renewal, outsideWindow: { actor: automatic, at: now, reason } });
+}
+
+/**
+ * Drops the comparison of the whole confirmed plan for operations that wait, because a remediation or a change of the windows alters its
+ * hash before the window opens. Each step is still compared with the plan.
+ */
+function withoutCheckAtStart(state: ClusterState): ClusterState {
+  return state.operations.reduce((before, operation) => {
+    const { plan } = operation;
+    if (plan === undefined || plan.checked === true || !isWaitingForWindow(state, operation)) return before;
+    return withOperation(before, { ...operation, plan: { ...plan, checked: true } });
+  }, state);
+}
+
+/** Starts an operation for the rollouts that an operation such as a recovery has left, because it does not wait for a window itself. */
+export function continueInWindow(state: ClusterState, ended: Operation, now: number): ClusterState {
+  if (state.windows === undefined) return state;
+  const scope = ownersIn(state.desired).filter(
+    (owner) => touchesOwner(ended.scope, owner) && operationOfOwner(state, owner) === undefined && isToRollOut(state, owner),
+  );
+  if (scope.every((owner) => closedWindow(state, owner) === undefined)) return state;
+  return startAutomatic(state, { verb: 'apply', scope, reason: `${ended.id} has left a rollout for the next maintenance window`, now });
+}

@@ -1,0 +1,49 @@
+import type { ClusterState } from './cluster-state.ts';
+import { rolloutVerbs, type Operation, type OperationVerb } from './operation.ts';
+import { operationOfOwner, runningStepsOf, unfinishedOperations } from './operations-of.ts';
+import { ownerOfControlPlane, ownersIn, type Owner } from './owner.ts';
+import { includesOwner } from './scope.ts';
+import { concerns, type Wait } from './wait.ts';
+
+/** True for the kinds of operations that wait for maintenance windows. Others end, and leave a rollout for later. */
+export function keepsToWindows(verb: OperationVerb | undefined): boolean {
+  return [...rolloutVerbs, 'patch', 'renew'].some((each) => each === verb);
+}
+
+/** Returns the wait of an owner whose rollout may begin no Machine now, also while it finishes those that it has begun. */
+export function closedWindow({ windows }: ClusterState, owner: Owner): Wait | undefined {
+  return windows?.waits.find((wait) => concerns(wait, owner));
+}
+
+/** Returns the wait of an owner whose rollout has finished the Machines that it had begun, and may begin no other. */
+export function windowWait(state: ClusterState, owner: Owner): Wait | undefined {
+  return state.windows?.waits.find((wait) => concerns(wait, owner) && wait.finishing !== true);
+}
+
+/** Returns the wait of a patch or renewal that may not begin its next step now. */
+export function windowWaitOf({ windows }: ClusterState, { id }: Operation): Wait | undefined {
+  return windows?.waits.find(({ subject, role }) => subject === id && role === undefined);
+}
+
+/** Returns the operation that an owner's rollout belongs to. A scale that runs beside the rollout does not count. */
+export function rolloutOperation(state: ClusterState, owner: Owner): Operation | undefined {
+  const rollout = unfinishedOperations(state).findLast(({ verb, scope }) => rolloutVerbs.includes(verb) && includesOwner(scope, owner));
+  return rollout ?? operationOfOwner(state, owner);
+}
+
+export function isOutsideWindow(state: ClusterState, owner: Owner): boolean {
+  return rolloutOperation(state, owner)?.outsideWindow !== undefined;
+}
+
+/** True if no Machine of the owner is replaced before a window opens: it waits for one itself, or follows a control plane that does. */
+export function restsUntilWindow(state: ClusterState, owner: Owner): boolean {
+  if (state.windows === undefined || isOutsideWindow(state, owner)) return false;
+  return (windowWait(state, owner) ?? windowWait(state, ownerOfControlPlane(state.desired))) !== undefined;
+}
+
+/** True if the operation runs no step, and cannot end before a maintenance window opens. */
+export function isWaitingForWindow(state: ClusterState, operation: Operation): boolean {
+  if (state.windows === undefined || operation.phase !== 'Running' || runningStepsOf(state, operation).length > 0) return false;
+  if (windowWaitOf(state, operation) !== undefined) return true;
+  return ownersIn(state.desired).some((owner) => includesOwner(operation.scope, owner) && restsUntilWindow(state, owner));
+}
