@@ -8,6 +8,7 @@ import { describePause, pauseThatHolds } from '../../domain/state/pause-cluster.
 import { touchesOwner } from '../../domain/state/scope.ts';
 import type { Step } from '../../domain/state/step.ts';
 import { concerns } from '../../domain/state/wait.ts';
+import { windowWait } from '../../domain/state/windows.ts';
 import { describeDown, machinesDown, type Down } from '../../domain/status/machines-down.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { countEqualRows, type CountedRow } from '../render/equal-rows.ts';
@@ -103,10 +104,11 @@ function patchRows(operation: Operation, steps: readonly Step[], progress: Progr
   if (!isOpen(operation)) return rows;
   const left = machinesToPatch(state, operation).filter(({ name }) => !steps.some(({ machine }) => machine === name)).length;
   const other = beforePatch(state);
+  const controlPlane = { role: 'control-plane', name: state.desired.controlPlane.name } as const;
   const text = other === undefined ? 'one at a time' : `waiting for ${other.id}`;
   return [
     ...rows,
-    ...holdUpRows({ role: 'control-plane', name: state.desired.controlPlane.name }, progress),
+    ...(windowWait(state, controlPlane) === undefined ? holdUpRows(controlPlane, progress) : []),
     ...(left === 0 ? [] : [row('waiting', { name: `${left} more`, took: '', text })]),
   ];
 }

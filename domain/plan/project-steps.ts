@@ -1,7 +1,7 @@
 import { nameMachine } from '../../api/machine-naming.ts';
 import { applyReport } from '../progress/apply-report.ts';
 import { recordStarted } from '../progress/record-started.ts';
-import { addMachines } from '../state/update-state.ts';
+import { addMachines, withOperation } from '../state/update-state.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
@@ -11,7 +11,7 @@ import type { StepKind } from '../state/step.ts';
 import { nameMissingMachines } from './name-machines.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { runningSteps, type PlannedSurge } from '../state/plan-parts.ts';
-import { planSteps } from './plan-steps.ts';
+import { planSteps, type ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
 import { projectFacts, settleFacts } from './project-facts.ts';
 import { recordEtcdVersions } from '../rollout/etcd-versions.ts';
@@ -42,14 +42,9 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   const replaced = (): boolean => steps.some(({ from }) => from !== undefined);
   let seen = facts;
   let waits: ClusterPlan['waiting'] = [];
-  let current = withGatesOpen(recordUpgradeWays(state, facts));
-  // The preview of a rollout or patch shows the steps of later windows too. That of a scale or repair ends where the operation does.
-  const { windows: _closed, ...unlimited } = current;
-  const waitsForWindows = keepsToWindows(currentOperation(state, operation)?.verb);
-  const heedWindows = (before: ClusterState): ClusterState => (waitsForWindows ? before : recordWindows(before, facts.nodes.at));
-  if (waitsForWindows) current = unlimited;
+  let current = withLaterWindows(withGatesOpen(recordUpgradeWays(state, facts)), operation);
   for (let round = 1; round <= maximumRounds; round += 1) {
-    let look = lookAhead(heedWindows(nameNewMachines(current)), state, seen);
+    let look = lookAhead(recordWindows(nameNewMachines(current), facts.nodes.at), state, seen);
     if (look.plan.action === 'wait' && waits.length === 0) {
       const settled = settleFacts(facts);
       const later = lookAhead(look.state, state, settled);
@@ -63,7 +58,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
     if (plan.action !== 'start') {
       return {
         steps,
-        waiting: waitingOf(state, plan),
+        waiting: waitingOf(state, withoutWindowWaits(current, plan, operation)),
         ...(waits.length > 0 ? { waits } : {}),
         ...(gates.length > 0 && replaced() ? { gates } : {}),
       };
@@ -75,6 +70,19 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
     }, started);
   }
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);
+}
+
+/** Frees a rollout or patch from the maintenance windows, so that its preview also shows the steps of later windows. */
+function withLaterWindows(state: ClusterState, id: string): ClusterState {
+  const operation = currentOperation(state, id);
+  if (state.desired.maintenanceSchedule === undefined || operation === undefined || !keepsToWindows(operation.verb)) return state;
+  return withOperation(state, { ...operation, outsideWindow: { actor: '', at: 0, reason: '' } });
+}
+
+/** Drops the waits of rollouts that rest until a window opens, if the previewed operation ends without them. */
+function withoutWindowWaits({ windows }: ClusterState, plan: ClusterStepPlan, id: string): StepPlan {
+  if ((windows?.waits ?? []).length === 0 || plan.operations.get(id)?.action !== 'finished') return plan;
+  return { ...plan, waiting: plan.waiting.filter(({ cause }) => cause?.type !== 'window' && cause?.type !== 'turn') };
 }
 
 function endOf(kind: StepKind, facts: PlanFacts): number {

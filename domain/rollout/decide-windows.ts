@@ -94,7 +94,8 @@ export function waitForWindow(schedule: MaintenanceSchedule, { estimate, ...work
     until === undefined
       ? 'no maintenance window is long enough'
       : `waits for the maintenance window that opens at ${describeLocalTime(until, schedule)}`;
-  const needs = `needs ${writeSeconds(Math.ceil(estimate.ms / 60_000) * 60)} of a window, as ${estimate.isMeasured ? 'measured' : 'assumed'}`;
+  const time = writeSeconds(Math.ceil(estimate.ms / 60_000) * 60);
+  const needs = `needs ${time} at a time (${estimate.isMeasured ? 'as measured' : 'not measured yet'})`;
   return { ...work, cause: { type: 'window' }, reasons: [reason, needs], ...defined({ until }) };
 }
 

@@ -169,3 +169,11 @@ test('templates behave as in Go, and neither share their definitions nor their d
   const rendered = await render(templates.map((template) => ({ template: asInClusterApi(template), data })));
   expect(rendered).toEqual([{ text: 'b .a.b .a.b }} 3 1.5' }, { text: 'one' }, { text: 'two float64' }, { text: '2' }]);
 });
+
+test('a MaintenanceSchedule applies to a Cluster with a topology', async () => {
+  const spec = 'spec: {clusterName: demo, windows: [{days: [sat], start: 22:00, end: 04:00}]}';
+  const result = await read(
+    `${manifest}---\napiVersion: slipway.dev/v1alpha1\nkind: MaintenanceSchedule\nmetadata: {name: nights}\n${spec}\n`,
+  );
+  expect(result).toMatchObject({ cluster: { maintenanceSchedule: { windows: [{ days: ['sat'], start: '22:00', end: '04:00' }] } } });
+});

@@ -42,12 +42,10 @@ describe('MaintenanceSchedule in a manifest', () => {
     ]);
   });
 
-  test("the manual's example is valid beside a Cluster with a topology", () => {
-    const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
-    const [, example] = /```yaml\n([^`]*kind: MaintenanceSchedule[^`]*)```/.exec(read('docs/rollouts.md')) ?? [];
-    const topology = read('test/fixtures/cluster-class.yaml');
-    const plain = parseManifest(topology);
-    const text = `${topology}\n---\n${example?.replace('clusterName: prod', `clusterName: ${plain.ok ? plain.cluster.name : ''}`)}`;
+  test("the manual's example is valid", () => {
+    const page = readFileSync(new URL('../../../docs/rollouts.md', import.meta.url), 'utf8');
+    const [, example] = /```yaml\n([^`]*kind: MaintenanceSchedule[^`]*)```/.exec(page) ?? [];
+    const text = `${writeDocuments(makeManifest())}\n---\n${example?.replaceAll('prod', 'demo')}`;
     expect(parseManifest(text)).toMatchObject({
       cluster: { maintenanceSchedule: { windows: [nightly], blackouts: [{ from: '2026-12-20', to: '2027-01-03' }] } },
     });

@@ -10,6 +10,7 @@ import { versionsOnTheWay } from '../../../../domain/plan/project-step.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import { findHold } from '../../../../domain/remediation/find-hold.ts';
+import { recordWindows } from '../../../../domain/rollout/decide-windows.ts';
 import { recordEtcdVersions } from '../../../../domain/rollout/etcd-versions.ts';
 import { certificatesDueAt } from '../../../../domain/rollout/outdated.ts';
 import { recordUpgradeWays } from '../../../../domain/rollout/upgrade-way.ts';
@@ -80,7 +81,7 @@ function planOf(state: ClusterState, free = 0) {
 
 /** Starts the next steps as the cluster workflow does. */
 function pass(before: ClusterState, facts = factsOf(before)): ClusterState {
-  return onePass(recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts), later, facts).state;
+  return onePass(recordWindows(recordUpgradeWays(recordEtcdVersions(before, facts.etcd), facts), later), later, facts).state;
 }
 
 const end = (state: ClusterState, outcome: StepOutcome, phases: readonly (PhaseName | PhaseRecord)[] = []) =>
@@ -343,4 +344,17 @@ describe('during an upgrade in place of a control plane, remediation', () => {
   test("a user's remediation request is refused for a Machine that is being upgraded in place", () => {
     expect(remediate(running, { machine: marked(running)[0]?.name ?? '', actor }, later)).toMatchObject({ action: 'refuse' });
   });
+});
+
+test.for([
+  ['a control plane', 1],
+  ['a worker', 4],
+] as const)('after its window has closed, the stopped upgrade of %s is finished, and no other begins', ([, count]) => {
+  const stopped = end(untilUpgrade(upgraded(onHosts({ controlPlanes: 3, workers: 3 })), count), blocked, inKubeadm);
+  const maintenanceSchedule = { blackouts: [{ from: '2027-01-01', to: '2027-12-31' }] };
+  const closed = { ...stopped, desired: { ...stopped.desired, maintenanceSchedule } };
+  const retried = pass(accepted(resume(closed, { how: 'retry', actor }, later)));
+  expect(runningSteps(retried)).toMatchObject([{ kind: 'UpgradeMachine', machine: marked(stopped)[0]?.name }]);
+  const after = pass(end(retried, { kind: 'done' }));
+  expect([runningSteps(after), currentOperation(after)?.phase]).toEqual([[], 'Running']);
 });

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { WEEKDAYS, type MaintenanceSchedule } from '../../../../api/maintenance-schedule.ts';
+import { groupsOfCluster } from '../../../../domain/autoscaler/read/groups-of-cluster.ts';
 import { autoscaleGroup } from '../../../../domain/commands/autoscale.ts';
 import { decide, type CommandName, type Requests } from '../../../../domain/commands/commands.ts';
 import { correctDrift } from '../../../../domain/commands/correct-drift.ts';
@@ -115,6 +116,13 @@ describe.each([
   });
 
   test('the autoscaler grows the pool', () => {
+    const sizes = { min: '1', max: '5' };
+    const annotations = Object.fromEntries(
+      Object.entries(sizes).map(([end, size]) => [`cluster.x-k8s.io/cluster-api-autoscaler-node-group-${end}-size`, size]),
+    );
+    const desired = withPools({ metadata: { labels: {}, annotations } })(waiting.state.desired);
+    const [{ rollingOut, busy } = {}] = groupsOfCluster({ ...waiting.state, desired }).nodeGroups;
+    expect([rollingOut, busy]).toEqual([undefined, { message: expect.stringContaining('demo-apply-2') }]);
     const growth = { group: poolOwner.name, from: 3, to: 4, reason: 'Pods are Pending' };
     const grown = run(change(waiting, (state) => accepted(autoscaleGroup(state, growth, waiting.now))));
     expect([stands(grown), added(grown, waiting)]).toEqual([['apply Running', 'scale Succeeded'], ['w-4']]);
@@ -146,8 +154,8 @@ describe.each([
 
   test('the plan of a scale removes no Machine', () => {
     const scaling = send(waiting, 'scale', { actor, owner: poolOwner, replicas: 4 });
-    const { steps } = projectSteps(scaling.state, 'demo-scale-3', factsOf(scaling));
-    expect(steps.map(({ kind }) => kind)).toEqual(['ProvisionMachine', 'JoinWorker']);
+    const projected = projectSteps(scaling.state, 'demo-scale-3', factsOf(scaling));
+    expect(projected).toMatchObject({ steps: [{ kind: 'ProvisionMachine' }, { kind: 'JoinWorker' }], waiting: [] });
   });
 });
 
@@ -158,7 +166,7 @@ test('a plan has all steps and says that they wait, and its hash is not compared
   const projected = projectSteps(state, 'demo-apply-2', factsOf(before));
   expect(projected.steps.filter(({ kind }) => kind === 'RemoveMachine')).toHaveLength(6);
   expect(projectHolds(state, 'demo-apply-2', projected, factsOf(before)).holds?.[0]).toBe(
-    'demo-control-plane: waits for the maintenance window that opens at 2026-11-20 22:00 UTC; needs 15m of a window, as assumed',
+    'demo-control-plane: waits for the maintenance window that opens at 2026-11-20 22:00 UTC; needs 15m at a time (not measured yet)',
   );
   const waiting = run(send(before, 'apply', { ...request, plan: orderOf(state.desired, projected.steps) }));
   expect(waiting.state.operations.at(-1)?.plan?.checked).toBe(true);
@@ -215,7 +223,7 @@ describe('measured times', () => {
 
   test('a Machine that fits no window needs a person, who gets a notice', () => {
     const { state, now } = rest(at(taking(61), '20T22:00'), newImage);
-    const reasons = ['no maintenance window is long enough', 'needs 61m of a window, as measured'];
+    const reasons = ['no maintenance window is long enough', 'needs 61m at a time (as measured)'];
     expect(findWaits({ state }, now)).toMatchObject([{ person: true, reasons }]);
     expect(currentNotices(state, now)).toMatchObject([{ kind: 'HeldUp', subject: 'machinedeployment/demo-md-0', reasons }]);
     expect(viewCluster(state).windowWaits).toMatchObject([{ opensAt: null }]);
@@ -232,6 +240,11 @@ describe('a patch', () => {
     expect(findWaits(waiting, waiting.now)).toMatchObject([{ what: 'operation demo-patch-2', until: Date.parse('2026-11-20T22:00Z') }]);
     const first = run(at(settle(at(waiting, '20T22:45')), '20T22:50'));
     expect([patched(waiting), patched(first), patched(run(at(first, '21T22:00')))]).toEqual([0, 1, 3]);
+  });
+
+  test('has its steps in the plan beside a rollout that waits', () => {
+    const both = patch(rest(hosts, newImage));
+    expect(projectSteps(both.state, 'demo-patch-3', factsOf(both))).toMatchObject({ steps: { length: 3 }, waiting: [] });
   });
 
   test('with an override passes a rollout that waits', () => {
