@@ -136,8 +136,8 @@ function isOwed({ machines }: ClusterState, { machine: name }: PlannedStep): boo
 }
 
 /**
- * True if the rollout of the Machine's owner is paused, or waits for approval or a window. Removing the Machine is then a scale-down, not a step of the
- * rollout.
+ * True if the rollout of the Machine's owner is paused, or waits for approval or a window. Removing the Machine is then a scale-down,
+ * not a step of the rollout.
  */
 function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachineDeployment | undefined): boolean {
   if (role === 'worker') return deployment !== undefined && poolHeldUp(state, deployment) !== undefined;

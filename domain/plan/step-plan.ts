@@ -76,7 +76,7 @@ export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan 
   return { action: 'wait', start: [], waiting, reasons: [reason] };
 }
 
-/** True if the operation may finish although rollouts are pending, because they wait for a person or a window, or belong to another operation. */
+/** True if the operation may finish although rollouts are pending, because they wait for a person, a window or another operation. */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;
   if (!waiting.every(({ recheck, cause }) => recheck !== true && cause?.type !== 'operation')) return false;
