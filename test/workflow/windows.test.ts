@@ -12,9 +12,10 @@ const { ask, handleOf, startSimulation, send, until, untilEnded } = useClusters(
 const minute = 60_000;
 const waitsForWindow = ({ holdUps = [] }: ClusterState) => holdUps.some(({ cause }) => cause?.type === 'window');
 
+const inTokyo = (later: number) => new Date(Date.now() + (9 * 60 + later) * minute).toISOString().slice(11, 16);
+
 /** Gives the cluster a daily window of two hours that opens in about this many minutes, in a time zone without summer time. */
 function openingIn(minutes: number, desired: DesiredCluster): DesiredCluster {
-  const inTokyo = (later: number) => new Date(Date.now() + (9 * 60 + later) * minute).toISOString().slice(11, 16);
   const windows = [{ days: WEEKDAYS, start: inTokyo(minutes), end: inTokyo(minutes + 120) }];
   return { ...desired, maintenanceSchedule: { timeZone: 'Asia/Tokyo', windows } };
 }

@@ -74,14 +74,18 @@ describe('MaintenanceSchedule in a manifest', () => {
   });
 });
 
+const daily = (...times: readonly string[]) => ({
+  windows: times.map((range) => ({ days: WEEKDAYS, start: range.slice(0, 5), end: range.slice(6) })),
+});
+
+const berlin = (...times: readonly string[]) => ({ ...daily(...times), timeZone: 'Europe/Berlin' });
+
+const short = (at: number) => (Number.isFinite(at) ? new Date(at).toISOString().slice(5, 16) : 'never');
+
+const blackout = (from: string, to = from) => ({ blackouts: [{ from: `2027-${from}`, to: `2027-${to}` }] });
+
 describe('findWindow', () => {
-  const daily = (...times: readonly string[]) => ({
-    windows: times.map((range) => ({ days: WEEKDAYS, start: range.slice(0, 5), end: range.slice(6) })),
-  });
-  const berlin = (...times: readonly string[]) => ({ ...daily(...times), timeZone: 'Europe/Berlin' });
   const saturday = { windows: [{ ...nightly, days: ['sat'] }] } as const;
-  const short = (at: number) => (Number.isFinite(at) ? new Date(at).toISOString().slice(5, 16) : 'never');
-  const blackout = (from: string, to = from) => ({ blackouts: [{ from: `2027-${from}`, to: `2027-${to}` }] });
 
   // All times are UTC in 2027. 2 January is a Saturday. Berlin changes its clocks at 01:00 UTC on 28 March and on 31 October.
   test.for<[string, MaintenanceSchedule, string, number, string | undefined]>([

@@ -97,12 +97,13 @@ describe.each([
   });
 });
 
+const endsInWindow = (world: World) => expect(unfinishedOperations(run(at(world, '20T22:00')).state)).toEqual([]);
+
 describe.each([
   ['its own window', newImage],
   ['the control plane', want('', upgraded)],
 ])('while a pool waits for %s', (_name, rollout) => {
   const waiting = rest(closed(), rollout);
-  const endsInWindow = (world: World) => expect(unfinishedOperations(run(at(world, '20T22:00')).state)).toEqual([]);
 
   test.for([
     [poolOwner, 5, 8],
@@ -195,22 +196,23 @@ test('the progress deadline counts from the opening of the window', () => {
   expect(stands(run(at(opened, '27T22:11')))).toEqual(['apply Blocked']);
 });
 
+const measure = (state: ClusterState, kind: Step['kind'], minutes: number, phases: Step['phases'] = [{ name: 'drain', startedAt: 0 }]) =>
+  recordDuration(
+    state,
+    { id: '', kind, machine: 'w-1', operation: '', generation: 1, reasons: [], state: 'Running', startedAt: 0, phases },
+    minutes * minute,
+  );
+
+const taking = (minutes: number) =>
+  change(closed(), (state) => measure(measure(measure(state, 'ProvisionMachine', 1), 'JoinWorker', 1), 'RemoveMachine', minutes - 2));
+
+test('the longest of the last three counts, and a host without updates does not', () => {
+  const drained = [50, 9, 7, 8].reduce((state, minutes) => measure(state, 'PatchMachine', minutes), closed().state);
+  const state = [1, 1, 1].reduce((before, minutes) => measure(before, 'PatchMachine', minutes, []), drained);
+  expect(estimateSteps(state, poolOwner, ['PatchMachine'])).toEqual({ ms: 9 * minute, isMeasured: true });
+});
+
 describe('measured times', () => {
-  const measure = (state: ClusterState, kind: Step['kind'], minutes: number, phases: Step['phases'] = [{ name: 'drain', startedAt: 0 }]) =>
-    recordDuration(
-      state,
-      { id: '', kind, machine: 'w-1', operation: '', generation: 1, reasons: [], state: 'Running', startedAt: 0, phases },
-      minutes * minute,
-    );
-  const taking = (minutes: number) =>
-    change(closed(), (state) => measure(measure(measure(state, 'ProvisionMachine', 1), 'JoinWorker', 1), 'RemoveMachine', minutes - 2));
-
-  test('the longest of the last three counts, and a host without updates does not', () => {
-    const drained = [50, 9, 7, 8].reduce((state, minutes) => measure(state, 'PatchMachine', minutes), closed().state);
-    const state = [1, 1, 1].reduce((before, minutes) => measure(before, 'PatchMachine', minutes, []), drained);
-    expect(estimateSteps(state, poolOwner, ['PatchMachine'])).toEqual({ ms: 9 * minute, isMeasured: true });
-  });
-
   test('a cluster without windows records none', () => {
     const { state } = worldOf(wanted(1, [{ replicas: 1 }]));
     expect(measure(state, 'JoinWorker', 1)).toBe(state);
@@ -230,10 +232,12 @@ describe('measured times', () => {
   });
 });
 
+const patch = (world: World, request: Partial<Requests['patch']> = {}) => send(world, 'patch', { actor, ...request });
+
+const patched = ({ state }: World) => state.steps.filter(({ kind }) => kind === 'PatchMachine').length;
+
 describe('a patch', () => {
-  const patch = (world: World, request: Partial<Requests['patch']> = {}) => send(world, 'patch', { actor, ...request });
   const hosts = closed(wanted(1, [{ replicas: 2 }], { infrastructure: { extraMounts: [], inMemory: {} } }));
-  const patched = ({ state }: World) => state.steps.filter(({ kind }) => kind === 'PatchMachine').length;
 
   test('begins each host only within a window', () => {
     const waiting = run(patch(hosts));
@@ -252,15 +256,15 @@ describe('a patch', () => {
   });
 });
 
-describe('a renewal of certificates', () => {
-  const expiring = (days: number, to: string): World => {
-    const world = worldOf(scheduled({ ...nights, blackouts: [{ from: '2026-11-01', to }] })(wanted(1, [])));
-    const certificates = [{ kind: 'machine', name: 'cp-1', endsAt: world.now + days * day }] as const;
-    return run(
-      change(world, (state) => beginMaintenance({ ...state, health: { lost: [], expiring: { certificates, since: 0 } } }, world.now)),
-    );
-  };
+const expiring = (days: number, to: string): World => {
+  const world = worldOf(scheduled({ ...nights, blackouts: [{ from: '2026-11-01', to }] })(wanted(1, [])));
+  const certificates = [{ kind: 'machine', name: 'cp-1', endsAt: world.now + days * day }] as const;
+  return run(
+    change(world, (state) => beginMaintenance({ ...state, health: { lost: [], expiring: { certificates, since: 0 } } }, world.now)),
+  );
+};
 
+describe('a renewal of certificates', () => {
   test('waits for a window that opens two weeks before they expire', () => {
     const waiting = expiring(20, '2026-11-24');
     expect([stands(waiting), stands(run(at(waiting, '25T22:00')))]).toEqual([['renew Running'], ['renew Succeeded']]);
@@ -274,17 +278,19 @@ describe('a renewal of certificates', () => {
   });
 });
 
+const messageAt = (time: string) => windowConditions(closed().state, at(closed(), time).now).map(({ message }) => message);
+
 test('a condition says when the next window opens, also while nothing waits', () => {
-  const messageAt = (time: string) => windowConditions(closed().state, at(closed(), time).now).map(({ message }) => message);
   expect([...messageAt('20T13:00'), ...messageAt('20T22:30')]).toEqual([
     'the next window opens in 9 h (2026-11-20 22:00 UTC)',
     'it closes in 30 min (2026-11-20 23:00 UTC); the next window opens in 24 h (2026-11-21 22:00 UTC)',
   ]);
 });
 
+const onLook = (done: Look) => expect(Object.keys(ofEachLook).filter((rule) => ofEachLook[rule]?.(done) !== true)).toEqual([]);
+
 test('random rollouts keep their rules while windows open and close, and end in an open one', () => {
   const often = scheduled({ windows: [{ days: WEEKDAYS, start: '13:00', end: '13:16' }] });
-  const onLook = (done: Look) => expect(Object.keys(ofEachLook).filter((rule) => ofEachLook[rule]?.(done) !== true)).toEqual([]);
   const property = fc.property(clusters, happenings, (cluster, events) => {
     const played = events.reduce(
       (before, event, index) => {
