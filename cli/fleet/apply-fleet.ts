@@ -46,7 +46,7 @@ export async function applyFleet(read: FleetManifests, flags: ConfirmedApplyFlag
     // Without --on-failure, a failed create is kept even without a terminal, because a fleet never deletes a cluster.
     const failure =
       flags.onFailure === undefined ? ({ onFailure: 'block', onFailureByDefault: true } as const) : { onFailure: flags.onFailure };
-    const options = { ...currentCaller(), ...failure, ...defined({ force: flags.force }) };
+    const options = { ...currentCaller(), ...failure, ...defined({ force: flags.force, outsideWindow: flags.outsideWindow }) };
     const { message, event } = await sendToFleet(session, fleet.name, 'apply', {
       ...options,
       fleet,

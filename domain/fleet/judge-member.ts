@@ -28,7 +28,7 @@ const confirmedAfterMs = 10_000;
  */
 export function judgeState(state: ClusterState | undefined, since: number): Verdict | undefined {
   if (state === undefined || state.phase === 'Deleting') return { action: 'failed', reasons: ['it was deleted'] };
-  const { operations, remediations = [], health, paused, holdUps = [] } = state;
+  const { operations, remediations = [], health, paused, holdUps = [], windows } = state;
   const stopped = unfinishedOperations(state).filter(isStopped);
   if (stopped.length > 0) return { action: 'failed', reasons: stopped.map(describeStopped), hasStopped: true };
   const appliedAt = operations.findLast(({ verb }) => verb === 'apply' || verb === 'create')?.startedAt ?? 0;
@@ -41,7 +41,7 @@ export function judgeState(state: ClusterState | undefined, since: number): Verd
   if (harms.length > 0) return { action: 'failed', reasons: harms };
   if (!hasRolloutLeft(state) && !operations.some((operation) => isAtWork(state, operation))) return undefined;
   // Leaves out the waits that come and go with each Machine, because every new reason is an event in the fleet's history.
-  const waits = holdUps.filter(({ recheck, until }) => recheck !== true || until !== undefined).flatMap(({ reasons }) => reasons);
+  const waits = [...holdUps.filter(({ recheck }) => recheck !== true), ...(windows?.waits ?? [])].flatMap(({ reasons }) => reasons);
   return { action: 'changing', reasons: paused === undefined ? [...new Set(waits)] : [describePause(paused)] };
 }
 
