@@ -124,9 +124,7 @@ export function openConnection({ target, privateKey, pinned, limits, forwarded }
     resolve(connection);
   });
 
-  // Opens the socket itself to turn off Nagle's algorithm. ssh2 leaves it on, which adds 40 ms to exchanges of small
-  // packets.
-  const socket = forwarded ?? connectTcp({ host: target.host, port: target.port, noDelay: true });
+  const socket = forwarded ?? openSocket(target);
   try {
     client.connect({
       sock: socket,
@@ -149,4 +147,19 @@ export function openConnection({ target, privateKey, pinned, limits, forwarded }
     reject(new SshAuthenticationError(target, 'the stored private key for it cannot be read'));
   }
   return promise;
+}
+
+/**
+ * Opens a TCP connection without Nagle's algorithm, which ssh2 leaves on and which adds 40 ms to exchanges of small packets. Batches the
+ * writes of one tick instead, because ssh2 writes each packet in three pieces, and each would cost a system call and a TCP segment.
+ */
+function openSocket({ host, port }: HostAndPort): Duplex {
+  const socket = connectTcp({ host, port, noDelay: true });
+  const write = socket.write.bind(socket);
+  socket.write = (piece: Uint8Array) => {
+    socket.cork();
+    process.nextTick(() => socket.uncork());
+    return write(piece);
+  };
+  return socket;
 }

@@ -124,7 +124,8 @@ WantedBy=timers.target
  * their content as a garbage collection root, and a timer restores their names.
  */
 export function importImages(archive: string): string {
-  return `${ctr} images import --no-unpack ${archive} >/dev/null
+  // Without --local, ctr 2 imports through containerd's transfer service, which takes three times the CPU.
+  return `${runtimeFolder}/${ctr} images import --local --no-unpack ${archive} >/dev/null
 for digest in ${imageDigests}; do ${ctr} content label "$digest" containerd.io/gc.root= >/dev/null 2>&1 || true; done
 mkdir -p ${imageIndex}
 tar -C ${imageIndex} -xmf ${archive} oci-layout index.json

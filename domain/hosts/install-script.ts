@@ -33,11 +33,12 @@ export const lookForNftScript = lookForTools(['nft']);
 
 /** Unpacks Kubernetes' programs and images on a host. Expects the compressed tar archive on standard input. */
 export function unpackScript({ id }: { readonly id: string }): string {
+  // tar writes one record with each system call, and its default record has only 10 KiB.
   return `set -eu
 rm -f ${softwarePath} ${unpackedPath}
 install -d -m 0700 ${hostFolder}
 systemctl stop kubelet >/dev/null 2>&1 || true
-tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first
+tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first --record-size=256K
 printf '%s' '${id}' >${unpackedPath}
 `;
 }
