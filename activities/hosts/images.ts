@@ -55,10 +55,12 @@ export function createHostImages({ inventory, runner, software }: HostDeps & { r
       if (preLoadImages.length > 0) await software.checkImages(preLoadImages);
     },
     async load({ cluster, machine, images }, signal) {
+      if (images.length === 0) return;
       await software.requireImages(images);
       const { host } = await requireHostOf(inventory, cluster, machine);
+      const architecture = await findArchitecture(runner, host, signal);
       for (const image of images) {
-        const input = await software.save(image, await findArchitecture(runner, host, signal), signal);
+        const input = await software.save(image, architecture, signal);
         // A host of another architecture than the engine's copy pulls the image.
         if (input !== undefined) await send(host, `loading the image ${image}`, importImagesScript, { signal, input });
       }

@@ -30,7 +30,7 @@ import { isOff } from './power.ts';
 import { quarantineActor, setQuarantine } from './quarantine.ts';
 import { restartHost, switchOn } from './restart-host.ts';
 import { answers, answerTimeoutMs, createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
-import type { HostSoftware } from './software.ts';
+import type { HostSoftware, SoftwareFile } from './software.ts';
 import { discardHost } from '../provisioner/order-hosts.ts';
 
 const changeTimeoutMs = 30_000;
@@ -57,6 +57,16 @@ export function createHostMachines(
     const was = machine === undefined ? undefined : { cluster, machine };
     if (reason !== undefined) await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, reason, ...defined({ was }) });
     await inventory.release(host.name, claim);
+  };
+
+  /** Opens the software file for a host's architecture. Its ID includes the revision of the install script. */
+  const openSoftware = async (
+    host: Host,
+    { version, onProgress }: { readonly version: string; readonly onProgress: (doing: string) => void },
+    signal: AbortSignal,
+  ): Promise<SoftwareFile> => {
+    const file = await software.open({ version, architecture: await findArchitecture(runner, host, signal) }, onProgress);
+    return { ...file, id: `${file.id}-${installRevision}` };
   };
 
   return {
@@ -96,8 +106,7 @@ export function createHostMachines(
     },
     async install({ cluster, machine, version, needsNft = false, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
-      const file = await software.open({ version, architecture: await findArchitecture(runner, host, signal) }, onProgress);
-      const id = `${file.id}-${installRevision}`;
+      const { id, read } = await openSoftware(host, { version, onProgress }, signal);
       const look = needsNft ? `${lookForSoftwareScript}\n${lookForNftScript}` : lookForSoftwareScript;
       const { stdout } = await runOn(host, 'looking for software', look, { signal, timeoutMs: changeTimeoutMs });
       const missing = [...new Set(stdout.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
@@ -113,7 +122,7 @@ export function createHostMachines(
         onProgress(`Kubernetes ${version} and its images`);
         const what = `installing Kubernetes ${version}`;
         if (!stdout.includes(`unpacked=${id}\n`)) {
-          await sendTo(host, what, unpackScript({ id }), { signal, input: file.read() });
+          await sendTo(host, what, unpackScript({ id }), { signal, input: read() });
         }
         await runOn(host, what, installScript(), { signal, timeoutMs: installTimeoutMs });
       }
@@ -121,14 +130,13 @@ export function createHostMachines(
     },
     async stage({ cluster, machine, version, onProgress }, signal) {
       const { host } = await requireHostOf(inventory, cluster, machine);
-      const file = await software.open({ version, architecture: await findArchitecture(runner, host, signal) }, onProgress);
-      const id = `${file.id}-${installRevision}`;
+      const { id, read } = await openSoftware(host, { version, onProgress }, signal);
       const { stdout } = await runOn(host, 'looking for software', lookForStagedScript, { signal, timeoutMs: changeTimeoutMs });
       if (!stdout.includes('\ninstalled\n')) throw new NotInstalledBySlipwayError(host.name, machine);
       onProgress(`Kubernetes ${version} and its images`);
       const what = `copying Kubernetes ${version}`;
       if (!stdout.includes(`staged=${id}\n`)) {
-        await sendTo(host, what, receiveStagedScript({ id }), { signal, input: file.read() });
+        await sendTo(host, what, receiveStagedScript({ id }), { signal, input: read() });
       }
       await runOn(host, what, importStagedScript, { signal, timeoutMs: installTimeoutMs });
     },
