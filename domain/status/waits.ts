@@ -96,8 +96,11 @@ function lookAtApiServer({ state, infrastructure }: Seen): readonly string[] {
   const running = joinedControlPlanes(machines).find(({ name }) => !health?.lost.some((lost) => lost.name === name));
   if (running === undefined) return [];
   // `slipway logs` needs SSH, which does not reach a host whose state is unknown, for example because its jump host is away.
+  // Notices have no observation of the hosts.
   const isUnknown =
-    infrastructure?.known === true && infrastructure.value.some(({ name, unknown }) => name === running.name && unknown !== undefined);
+    infrastructure?.known === true
+      ? infrastructure.value.some(({ name, unknown }) => name === running.name && unknown !== undefined)
+      : running.infrastructure.ssh !== undefined;
   return abilitiesOf(running.infrastructure).hasShell && !isUnknown
     ? [`slipway logs ${running.name}   (the log of the kubelet that runs the API server)`]
     : [`slipway describe machine ${running.name}   (shows the state of the Machine and its API server)`];

@@ -307,6 +307,15 @@ describe('notifications about long waits', () => {
 
 test.each([
   [{}, 'slipway logs cp-1'],
+  [{ ssh: {} }, 'slipway describe machine cp-1'],
+])('the notice of a silent API server suggests its log only if no jump host can be the cause: %j', (change, command) => {
+  const machines = whole.machines.map((machine) => ({ ...machine, infrastructure: { ...machine.infrastructure, ...change } }));
+  const state = { ...whole, machines, health: { lost: [], unseen: 'connect ETIMEDOUT', apiSilentSince: now } };
+  expect(currentNotices(state, later)).toMatchObject([{ next: [expect.stringContaining(command)] }]);
+});
+
+test.each([
+  [{}, 'slipway logs cp-1'],
   [{ unknown: 'jump host hop@192.0.2.1 does not answer' }, 'slipway describe machine cp-1'],
 ])('the log of a silent API server is suggested only if its machine can be reached: %j', (change, command) => {
   const state = { ...whole, health: { lost: [], unseen: 'connect ETIMEDOUT', apiSilentSince: now } };
