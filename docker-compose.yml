@@ -231,6 +231,8 @@ services:
         RUN rm -rf node_modules/node-linux-* node_modules/.bin/node
 
         FROM node:24-bookworm-slim
+        # ping is for probes. helm needs the certificate authorities, whereas Node.js brings its own.
+        RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates iputils-ping && rm -rf /var/lib/apt/lists/*
         WORKDIR /opt/slipway
         COPY --from=build /opt/slipway/node_modules node_modules
         COPY --from=build /opt/slipway/package.json ./

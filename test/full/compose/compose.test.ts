@@ -111,6 +111,10 @@ test('the Docker Compose installation starts with two healthy Temporal workers a
   await noteMemory('without clusters');
 });
 
+test('a worker of the Docker Compose installation can send ping probes', async () => {
+  expect(await sh('docker compose exec -T worker ping -n -c 1 127.0.0.1')).toContain('1 received');
+});
+
 test('following docs/production.md turns on the encryption of Temporal payloads in the Docker Compose installation', async () => {
   await sh(
     /^\(umask 077; openssl rand -base64 32 > payload-keys\)$[^`]+/m.exec(readFileSync(at('clone/docs/production.md'), 'utf8'))?.[0] ??

@@ -73,10 +73,13 @@ SCRIPT
     # The build installs from this host's npm cache, which `npm ci` has filled.
     copy "$(npm config get cache)/_cacache" /root/.npm/_cacache
     change 'ENV npm_config_offline=true npm_config_update_notifier=false'
+    # BASE has ping, and the real image has not.
+    prepare=(dpkg --purge iputils-ping)
     ;;
   *) echo "there is no stand-in for $image" >&2; exit 1 ;;
 esac
 
-container=$(docker create --stop-signal="${stop:-SIGTERM}" "$BASE" true)
+container=$(docker create --stop-signal="${stop:-SIGTERM}" "$BASE" "${prepare[@]:-true}")
+docker start --attach "$container"
 tar --directory="$root" --create . | docker cp - "$container:/"
 docker commit "${changes[@]}" "$container" "$image"
