@@ -43,7 +43,7 @@ import { createPlanActivities } from '../activities/plan-activities.ts';
 import { createProber } from '../activities/probes/prober.ts';
 import { createJoinActivities, joinInstallation, listProviderHosts } from '../activities/provider-hosts/join.ts';
 import { routeToHosts } from '../activities/provider-hosts/route.ts';
-import { reconcilePools } from '../activities/provisioner/reconcile-pools.ts';
+import { createProvisionerActivities } from '../activities/provisioner-activities.ts';
 import { createRecordActivities } from '../activities/record-activities.ts';
 import { createRecoverOntoActivities } from '../activities/recover-onto-activities.ts';
 import { createRecoveryActivities } from '../activities/recovery-activities.ts';
@@ -96,6 +96,7 @@ import { createHostAccess, usesOnlyHosts } from './hosts.ts';
 import { countNotices } from './metrics.ts';
 import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders, etcdImageTag } from './providers.ts';
+import { keepPoolsStarted, startPool } from './pools.ts';
 import { composeWatch } from './watch.ts';
 
 const workerVersion: string = packageJson.version;
@@ -110,7 +111,7 @@ export async function composeActivities({ config, client }: { readonly config: W
   const credentials = createCredentials({ secrets, now });
   // Records the Docker engine's address at connection time, because the user may switch to another Docker context later.
   const [docker, engine] = [connectEngine(), describeEndpoint(dockerEndpoint())];
-  const hosts = createHostAccess({ store, box, docker });
+  const hosts = createHostAccess({ store, box, docker, onPoolSaved: (pool) => startPool(client.workflow, pool) });
   const [ofCluster, apiProxy] = [createProviderLookup(records), createApiProxy(hosts.inventory)];
   const apiClients = createApiClients({
     credentials,
@@ -183,6 +184,7 @@ export async function composeActivities({ config, client }: { readonly config: W
       addresses: providers.ssh.addresses,
       isServing: isServingOnHosts(hosts.inventory),
     }),
+    ...createProvisionerActivities({ ...hosts, store, records, now }),
     ...createCommandActivities({ client: client.workflow, start: clusterStart }),
     ...createTakeOverActivities({ older: createOlderWorkflows({ client, start: takeOverStart }) }),
   };
@@ -260,11 +262,16 @@ export async function composeActivities({ config, client }: { readonly config: W
     watch,
     /** The providers' event sources, which report immediately when a machine of a cluster has stopped. */
     ends: Object.values(providers).flatMap(({ machines }) => machines.ends ?? []),
-    /** Runs until aborted: cleans up SSH hosts that are reachable again, and has provisioners create and delete machines. */
+    /** Runs until aborted: cleans up SSH hosts that are reachable again, and starts the pools' workflows. */
     maintainHosts: async (signal: AbortSignal) => {
       await Promise.all([
         maintainHosts({ ...hosts, forgetNode, signal, warn }),
-        reconcilePools({ ...hosts, store, records, signal, now, log: (level, message, facts) => logger[level](message, facts) }),
+        keepPoolsStarted({
+          client: client.workflow,
+          pools: hosts.inventory.pools,
+          signal,
+          failed: (error) => warn('the workflows of pools could not be started', { reason: String(error) }),
+        }),
       ]);
     },
     takeAlerts: composeAlerts({ client, records }),

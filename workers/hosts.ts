@@ -15,9 +15,14 @@ import { setUp } from './set-up.ts';
 /** Access to the SSH hosts of the inventory. `runner` always logs in with the user's key, even after a host has joined a cluster. */
 export type HostAccess = { readonly inventory: Inventory; readonly runner: CommandRunner; readonly software: HostSoftware & EngineImages };
 
-export function createHostAccess(deps: { readonly store: Store; readonly box: SecretBox; readonly docker: Docker }): HostAccess {
-  const { store, box, docker } = deps;
-  const inventory = createInventory({ store, box });
+export function createHostAccess(deps: {
+  readonly store: Store;
+  readonly box: SecretBox;
+  readonly docker: Docker;
+  readonly onPoolSaved?: (pool: string) => Promise<void>;
+}): HostAccess {
+  const { store, box, docker, onPoolSaved } = deps;
+  const inventory = createInventory({ store, box, onPoolSaved });
   const runner = createSshCommandRunner({
     keys: {
       clientKey: (_inventory, host) => inventory.loadKey(host),

@@ -8,6 +8,7 @@ export { autoscaleCluster } from './cluster/autoscale-cluster.ts';
 export { awaitResourceSets } from './steps/await-resource-sets.ts';
 export { backupCluster } from './backup/backup-cluster.ts';
 export { clusterWorkflow } from './cluster/cluster.ts';
+export { poolWorkflow } from './pool/pool.ts';
 export { planCluster } from './requests/plan-cluster.ts';
 export { recoverLostCluster } from './cluster/recover-lost-cluster.ts';
 export { recoverOntoNew } from './cluster/recover-onto-new.ts';

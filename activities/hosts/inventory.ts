@@ -89,7 +89,9 @@ export function createInventory({
   store,
   box,
   now = Date.now,
+  onPoolSaved,
 }: {
+  readonly onPoolSaved?: ((pool: string) => Promise<void>) | undefined;
   readonly store: Store;
   readonly box: SecretBox;
   readonly now?: () => number;
@@ -137,7 +139,7 @@ export function createInventory({
     return listed;
   };
   return {
-    pools: createPools({ store, box, now }),
+    pools: createPools({ store, box, now, onSaved: onPoolSaved }),
     probes: createStoredProbes({ store, box }),
     jumpHosts,
     list,

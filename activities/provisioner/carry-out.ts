@@ -29,8 +29,11 @@ export type PoolContext = {
   readonly pauseMs: number;
 };
 
+/** What the provisioner has answered, or why a machine is given up. Nothing if there is no more to say than that the task is done. */
+type Outcome = Promise<string | void>;
+
 /** Runs one task of a pool, such as creating or deleting a machine. If the provisioner fails, records the error and rethrows it. */
-export async function carryOut(task: PoolTask, ofPool: PoolContext): Promise<void> {
+export async function carryOut(task: PoolTask, ofPool: PoolContext): Outcome {
   const { pools } = ofPool.inventory;
   const { name } = ofPool.pool;
   const { uid } = ('order' in task ? task.order : task.use).cluster;
@@ -53,8 +56,8 @@ export async function carryOut(task: PoolTask, ofPool: PoolContext): Promise<voi
   return noteFailure(cleanUp(use, context), context, before, (setback) => pools.saveUse(name, { ...use, phase: 'leaving', setback }));
 }
 
-/** Lists the provisioner's machines, and stores how they differ from the machines that Slipway has ordered. */
-export async function compareWithCloud(context: PoolContext): Promise<void> {
+/** Lists the provisioner's machines, and stores how they differ from the machines that Slipway has ordered. @throws ProvisionerError */
+export async function compareWithCloud(context: PoolContext): Promise<string> {
   const { inventory, pool, state, signal, now } = context;
   const at = now();
   try {
@@ -65,7 +68,7 @@ export async function compareWithCloud(context: PoolContext): Promise<void> {
     // Reads the pool's ordered machines again, because they may have changed during the provisioner's listing. A machine that appears in
     // either read counts as ordered.
     const after = (await inventory.pools.list()).find(({ name }) => name === pool.name);
-    if (after === undefined) return;
+    if (after === undefined) return 'the pool is removed';
     const known = new Set([...state.orders, ...after.orders].map(({ id }) => id));
     const listed = new Set(machines.map(({ order }) => order));
     await inventory.pools.saveListing(pool.name, {
@@ -73,9 +76,11 @@ export async function compareWithCloud(context: PoolContext): Promise<void> {
       unknown: machines.filter(({ order }) => !known.has(order)),
       missing: state.orders.filter(({ id, phase }) => phase === 'ready' && !listed.has(id)).map(({ id }) => id),
     });
+    return `machines: ${machines.length}`;
   } catch (error) {
     if (!(error instanceof ProvisionerError)) throw error;
     await inventory.pools.saveListing(pool.name, { at, unknown: state.listing?.unknown ?? [], missing: [], failure: error.message });
+    throw error;
   }
 }
 
@@ -92,7 +97,7 @@ export async function listOfCluster(
   return machines.filter(({ order }) => isOrderOf(cluster, order)).map((machine) => ({ ...machine, cluster }));
 }
 
-async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Promise<void> {
+async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolContext): Outcome {
   const { inventory, pool, signal } = context;
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context) };
   const wanted = (await context.records.load(cluster.uid))?.desired.endpoint;
@@ -110,6 +115,7 @@ async function prepare({ cluster, setback, ...before }: PoolUse, context: PoolCo
       ? { ...before, cluster, setback: refusedSetback(answer, setback, context) }
       : { cluster, ...defined({ installation: before.installation }), prepared: answer, preparedFor: preparationHash(pool.provisioner) },
   );
+  return answer.kind === 'Refusal' ? describeRefusal(answer) : undefined;
 }
 
 async function cleanUp({ cluster, prepared, installation }: PoolUse, context: PoolContext): Promise<void> {
@@ -123,7 +129,7 @@ async function cleanUp({ cluster, prepared, installation }: PoolUse, context: Po
   await inventory.pools.removeUse(pool.name, cluster.uid);
 }
 
-async function create(order: Order, context: PoolContext): Promise<void> {
+async function create(order: Order, context: PoolContext): Outcome {
   const { inventory, pool, signal, now } = context;
   const { cluster, spec, setback } = order;
   const { login, firstHostKey } = await inventory.pools.ensureKeys(order);
@@ -143,27 +149,35 @@ async function create(order: Order, context: PoolContext): Promise<void> {
     signal,
   );
   if (answer.kind === 'Refusal') {
-    return inventory.pools.saveOrder({ ...order, phase: 'undoing', setback: refusedSetback(answer, setback, context) });
+    await inventory.pools.saveOrder({ ...order, phase: 'undoing', setback: refusedSetback(answer, setback, context) });
+    return describeRefusal(answer);
   }
   const { id, address, port = pool.port, providerID } = answer;
   const machine = { id, address: address.toLowerCase(), port, at: now(), ...defined({ providerID }) };
   await inventory.pools.saveOrder({ ...order, phase: 'made', machine });
+  return `machine ${id} has the address ${machine.address}`;
 }
 
-async function admit(order: Order, context: PoolContext): Promise<void> {
-  const { inventory, pool, signal, now, pauseMs } = context;
+/** Waits until a new machine answers, and adds it to the inventory. Gives the machine up if it is unfit or takes too long. */
+async function admit(order: Order, context: PoolContext): Outcome {
+  const { inventory, records, pool, signal, now, pauseMs } = context;
   const { machine } = order;
   const { setback: before, ...rest } = order;
   if (machine === undefined) throw new TypeError(`order ${order.id} is marked as created, but records no machine`);
   // Skips adding the host if a Machine has already claimed it, which happens if a worker was killed right after adding it.
   const isClaimed = (await inventory.listOf(order.cluster)).some(({ host }) => host.name === order.id);
-  const admission = isClaimed ? ({ outcome: 'added' } as const) : await admitMachine(context, { pool, order, machine }, signal);
+  const { timeoutMs } = pool.provisioner;
+  const attempt = () => admitMachine(context, { pool, order, machine }, signal);
+  let admission = isClaimed ? ({ outcome: 'added' } as const) : await attempt();
+  while (admission.outcome === 'notYet' && now() - machine.at < timeoutMs) {
+    if (await records.isDeleted(order.cluster.uid)) return 'its cluster is deleted';
+    await delay(pauseMs, undefined, { signal });
+    admission = await attempt();
+  }
   if (admission.outcome === 'added') {
     await inventory.pools.saveOrder({ ...rest, phase: 'ready' });
     return inventory.pools.removeKeys(order);
   }
-  const { timeoutMs } = pool.provisioner;
-  if (admission.outcome === 'notYet' && now() - machine.at < timeoutMs) return delay(pauseMs, undefined, { signal });
   const what = admission.outcome === 'unfit' ? 'cannot be a host' : `was not ready within ${writeSeconds(timeoutMs / 1000)} (timeout)`;
   const message = `pool ${pool.name}: its new machine ${what}, and is removed: ${admission.reason}`;
   await inventory.pools.saveOrder({
@@ -171,6 +185,7 @@ async function admit(order: Order, context: PoolContext): Promise<void> {
     phase: 'undoing',
     setback: { ...nextSetback(before, message, now(), now()), isUndone: true },
   });
+  return message;
 }
 
 async function retire({ setback: _setback, ...order }: Order, { inventory, records }: PoolContext): Promise<void> {
@@ -205,14 +220,14 @@ async function remove(order: Order, context: PoolContext): Promise<void> {
 }
 
 async function noteFailure(
-  work: Promise<void>,
+  work: Outcome,
   { now }: PoolContext,
   before: FailedCall | undefined,
   save: (setback: FailedCall) => Promise<void>,
-): Promise<void> {
+): Outcome {
   const since = now();
   try {
-    await work;
+    return await work;
   } catch (error) {
     if (error instanceof ProvisionerError) await save(nextSetback(before, error.message, since, now()));
     throw error;
@@ -223,9 +238,12 @@ function nextSetback(before: FailedCall | undefined, message: string, since: num
   return { at, since, times: (before?.times ?? 0) + 1, message };
 }
 
-function refusedSetback({ reason, message }: ProvisionerRefusal, before: FailedCall | undefined, { pool, now }: PoolContext): FailedCall {
-  const what = reason === 'NoCapacity' ? 'no capacity' : 'quota exceeded';
-  return { ...nextSetback(before, `pool ${pool.name}: ${what}: ${message}`, now(), now()), isUndone: true };
+function refusedSetback(refusal: ProvisionerRefusal, before: FailedCall | undefined, { pool, now }: PoolContext): FailedCall {
+  return { ...nextSetback(before, `pool ${pool.name}: ${describeRefusal(refusal)}`, now(), now()), isUndone: true };
+}
+
+function describeRefusal({ reason, message }: ProvisionerRefusal): string {
+  return `${reason === 'NoCapacity' ? 'no capacity' : 'quota exceeded'}: ${message}`;
 }
 
 /** Returns the pool's parameters and Slipway's tags for a request to the provisioner. */

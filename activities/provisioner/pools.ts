@@ -22,15 +22,23 @@ export type OrderKeys = { readonly login: SshKey; readonly firstHostKey: SshKey;
 type SavedPool = { readonly pool: ProvisionedPool; readonly savedAt: number };
 type Wanted = { readonly hash: string; readonly at: number };
 
+type Deps = {
+  readonly store: Store;
+  readonly box: SecretBox;
+  readonly now: () => number;
+  /** Called with the name of a pool after it was stored, to start its workflow. */
+  readonly onSaved?: ((pool: string) => Promise<void>) | undefined;
+};
+
 export type Pools = ReturnType<typeof createPools>;
 
 const envelope = z.object({ schemaVersion: z.literal(1), value: z.looseObject({}) });
 
 /**
  * Stores provisioned host pools under `pools/NAME/`, with their machine orders and the clusters that use them. Any worker may add orders
- * and clusters, but only the holder of the provisioning lease changes or removes them. A recovery writes those of its own cluster.
+ * and clusters, but only the pool's workflow changes or removes them. A recovery writes those of its own cluster.
  */
-export function createPools({ store, box, now }: { readonly store: Store; readonly box: SecretBox; readonly now: () => number }) {
+export function createPools({ store, box, now, onSaved }: Deps) {
   const encode = (key: string, value: object): Uint8Array => {
     const bytes = encodeJson({ schemaVersion: 1, value });
     return isSecret(key) ? box.encrypt(bytes, key) : bytes;
@@ -98,13 +106,16 @@ export function createPools({ store, box, now }: { readonly store: Store; readon
     load: async (name: string): Promise<ProvisionedPool | undefined> => (await get<SavedPool>(poolKey(name)))?.pool,
     /** Stores a pool, unless `dryRun` is set. Returns true if the pool is new or differs from the stored one. */
     async save(pool: ProvisionedPool, { dryRun = false } = {}): Promise<boolean> {
-      if (isDeepStrictEqual((await get<SavedPool>(poolKey(pool.name)))?.pool, pool)) return false;
-      if (!dryRun) await put(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
-      return true;
+      const differs = !isDeepStrictEqual((await get<SavedPool>(poolKey(pool.name)))?.pool, pool);
+      if (dryRun) return differs;
+      if (differs) await put(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
+      await onSaved?.(pool.name);
+      return differs;
     },
     /** Stores a pool, unless the store has one of this name. */
     async add(pool: ProvisionedPool): Promise<void> {
       await create(poolKey(pool.name), { pool, savedAt: now() } satisfies SavedPool);
+      await onSaved?.(pool.name);
     },
     remove: (name: string): Promise<void> => deleteAll(`pools/${name}/`),
     saveListing: (pool: string, listing: PoolListing): Promise<void> => put(`pools/${pool}/listing.json`, listing),

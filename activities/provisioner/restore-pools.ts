@@ -17,7 +17,7 @@ import type { Store } from '../seams/store.ts';
 import { SshError } from '../ssh/errors.ts';
 import { listOfCluster } from './carry-out.ts';
 import { NotProvisionedError, ProvisionerError } from './errors.ts';
-import { lead } from './lead.ts';
+import { lead } from '../store/lead.ts';
 import { discardHost } from './order-hosts.ts';
 
 export type RestoreDeps = HostDeps & { readonly store: Store };

@@ -3,6 +3,7 @@ import { chooseHosts, describeLack, type HostRequest } from './choose-hosts.ts';
 import { isQuarantined } from './host-state.ts';
 import type { HostEntry } from './host.ts';
 import {
+  callAttempts,
   chooseRoute,
   findBastionSpec,
   findSpec,
@@ -203,10 +204,12 @@ function decideUse(use: PoolUse, orders: readonly Order[], { pool, deleted, now 
 }
 
 /**
- * True if the back-off after a failed provisioner attempt is over. Changing the pool ends the back-off, because the change may be the fix.
+ * True if a call that has failed may be made again. Temporal spaces the attempts of one activity; after its last, the pool pauses. Changing
+ * the pool ends the pause, because the change may be the fix.
  */
 function isDue(setback: FailedCall | undefined, { savedAt }: PoolState, now: number): boolean {
   if (setback === undefined || savedAt > setback.at) return true;
-  const [firstMs, longestMs] = setback.isUndone === true ? [120_000, 30 * 60_000] : [2_000, 60_000];
-  return now - setback.at >= Math.min(longestMs, firstMs * 2 ** (setback.times - 1));
+  const { isUndone, times, at } = setback;
+  if (isUndone === true) return now - at >= Math.min(30 * 60_000, 120_000 * 2 ** (times - 1));
+  return times % callAttempts !== 0 || now - at >= (times === callAttempts ? 10_000 : 60_000);
 }

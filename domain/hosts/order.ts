@@ -233,9 +233,12 @@ export function failedCallOf(order: Order, pool: PoolState): FailedCall | undefi
   return setback !== undefined && (setback.at >= order.orderedAt || setback.isUndone === true) ? setback : undefined;
 }
 
-/** True if a provisioner's failure is lasting enough to block the operation. A provisioner that fails quickly gets three attempts first. */
+/** Number of attempts of an activity that calls a provisioner. */
+export const callAttempts = 3;
+
+/** True if a provisioner's failure is lasting enough to block the operation. A provisioner that fails quickly gets all attempts first. */
 export function isLasting(setback: FailedCall | undefined): setback is FailedCall {
-  return setback !== undefined && (setback.isUndone === true || setback.times >= 3 || setback.at - setback.since > 60_000);
+  return setback !== undefined && (setback.isUndone === true || setback.times >= callAttempts || setback.at - setback.since > 60_000);
 }
 
 /** Returns an order's phase in the words that users see, such as "being made" or "being removed". */

@@ -1,5 +1,6 @@
 import type { Duration, RetryPolicy } from '@temporalio/common';
 import { ActivityCancellationType, type ActivityOptions } from '@temporalio/workflow';
+import { callAttempts } from '../../domain/hosts/order.ts';
 
 /**
  * Timeouts and retries of activities, as named profiles. The worker's interceptor sends a heartbeat every two seconds,
@@ -145,3 +146,19 @@ export const transfer = profile('12 hours', { maximumAttempts: 4 });
 
 /** Activity options for reading a whole backup while a user waits. There is no retry, because a damaged backup stays damaged. */
 export const transferOnce = profile('12 hours', { maximumAttempts: 1 });
+
+/**
+ * Activity options for a call of a provisioner, which the pool's own timeout limits. The heartbeat timeout leaves a worker that is cut off
+ * the time to stop its program before the next attempt.
+ */
+export const provisioning: ActivityOptions = {
+  ...profile('1 day', { initialInterval: '2 seconds', maximumAttempts: callAttempts }),
+  heartbeatTimeout: '30 seconds',
+};
+
+/** Activity options for waiting until something changes. Nothing needs to wait for the end of a cancelled one, because it only reads. */
+export const watching: ActivityOptions = {
+  ...persistent,
+  startToCloseTimeout: '1 day',
+  cancellationType: ActivityCancellationType.TRY_CANCEL,
+};

@@ -168,6 +168,7 @@ export const stepWorkflowTypes = {
 export const workflowTypes = {
   cluster: 'clusterWorkflow',
   fleet: 'fleetWorkflow',
+  pool: 'poolWorkflow',
   takeOver: 'takeOverClusters',
   backup: 'backupCluster',
   scheduledPatch: 'startScheduledPatch',

@@ -1,5 +1,4 @@
 import {
-  ActivityCancellationType,
   allHandlersFinished,
   ApplicationFailure,
   CancellationScope,
@@ -20,7 +19,7 @@ import { currentWave, membersOf, toBeSaved, type FleetState, type Member } from 
 import { noticeToSend, passWave, recordReport, type MemberReport } from '../../domain/fleet/record-progress.ts';
 import { viewFleet } from '../../domain/fleet/view-fleet.ts';
 import { tellPeople } from '../cluster/tell-people.ts';
-import { persistent, quick } from '../contracts/activity-options.ts';
+import { quick, watching } from '../contracts/activity-options.ts';
 import { fleetWorkflowId } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
 import { renderFleetDetails } from '../details/fleet-details.ts';
@@ -66,8 +65,8 @@ async function perform(inbox: FleetInbox, step: FleetStep): Promise<void> {
       return;
     case 'watch': {
       const scope = new CancellationScope();
-      const watching = scope.run(() => watch(inbox.current(), step));
-      const reports = await Promise.race([watching, condition(isCommanded)]);
+      const seen = scope.run(() => watch(inbox.current(), step));
+      const reports = await Promise.race([seen, condition(isCommanded)]);
       scope.cancel();
       // What was seen before a command is not recorded, because the command may have changed what it means.
       if (reports === undefined || isCommanded()) return;
@@ -116,9 +115,7 @@ function watch(
   { members, soakEnd, reasons }: Extract<FleetStep, { action: 'watch' }>,
 ): Promise<readonly MemberReport[]> {
   const { watchMembers } = proxyActivities<ReturnType<typeof createFleetActivities>>({
-    ...persistent,
-    startToCloseTimeout: '1 day',
-    cancellationType: ActivityCancellationType.TRY_CANCEL,
+    ...watching,
     summary: summaryLine(reasons.join('; ')),
   });
   const healthy = members.filter(({ phase }) => phase === 'Healthy').map(({ identity }) => identity.name);

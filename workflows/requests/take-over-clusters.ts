@@ -18,6 +18,7 @@ const sideBySide = 20;
  */
 const repeated: readonly string[] = [
   workflowTypes.fleet,
+  workflowTypes.pool,
   workflowTypes.backup,
   workflowTypes.recoverLost,
   workflowTypes.recoverOnto,

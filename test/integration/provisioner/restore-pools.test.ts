@@ -5,7 +5,6 @@ import { collectPools } from '../../../activities/backup/collect-pools.ts';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
 import { restorePools } from '../../../activities/provisioner/restore-pools.ts';
-import { reconcilePools } from '../../../activities/provisioner/reconcile-pools.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import { createInventory } from '../../../activities/hosts/inventory.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
@@ -26,6 +25,7 @@ import { openInventory } from '../hosts/support/open-inventory.ts';
 import { serverOfTest } from '../ssh/connect.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
 import { poolOf } from './pool-of.ts';
+import { tendPool } from './tend-pool.ts';
 
 /** A cloud whose machines are files with their tags for installation and cluster. With $LAX, a listing ignores the cluster's tag. */
 const script = String.raw`cd "$CLOUD"; request=$(cat)
@@ -119,7 +119,7 @@ async function openNew() {
     inventory,
     store,
     run,
-    start: () => void (worker = reconcilePools({ inventory, store, records, signal, now: Date.now, log: () => undefined, everyMs: 10 })),
+    start: () => void (worker = tendPool({ inventory, store, records, now: Date.now }, signal)),
     restore: (backup: Backup, { through = store, carriers = [] }: { through?: Store; carriers?: readonly string[] } = {}) => {
       const loadBalancer = { hosts: carriers, virtualAddress: '192.0.2.9', virtualRouterID: 9 };
       return restorePools({ inventory: createInventory({ store: through, box }), runner, store }, { ...backup, loadBalancer, signal });

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
+import { type Inventory, createInventory } from '../../../activities/hosts/inventory.ts';
 import { createSimulatorClient, type SimulatorClient } from '../../../activities/simulator/client.ts';
 import { createClusterRecords, type ClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
@@ -22,6 +23,7 @@ export type MatrixWorld = {
   readonly worker: KeptWorker;
   readonly store: Store;
   readonly records: ClusterRecords;
+  readonly inventory: Inventory;
   /** Public key to which secrets of manifests are sealed. */
   readonly sealingKey: string;
   /** Writes a key to a cluster's etcd, with itself as its value. */
@@ -51,6 +53,7 @@ export async function createMatrixWorld(env: TestWorkflowEnvironment): Promise<M
     worker,
     store,
     records: createClusterRecords(store),
+    inventory: createInventory({ store, box }),
     sealingKey: box.publicKey,
     write: (cluster, key) => writeKey(simulator, cluster, key),
     remove: async () => {

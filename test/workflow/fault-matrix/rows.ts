@@ -34,6 +34,7 @@ const takenOver = { not: "begins a cluster's workflow from an older release's: t
 const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
 const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kills the worker during it' } as const;
+export const ofPool = { not: "belongs to a pool's workflow: pools.test.ts strikes it" } as const;
 const ofFleet = { not: 'belongs to a fleet: test/full/fleet.test.ts kills the worker during its waves' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
@@ -42,6 +43,14 @@ export const rows: Readonly<Record<Subject, Row>> = {
   admitCluster: everywhere,
   sendCommand: { in: ['control plane', 'workers', 'rollouts'] },
   compareManifests: asked,
+  awaitPoolTasks: ofPool,
+  prepareCloud: ofPool,
+  createCloudMachine: ofPool,
+  admitCloudMachine: ofPool,
+  deleteCloudMachine: ofPool,
+  listCloudMachines: ofPool,
+  cleanUpCloud: ofPool,
+  changeOrders: ofPool,
   loadFleet: ofFleet,
   recordFleet: ofFleet,
   watchMembers: ofFleet,

@@ -2,9 +2,9 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { admitMachine } from '../../../activities/provisioner/admit-machine.ts';
-import { lead } from '../../../activities/provisioner/lead.ts';
 import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
-import { reconcilePools } from '../../../activities/provisioner/reconcile-pools.ts';
+import { untilOlderWorkersStop } from '../../../activities/provisioner/older-workers.ts';
+import { lead } from '../../../activities/store/lead.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import type { Provisioner } from '../../../api/host-pool.ts';
@@ -15,30 +15,14 @@ import { lendHost } from '../hosts/support/lent-host.ts';
 import { openInventory } from '../hosts/support/open-inventory.ts';
 import { serverOfTest } from '../ssh/connect.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
+import { fileCloud } from './file-cloud.ts';
 import { poolOf } from './pool-of.ts';
-
-/**
- * A provisioner script for a fake cloud whose machines are files. To inject a fault, a test writes a shell file named after a request's
- * kind, which the script runs before it answers.
- */
-const script = String.raw`cd "$CLOUD"; request=$(cat)
-get() { printf %s "$request" | sed -n "s/.*\"$1\":\"\([^\"]*\)\".*/\1/p"; }
-answer() { echo "{\"apiVersion\": \"provisioner.slipway.dev/v1alpha1\", \"kind\": $1}"; exit; }
-kind=$(get kind); order=$(get order)
-[ "$kind" = ListRequest ] || echo "$kind" >>calls
-[ "$kind" != CreateRequest ] || touch "machines/$order"
-[ ! -e "$kind" ] || . "./$kind"
-case $kind in
-CreateRequest) answer '"CreateAnswer", "id": "i-1", "address": "127.0.0.1", "port": '"$PORT" ;;
-DeleteRequest) rm -f "machines/$order"; answer '"DeleteAnswer"' ;;
-ListRequest) answer '"ListAnswer", "machines": ['"$(ls machines | sed 's/.*/{"order": "&", "id": "i-1", "createdAt": "2026-01-02T03:04:05Z"}/' | paste -sd, -)]" ;;
-*) answer "\"$(echo "$kind" | sed s/Request/Answer/)\"" ;;
-esac`;
+import { tendPool } from './tend-pool.ts';
 
 const { identity: cluster, desired } = wholeCluster(1, 1);
 const patient = { timeout: 20_000, interval: 20 };
 
-/** Starts two workers on one store. Every machine answers SSH with a host key that Slipway has not made. */
+/** Opens a store and a fake cloud. Every machine answers SSH with a host key that Slipway has not made. */
 async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredCluster, 'endpoint'> = {}) {
   const [{ inventory, folder, run }, cloud, { port }] = await Promise.all([openInventory(), temporaryDirectory(), lendHost()]);
   await mkdir(`${cloud}/machines`);
@@ -56,10 +40,10 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
   const records = { isDeleted: async () => world.isDeleted, load: async () => record };
   const [store, stopped] = [await openFileStore(folder), new AbortController()];
   const { signal } = stopped;
-  const workers: Promise<void>[] = [];
+  let tending: Promise<void> | undefined;
   onTestFinished(async () => {
     stopped.abort();
-    await Promise.all(workers);
+    await tending;
   });
   const addresses = createHostAddresses({ inventory, host: 'local', isDeleted: records.isDeleted });
   const now = (): number => Date.now() + world.skippedMs;
@@ -68,8 +52,8 @@ async function openCloud(change: Partial<Provisioner> = {}, own: Pick<DesiredClu
     inventory,
     run,
     start: async () => {
-      await inventory.pools.save(poolOf(script, { env, ...change }));
-      workers.push(...[1, 2].map(() => reconcilePools({ inventory, store, records, signal, now, log: () => undefined, everyMs: 10 })));
+      await inventory.pools.save(poolOf(fileCloud, { env, ...change }));
+      tending = tendPool({ inventory, store, records, now }, signal);
     },
     /** Asks for hosts as the cluster workflow does, and returns the error. */
     claim: (count: number) => {
@@ -93,7 +77,7 @@ test('a provisioner that is killed while it creates a machine gets the same requ
   expect(await cloud.claim(1)).toBe('HostsOrderedError: pool cloud is making 1 machine');
   await expect.poll(() => cloud.claim(1), patient).toContain('CreateRequest: sh was killed by SIGKILL');
   await cloud.remove('CreateRequest');
-  cloud.world.skippedMs = 5_000;
+  cloud.world.skippedMs = 10_000;
   await expect.poll(cloud.view, patient).toMatchObject({ machines: [{ state: 'starting', id: 'i-1' }], problems: [] });
   expect(await cloud.machines()).toHaveLength(1);
 
@@ -133,7 +117,7 @@ test("a new machine is contacted through its pool's jump host", async () => {
     privateKey: clientKey.privateKey,
   };
   const order = { ...removalOrder('cloud-1'), id: 'cloud-1', phase: 'ordered' as const, pool: 'cloud', slot: 1, cluster, orderedAt: 0 };
-  const request = { pool: { ...poolOf(script), jumpHost }, order, machine: { id: 'i-1', address: 'inner.invalid', port, at: 0 } };
+  const request = { pool: { ...poolOf(fileCloud), jumpHost }, order, machine: { id: 'i-1', address: 'inner.invalid', port, at: 0 } };
   expect(await admitMachine({ inventory, now: Date.now }, request, new AbortController().signal)).toMatchObject({
     reason: expect.stringContaining('not the one that Slipway put into its user data'),
   });
@@ -185,14 +169,16 @@ test("a provisioner's machine that belongs to no cluster is listed with its age,
   expect(await cloud.machines()).toEqual([]);
 });
 
-test('a Temporal worker takes over the provisioning lease that another worker has stopped renewing', async () => {
+test('a lease that is no longer renewed is taken over, and a pool waits until the workers of earlier versions have released theirs', async () => {
   const store = await openFileStore(await temporaryDirectory());
-  await store.put('provisioning/lease/7', Buffer.from('last beat'));
-  let terms: readonly string[] = [];
-  await lead({ store, signal: new AbortController().signal, leaseMs: 150 }, async () => {
-    terms = await store.list('provisioning/');
+  const [prefix, { signal }] = ['provisioning/lease/', new AbortController()];
+  await store.put(`${prefix}7`, Buffer.from('last beat'));
+  await lead({ store, signal, leaseMs: 150, prefix }, async () => {
+    await expect(untilOlderWorkersStop(store, AbortSignal.timeout(50))).rejects.toThrow('aborted');
   });
-  expect(terms).toEqual(['provisioning/lease/8']);
+  expect(await store.list(prefix)).toEqual([`${prefix}8`]);
+  await untilOlderWorkersStop(store, signal);
+  expect(await store.list(prefix)).toEqual([]);
 });
 
 test("a provisioner creates a cluster's machines, including those for its load balancer, only after it has prepared the API endpoint", async () => {
@@ -203,7 +189,7 @@ test("a provisioner creates a cluster's machines, including those for its load b
   expect(await cloud.machines()).toEqual([]);
 
   await cloud.write('PrepareRequest', `answer '"PrepareAnswer", "endpoint": {"host": "127.0.0.2", "virtualAddress": "127.0.0.3"}'`);
-  cloud.world.skippedMs = 5_000;
+  cloud.world.skippedMs = 10_000;
   await expect.poll(cloud.machines, patient).toHaveLength(3);
   const [pool] = await cloud.inventory.pools.list();
   expect(pool?.orders.map(({ spec }) => spec.role).toSorted()).toEqual(['load-balancer', 'load-balancer', 'worker']);

@@ -5,17 +5,14 @@ import type { Store } from '../seams/store.ts';
 const released = 'released';
 const beat = (): Uint8Array => Buffer.from(randomUUID());
 
-/** `prefix` is the beginning of the lease's store keys. The default is the lease for calling provisioners. */
-type Lease = { readonly store: Store; readonly signal: AbortSignal; readonly leaseMs: number; readonly prefix?: string };
+/** `prefix` is the beginning of the lease's store keys. */
+type Lease = { readonly store: Store; readonly signal: AbortSignal; readonly leaseMs: number; readonly prefix: string };
 
 /**
  * Runs `work` in only one worker at a time, using a lease in the store that the holder keeps renewing. Another worker takes over after it
  * has seen no renewal for `leaseMs`, so clocks need not agree. `work` is aborted before the lease expires. Returns when `work` has ended.
  */
-export async function lead(
-  { store, signal, leaseMs, prefix = 'provisioning/lease/' }: Lease,
-  work: (signal: AbortSignal) => Promise<void>,
-): Promise<void> {
+export async function lead({ store, signal, leaseMs, prefix }: Lease, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
   const lastTerm = async (): Promise<number> => Math.max(0, ...(await store.list(prefix)).map((key) => Number(key.slice(prefix.length))));
   let seen = { value: '', since: 0 };
   let term: number;

@@ -1,0 +1,78 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { decidePool, type PoolFacts } from '../../domain/hosts/decide-orders.ts';
+import { listingIfDue, nameTask, withinRoom, type NamedTask } from '../../domain/hosts/named-task.ts';
+import type { Store } from '../seams/store.ts';
+import { carryOut, compareWithCloud, type PoolContext } from './carry-out.ts';
+import { untilOlderWorkersStop } from './older-workers.ts';
+
+type Deps = Pick<PoolContext, 'inventory' | 'records' | 'now'> & {
+  readonly store: Store;
+  /** Milliseconds between two looks at the store. Defaults to a second. */
+  readonly everyMs?: number;
+};
+
+/** `idleSince` says since when each unclaimed host is idle, in epoch milliseconds. The pool's workflow remembers it. */
+export type PoolRequest = { readonly pool: string; readonly idleSince: Readonly<Record<string, number>> };
+
+/** `isRemoved`: the store no longer has the pool. */
+export type DueTasks = Pick<PoolRequest, 'idleSince'> & { readonly tasks: readonly NamedTask[]; readonly isRemoved?: true };
+
+/** Milliseconds after which a cluster's request for machines expires. A waiting cluster renews it at least every ten seconds. */
+const wantedMs = 60_000;
+
+/** Finds out from the store what a pool has to do, and does it. */
+export function createPoolTasks({ inventory, store, records, now, everyMs = 1_000 }: Deps) {
+  // Idle and expiry times count from the worker's start at the earliest, because clusters could not renew their requests without a worker.
+  const began = now();
+
+  const readFacts = async ({ pool: name, idleSince: known }: PoolRequest): Promise<PoolFacts | undefined> => {
+    const pool = (await inventory.pools.list()).find((each) => each.name === name);
+    if (pool === undefined) return undefined;
+    const hosts = new Map((await inventory.list()).map((entry) => [entry.host.name, entry]));
+    const uids = [...new Set([...pool.orders, ...pool.uses].map(({ cluster }) => cluster.uid))];
+    const deleted = await Promise.all(uids.map(async (uid) => ((await records.isDeleted(uid)) ? [uid] : [])));
+    const wanted = (await inventory.pools.listWanted(name)).filter(({ at }) => now() - Math.max(at, began) < wantedMs);
+    const unclaimed = pool.orders.filter(({ id, phase }) => phase === 'ready' && hosts.get(id)?.claim === undefined);
+    const idleSince = new Map(unclaimed.map(({ id }) => [id, Math.max(began, known[id] ?? now())]));
+    return { pool, hosts, deleted: new Set(deleted.flat()), wanted: new Set(wanted.map(({ hash }) => hash)), idleSince, now: now() };
+  };
+
+  return {
+    /** Waits until the pool has tasks besides the `running` ones. */
+    async awaitDue(
+      { running, ...request }: PoolRequest & { readonly running: readonly NamedTask[] },
+      signal: AbortSignal,
+    ): Promise<DueTasks> {
+      await untilOlderWorkersStop(store, signal);
+      let { idleSince } = request;
+      // Reads all orders and hosts only if the pools' store keys have changed, or at every third look.
+      for (let [seen, skipped] = ['', -1]; ; await delay(everyMs, undefined, { signal })) {
+        const keys = (await inventory.pools.listKeys()).join();
+        [seen, skipped] = [keys, keys === seen ? (skipped + 1) % 3 : 0];
+        if (skipped > 0) continue;
+        const facts = await readFacts({ ...request, idleSince });
+        if (facts === undefined) return { tasks: [], idleSince, isRemoved: true };
+        idleSince = Object.fromEntries(facts.idleSince);
+        const tasks = withinRoom([...listingIfDue(facts), ...decidePool(facts).map(nameTask)], running);
+        if (tasks.length > 0) return { tasks, idleSince };
+      }
+    },
+
+    /**
+     * Carries out a task if the store still calls for it, so that a retry repeats nothing that is done or no longer wanted.
+     * @returns what came of it, for the workflow's history
+     * @throws ProvisionerError, after recording it in the store
+     */
+    async perform(
+      { task: { action, subject }, ...request }: PoolRequest & { readonly task: NamedTask },
+      signal: AbortSignal,
+    ): Promise<string> {
+      const [facts, pool] = await Promise.all([readFacts(request), inventory.pools.load(request.pool)]);
+      if (facts === undefined || pool === undefined) return 'the pool is removed';
+      const context = { inventory, records, installation: store.id, pool, state: facts.pool, signal, now, pauseMs: everyMs };
+      if (action === 'list') return compareWithCloud(context);
+      const task = decidePool(facts).find((each) => each.action === action && nameTask(each).subject === subject);
+      return task === undefined ? 'no longer needed' : ((await carryOut(task, context)) ?? 'done');
+    },
+  };
+}
