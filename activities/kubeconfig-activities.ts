@@ -1,43 +1,132 @@
+import { defined } from '../api/defined.ts';
+import type { OidcLogin } from '../api/oidc-login.ts';
 import { seal } from '../api/secrets/sealed-box.ts';
-import { clientLifetimes, findIdentityProblem, findLifetimeProblem, type ClientIdentity } from '../domain/state/client-identity.ts';
+import { tenantAdmin } from '../api/tenant.ts';
+import type { IssuedKubeconfig, KubeconfigRecord } from '../domain/access/issued-kubeconfig.ts';
+import {
+  clientLifetimes,
+  findIdentityProblem,
+  findLifetimeProblem,
+  subjectName,
+  type ClientIdentity,
+} from '../domain/state/client-identity.ts';
 import type { ClusterAllocation } from '../domain/network/cluster-network.ts';
+import { scrub } from '../domain/secrets/scrub.ts';
 import type { ClusterIdentity } from '../domain/state/identity.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
+import { syncKubeconfigs, type KubeconfigSyncDeps } from './kubernetes/sync-kubeconfigs.ts';
 import type { ClusterCredentials } from './pki/cluster-credentials.ts';
-import { IdentityRefusedError } from './request-errors.ts';
+import { cancellationSignal } from './progress.ts';
+import { IdentityRefusedError, KubeconfigNotFoundError, NotRevocableError } from './request-errors.ts';
+import { withinTime } from './within-time.ts';
 
-/** Issues kubeconfigs for a cluster. */
-export function createKubeconfigActivities({ credentials }: { readonly credentials: Pick<ClusterCredentials, 'personKubeconfig'> }) {
+type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
+/** Who asks, for example "anna@laptop", and why. */
+type Asked = { readonly actor?: string; readonly reason?: string };
+
+/** Timeout for the API server while a user waits. The health watch does later what is left. */
+const apiPatienceMs = 5_000;
+/** Characters that are kept of a reason. The record must fit into an annotation. */
+const reasonLength = 1_000;
+
+const callerOf = ({ actor = 'unknown', reason }: Asked) => ({
+  schemaVersion: 1 as const,
+  actor,
+  ...defined({ reason: reason?.slice(0, reasonLength) }),
+});
+
+/** Returns the server and the names in a kubeconfig. `user` is undefined for an administrator. */
+function entryOf({ identity, allocation }: ClusterReference, user: string | undefined) {
+  const { installation, name, uid } = identity;
+  const cluster = `slipway-${name}`;
+  const person = user === undefined ? cluster : `${user}@${cluster}`;
+  return {
+    server: apiAccess({ cluster: identity, allocation }).server,
+    entry: { cluster, context: person, user: person },
+    extension: { cluster: name, uid, installation },
+  };
+}
+
+/** Issues, lists and revokes the kubeconfigs of a cluster. */
+export function createKubeconfigActivities(
+  deps: KubeconfigSyncDeps & { readonly credentials: Pick<ClusterCredentials, 'personKubeconfig' | 'oidcKubeconfig'> },
+) {
+  const { credentials, kubeconfigs, now } = deps;
+  const listValid = async (uid: string, id?: string) => (await kubeconfigs.list(uid, id)).filter(({ issued }) => issued.expiresAt > now());
   return {
     /**
+     * Signs a certificate and records it. It has Slipway's grant once `syncKubeconfig` has run.
      * @throws IdentityRefusedError if user, group or lifetime is not allowed. The CLI checks this too, but may be of
      * another version.
      */
-    async issueKubeconfig(request: {
-      cluster: { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
-      recipient: string;
-      /** User who asked, for example "anna@laptop". It is only kept in the workflow's history, as a record of who got access. */
-      actor?: string;
-      /** User and groups in the certificate. Undefined: an administrator. */
-      identity?: ClientIdentity;
-      ttlMs?: number;
-    }): Promise<{ sealed: string }> {
-      const { cluster, identity: client, ttlMs } = request;
+    async issueKubeconfig(
+      request: Asked & {
+        cluster: ClusterReference;
+        /** The workflow chooses the ID, so that a retry leaves no second record. */
+        id: string;
+        recipient: string;
+        /** User and groups that the person has asked for. Undefined: an administrator of the cluster or of `tenant`. */
+        identity?: ClientIdentity;
+        tenant?: string;
+        ttlMs?: number;
+      },
+    ): Promise<{ sealed: string; grant: IssuedKubeconfig['grant'] }> {
+      const { cluster, id, identity: named, tenant, ttlMs } = request;
       const problem =
-        (client === undefined ? undefined : findIdentityProblem(client)) ?? (ttlMs === undefined ? undefined : findLifetimeProblem(ttlMs));
+        (named === undefined ? undefined : findIdentityProblem(named)) ?? (ttlMs === undefined ? undefined : findLifetimeProblem(ttlMs));
       if (problem !== undefined) throw new IdentityRefusedError(problem);
-      const { installation, name, uid } = cluster.identity;
-      const { server } = apiAccess({ cluster: cluster.identity, allocation: cluster.allocation });
-      const entry = `slipway-${name}`;
-      const person = client === undefined ? entry : `${client.user}@${entry}`;
-      const kubeconfig = await credentials.personKubeconfig(uid, {
-        server,
-        entry: { cluster: entry, context: person, user: person },
-        extension: { cluster: name, uid, installation },
-        identity: client ?? 'administrator',
-        lifetime: ttlMs === undefined ? { atMostMs: client === undefined ? clientLifetimes.admin : clientLifetimes.user } : { ttlMs },
+      const grant = tenant === undefined ? (named === undefined ? 'admin' : 'none') : { tenant };
+      const own = grant === 'none' ? [] : [subjectName(id)];
+      const identity = named === undefined ? { user: subjectName(id), groups: [] } : { ...named, groups: [...named.groups, ...own] };
+      const { uid } = cluster.identity;
+      const { text, expiresAt } = await credentials.personKubeconfig(uid, {
+        ...entryOf(cluster, named?.user ?? (tenant === undefined ? undefined : tenantAdmin(tenant))),
+        identity,
+        lifetime: ttlMs === undefined ? { atMostMs: grant === 'admin' ? clientLifetimes.admin : clientLifetimes.user } : { ttlMs },
       });
-      return { sealed: seal(request.recipient, kubeconfig, 'kubeconfig') };
+      await kubeconfigs.add(uid, { issued: { ...callerOf(request), id, grant, ...identity, issuedAt: now(), expiresAt } });
+      return { sealed: seal(request.recipient, text, 'kubeconfig'), grant };
+    },
+
+    /** Returns a kubeconfig that logs in at the identity provider. It holds no secret. */
+    async renderOidcKubeconfig({ cluster, oidc }: { cluster: ClusterReference; oidc: OidcLogin }): Promise<string> {
+      return credentials.oidcKubeconfig(cluster.identity.uid, { ...entryOf(cluster, 'oidc'), oidc });
+    },
+
+    /** Lists the kubeconfigs that have not expired, oldest first. */
+    async listKubeconfigs({ uid }: { uid: string }): Promise<readonly KubeconfigRecord[]> {
+      return listValid(uid);
+    },
+
+    /**
+     * Records a revocation. It takes effect once `syncKubeconfig` has run.
+     * @throws KubeconfigNotFoundError, NotRevocableError
+     */
+    async revokeKubeconfig(request: Asked & { cluster: ClusterReference; id: string }): Promise<IssuedKubeconfig> {
+      const { id } = request;
+      const { name, uid } = request.cluster.identity;
+      const issued = (await listValid(uid, id)).find((record) => record.issued.id === id)?.issued;
+      if (issued === undefined) {
+        throw new KubeconfigNotFoundError(`cluster ${name} has no kubeconfig ${id}, or it has expired. Run: slipway access list ${name}`);
+      }
+      if (issued.grant === 'none') {
+        throw new NotRevocableError(
+          `kubeconfig ${id} cannot be revoked, because Slipway has granted it nothing. Nothing was changed. Remove user ${issued.user} and its groups from the cluster's bindings.`,
+        );
+      }
+      await kubeconfigs.add(uid, { issued, revoked: { ...callerOf(request), at: now() } });
+      return issued;
+    },
+
+    /** Grants or withdraws the rights of one kubeconfig in the cluster. `pending` says why that was not possible now. */
+    async syncKubeconfig({ cluster, id }: { cluster: ClusterReference; id: string }): Promise<{ readonly pending?: string }> {
+      const access = apiAccess({ cluster: cluster.identity, allocation: cluster.allocation });
+      try {
+        await withinTime(cancellationSignal(), apiPatienceMs, (signal) => syncKubeconfigs(deps, { access, id }, signal));
+        return {};
+      } catch (error) {
+        return { pending: scrub(error instanceof Error ? error.message : String(error)) };
+      }
     },
   };
 }

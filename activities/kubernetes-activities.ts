@@ -7,8 +7,10 @@ import { describeWarning } from '../domain/addons/api-warnings.ts';
 import { describeWorkload, workloadsOf, type WorkloadReference } from '../domain/addons/workloads.ts';
 import { limitWarnings } from '../domain/state/step.ts';
 import { nodeMetadata, nodeTaints, type NodeMetadata } from '../domain/node/node-labels.ts';
+import type { RecoverySource } from '../domain/state/recovery.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { createSetWorkloads } from './addons/set-workloads.ts';
+import { syncKubeconfigs } from './kubernetes/sync-kubeconfigs.ts';
 import { apiAccess } from './kubernetes/api-access.ts';
 import { waitForWorkloads, type WorkloadsWait } from './kubernetes/wait-for-workloads.ts';
 import type { MachineTask } from './infrastructure-activities.ts';
@@ -23,7 +25,7 @@ const pollMs = 250;
 const certificateWithinMs = 15_000;
 
 /** Installs add-ons and changes Nodes and other objects through a cluster's API. */
-export function createKubernetesActivities({ workload, bootstrapper, secrets, now }: Services) {
+export function createKubernetesActivities({ workload, bootstrapper, secrets, kubeconfigs, now }: Services) {
   const reveal = async (value: SecretValue): Promise<string> => {
     if ('ref' in value) return secrets.resolveSecret(value.ref);
     throw new Error('the objects of a ClusterResourceSet were not stored when its manifest was accepted');
@@ -39,11 +41,30 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, no
         onProgress: (progress) => reportProgress({ phase: 'workloads available', ...progress }),
       },
     );
+  /** Gives kubeconfigs their rights at once. The health watch would do it only after the operation has reported its end. */
+  const grantIssued = async (scope: ClusterScope): Promise<void> => {
+    if ((await kubeconfigs.list(scope.cluster.uid)).length === 0) return;
+    await syncKubeconfigs({ workload, kubeconfigs, now }, { access: apiAccess(scope) }, cancellationSignal());
+  };
   return {
-    async waitForApiServer(scope: ClusterScope): Promise<void> {
+    /** With `isNew`, also grants the kubeconfigs that were issued before the cluster had an API server. */
+    async waitForApiServer(scope: ClusterScope & { readonly isNew?: true }): Promise<void> {
       const signal = cancellationSignal();
       reportProgress({ phase: 'API server', waitingFor: `the endpoint ${apiAccess(scope).server} to answer` });
       while (!(await workload.isReady(apiAccess(scope), signal))) await sleep(pollMs, undefined, { signal });
+      if (scope.isNew === true) await grantIssued(scope);
+    },
+
+    /**
+     * Brings the bindings of an etcd snapshot up to date: kubeconfigs that were revoked since lose their rights, and newer ones get theirs.
+     * A cluster that keeps the keys of the backed-up cluster also takes over its kubeconfigs.
+     */
+    async restoreKubeconfigs({ from, ...scope }: ClusterScope & { readonly from?: RecoverySource }): Promise<void> {
+      for (const record of from?.keys === 'kept' ? await kubeconfigs.list(from.cluster.uid) : []) {
+        await kubeconfigs.add(scope.cluster.uid, record);
+      }
+      const request = { access: apiAccess(scope), isClone: from?.keys === 'own' };
+      await syncKubeconfigs({ workload, kubeconfigs, now }, request, cancellationSignal());
     },
 
     /**
@@ -108,6 +129,8 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, no
         warnings.push(...warned.map((warning) => `ClusterResourceSet ${name}: ${describeWarning(warning, resource.kind)}`));
         hasWorkloads ||= workloadsOf(objects, 'default').length > 0;
         hasNetwork ||= objects.some(bringsNetwork);
+        // The bindings may be those of a tenant whose kubeconfigs were issued before.
+        if (objects.some(({ kind }) => kind.endsWith('RoleBinding'))) await grantIssued(request);
       }
       return { warnings: limitWarnings(warnings), hasWorkloads, hasNetwork };
     },

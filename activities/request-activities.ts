@@ -54,10 +54,10 @@ export function createRequestActivities(
     readonly describe: () => Promise<EngineDescription & { readonly workerVersion: string }>;
   },
 ) {
-  const { provider, records, secrets, credentials, runner, box } = deps;
+  const { provider, records, secrets, runner, box } = deps;
 
   return {
-    ...createKubeconfigActivities({ credentials }),
+    ...createKubeconfigActivities(deps),
 
     /** Describes the installation and the provider host named by `host`. Without `host`, any provider host may answer. */
     async describeInstallation(_request?: { readonly host?: string }): Promise<InstallationDescription> {

@@ -16,3 +16,12 @@ export class RevisionNotFoundError extends Error {
 export class IdentityRefusedError extends Error {
   override readonly name = 'IdentityRefusedError';
 }
+
+export class KubeconfigNotFoundError extends Error {
+  override readonly name = 'KubeconfigNotFoundError';
+}
+
+/** The kubeconfig's rights do not come from Slipway. */
+export class NotRevocableError extends Error {
+  override readonly name = 'NotRevocableError';
+}

@@ -6,6 +6,7 @@ import type { BackupDestination } from './seams/backup-destination.ts';
 import type { Infrastructure, Provider } from './seams/provider.ts';
 import type { ClusterRecords } from './store/cluster-records.ts';
 import type { ClusterSecrets } from './store/cluster-secrets.ts';
+import type { IssuedKubeconfigs } from './store/issued-kubeconfigs.ts';
 import type { SecretBox } from './store/secret-box.ts';
 import type { BackupSchedules } from './temporal/backup-schedules.ts';
 import type { ClusterLookup } from './temporal/lookups.ts';
@@ -23,6 +24,7 @@ export type Services = Omit<Provider, keyof Infrastructure | 'close'> & {
   readonly records: ClusterRecords;
   readonly secrets: ClusterSecrets;
   readonly credentials: ClusterCredentials;
+  readonly kubeconfigs: IssuedKubeconfigs;
   readonly box: SecretBox;
   readonly clusters: ClusterLookup;
   /** True if a workflow manages a cluster of this name. Unlike `clusters.find`, needs no answer from that workflow. */

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { guardApiServer } from '../domain/kubeadm/api-server-safeguards.ts';
+import { authenticationFile } from '../domain/kubeadm/authentication-config.ts';
 import { addonsConfigPath, uploadConfigPath, uploadKubeconfigPath } from '../domain/kubeadm/paths.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../domain/kubeadm/render-upgrade.ts';
 import {
@@ -112,8 +113,9 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
      */
     async upgradeNode(task: UpgradeTask & { readonly part: 'node-preflight' | 'node' }): Promise<void> {
       // `kubeadm upgrade` gives the API server today's arguments, which may name a policy file that an older Slipway did not write.
-      const files = task.part === 'node' && task.machine.role !== 'worker' ? guardApiServer(task.desired.controlPlane).files : [];
-      for (const { path, content } of files) await write(task, path, content);
+      const { part, machine, desired } = task;
+      const files = [...guardApiServer(desired.controlPlane).files, authenticationFile(desired.oidc, machine.version)];
+      for (const { path, content } of part === 'node' && machine.role !== 'worker' ? files : []) await write(task, path, content);
       await run(task, task.part, { node: nodeOptions(task.desired, task.machine) });
     },
 

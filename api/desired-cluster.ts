@@ -6,6 +6,7 @@ import type { DesiredAutoscaler } from './autoscaler.ts';
 import type { BackupSchedule } from './backup-schedule.ts';
 import type { ClusterCheck } from './cluster-check.ts';
 import type { ClusterEgress } from './cluster-egress.ts';
+import type { OidcLogin } from './oidc-login.ts';
 import type { DiskSetup } from './disk-setup.ts';
 import type { DrainRule } from './drain-rule.ts';
 import type { EncryptionAlgorithm } from './encryption-algorithms.ts';
@@ -367,6 +368,7 @@ export type DesiredCluster = {
   /** Settings that differ from Cluster Autoscaler's defaults; undefined: none. */
   readonly autoscaler?: DesiredAutoscaler;
   readonly egress?: ClusterEgress;
+  readonly oidc?: OidcLogin;
   /** ClusterChecks, sorted by name; undefined if there are none. */
   readonly checks?: readonly ClusterCheck[];
   /** MachineDrainRules, sorted by name; undefined if there are none. */

@@ -41,6 +41,7 @@ export const KINDS = {
   ClusterAutoscaler: { group: GROUPS.slipway, versions: OWN },
   ClusterSafeguards: { group: GROUPS.slipway, versions: OWN },
   ClusterEgress: { group: GROUPS.slipway, versions: OWN },
+  ClusterLogin: { group: GROUPS.slipway, versions: OWN },
   ClusterCheck: { group: GROUPS.slipway, versions: OWN },
   MaintenanceSchedule: { group: GROUPS.slipway, versions: OWN },
   SSHHostPool: { group: GROUPS.slipway, versions: OWN },

@@ -9,3 +9,6 @@ export const TENANT_NAME_LENGTH = 40;
 
 /** Returns the group whose members administer the tenant's Namespaces. */
 export const tenantGroup = (tenant: string): string => `slipway:tenant:${tenant}`;
+
+/** Returns the name for a tenant's admin that `get kubeconfig` uses without --user. */
+export const tenantAdmin = (tenant: string): string => `${tenantGroup(tenant)}:admin`;

@@ -98,6 +98,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
     },
     { verb: 'recover', summary: 'bring a cluster back from a backup', load: () => import('./commands/recover.ts') },
     { verb: 'certs', summary: "renew the certificates of a cluster's control plane", load: () => import('./commands/certs.ts') },
+    { verb: 'access', summary: 'list and revoke the kubeconfigs of a cluster', load: () => import('./commands/access.ts') },
     { verb: 'etcd', summary: "free space in a cluster's etcd", load: () => import('./commands/etcd.ts') },
     {
       verb: 'store',

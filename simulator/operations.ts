@@ -2,7 +2,7 @@ import { defined } from '../api/defined.ts';
 import { fixedAddresses, listSubnetCandidates, withoutOverlaps } from '../domain/network/allocation.ts';
 import { breakfixTaint } from '../domain/node/breakfix-taint.ts';
 import type { NodeTaint } from '../domain/node/node-update.ts';
-import { applyObject, listObjects, storeObject, deleteClaim } from './rules/apply-objects.ts';
+import { applyObject, listObjects, storeObject, deleteClaim, deleteObject } from './rules/apply-objects.ts';
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
 import { deletePod, evictPod, listBudgets } from './rules/evict.ts';
 import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
@@ -165,6 +165,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
     return done(stored.reduce(storeObject, applied));
   }),
   deleteClaim: throughApi((cluster, claim) => done(deleteClaim(cluster, claim))),
+  deleteObject: throughApi((cluster, { object }) => done(deleteObject(cluster, object))),
   listObjects: throughApi(listObjects),
   moveEndpoint: throughApi((cluster, { to, keys }) => done({ ...cluster, moved: { to, keys } })),
   listPods: throughApi((cluster, { node }) => answer(cluster, podsOn(cluster, node).map(observePod))),

@@ -53,6 +53,8 @@ export const storedObject = z.object({
   metadata: z.looseObject({ name, namespace: z.string().exactOptional(), labels: labels.exactOptional() }),
   spec: z.unknown().exactOptional(),
   status: z.unknown().exactOptional(),
+  roleRef: z.unknown().exactOptional(),
+  subjects: z.unknown().exactOptional(),
 });
 
 /**
@@ -162,6 +164,7 @@ const requests = {
   }),
   /** Deletes a PersistentVolumeClaim, and releases its volume. */
   deleteClaim: z.object({ cluster, namespace: name, name }),
+  deleteObject: z.object({ cluster, object: storedObject }),
   listObjects: z.object({ cluster, apiVersion: name, kind: name }),
   moveEndpoint: z.object({ cluster, to: name, keys: z.enum(['kept', 'own']) }),
   listPods: z.object(node),

@@ -33,6 +33,7 @@ import { createApiClients } from '../activities/kubernetes/api-client.ts';
 import { createApiProxy } from '../activities/kubernetes/api-proxy.ts';
 import { createClusterTables } from '../activities/kubernetes/cluster-tables.ts';
 import { isServingOnHosts } from '../activities/kubernetes/is-serving.ts';
+import { createLoginActivities } from '../activities/login-activities.ts';
 import { createNetworkActivities } from '../activities/network-activities.ts';
 import { createNoticeActivities } from '../activities/notice-activities.ts';
 import { createObserveActivities } from '../activities/observe-activities.ts';
@@ -59,6 +60,7 @@ import { createSoftwareActivities } from '../activities/software-activities.ts';
 import { createClusterRecords, type ClusterRecords } from '../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../activities/store/cluster-secrets.ts';
 import { createClusterSeeds } from '../activities/store/cluster-seeds.ts';
+import { createIssuedKubeconfigs } from '../activities/store/issued-kubeconfigs.ts';
 import { unlockStore } from '../activities/store/unlock-store.ts';
 import { createSupportActivities } from '../activities/support-activities.ts';
 import { createTakeOverActivities } from '../activities/take-over-activities.ts';
@@ -132,6 +134,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     records,
     secrets,
     credentials,
+    kubeconfigs: createIssuedKubeconfigs(store),
     box,
     clusters,
     withHelm: createHelmRunner(findHelm),
@@ -226,6 +229,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createBootstrapActivities({ ...services, etcdImageTag }),
     ...createDetectorActivities(services),
     ...createEgressActivities(services),
+    ...createLoginActivities(services),
     ...createEtcdActivities(services),
     ...createUpgradeActivities({ ...services, etcdImageTag }),
     ...createPatchActivities(services),

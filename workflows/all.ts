@@ -22,6 +22,8 @@ export { rotateSecretsKey } from './steps/rotate-secrets-key.ts';
 export { installRelease, uninstallRelease } from './steps/helm-releases.ts';
 export { configureDetector } from './steps/configure-detector.ts';
 export { configureEgress } from './steps/configure-egress.ts';
+export { configureLogin } from './steps/configure-login.ts';
+export { issueKubeconfig, revokeKubeconfig } from './requests/kubeconfigs.ts';
 export { deleteCluster } from './steps/delete-cluster.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';
 export { initControlPlane } from './steps/init-control-plane.ts';

@@ -17,6 +17,7 @@ import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 import { userFiles } from './bootstrap-files.ts';
 import { guardApiServer } from '../../domain/kubeadm/api-server-safeguards.ts';
+import { authenticationFile } from '../../domain/kubeadm/authentication-config.ts';
 import { renderEncryptionConfig } from '../../domain/kubeadm/encryption-config.ts';
 import { dependsOnSize, renderDropIn } from '../../domain/kubeadm/kubelet-drop-in.ts';
 import { findOwner } from '../../domain/state/owner.ts';
@@ -62,7 +63,7 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
   };
 }
 
-/** Returns the kubelet's drop-in file and, for a control plane, the API server's policy files and EncryptionConfiguration. */
+/** Returns the kubelet's drop-in file and, for a control plane, the API server's policy and configuration files. */
 async function safeguardFiles(
   task: BootstrapData,
   { bootstrapper, secrets }: Pick<BootstrapDataSources, 'bootstrapper' | 'secrets'>,
@@ -74,7 +75,7 @@ async function safeguardFiles(
   const files = [
     ...renderDropIn(owner, { registration: role === 'init' ? controlPlane.initNodeRegistration : joinRegistrationOf(owner), size }),
   ];
-  if (role !== 'join-worker') files.push(...guardApiServer(controlPlane).files);
+  if (role !== 'join-worker') files.push(...guardApiServer(controlPlane).files, authenticationFile(desired.oidc, machine.version));
   if (role !== 'join-worker' && controlPlane.secretsKey !== undefined) {
     const keys = await secrets.ensureSecretsKeys(cluster.uid, controlPlane.secretsKey);
     files.push({ path: encryptionConfigPath, content: renderEncryptionConfig(keys, controlPlane.secretsKey) });

@@ -2,7 +2,7 @@ import { createHash, randomUUID, X509Certificate } from 'node:crypto';
 import { noSourcesExitCode, readUpdates } from '../../domain/hosts/system-updates.ts';
 import { findUpdatesScript, installUpdatesScript } from '../../domain/hosts/system/linux.ts';
 import { printCertificatesScripts, renewalScript } from '../../domain/kubeadm/certificate-scripts.ts';
-import { keysLoadedWithinSeconds, waitForKeysScript } from '../../domain/kubeadm/encryption-config.ts';
+import { loadedWithinSeconds, waitForReloadScript } from '../../domain/kubeadm/wait-for-api-server.ts';
 import { bootstrapFolder, encryptionConfigPath, uploadKubeconfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
@@ -14,6 +14,7 @@ import { CommandFailedError } from '../ssh/command-errors.ts';
 import { lastStartScript } from '../ssh/durable-script.ts';
 import { configureDetector } from './configure-detector.ts';
 import { configureEgress } from './configure-egress.ts';
+import { configureLogin } from './configure-login.ts';
 import { CertificateUnreadableError, NoPackageSourcesError, UpdatesFailedError } from './errors.ts';
 import { kubeletProblemScript, readKubeletProblem } from './kubelet-problem.ts';
 
@@ -73,7 +74,8 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       // Appends a random YAML comment, because the API server reports a reload of its EncryptionConfiguration only if the file changed.
       const file = { path: encryptionConfigPath, content: `${config}# ${randomUUID()}\n`, mode: '0600' };
       await runner.writeFiles(target, [file], { signal, timeoutMs: filesTimeoutMs });
-      const result = await runner.run(target, waitForKeysScript(server), { signal, timeoutMs: (keysLoadedWithinSeconds + 30) * 1000 });
+      const script = waitForReloadScript({ server, path: encryptionConfigPath, controller: 'encryption' });
+      const result = await runner.run(target, script, { signal, timeoutMs: (loadedWithinSeconds + 30) * 1000 });
       if (result.exitCode === 0) return;
       const next = "All Secrets stay readable. Look at the API server's log, then retry.";
       throw new CommandFailedError({ target, what: 'waiting for the API server to load its keys', result, next });
@@ -100,6 +102,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     configureDetector: (target, setup, options) => configureDetector(runner, target, setup, options),
     configureEgress: (target, setup, signal) => configureEgress(runner, target, setup, signal),
+    configureLogin: (target, setup, signal) => configureLogin(runner, target, setup, signal),
     async journal(target, signal) {
       const { stdout } = await read(target, journalScript, signal);
       return stdout.split('\n').filter((line) => line !== '');

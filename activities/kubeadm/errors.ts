@@ -86,3 +86,14 @@ export class ContainerdConfigError extends Error {
     );
   }
 }
+
+/** An API server has not accepted a ClusterLogin. A retry fails in the same way until the manifest or the provider changes. */
+export class LoginRefusedError extends Error {
+  override readonly name = 'LoginRefusedError';
+
+  constructor(machine: string, log: string) {
+    super(
+      `the API server of Machine ${machine} has not accepted the ClusterLogin, and keeps its earlier settings. Check issuerURL and certificateAuthority, and that the Machine reaches the provider. Its log:\n${lastLines(scrub(log), 2)}`,
+    );
+  }
+}

@@ -17,7 +17,7 @@ import type { createApiClients } from './api-client.ts';
 import { AnswerTooLargeError } from './bounded-answers.ts';
 import { deleteLoadBalancers } from './delete-load-balancers.ts';
 import { deliverObjects, findChanged } from './deliver-objects.ts';
-import { statusOf } from './errors.ts';
+import { ifThere, statusOf } from './errors.ts';
 import { isServing } from './is-serving.ts';
 import { moveEndpoint } from './move-endpoint.ts';
 import { conditionsOf, observeNode } from './node-status.ts';
@@ -163,6 +163,11 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
       const api = objects(signal);
       // Applies the objects one after the other, because a namespace must exist before the objects in it.
       for (const object of wanted) await api.send(object, 'apply');
+    },
+
+    async deleteObject(access, { apiVersion, kind, metadata: { name, namespace } }, signal) {
+      const metadata = { name, ...(typeof namespace === 'string' && { namespace }) };
+      await ifThere((await clientsOf(access)).objects(signal).delete({ apiVersion, kind, metadata }));
     },
 
     async deliver(access, { objects, strategy }, signal) {

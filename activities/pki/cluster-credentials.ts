@@ -1,8 +1,19 @@
+import type { OidcLogin } from '../../api/oidc-login.ts';
 import type { ClientIdentity } from '../../domain/state/client-identity.ts';
 import { certificateExpiry } from './certificate-authority.ts';
 import type { ClusterPki } from './cluster-pki.ts';
 import { signClientCertificate } from './client-certificate.ts';
 import { renderKubeconfig } from './kubeconfig.ts';
+
+/** The server of a person's kubeconfig. `entry` names the cluster, context and user in the file. */
+type PersonAccess = {
+  readonly server: string;
+  readonly entry: { readonly cluster: string; readonly context: string; readonly user: string };
+  readonly extension: Readonly<Record<string, string>>;
+};
+
+/** A kubeconfig, and when its certificate expires in epoch milliseconds. */
+type SignedKubeconfig = { readonly text: string; readonly expiresAt: number };
 
 /**
  * Creates kubeconfigs on demand and never stores them. Callers must keep them out of Temporal's payloads and out of
@@ -10,20 +21,19 @@ import { renderKubeconfig } from './kubeconfig.ts';
  */
 export type ClusterCredentials = {
   /**
-   * Creates a kubeconfig for an administrator, or for the given user and groups. `ttlMs` is an exact lifetime, while `atMostMs` is
-   * shortened if the CA expires earlier. `entry` names the cluster, context and user in the file.
+   * Creates a kubeconfig for the given user and groups. `ttlMs` is an exact lifetime, while `atMostMs` is shortened if the CA expires
+   * earlier.
    * @throws CertificateLifetimeError
    */
   personKubeconfig(
     uid: string,
-    access: {
-      readonly server: string;
-      readonly entry: { readonly cluster: string; readonly context: string; readonly user: string };
-      readonly extension: Readonly<Record<string, string>>;
-      readonly identity: ClientIdentity | 'administrator';
+    access: PersonAccess & {
+      readonly identity: ClientIdentity;
       readonly lifetime: { readonly ttlMs: number } | { readonly atMostMs: number };
     },
-  ): Promise<string>;
+  ): Promise<SignedKubeconfig>;
+  /** Creates a kubeconfig that holds no credential, and logs in at the identity provider. */
+  oidcKubeconfig(uid: string, access: PersonAccess & { readonly oidc: OidcLogin }): Promise<string>;
   /**
    * Creates a kubeconfig for Slipway itself, as kubernetes-admin in the group kubeadm:cluster-admins, which kubeadm 1.29 and later binds to
    * cluster-admin. Avoids system:masters, which bypasses RBAC and cannot be revoked; only kubeadm's super-admin.conf has that group, and it
@@ -71,7 +81,7 @@ export function createCredentials(dependencies: {
     readonly identity: ClientIdentity;
     readonly lifetime: { readonly ttlMs: number } | { readonly atMostMs: number };
     readonly kubeconfig: Omit<Parameters<typeof renderKubeconfig>[0], 'caPem' | 'certificatePem' | 'privateKeyPem'>;
-  }): Promise<string> => {
+  }): Promise<SignedKubeconfig> => {
     const { ca } = await dependencies.secrets.loadPki(request.uid);
     const now = dependencies.now();
     const { lifetime, identity } = request;
@@ -82,24 +92,23 @@ export function createCredentials(dependencies: {
       now,
       notAfter: 'ttlMs' in lifetime ? now + lifetime.ttlMs : Math.min(now + lifetime.atMostMs, certificateExpiry(ca.certificatePem)),
     });
-    return renderKubeconfig({ ...request.kubeconfig, ...client, caPem: ca.certificatePem });
+    const text = renderKubeconfig({ ...request.kubeconfig, ...client, caPem: ca.certificatePem });
+    return { text, expiresAt: certificateExpiry(client.certificatePem) };
   };
 
   return {
-    personKubeconfig: (uid, { server, entry, extension, identity, lifetime }) =>
-      issue({
-        uid,
-        identity: identity === 'administrator' ? administrator : identity,
-        lifetime,
-        kubeconfig: { server, clusterName: entry.cluster, contextName: entry.context, userName: entry.user, extension },
-      }),
+    personKubeconfig: (uid, { identity, lifetime, ...access }) => issue({ uid, identity, lifetime, kubeconfig: namesOf(access) }),
+    async oidcKubeconfig(uid, { oidc, ...access }) {
+      const { ca } = await dependencies.secrets.loadPki(uid);
+      return renderKubeconfig({ ...namesOf(access), oidc, caPem: ca.certificatePem });
+    },
     adminKubeconfig: (uid, { ttlHours, ...kubeconfig }) =>
       issue({
         uid,
         identity: administrator,
         lifetime: { ttlMs: ttlHours * 60 * MINUTE_MS },
         kubeconfig: { ...kubeconfig, userName: administrator.user },
-      }),
+      }).then(({ text }) => text),
     bootstrapKubeconfig: (uid, { server, ttlMinutes }) =>
       issue({
         uid,
@@ -109,6 +118,10 @@ export function createCredentials(dependencies: {
         lifetime: { ttlMs: ttlMinutes * MINUTE_MS },
         // Only `kubeadm join` reads this kubeconfig, so it keeps kubeadm's default cluster name.
         kubeconfig: { clusterName: 'kubernetes', server, userName: 'system:bootstrap:slipway' },
-      }),
+      }).then(({ text }) => text),
   };
+}
+
+function namesOf({ server, entry, extension }: PersonAccess) {
+  return { server, clusterName: entry.cluster, contextName: entry.context, userName: entry.user, extension };
 }

@@ -1,13 +1,14 @@
 import { stringify } from 'yaml';
+import type { OidcLogin } from '../../api/oidc-login.ts';
 import type { CertificateAndKey } from './certificate-authority.ts';
 
 /**
- * Renders a kubeconfig with embedded certificates. `server` has the form "https://host:port". `tlsServerName` is the
+ * Renders a kubeconfig with embedded certificates, or with a login by OIDC. `server` has the form "https://host:port". `tlsServerName` is the
  * name in the server's certificate if that differs from the address. `contextName` defaults to "user@cluster", as
  * kubeadm names it. `extension` contains facts about the cluster for tools, stored under the name "slipway".
  */
 export function renderKubeconfig(
-  content: CertificateAndKey & {
+  content: (CertificateAndKey | { readonly oidc: OidcLogin }) & {
     readonly clusterName: string;
     readonly server: string;
     readonly caPem: string;
@@ -26,10 +27,10 @@ export function renderKubeconfig(
     ...(content.proxyUrl === undefined ? {} : { 'proxy-url': content.proxyUrl }),
     ...(content.extension === undefined ? {} : { extensions: [{ name: 'slipway', extension: content.extension }] }),
   };
-  const user = {
-    'client-certificate-data': encode(content.certificatePem),
-    'client-key-data': encode(content.privateKeyPem),
-  };
+  const user =
+    'oidc' in content
+      ? { exec: loginCommand(content.oidc) }
+      : { 'client-certificate-data': encode(content.certificatePem), 'client-key-data': encode(content.privateKeyPem) };
   return stringify(
     {
       apiVersion: 'v1',
@@ -43,6 +44,23 @@ export function renderKubeconfig(
     // Keeps base64 on one line, as kubectl does.
     { lineWidth: 0 },
   );
+}
+
+/** Returns the entry with which kubectl gets a token from its plugin oidc-login (int128/kubelogin). */
+function loginCommand({ issuerURL, clientID, extraScopes = [], certificateAuthority }: OidcLogin) {
+  return {
+    apiVersion: 'client.authentication.k8s.io/v1',
+    interactiveMode: 'IfAvailable',
+    command: 'kubectl',
+    args: [
+      'oidc-login',
+      'get-token',
+      `--oidc-issuer-url=${issuerURL}`,
+      `--oidc-client-id=${clientID}`,
+      ...extraScopes.map((scope) => `--oidc-extra-scope=${scope}`),
+      ...(certificateAuthority === undefined ? [] : [`--certificate-authority-data=${encode(certificateAuthority)}`]),
+    ],
+  };
 }
 
 function encode(pem: string): string {

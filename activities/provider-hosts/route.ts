@@ -17,7 +17,10 @@ import type { Services } from '../services.ts';
 import type { createSupportActivities } from '../support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
 
-type Activities = Pick<ReturnType<typeof createRequestActivities>, 'describeInstallation' | 'admitCluster' | 'readMachineLogs'> &
+type Activities = Pick<
+  ReturnType<typeof createRequestActivities>,
+  'describeInstallation' | 'admitCluster' | 'readMachineLogs' | 'syncKubeconfig'
+> &
   Pick<
     ReturnType<typeof createPlanActivities>,
     'observePlanFacts' | 'findNodeDrift' | 'findBlockingBudgets' | 'checkEncryptionChange' | 'previewManifest'
@@ -160,6 +163,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     checkEncryptionChange: async (request) => on(await hostAt(request.cluster, request.allocation), 'checkEncryptionChange', request),
     observeCluster: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'observeCluster', request),
     readMachineLogs: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'readMachineLogs', request),
+    syncKubeconfig: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'syncKubeconfig', request),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { OidcLogin } from '../../api/oidc-login.ts';
 import type { ProblemDetector } from '../../api/problem-monitors.ts';
 import type { SystemUpdates } from '../../domain/hosts/system-updates.ts';
 import type { CertificateOwner, Renewal } from '../../domain/kubeadm/certificate-scripts.ts';
@@ -14,6 +15,9 @@ export type BootstrapOptions = {
 
 /** The files of a ClusterEgress, and a hash of it. `hasRuntime` is false before containerd is installed. */
 export type EgressSetup = { readonly files: readonly RemoteFile[]; readonly mark: string; readonly hasRuntime: boolean };
+
+/** A ClusterLogin for the API server at the URL `server`, which has this Kubernetes version. `oidc` is undefined if there is none. */
+export type LoginSetup = { readonly oidc: OidcLogin | undefined; readonly version: string; readonly server: string };
 
 export type DetectorOptions = {
   readonly signal: AbortSignal;
@@ -59,6 +63,12 @@ export interface Bootstrapper {
    * @throws ContainerdConfigError
    */
   configureEgress(target: SshTarget, setup: EgressSetup | undefined, signal: AbortSignal): Promise<void>;
+  /**
+   * Writes the AuthenticationConfiguration, and resolves when the API server has loaded it. Restarts an API server that lacks the flag.
+   * @returns why the ClusterLogin does not apply to this API server; undefined if it does
+   * @throws LoginRefusedError
+   */
+  configureLogin(target: SshTarget, setup: LoginSetup, signal: AbortSignal): Promise<string | undefined>;
   /** Returns the updates that the host's package sources have, and downloads them. Installs nothing. */
   findUpdates(target: SshTarget, signal: AbortSignal): Promise<SystemUpdates>;
   /**

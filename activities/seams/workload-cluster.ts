@@ -100,6 +100,8 @@ export interface WorkloadCluster {
   deleteLoadBalancers(access: ApiAccess, signal: AbortSignal): Promise<readonly string[]>;
   /** Applies the objects in this order with server-side apply, as field manager "slipway". */
   apply(access: ApiAccess, objects: readonly DeliveredObject[], signal: AbortSignal): Promise<void>;
+  /** Deletes an object, if it exists. */
+  deleteObject(access: ApiAccess, object: DeliveredObject, signal: AbortSignal): Promise<void>;
   /**
    * Creates the missing objects of a ClusterResourceSet. With the strategy 'Reconcile', also updates existing ones.
    * @throws DeliveryError or ObjectsNotAcceptedError if an object could not be created. Their messages do not contain the object's content.

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { RequestOf } from '../../simulator/protocol.ts';
-import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
+import { authenticationConfigPath, encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderProblemDetector } from '../../domain/node/problem-detector.ts';
 import type { BootstrapOptions, Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandResult, SshTarget } from '../seams/command-runner.ts';
@@ -56,6 +56,10 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
     },
     async configureEgress(target, setup, signal) {
       await send('writeFiles', { ...at(target), paths: (setup?.files ?? []).map(({ path }) => path) }, signal);
+    },
+    async configureLogin(target, _setup, signal) {
+      await send('writeFiles', { ...at(target), paths: [authenticationConfigPath] }, signal);
+      return undefined;
     },
     findUpdates: (target, signal) => send('findUpdates', at(target), signal),
     installUpdates: (target, _command, { signal }) => send('installUpdates', at(target), signal),

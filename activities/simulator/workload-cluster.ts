@@ -48,6 +48,9 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
     rewriteSecrets: async () => undefined,
     deleteLoadBalancers: async () => [],
     apply,
+    async deleteObject({ clusterUid }, object, signal) {
+      for (const stored of readStoredObject(object)) await send('deleteObject', { cluster: clusterUid, object: stored }, signal);
+    },
     deliver: (access, { objects }, signal) => apply(access, objects, signal).then(() => []),
     // In a simulated cluster only Slipway changes the objects of ClusterResourceSets, so they never drift.
     findChanged: async () => [],

@@ -4,6 +4,7 @@ import type { MembersAnswer, WatchedFacts } from '../../domain/health/judge-cont
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes, type Machine } from '../../domain/state/machine.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
+import type { KubeconfigSyncDeps } from '../kubernetes/sync-kubeconfigs.ts';
 import { createDriftLook, createNodesLook, type LookRequest } from './look-for-drift.ts';
 import type { MeasureControlPlane } from './measure-control-plane.ts';
 import { createObserver } from './observer.ts';
@@ -22,17 +23,19 @@ export type ControlPlaneLook = (request: LookRequest, signal: AbortSignal) => Pr
 /**
  * Returns a function that observes an idle cluster's machines, Nodes and API server. It asks each etcd member only if the API server does not answer.
  */
-export function createControlPlaneLook(deps: {
-  readonly provider: Pick<Provider, 'machines' | 'endpoint'>;
-  readonly workload: Pick<
-    WorkloadCluster,
-    'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'
-  >;
-  readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
-  readonly members: Pick<EtcdMembers, 'observe'>;
-  readonly measure: MeasureControlPlane;
-  readonly now: () => number;
-}): ControlPlaneLook {
+export function createControlPlaneLook(
+  deps: KubeconfigSyncDeps & {
+    readonly provider: Pick<Provider, 'machines' | 'endpoint'>;
+    readonly workload: Pick<
+      WorkloadCluster,
+      'isReady' | 'readNodes' | 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'
+    >;
+    readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
+    readonly members: Pick<EtcdMembers, 'observe'>;
+    readonly measure: MeasureControlPlane;
+    readonly now: () => number;
+  },
+): ControlPlaneLook {
   const { provider, workload, members, measure, now } = deps;
   const lookForDrift = createDriftLook(deps);
   const lookAtNodes = createNodesLook(deps);

@@ -9,6 +9,7 @@ import type { Machine } from '../../domain/state/machine.ts';
 import type { Observed } from '../../domain/state/observation.ts';
 import { ClusterCache } from '../cluster-cache.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
+import { syncKubeconfigs, type KubeconfigSyncDeps } from '../kubernetes/sync-kubeconfigs.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { ObservedMachine } from '../seams/machines.ts';
 import type { Provider } from '../seams/provider.ts';
@@ -75,14 +76,16 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
 /**
  * Returns a function that checks a cluster's load balancer, kubeadm configuration, network add-on and ClusterResourceSet objects for drift.
  * It checks at intervals, or on every call while there is drift or a load balancer backend is down or unknown. It also approves kubelets'
- * CSRs if kubeletServingCertificates is enabled.
+ * CSRs if kubeletServingCertificates is enabled, and keeps the bindings of kubeconfigs up to date.
  */
-export function createDriftLook(deps: {
-  readonly provider: Pick<Provider, 'endpoint'>;
-  readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'>;
-  readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
-  readonly now: () => number;
-}) {
+export function createDriftLook(
+  deps: KubeconfigSyncDeps & {
+    readonly provider: Pick<Provider, 'endpoint'>;
+    readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'>;
+    readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
+    readonly now: () => number;
+  },
+) {
   const { provider, workload, now } = deps;
   const lookAtKeptObjects = createKeptObjectsLook(deps);
   /** When a check last found no drift in a cluster, by cluster UID. */
@@ -104,6 +107,7 @@ export function createDriftLook(deps: {
       request.desired.controlPlane.safeguards?.kubeletServingCertificates === true
         ? observe((signal) => workload.approveServingRequests(apiAccess(request), atCurrentAddresses(request.machines, listed), signal))
         : undefined,
+      observe((signal) => syncKubeconfigs(deps, { access: apiAccess(request) }, signal)),
     ]);
     const seen = [
       ...seeEndpoint(request, backends),

@@ -64,6 +64,8 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['remediation', 'nodeProblemDetector'], kind: 'RemediationPolicy', field: 'spec.nodeProblemDetector', effect: 'nodes' },
   { path: ['remediation'], kind: 'RemediationPolicy', field: 'spec', effect: 'record' },
   { path: ['egress'], kind: 'ClusterEgress', field: 'spec', effect: 'nodes' },
+  { path: ['oidc', 'extraScopes'], kind: 'ClusterLogin', field: 'spec.extraScopes', effect: 'record' },
+  { path: ['oidc'], kind: 'ClusterLogin', field: 'spec', effect: 'nodes' },
   { path: ['autoscaler'], kind: 'ClusterAutoscaler', field: 'spec', effect: 'record' },
 ];
 

@@ -27,6 +27,7 @@ import { parseDuration } from '../validation/durations.ts';
 import { convertAutoscaler } from './autoscaler.ts';
 import { convertClusterConfiguration, convertCommand, convertNodeRegistration, convertNtp } from './bootstrap.ts';
 import { convertEgress } from './egress.ts';
+import { convertLogin } from './login.ts';
 import { convertBootstrap } from './files-and-users.ts';
 import { convertEndpoint, convertFailureDomains, convertMachine } from './infrastructure.ts';
 import { convertProvided } from './provided.ts';
@@ -260,6 +261,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
     ...defined({ egress: convertEgress(resources) }),
+    ...defined({ oidc: convertLogin(resources) }),
     ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
     ...withoutEmpty({ drainRules: sortedByName(resources, 'MachineDrainRule').map(convertDrainRule) }),
   };

@@ -12,6 +12,8 @@ export type TenantRequest = {
   readonly targetNamespace?: string;
   /** The tenant's Namespaces in the cluster. */
   readonly namespaces: readonly string[];
+  /** Groups that administer the tenant besides its own, named as Kubernetes sees them, such as "oidc:team-red". */
+  readonly adminGroups?: readonly string[];
   /** ResourceQuota of each of the tenant's Namespaces, as Kubernetes quantities. */
   readonly quota: Readonly<Record<'cpu' | 'memory' | 'storage' | 'pods', string>>;
   /** True if the tenant's Pods run only on Nodes that are dedicated to the tenant. */
@@ -117,12 +119,12 @@ const networkPolicyOf = (namespace: string, { name }: TenantRequest) => {
 
 const ADMINS = 'tenant-admins';
 
-const adminsOf = (namespace: string, { name }: TenantRequest) => ({
+const adminsOf = (namespace: string, { name, adminGroups = [] }: TenantRequest) => ({
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'RoleBinding',
   metadata: { name: ADMINS, namespace },
   roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'admin' },
-  subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'Group', name: tenantGroup(name) }],
+  subjects: [tenantGroup(name), ...adminGroups].map((group) => ({ apiGroup: 'rbac.authorization.k8s.io', kind: 'Group', name: group })),
 });
 
 const IS_CLUSTER_ADMIN = "authorizer.group('').resource('resourcequotas').namespace(request.namespace).check('delete').allowed()";

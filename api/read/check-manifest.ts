@@ -1,6 +1,7 @@
 import { LIMITS } from '../limits.ts';
 import { checkEgressRules } from '../validation/egress-rules.ts';
 import { checkHelmRules } from '../validation/helm-rules.ts';
+import { checkLoginRules, findUnproxiedIssuer } from '../validation/login-rules.ts';
 import { problemAt } from './manifest-document.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { findResource, readResources, type Resource } from './read-resources.ts';
@@ -79,6 +80,7 @@ export const checkManifest = (
       ...checkProvidedRules(resources),
       ...checkHelmRules(resources),
       ...checkEgressRules(resources),
+      ...checkLoginRules(resources),
       ...checkBackends(resources),
       ...checkContainerMounts(resources),
       ...checkDiskSetup(resources),
@@ -113,6 +115,7 @@ export const listWarnings = ({ documents, warnings }: ReadDocuments, { resources
       ...findIdleHealthChecks(resources),
       ...findLoadBalancerImages(resources),
       ...findKubeVipWarnings(resources),
+      ...findUnproxiedIssuer(resources),
       ...warnOfWritten(documents),
       ...warnOfMade(documents),
     ]),

@@ -22,6 +22,7 @@ import { clusterResourceSetSchema, configMapSchema, secretSchema } from './provi
 import { clusterAutoscalerSchema } from './cluster-autoscaler.ts';
 import { clusterCheckSchema } from './cluster-check.ts';
 import { clusterEgressSchema } from './cluster-egress.ts';
+import { clusterLoginSchema } from './cluster-login.ts';
 import { SAFEGUARDS, type SafeguardName } from '../safeguards.ts';
 import { integer, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
@@ -78,6 +79,7 @@ const schemas = {
   ClusterAutoscaler: { v1alpha1: clusterAutoscalerSchema },
   ClusterSafeguards: { v1alpha1: clusterSafeguardsSchema },
   ClusterEgress: { v1alpha1: clusterEgressSchema },
+  ClusterLogin: { v1alpha1: clusterLoginSchema },
   ClusterCheck: { v1alpha1: clusterCheckSchema },
   MaintenanceSchedule: { v1alpha1: maintenanceScheduleSchema },
   SSHHostPool: { v1alpha1: sshHostPoolSchema },

@@ -12,6 +12,7 @@ const SINGLE = [
   'ClusterSafeguards',
   'ClusterEgress',
   'MaintenanceSchedule',
+  'ClusterLogin',
 ] as const;
 
 /** Kinds that belong to the cluster named in spec.clusterName. */

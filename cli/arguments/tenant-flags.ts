@@ -5,11 +5,12 @@ import { parseQuantity } from '../../api/quantity.ts';
 import { TENANT_NAME_LENGTH } from '../../api/tenant.ts';
 import { checkName, checkNamespace } from '../../api/validation/names.ts';
 import { checkUnit } from '../../api/validation/quantities.ts';
-import type { Check, Wrong } from '../../api/validation/wrong.ts';
+import { checkThat, type Check, type Wrong } from '../../api/validation/wrong.ts';
 import { refuseWrong } from './generate-flags.ts';
 
 export type TenantFlags = Readonly<Record<'cluster' | 'cpu' | 'memory' | 'storage' | 'pods', string>> & {
   readonly namespace?: readonly string[];
+  readonly adminGroup?: readonly string[];
   readonly pool?: true;
   readonly targetNamespace?: string;
 };
@@ -28,13 +29,20 @@ const checkOwnNamespace: Check<string> = (name) =>
     ? { message: `Namespace ${name} is reserved by Kubernetes`, expected: 'use another name' }
     : undefined);
 
+/** Requires a prefix, because the groups of a ClusterLogin always have one. A group such as system:authenticated would admit everybody. */
+const checkAdminGroup = checkThat(/^(?!system:)[^\s:#]+[:#]\P{Cc}+$/u, {
+  message: "is not the name of an identity provider's group",
+  expected: 'write it with the groupsPrefix of the ClusterLogin, such as oidc:team-red',
+});
+
 /** Returns the manifest of a tenant. @throws UsageError for a flag that is not valid */
 export function generateTenantFrom(name: string, flags: TenantFlags): string {
-  const { cluster, cpu, memory, storage, pods, namespace = [name], pool, targetNamespace } = flags;
+  const { cluster, cpu, memory, storage, pods, namespace = [name], adminGroup = [], pool, targetNamespace } = flags;
   refuseWrong('NAME', checkName(TENANT_NAME_LENGTH)(name));
   refuseWrong('--cluster', checkName(NAME_LENGTHS.cluster)(cluster));
   for (const each of namespace) refuseWrong(flags.namespace === undefined ? 'NAME' : '--namespace', checkOwnNamespace(each));
   for (const [resource, amount] of Object.entries({ cpu, memory, storage })) refuseWrong(`--${resource}`, checkQuantity(resource, amount));
+  for (const group of adminGroup) refuseWrong('--admin-group', checkAdminGroup(group));
   refuseWrong('--pods', checkCount(pods));
   if (targetNamespace !== undefined) refuseWrong('--target-namespace', checkNamespace(targetNamespace));
   const quota = { cpu, memory, storage, pods };
@@ -42,6 +50,7 @@ export function generateTenantFrom(name: string, flags: TenantFlags): string {
     name,
     cluster,
     namespaces: [...new Set(namespace)],
+    adminGroups: [...new Set(adminGroup)],
     quota,
     hasPool: pool === true,
     ...defined({ targetNamespace }),

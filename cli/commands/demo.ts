@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
@@ -70,11 +70,14 @@ async function tellTimings(cluster: string): Promise<void> {
   if (operation !== undefined) writeStory(`\n${renderTimings({ operation, steps: state.steps, now: Date.now() })}`);
 }
 
+/** Keeps the kubeconfig of an earlier demo while it works, because each new one adds a ClusterRoleBinding. */
 async function storeKubeconfig(cluster: string): Promise<string> {
   const directory = join(localHome().root, 'kubeconfig');
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const path = join(directory, cluster);
-  writePrivateFile(path, await withTemporal((session) => fetchKubeconfig(session, cluster)));
+  const works = existsSync(path) && (await createKubectl(path)(['auth', 'can-i', '*', '*'], 5_000).catch(() => 'no')).startsWith('yes');
+  if (works) return path;
+  writePrivateFile(path, await withTemporal((session) => fetchKubeconfig(session, cluster, 'slipway demo')));
   return path;
 }
 

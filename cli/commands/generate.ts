@@ -41,6 +41,11 @@ export function register(command: Command): void {
     .description('Prints a tenant as a ClusterResourceSet, which you can change and add to the manifest of a cluster (docs/tenants.md).')
     .requiredOption('--cluster <name>', "name of the tenant's cluster")
     .option('--namespace <name>', "a Namespace of the tenant; may be repeated (default: the tenant's name)", collectArgument)
+    .option(
+      '--admin-group <name>',
+      'a group of the identity provider whose members are admins, with its prefix: oidc:NAME; may be repeated',
+      collectArgument,
+    )
     .option('--cpu <quantity>', 'quota of each Namespace: sum of the CPU limits', '4')
     .option('--memory <quantity>', 'quota of each Namespace: sum of the memory limits', '8Gi')
     .option('--storage <quantity>', 'quota of each Namespace: for volumes, and as much for ephemeral storage', '50Gi')

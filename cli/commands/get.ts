@@ -50,7 +50,8 @@ export function register(command: Command): void {
       'kubeconfig: how long the certificate is valid, 10m to 8760h (default: 24h with --user or --tenant, else 8760h)',
       durationArgument,
     )
-    .option('--reason <text>', 'kubeconfig: reason to record in the history')
+    .option('--oidc', "kubeconfig: without a secret; it logs in at the ClusterLogin's provider with kubectl oidc-login")
+    .option('--reason <text>', 'kubeconfig: what it is for; `slipway access list` shows it')
     .action(async (first: string, rest: readonly string[], flags: GetFlags) => {
       const { kind, names } = parseResources(
         [first, ...rest],
@@ -82,7 +83,7 @@ export function register(command: Command): void {
     });
 }
 
-const kubeconfigFlags = ['filename', 'merge', 'keepContext', 'user', 'group', 'tenant', 'ttl', 'reason'] as const;
+const kubeconfigFlags = ['filename', 'merge', 'keepContext', 'user', 'group', 'tenant', 'ttl', 'oidc', 'reason'] as const;
 const listFlags = ['cluster', 'selector', 'watch', 'timeout', 'blocked'] as const;
 
 function selectorArgument(text: string): LabelSelector {

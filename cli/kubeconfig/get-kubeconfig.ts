@@ -1,17 +1,18 @@
 import { DEFAULT_HOST } from '../../api/defaults.ts';
 import { defined } from '../../api/defined.ts';
-import { TENANT_NAME_LENGTH, tenantGroup } from '../../api/tenant.ts';
+import { createSealingKeyPair, unseal } from '../../api/secrets/sealed-box.ts';
+import { TENANT_NAME_LENGTH, tenantAdmin } from '../../api/tenant.ts';
 import { checkName } from '../../api/validation/names.ts';
 import { describeJumpHost, findApiHosts } from '../../domain/hosts/jump-host.ts';
 import { findIdentityProblem, findLifetimeProblem, type ClientIdentity } from '../../domain/state/client-identity.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { ClusterAccessReference } from '../../workflows/contracts/request-contracts.ts';
-import { currentActor } from '../actor.ts';
+import { currentCaller } from '../actor.ts';
 import { ConflictError, UsageError } from '../errors.ts';
 import { askInventory } from '../hosts/ask-inventory.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
+import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
 import { kubeconfigFiles } from './files.ts';
@@ -26,21 +27,23 @@ export type KubeconfigFlags = {
   readonly group?: readonly string[];
   readonly tenant?: string;
   readonly ttl?: number;
+  readonly oidc?: true;
 };
 
-/** User and lifetime of a kubeconfig's certificate. Without `identity`, the certificate is for a cluster administrator. */
-export type KubeconfigHolder = { readonly identity?: ClientIdentity; readonly ttlMs?: number };
+/** User and lifetime of a kubeconfig's certificate. Without `identity` and `tenant`, it is for a cluster administrator. */
+export type KubeconfigHolder = { readonly identity?: ClientIdentity; readonly tenant?: string; readonly ttlMs?: number };
 
 /** Writes a kubeconfig to standard output, to a file that only the user can read, or into the user's own kubeconfig. */
 export async function writeKubeconfig(names: readonly string[], flags: KubeconfigFlags): Promise<void> {
   const [name, ...more] = names;
   if (name === undefined || more.length > 0) throw new UsageError({ what: 'name one cluster: slipway get kubeconfig NAME' });
-  const holder = holderOf(withTenant(flags));
+  const holder = holderOf(flags);
   const { filename, merge, keepContext } = flags;
   if (keepContext === true && merge !== true) throw new UsageError({ what: '--keep-context needs --merge' });
   const issued = await withTemporal(async (session) => {
     const state = await fetchCluster(session, name);
-    const [kubeconfig] = await Promise.all([issueKubeconfig(session, state, holder), tellJumpHost(session, state)]);
+    const asked = flags.oidc === true ? fetchOidcKubeconfig(session, state) : issueKubeconfig(session, state, holder);
+    const [kubeconfig] = await Promise.all([asked, tellJumpHost(session, state)]);
     return kubeconfig;
   });
   if (merge === true) {
@@ -52,9 +55,9 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
   return writeStory(`wrote ${filename} (mode 0600)`);
 }
 
-/** Returns the kubeconfig of a cluster. It passes through Temporal encrypted to a key that only this process has. */
-export async function fetchKubeconfig(session: TemporalSession, name: string, holder: KubeconfigHolder = {}): Promise<string> {
-  return issueKubeconfig(session, await fetchCluster(session, name), holder);
+/** Issues an administrator's kubeconfig. It passes through Temporal encrypted to a key that only this process has. */
+export async function fetchKubeconfig(session: TemporalSession, name: string, reason: string): Promise<string> {
+  return issueKubeconfig(session, await fetchCluster(session, name), { reason });
 }
 
 /** Says how kubectl reaches an API server that is behind a jump host. The kubeconfig names no proxy, because its user may need none. */
@@ -74,14 +77,32 @@ async function tellJumpHost(session: TemporalSession, { identity, machines }: Cl
   writeStory(`  kubectl config set-cluster slipway-${identity.name} --proxy-url socks5://localhost:1080`);
 }
 
-async function issueKubeconfig(session: TemporalSession, state: ClusterState, holder: KubeconfigHolder): Promise<string> {
-  const cluster = accessTo(state);
-  return askSealed(session, {
+async function issueKubeconfig(
+  session: TemporalSession,
+  state: ClusterState,
+  holder: KubeconfigHolder & { readonly reason?: string },
+): Promise<string> {
+  const { publicKey: recipient, privateKey } = createSealingKeyPair();
+  const { sealed, id, pending } = await runWorkflow(session, {
     type: 'issueKubeconfig',
     idPrefix: `${clusterWorkflowId(state.identity.name)}/kubeconfig`,
-    context: 'kubeconfig',
-    input: (recipient) => ({ cluster, recipient, actor: currentActor(), ...holder }),
+    input: { cluster: accessTo(state), recipient, ...currentCaller(), ...holder },
   });
+  if (pending !== undefined) writeStory(`Warning: kubeconfig ${id} gets its rights later, when the API server accepts them: ${pending}`);
+  return Buffer.from(unseal(privateKey, sealed, 'kubeconfig')).toString('utf8');
+}
+
+/** @throws ConflictError if the cluster has no ClusterLogin */
+async function fetchOidcKubeconfig(session: TemporalSession, state: ClusterState): Promise<string> {
+  const { name, oidc } = state.desired;
+  if (oidc === undefined) {
+    throw new ConflictError({
+      what: `cluster ${name} has no login by OIDC`,
+      next: ['add a ClusterLogin to its manifest (docs/access.md)'],
+    });
+  }
+  const [idPrefix, input] = [`${clusterWorkflowId(name)}/kubeconfig`, { cluster: accessTo(state), oidc }];
+  return runWorkflow(session, { type: 'renderOidcKubeconfig', idPrefix, input, unchanged: 'nothing was changed' });
 }
 
 /**
@@ -97,22 +118,21 @@ export function accessTo(state: ClusterState): ClusterAccessReference {
   });
 }
 
-/** Turns --tenant into the user and group of the tenant's admin. @throws UsageError if no tenant can have that name */
-function withTenant(flags: KubeconfigFlags): KubeconfigFlags {
-  const { tenant, user, group = [] } = flags;
-  if (tenant === undefined) return flags;
-  const wrong = checkName(TENANT_NAME_LENGTH)(tenant);
-  if (wrong !== undefined) {
-    throw new UsageError({ what: `--tenant: ${wrong.message}`, unchanged: 'no certificate was issued', next: [wrong.expected] });
-  }
-  return { ...flags, user: user ?? `${tenantGroup(tenant)}:admin`, group: [...group, tenantGroup(tenant)] };
-}
-
 /**
  * Returns the user for whom to make a certificate.
  * @throws UsageError for a user or group that is not allowed; the worker refuses it as well
  */
-function holderOf({ user, group = [], ttl }: KubeconfigFlags): KubeconfigHolder {
+function holderOf(flags: KubeconfigFlags): KubeconfigHolder {
+  const { tenant, group = [], ttl } = flags;
+  const ofCertificate = (['user', 'group', 'tenant', 'ttl'] as const).find((flag) => flags[flag] !== undefined);
+  if (flags.oidc === true && ofCertificate !== undefined) {
+    throw new UsageError({ what: `--${ofCertificate} does not apply to --oidc, because the identity provider decides that` });
+  }
+  const wrong = tenant === undefined ? undefined : checkName(TENANT_NAME_LENGTH)(tenant);
+  if (wrong !== undefined) {
+    throw new UsageError({ what: `--tenant: ${wrong.message}`, unchanged: 'no certificate was issued', next: [wrong.expected] });
+  }
+  const user = flags.user ?? (tenant !== undefined && group.length > 0 ? tenantAdmin(tenant) : undefined);
   if (user === undefined && group.length > 0) {
     throw new UsageError({ what: '--group needs --user, because a certificate is issued to a user' });
   }
@@ -130,7 +150,7 @@ function holderOf({ user, group = [], ttl }: KubeconfigFlags): KubeconfigHolder 
   }
   const tooLong = ttl === undefined ? undefined : findLifetimeProblem(ttl);
   if (tooLong !== undefined) throw new UsageError({ what: `--ttl: ${tooLong}`, unchanged: 'no certificate was issued' });
-  return defined({ identity, ttlMs: ttl });
+  return defined({ identity, tenant, ttlMs: ttl });
 }
 
 function tellMerged({ files, context }: { readonly files: readonly string[]; readonly context: string }, keptContext: boolean): void {

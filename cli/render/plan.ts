@@ -91,6 +91,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
   ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
   ConfigureEgress: { mark: '~', style: 'yellow', verb: 'set the proxy and registries on Machines, and restart containerd' },
+  ConfigureLogin: { mark: '~', style: 'yellow', verb: 'set the login by OIDC; API servers that had none restart, one at a time' },
   RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'rotate the key that encrypts Secrets, and rewrite all Secrets' },
   RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
   UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },

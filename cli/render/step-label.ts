@@ -30,6 +30,7 @@ const names: Readonly<Record<StepKind, { readonly progress: string; readonly his
   RotateSecretsKey: { progress: 'rotate the key of Secrets', history: 'rotate' },
   ConfigureDetector: { progress: 'node-problem-detector', history: 'configure' },
   ConfigureEgress: { progress: 'proxy and registries', history: 'configure' },
+  ConfigureLogin: { progress: 'login by OIDC', history: 'configure' },
   DeleteCluster: { progress: 'delete', history: 'delete' },
 };
 

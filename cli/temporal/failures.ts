@@ -51,6 +51,8 @@ const byType: Readonly<Record<string, ErrorClass>> = {
   NotScaled: NotSupportedError,
   DecisionNotFound: NotFoundError,
   RevisionNotFound: NotFoundError,
+  KubeconfigNotFound: NotFoundError,
+  NotRevocable: NotSupportedError,
   HostNotFound: NotFoundError,
   HostInUse: ConflictError,
   PoolInUse: ConflictError,

@@ -39,6 +39,7 @@ const listed: ReadonlySet<WorkflowType> = new Set([
   'cordonHost',
   'removeHost',
   'loadImages',
+  'revokeKubeconfig',
 ]);
 
 type WorkflowRequest<Type extends WorkflowType> = Omit<Attempt, 'session'> & {

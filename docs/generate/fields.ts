@@ -57,6 +57,7 @@ export function printFields(): string {
           'ClusterAutoscaler',
           'ClusterSafeguards',
           'ClusterEgress',
+          'ClusterLogin',
           'ClusterCheck',
           'ClusterResourceSet',
           'HelmChartProxy',

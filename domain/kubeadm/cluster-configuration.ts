@@ -3,6 +3,7 @@ import type { ControlPlaneComponent, DesiredCluster, EnvironmentVariable, ExtraA
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { apiAddress, clusterEndpoint } from '../network/reach.ts';
 import { extraArgs } from './extra-args.ts';
+import { authenticationConfigPath } from './paths.ts';
 import { guardApiServer } from './api-server-safeguards.ts';
 
 /**
@@ -33,6 +34,7 @@ export function clusterConfiguration(request: {
   const etcdImageTag = configuration.etcd.imageTag ?? (isOwnEtcd ? request.etcdImageTag : undefined);
   const { extraEnvs, imageRepository, serverCertSANs, peerCertSANs } = configuration.etcd;
   const profiling: ExtraArgs = controlPlane.safeguards?.noProfiling === true ? { profiling: 'false' } : {};
+  const login: ExtraArgs = desired.oidc === undefined ? {} : { 'authentication-config': authenticationConfigPath };
   return {
     apiVersion: 'kubeadm.k8s.io/v1beta4',
     kind: 'ClusterConfiguration',
@@ -45,7 +47,7 @@ export function clusterConfiguration(request: {
       dnsDomain: network.serviceDomain,
     },
     apiServer: {
-      ...component({ ...configuration.apiServer, ...guardApiServer(controlPlane) }, profiling, collectLess),
+      ...component({ ...configuration.apiServer, ...guardApiServer(controlPlane) }, { ...profiling, ...login }, collectLess),
       // The certificate must be valid for 127.0.0.1, because the provider host reaches the API server through a port on that address.
       certSANs: [
         ...new Set([

@@ -38,4 +38,6 @@ export const stagedInstallPath = `${stagedFolder}/install.sh`;
 export const kubeletBootstrapPath = '/etc/kubernetes/bootstrap-kubelet.conf';
 /** The API server's keys for Secrets. kubeadm mounts this folder into its Pod, and `kubeadm reset` empties it. */
 export const encryptionConfigPath = '/etc/kubernetes/pki/encryption.yaml';
+/** The API server's AuthenticationConfiguration. It is in a folder that every API server mounts already. */
+export const authenticationConfigPath = '/etc/kubernetes/pki/authentication.yaml';
 export const auditLogFolder = '/var/log/kubernetes/audit';

@@ -1,5 +1,6 @@
 import type { Machine } from '../state/machine.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
+import { quote } from './quote.ts';
 
 /** curl's flags for a client certificate, because the API server may refuse anonymous requests. */
 const credentials =
@@ -25,4 +26,29 @@ export function waitForApiServer(
     '  sleep 0.2',
     'done',
   ].join('\n');
+}
+
+/** Seconds to wait for an API server to load a changed file. It reads its files at least once a minute. */
+export const loadedWithinSeconds = 150;
+
+/**
+ * Returns a script that waits until the API server at `server` is ready, and has started after the file at `path` was written or has
+ * reloaded it. `controller` names the reloading controller in the API server's metrics; undefined: only a start counts.
+ */
+export function waitForReloadScript(request: {
+  readonly server: string;
+  readonly path: string;
+  readonly controller: string | undefined;
+}): string {
+  const { server, path, controller } = request;
+  const reload = `|^apiserver_${controller}_config_controller_automatic_reload_last_timestamp_seconds.*"success"`;
+  const get = `kubectl --kubeconfig /etc/kubernetes/admin.conf --server ${quote(server)} --request-timeout=10s get --raw`;
+  return `written=$(stat -c %.3Y ${path})
+deadline=$(($(date +%s) + ${loadedWithinSeconds}))
+until ${get} /metrics |
+  awk -v written="$written" '/^process_start_time_seconds${controller === undefined ? '' : reload}/ && $NF + 0 > written + 0 { loaded = 1 } END { exit !loaded }' &&
+  ${get} /readyz >/dev/null; do
+  [ "$(date +%s)" -lt "$deadline" ] || exit 1
+  sleep 2
+done`;
 }

@@ -18,6 +18,7 @@ import { guardSteps } from './guard-steps.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { toStepPlan, type StepPlan } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
+import { planLogin } from './plan-login.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 
@@ -170,6 +171,7 @@ function updateRunningCluster(state: ClusterState, operation: Operation): readon
   return [
     startAll([...planUncordons(state), ...(addons === undefined ? [] : [addons])]),
     { ...planInPlace(state, operation), owner: ownerOfControlPlane(state.desired) },
+    { ...planLogin(state, operation), owner: ownerOfControlPlane(state.desired) },
   ];
 }
 

@@ -15,19 +15,26 @@ export function wantedPublished(
   return olderEtcd === true ? { ...wanted, config: canonicalHash([wanted.config, 'older etcd']) } : wanted;
 }
 
-const publishedOf = remember(({ controlPlane, machineDeployments, remediation, egress }: DesiredCluster, version: string): Published => {
-  const { clusterConfiguration, safeguards, secretsKey } = controlPlane;
-  const { dns, imageRepository } = clusterConfiguration;
-  const owners = [controlPlane, ...machineDeployments].map(({ name, machineMetadata, taints = [] }) => ({ name, machineMetadata, taints }));
-  return {
-    config: canonicalHash({ version, clusterConfiguration, safeguards }),
-    addons: canonicalHash({ version, dns, imageRepository }),
-    nodes: canonicalHash(owners.toSorted((a, b) => (a.name < b.name ? -1 : 1))),
-    detector: remediation?.problemDetector === undefined ? noDetector : canonicalHash(remediation.problemDetector),
-    ...(egress === undefined ? {} : { egress: canonicalHash(egress) }),
-    ...(secretsKey === undefined ? {} : { secretsKey: String(secretsKey) }),
-  };
-});
+const publishedOf = remember(
+  ({ controlPlane, machineDeployments, remediation, egress, oidc }: DesiredCluster, version: string): Published => {
+    const { clusterConfiguration, safeguards, secretsKey } = controlPlane;
+    const { dns, imageRepository } = clusterConfiguration;
+    const owners = [controlPlane, ...machineDeployments].map(({ name, machineMetadata, taints = [] }) => ({
+      name,
+      machineMetadata,
+      taints,
+    }));
+    return {
+      config: canonicalHash({ version, clusterConfiguration, safeguards, hasLogin: oidc && true }),
+      addons: canonicalHash({ version, dns, imageRepository }),
+      nodes: canonicalHash(owners.toSorted((a, b) => (a.name < b.name ? -1 : 1))),
+      detector: remediation?.problemDetector === undefined ? noDetector : canonicalHash(remediation.problemDetector),
+      ...(egress === undefined ? {} : { egress: canonicalHash(egress) }),
+      ...(oidc === undefined ? {} : { login: loginHash(oidc) }),
+      ...(secretsKey === undefined ? {} : { secretsKey: String(secretsKey) }),
+    };
+  },
+);
 
 /** Returns a hash of the settings that the InstallAddons step applies and that a later manifest may change. */
 export function addonsHash({ resourceSets, controlPlane }: DesiredCluster): string {
@@ -40,6 +47,16 @@ export const noDetector = 'none';
 /** Value of `Published.egress` after the ClusterEgress has left the manifest. */
 export const noEgress = 'none';
 
+/** Returns the value of `Published.login` for a manifest's ClusterLogin. */
+export function loginHash(oidc: DesiredCluster['oidc']): string {
+  return oidc === undefined ? 'none' : canonicalHash({ ...oidc, extraScopes: undefined });
+}
+
+/** True if the API servers may have another ClusterLogin than the manifest. */
+export function isLoginOutdated(state: ClusterState): boolean {
+  return (publishedBefore(state).login ?? loginHash(undefined)) !== loginHash(state.desired.oidc);
+}
+
 /** Returns the hashes of the configuration and add-ons that Slipway last wrote into the cluster, at its creation or since. */
 export function publishedBefore(state: ClusterState): Published {
   return state.published ?? wantedPublished(state.desired, state.desired.controlPlane);
@@ -51,6 +68,7 @@ const published: Partial<Readonly<Record<StepKind, keyof Published>>> = {
   UpdateNodes: 'nodes',
   ConfigureDetector: 'detector',
   ConfigureEgress: 'egress',
+  ConfigureLogin: 'login',
   RotateSecretsKey: 'secretsKey',
 };
 

@@ -7,7 +7,7 @@ import { isOpen } from '../state/operation.ts';
 import { kindOf, machinesOf, type OwnerKind, type Owner } from '../state/owner.ts';
 import { concerns } from '../state/wait.ts';
 import { pauseReasons } from './hold-rollout.ts';
-import { noDetector, publishedBefore, wantedPublished, noEgress } from './published.ts';
+import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress } from './published.ts';
 import { isAvailable } from '../scale/view-worker.ts';
 import { addonsFirst, behindTemplate, turnReasons } from './rollout-turn.ts';
 import { describePause } from '../state/pause-cluster.ts';
@@ -114,5 +114,6 @@ function unpublished(state: ClusterState): readonly string[] {
     ...(nodes === wanted.nodes ? [] : ['labels and taints of Nodes are not updated yet']),
     ...(detector === wanted.detector ? [] : ['node-problem-detector is not updated yet']),
     ...(egress === (wanted.egress ?? noEgress) ? [] : ['the proxy and the registries are not updated yet']),
+    ...(isLoginOutdated(state) ? ['the login by OIDC is not updated yet'] : []),
   ];
 }

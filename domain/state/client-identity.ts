@@ -4,6 +4,9 @@
  */
 export type ClientIdentity = { readonly user: string; readonly groups: readonly string[] };
 
+/** Returns the name that only one kubeconfig's certificate has: as its user, or as a group if `--user` names the person. */
+export const subjectName = (id: string): string => `slipway:kubeconfig:${id}`;
+
 const MINUTE_MS = 60 * 1000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
@@ -36,6 +39,8 @@ export function findLifetimeProblem(ttlMs: number): string | undefined {
 function nameProblem(what: 'user' | 'group', name: string): string | undefined {
   if (name === '' || name.length > LONGEST_NAME) return `the name of a ${what} must have 1 to ${LONGEST_NAME} characters`;
   if (/^\s|\s$|[\p{Cc}\p{Cf}]/u.test(name)) return `the name of a ${what} must have no control characters, and no spaces at its ends`;
+  // A certificate with such a name would share the rights of another kubeconfig.
+  if (name.startsWith(subjectName(''))) return `"${name}" is a ${what} reserved by Slipway for the kubeconfig with that ID`;
   if (!/^system:/i.test(name)) return undefined;
   return `"${name}" is a ${what} reserved by Kubernetes: names must not begin with "system:"`;
 }

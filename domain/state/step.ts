@@ -26,6 +26,7 @@ const kinds = {
   UpdateNodes: { id: 'update-nodes' },
   ConfigureDetector: { id: 'node-problem-detector' },
   ConfigureEgress: { id: 'egress' },
+  ConfigureLogin: { id: 'login' },
   RotateSecretsKey: { id: 'secrets-key' },
   RemoveMachine: { id: 'machine/*/remove', start: 'Deleting' },
   UncordonNode: { id: 'machine/*/uncordon' },

@@ -41,6 +41,10 @@ export function storeObject(cluster: SimulatedCluster, object: StoredObject): Si
   return withWorkloads(cluster, { stored: [...others, object] });
 }
 
+export function deleteObject(cluster: SimulatedCluster, object: StoredObject): SimulatedCluster {
+  return withWorkloads(cluster, { stored: (cluster.workloads.stored ?? []).filter((other) => idOf(other) !== idOf(object)) });
+}
+
 function idOf({ apiVersion, kind, metadata }: StoredObject): string {
   return [apiVersion, kind, metadata.namespace, metadata.name].join(' ');
 }

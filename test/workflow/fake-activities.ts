@@ -166,6 +166,8 @@ function hostActivities(act: Act): HostActivities {
     rewriteSecrets: async () => undefined,
     configureDetector: async () => ({ left: [] }),
     configureEgress: async () => undefined,
+    configureLogin: async () => ({ left: [] }),
+    restoreKubeconfigs: async () => undefined,
     decideAutoscaling: async () => ({ changes: [] }),
     confirmRemovals: async ({ changes }) => ({ changes }),
     simulateAutoscaling: async () => ({
@@ -284,7 +286,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       await act('observePlanFacts');
       return world.facts?.(machines) ?? healthyFacts(machines);
     },
-    issueKubeconfig: sealed('issueKubeconfig'),
+    issueKubeconfig: async () => ({ ...(await sealed('issueKubeconfig')()), grant: 'none' }),
     issueMachineAccess: sealed('issueMachineAccess'),
     readMachineLogs: sealed('readMachineLogs'),
     observeCluster: async () => {

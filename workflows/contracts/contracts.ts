@@ -151,6 +151,7 @@ export const stepWorkflowTypes = {
   UpdateNodes: 'updateNodes',
   ConfigureDetector: 'configureDetector',
   ConfigureEgress: 'configureEgress',
+  ConfigureLogin: 'configureLogin',
   RotateSecretsKey: 'rotateSecretsKey',
   RemoveMachine: 'removeMachine',
   UncordonNode: 'uncordonNode',

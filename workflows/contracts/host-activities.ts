@@ -10,6 +10,7 @@ import type { createFlannelActivities } from '../../activities/flannel-activitie
 import type { createHelmActivities } from '../../activities/helm-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
+import type { createLoginActivities } from '../../activities/login-activities.ts';
 import { boot, brief, delivery, helm, making, draining, probing, quick, remote, wait } from './activity-options.ts';
 import type { createNetworkActivities } from '../../activities/network-activities.ts';
 import type { createPatchActivities } from '../../activities/patch-activities.ts';
@@ -35,6 +36,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createFlannelActivities> &
   ReturnType<typeof createHelmActivities> &
   ReturnType<typeof createKubernetesActivities> &
+  ReturnType<typeof createLoginActivities> &
   ReturnType<typeof createRemovalActivities> &
   ReturnType<typeof createPatchActivities> &
   ReturnType<typeof createRemediationActivities> &

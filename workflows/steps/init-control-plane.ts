@@ -16,7 +16,7 @@ export async function initControlPlane(input: StepInput): Promise<StepReport> {
       // check sends no other traffic until /readyz answers.
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
       await bootstrapMachine(input, run, 'init');
-      await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));
+      await run.phase('API server', ({ wait }) => wait.waitForApiServer({ ...task, isNew: true }));
       await run.joined('at once');
     }
     await finishNode(input, run);

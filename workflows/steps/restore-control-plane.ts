@@ -1,3 +1,4 @@
+import { defined } from '../../api/defined.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { apiServerBackends } from './api-server-backends.ts';
@@ -25,6 +26,7 @@ export async function restoreControlPlane(input: StepInput): Promise<StepReport>
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
       await bootstrapMachine(input, run, 'restore');
       await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));
+      await run.phase('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
       const known = input.machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
       await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...clusterScope(input), known }));
       if (from !== undefined) {

@@ -20,8 +20,8 @@ import { awaitListenersScript, connectScript, listenScript } from '../../../doma
 import { receiveStagedScript } from '../../../domain/hosts/stage-script.ts';
 import { installTools } from '../../../domain/hosts/system/linux.ts';
 import { renewalScript } from '../../../domain/kubeadm/certificate-scripts.ts';
-import { waitForKeysScript } from '../../../domain/kubeadm/encryption-config.ts';
 import { nodeOptions, upgradeScript } from '../../../domain/kubeadm/upgrade-scripts.ts';
+import { waitForReloadScript } from '../../../domain/kubeadm/wait-for-api-server.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { desired, machine } from '../../unit/domain/support/clusters.ts';
@@ -60,7 +60,7 @@ const rendered = {
   tryAddressScript: balancer.tryAddressScript({ address, port: 6443 }),
   unpackScript: unpackScript({ id }),
   upgradeScript: upgradeScript({ part: 'node', version: 'v1.34.4', node: nodeOptions(cluster, controlPlane) }),
-  waitForKeysScript: waitForKeysScript(`https://${address}:6443`),
+  waitForReloadScript: waitForReloadScript({ server: `https://${address}:6443`, path: '/etc/file.yaml', controller: 'encryption' }),
 };
 
 /** Functions whose scripts are golden files. */

@@ -63,10 +63,10 @@ test('a kubeconfig never outlives its certificate authority: the default lifetim
     server: 'https://127.0.0.1:36001',
     entry: { cluster: 'c', context: 'c', user: 'c' },
     extension: {},
-    identity: 'administrator' as const,
+    identity: { user: 'ada', groups: [] },
   };
   const century = 100 * 365 * 24 * 60 * MINUTE;
-  const clamped = read(await credentials.personKubeconfig('uid-1', { ...access, lifetime: { atMostMs: century } }));
+  const clamped = read((await credentials.personKubeconfig('uid-1', { ...access, lifetime: { atMostMs: century } })).text);
   expect(clamped.validToDate).toEqual(new X509Certificate(pki.ca.certificatePem).validToDate);
   await expect(credentials.personKubeconfig('uid-1', { ...access, lifetime: { ttlMs: century } })).rejects.toThrow(
     CertificateLifetimeError,

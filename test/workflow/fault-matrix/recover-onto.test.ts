@@ -22,6 +22,7 @@ const own = [
   'deliverSnapshot',
   'runKubeadm restore',
   'moveEndpoint',
+  'restoreKubeconfigs',
   'deleteLostNodes',
 ];
 const lifeTimeoutMs = 20 * 60_000;

@@ -17,7 +17,15 @@ import { anyAnswer } from '../simulator-calls.ts';
 
 const seed = inject('faultMatrixSeed');
 /** Activities that run only in a recovery, or have another task in it. */
-const own = ['stopControlPlane', 'setBackends', 'deliverSnapshot', 'runKubeadm restore', 'waitForApiServer', 'deleteLostNodes'];
+const own = [
+  'stopControlPlane',
+  'setBackends',
+  'deliverSnapshot',
+  'runKubeadm restore',
+  'waitForApiServer',
+  'restoreKubeconfigs',
+  'deleteLostNodes',
+];
 const lifeTimeoutMs = 20 * 60_000;
 const cluster = 'recovered';
 

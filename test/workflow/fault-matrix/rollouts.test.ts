@@ -1,3 +1,4 @@
+import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { APPROVAL_GATES, APPROVE_BEFORE_ANNOTATION } from '../../../api/approval-gates.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
@@ -50,7 +51,13 @@ function labelled(desired: DesiredCluster): DesiredCluster {
       labels: { ...deployment.machineMetadata.labels, 'node.cluster.x-k8s.io/shelf': 'top' },
     },
   }));
-  return { ...desired, machineDeployments, remediation: { problemDetector: { monitors: [] } }, egress: { registries: [] } };
+  return {
+    ...desired,
+    machineDeployments,
+    remediation: { problemDetector: { monitors: [] } },
+    egress: { registries: [] },
+    oidc: { ...OIDC_DEFAULTS, issuerURL: 'https://login.test', clientID: 'kubectl' },
+  };
 }
 
 /** Checks that all Machines have the new version, and that the rollout waited for the approval of a person. */

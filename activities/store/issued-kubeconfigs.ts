@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
+import { KUBECONFIG_ID, type KubeconfigRecord } from '../../domain/access/issued-kubeconfig.ts';
+import type { Store } from '../seams/store.ts';
+import { inBatches } from '../until-all-ended.ts';
+import { encodeJson, readJson } from './store-json.ts';
+import { clusterKey } from './store-keys.ts';
+
+export type IssuedKubeconfigs = ReturnType<typeof createIssuedKubeconfigs>;
+
+const common = { schemaVersion: z.literal(1), actor: z.string(), reason: z.string().exactOptional() };
+const issuedSchema = z.object({
+  ...common,
+  id: z.string().regex(KUBECONFIG_ID),
+  grant: z.union([z.enum(['admin', 'none']), z.object({ tenant: z.string() })]),
+  user: z.string(),
+  groups: z.array(z.string()),
+  issuedAt: z.number(),
+  expiresAt: z.number(),
+});
+const revocationSchema = z.object({ ...common, at: z.number() });
+export const kubeconfigRecordSchema = z.object({ issued: issuedSchema, revoked: revocationSchema.exactOptional() });
+
+const parts = ['issued', 'revoked', 'withdrawn'] as const;
+const atOnce = 8;
+
+const keyOf = (uid: string, id: string, part: (typeof parts)[number]): string => clusterKey(uid, 'kubeconfigs', `${id}.${part}.json`);
+
+/** Stores the records of a cluster's kubeconfigs. Each part is a key of its own, created only if absent, so no write undoes a revocation. */
+export function createIssuedKubeconfigs(store: Store) {
+  return {
+    /** Lists the records, oldest first; with `id`, only that one. */
+    async list(uid: string, id = ''): Promise<readonly KubeconfigRecord[]> {
+      const keys = new Set(await store.list(clusterKey(uid, 'kubeconfigs', id === '' ? '' : `${id}.`)));
+      const issuedKeys = [...keys].filter((key) => key.endsWith('.issued.json'));
+      const records = await inBatches(issuedKeys, atOnce, async (key): Promise<readonly KubeconfigRecord[]> => {
+        const issued = await readJson(store, key, issuedSchema);
+        if (issued === undefined) return [];
+        const revokedKey = keyOf(uid, issued.id, 'revoked');
+        const revoked = keys.has(revokedKey) ? await readJson(store, revokedKey, revocationSchema) : undefined;
+        return [{ issued, ...defined({ revoked }), ...(keys.has(keyOf(uid, issued.id, 'withdrawn')) && { isWithdrawn: true }) }];
+      });
+      return records.flat().toSorted((a, b) => a.issued.issuedAt - b.issued.issuedAt);
+    },
+
+    /** Stores the parts of a record that the store lacks. */
+    async add(uid: string, { issued, revoked }: Pick<KubeconfigRecord, 'issued' | 'revoked'>): Promise<void> {
+      // The revocation comes first, so that an interrupted copy never leaves a revoked kubeconfig valid.
+      if (revoked !== undefined) await store.createIfAbsent(keyOf(uid, issued.id, 'revoked'), encodeJson(revoked));
+      await store.createIfAbsent(keyOf(uid, issued.id, 'issued'), encodeJson(issued));
+    },
+
+    async markWithdrawn(uid: string, id: string): Promise<void> {
+      await store.createIfAbsent(keyOf(uid, id, 'withdrawn'), encodeJson({ schemaVersion: 1 }));
+    },
+
+    async forget(uid: string, id: string): Promise<void> {
+      for (const part of parts) await store.delete(keyOf(uid, id, part));
+    },
+  };
+}

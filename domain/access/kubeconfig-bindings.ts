@@ -1,0 +1,111 @@
+import { defined } from '../../api/defined.ts';
+import { tenantGroup } from '../../api/tenant.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
+import { subjectName } from '../state/client-identity.ts';
+import type { IssuedKubeconfig, KubeconfigRecord } from './issued-kubeconfig.ts';
+
+/** Label of all bindings that Slipway makes for kubeconfigs. Its value is the kubeconfig's ID. */
+export const KUBECONFIG_LABEL = 'slipway.dev/kubeconfig';
+/** Annotation with a copy of the kubeconfig's record, from which a store that lacks the record gets it back (ADR 42). */
+export const RECORD_ANNOTATION = 'slipway.dev/kubeconfig-record';
+
+const apiGroup = 'rbac.authorization.k8s.io';
+export const RBAC_VERSION = `${apiGroup}/v1`;
+
+type Texts = Readonly<Record<string, string>>;
+type Reference = { readonly apiGroup?: string; readonly kind: string; readonly name: string };
+
+/** A RoleBinding or ClusterRoleBinding. */
+export type Binding = {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: string; readonly labels: Texts; readonly annotations: Texts };
+  readonly roleRef: Reference;
+  readonly subjects: readonly Reference[];
+};
+
+/** Every user has system:basic-user anyway, so a tenant's ClusterRoleBinding only carries the record. */
+const roleOf = ({ grant }: IssuedKubeconfig): string => (grant === 'admin' ? 'cluster-admin' : 'system:basic-user');
+
+const subjectOf = ({ id, user }: IssuedKubeconfig) => ({
+  apiGroup,
+  kind: user === subjectName(id) ? 'User' : 'Group',
+  name: subjectName(id),
+});
+
+/** Returns a kubeconfig's ClusterRoleBinding. That of a revoked kubeconfig has no subjects, and stays until the certificate expires. */
+function bindingOf({ issued, revoked }: KubeconfigRecord): Binding {
+  return {
+    apiVersion: RBAC_VERSION,
+    kind: 'ClusterRoleBinding',
+    metadata: {
+      name: subjectName(issued.id),
+      labels: { [KUBECONFIG_LABEL]: issued.id },
+      annotations: { [RECORD_ANNOTATION]: JSON.stringify({ issued, ...defined({ revoked }) }) },
+    },
+    roleRef: { apiGroup, kind: 'ClusterRole', name: roleOf(issued) },
+    subjects: revoked === undefined ? [subjectOf(issued)] : [],
+  };
+}
+
+/** Returns bindings that give a tenant's kubeconfig each role that the tenant's group has. */
+function tenantBindingsOf({ issued, revoked }: KubeconfigRecord, found: readonly Binding[]): readonly Binding[] {
+  if (typeof issued.grant === 'string' || revoked !== undefined) return [];
+  const group = tenantGroup(issued.grant.tenant);
+  return found
+    .filter((binding) => !isOurs(binding) && binding.subjects.some(({ kind, name }) => kind === 'Group' && name === group))
+    .map(({ kind, metadata: { namespace }, roleRef }) => ({
+      apiVersion: RBAC_VERSION,
+      kind,
+      metadata: {
+        // Another role needs another name, because roleRef is immutable.
+        name: `${subjectName(issued.id)}:${canonicalHash(roleRef).slice(0, 8)}`,
+        ...defined({ namespace }),
+        labels: { [KUBECONFIG_LABEL]: issued.id },
+        annotations: {},
+      },
+      roleRef,
+      subjects: [subjectOf(issued)],
+    }));
+}
+
+const isOurs = ({ metadata }: Binding): boolean => KUBECONFIG_LABEL in metadata.labels;
+const placeOf = ({ kind, metadata }: Binding): string => `${kind}/${metadata.namespace ?? ''}/${metadata.name}`;
+
+/**
+ * True if a binding has the name and the role that its record stands for. Other records must not be trusted, because a user who may bind
+ * only a small role could make Slipway grant cluster-admin.
+ */
+export function isBindingOf(binding: Binding, record: KubeconfigRecord): boolean {
+  return placeOf(binding) === placeOf(bindingOf(record)) && binding.roleRef.name === roleOf(record.issued);
+}
+
+type BindingChanges = {
+  /** Must not overwrite a binding that exists, because it may be that of a revocation which another worker has just written. */
+  readonly create: readonly Binding[];
+  readonly overwrite: readonly Binding[];
+  readonly remove: readonly Binding[];
+};
+
+/**
+ * Decides how the bindings that were found in a cluster must change, so that they match the records of unexpired kubeconfigs.
+ * @param found Slipway's bindings for these kubeconfigs, and all other bindings if one of the kubeconfigs is a tenant's
+ */
+export function decideBindings(records: readonly KubeconfigRecord[], found: readonly Binding[]): BindingChanges {
+  const granted = records.filter(({ issued }) => issued.grant !== 'none');
+  const present = new Map(found.map((binding) => [placeOf(binding), binding]));
+  const wanted = new Map(
+    granted.flatMap((record) => [bindingOf(record), ...tenantBindingsOf(record, found)]).map((binding) => [placeOf(binding), binding]),
+  );
+  const isWritten = (binding: Binding): boolean => {
+    const there = present.get(placeOf(binding));
+    return (
+      there?.subjects.length === 0 && there.metadata.annotations[RECORD_ANNOTATION] === binding.metadata.annotations[RECORD_ANNOTATION]
+    );
+  };
+  return {
+    create: [...wanted.values()].filter((binding) => binding.subjects.length > 0 && !present.has(placeOf(binding))),
+    overwrite: [...wanted.values()].filter((binding) => binding.subjects.length === 0 && !isWritten(binding)),
+    remove: found.filter((binding) => isOurs(binding) && !wanted.has(placeOf(binding))),
+  };
+}

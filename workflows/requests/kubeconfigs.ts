@@ -1,0 +1,31 @@
+import { ActivityFailure, isCancellation, proxyActivities, uuid4 } from '@temporalio/workflow';
+import type { createKubeconfigActivities } from '../../activities/kubeconfig-activities.ts';
+import { interactive } from '../contracts/activity-options.ts';
+
+type Activities = ReturnType<typeof createKubeconfigActivities>;
+type Input<Name extends keyof Activities> = Parameters<Activities[Name]>[0];
+
+const activities = proxyActivities<Activities>(interactive);
+
+/** Issues a kubeconfig, also while the API server is away. `pending` then says why it has no rights yet. */
+export async function issueKubeconfig(request: Omit<Input<'issueKubeconfig'>, 'id'>) {
+  const id = uuid4().slice(-12);
+  const { sealed, grant } = await activities.issueKubeconfig({ ...request, id });
+  return { sealed, id, ...(grant === 'none' ? {} : await trySync({ cluster: request.cluster, id })) };
+}
+
+/** Revokes a kubeconfig. `pending` says why it still has its rights. */
+export async function revokeKubeconfig(request: Input<'revokeKubeconfig'>) {
+  const issued = await activities.revokeKubeconfig(request);
+  return { issued, ...(await trySync({ cluster: request.cluster, id: request.id })) };
+}
+
+/** Does not fail if the cluster's provider host has no worker, because the store has the change and the health watch completes it. */
+async function trySync(request: Input<'syncKubeconfig'>): Promise<{ readonly pending?: string }> {
+  try {
+    return await activities.syncKubeconfig(request);
+  } catch (error) {
+    if (isCancellation(error) || !(error instanceof ActivityFailure)) throw error;
+    return { pending: error.cause?.message ?? error.message };
+  }
+}
