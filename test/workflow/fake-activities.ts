@@ -288,6 +288,10 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     },
     issueKubeconfig: async () => ({ ...(await sealed('issueKubeconfig')()), grant: 'none' }),
     issueMachineAccess: sealed('issueMachineAccess'),
+    listKubeconfigs: async () => [],
+    renderOidcKubeconfig: async () => '',
+    revokeKubeconfig: async () => Promise.reject(new Error('the fake world has no kubeconfigs')),
+    syncKubeconfig: async () => ({}),
     readMachineLogs: sealed('readMachineLogs'),
     observeCluster: async () => {
       await act('observeCluster');

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';
 import { StoreUnavailableError } from '../../../activities/store/errors.ts';
+import { createIssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
 import { unlockStore } from '../../../activities/store/unlock-store.ts';
 import { parseStoreAddress } from '../../../api/store-address.ts';
 import { openStore, type OpenStore } from '../../../workers/open-store.ts';
@@ -49,6 +50,17 @@ test('Temporal workers that open a new database at the same time get the same st
   expect(new Set(stores.map(({ id }) => id)).size).toBe(1);
   const created = await Promise.all(stores.map((store) => store.createIfAbsent('race', Buffer.from('x'))));
   expect(created.filter(Boolean)).toHaveLength(1);
+});
+
+test('on PostgreSQL, a record of a kubeconfig that is stored again keeps its revocation', async () => {
+  const kubeconfigs = createIssuedKubeconfigs(await open(await server.newPlace()));
+  const caller = { schemaVersion: 1, actor: 'ada' } as const;
+  const issued = { ...caller, id: '0123456789ab', grant: 'admin', user: 'u', groups: [], issuedAt: 1, expiresAt: 3 } as const;
+  const revoked = { ...caller, at: 2 };
+  for (const record of [{ issued }, { issued, revoked }, { issued }]) await kubeconfigs.add('uid-1', record);
+  expect(await kubeconfigs.list('uid-1', issued.id)).toEqual([{ issued, revoked }]);
+  await kubeconfigs.forget('uid-1', issued.id);
+  expect(await kubeconfigs.list('uid-1')).toEqual([]);
 });
 
 test('store operations fail while the PostgreSQL server is down, and work again without reopening the store', async () => {

@@ -1,16 +1,24 @@
 import { X509Certificate } from 'node:crypto';
 import { KubeConfig } from '@kubernetes/client-node';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { createKubeconfigActivities } from '../../../activities/kubeconfig-activities.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
 import { IdentityRefusedError } from '../../../activities/request-errors.ts';
+import type { IssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
 import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 
 const HOUR = 3_600_000;
 const now = Math.floor(Date.now() / 1000) * 1000;
 const pki = createClusterPki(now);
+const id = '0123456789ab';
+const own = `slipway:kubeconfig:${id}`;
+const added = vi.fn<IssuedKubeconfigs['add']>();
+const unused = () => Promise.reject(new Error('issuing needs neither the cluster nor other records'));
 const activities = createKubeconfigActivities({
+  now: () => now,
+  kubeconfigs: { add: added, list: unused, markWithdrawn: unused, forget: unused },
+  workload: { readObjects: unused, deliver: unused, deleteObject: unused },
   credentials: createCredentials({ secrets: { loadPki: () => pki }, now: () => now }),
 });
 const keys = createSealingKeyPair();
@@ -26,7 +34,7 @@ const cluster = {
 };
 
 async function issue(facts: Partial<Parameters<typeof activities.issueKubeconfig>[0]>) {
-  const { sealed } = await activities.issueKubeconfig({ cluster, recipient: keys.publicKey, ...facts });
+  const { sealed } = await activities.issueKubeconfig({ cluster, id, recipient: keys.publicKey, ...facts });
   const text = Buffer.from(unseal(keys.privateKey, sealed, 'kubeconfig')).toString('utf8');
   const config = new KubeConfig();
   config.loadFromString(text);
@@ -49,7 +57,7 @@ describe('issuing a kubeconfig', () => {
   it("a kubeconfig that is requested without a user is an administrator's, valid for a year", async () => {
     const { summary, text } = await issue({});
     const names = ['slipway-demo', 'slipway-demo', 'slipway-demo'];
-    expect(summary).toEqual({ names, server, subject: ['O=kubeadm:cluster-admins', 'CN=kubernetes-admin'], hours: 365 * 24 });
+    expect(summary).toEqual({ names, server, subject: [`CN=${own}`], hours: 365 * 24 });
     expect(text).toContain('uid: uid-demo');
   });
 
@@ -57,6 +65,18 @@ describe('issuing a kubeconfig', () => {
     const { summary } = await issue({ identity: { user: 'ada', groups: ['viewers', 'team:blue'] } });
     const names = ['ada@slipway-demo', 'slipway-demo', 'ada@slipway-demo'];
     expect(summary).toEqual({ names, server, subject: ['O=viewers', 'O=team:blue', 'CN=ada'], hours: 24 });
+  });
+
+  it("a tenant's kubeconfig has a subject of its own instead of the tenant's group", async () => {
+    expect((await issue({ tenant: 'red' })).summary).toMatchObject({ subject: [`CN=${own}`], hours: 24 });
+    expect((await issue({ tenant: 'red', identity: { user: 'ann', groups: [] } })).summary.subject).toEqual([`O=${own}`, 'CN=ann']);
+  });
+
+  it('the store gets who has asked, why and until when, but no key', async () => {
+    await issue({ actor: 'ada@laptop', reason: 'on call', ttlMs: HOUR });
+    const caller = { schemaVersion: 1, actor: 'ada@laptop', reason: 'on call' };
+    const issued = { ...caller, id, grant: 'admin', user: own, groups: [], issuedAt: now, expiresAt: now + HOUR };
+    expect(added).toHaveBeenLastCalledWith('uid-demo', { issued });
   });
 
   it('an issued kubeconfig has the requested lifetime', async () => {
@@ -74,6 +94,7 @@ describe('issuing a kubeconfig', () => {
   it.each([
     ['a user name that Kubernetes reserves', { identity: { user: 'system:kube-controller-manager', groups: [] } }],
     ['a group name that Kubernetes reserves', { identity: { user: 'ada', groups: ['system:masters'] } }],
+    ["another kubeconfig's subject", { identity: { user: own, groups: [] } }],
     ['a lifetime that is too short', { ttlMs: 1 }],
     ['a lifetime that is too long', { ttlMs: 366 * 24 * HOUR }],
   ])('the worker refuses to issue a kubeconfig for %s, even if the CLI has accepted it', async (_, facts) => {

@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest';
+import { syncKubeconfigs, type KubeconfigSyncDeps } from '../../../activities/kubernetes/sync-kubeconfigs.ts';
+import { createIssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
+import { selects } from '../../../api/label-selector.ts';
+import type { IssuedKubeconfig } from '../../../domain/access/issued-kubeconfig.ts';
+import type { Binding } from '../../../domain/access/kubeconfig-bindings.ts';
+import { openTestStore } from '../store/open-store.ts';
+
+const uid = 'uid-1';
+const [first, second] = ['aaaaaaaaaaaa', 'bbbbbbbbbbbb'];
+const caller = { schemaVersion: 1, actor: 'ada' } as const;
+const revoked = { ...caller, at: 5 };
+const issue = (id: string, grant: IssuedKubeconfig['grant'] = 'admin') => ({
+  issued: { ...caller, id, grant, user: `slipway:kubeconfig:${id}`, groups: [], issuedAt: id === first ? 1 : 2, expiresAt: 100 },
+});
+const placeOf = ({ metadata }: { readonly metadata: { readonly name: string; readonly namespace?: unknown } }) =>
+  JSON.stringify([metadata.namespace, metadata.name]);
+
+/** Returns a store, and a function that syncs it with the bindings of a cluster and returns who has which role by Slipway's bindings. */
+async function connect(cluster: Map<string, Binding>) {
+  const { store } = await openTestStore();
+  const kubeconfigs = createIssuedKubeconfigs(store);
+  const workload: KubeconfigSyncDeps['workload'] = {
+    readObjects: async (_access, { kind, selector = {} }, { onPage }) =>
+      onPage([...cluster.values()].filter((each) => each.kind === kind && selects(selector, each.metadata.labels))),
+    async deliver(_access, { objects, strategy }) {
+      for (const object of objects) {
+        if (strategy === 'Reconcile' || !cluster.has(placeOf(object))) cluster.set(placeOf(object), JSON.parse(JSON.stringify(object)));
+      }
+      return [];
+    },
+    deleteObject: async (_access, object) => void cluster.delete(placeOf(object)),
+  };
+  const sync = async ({ now = 10, ...request }: { now?: number; id?: string; isClone?: boolean } = {}) => {
+    const access = { clusterUid: uid, server: '' };
+    await syncKubeconfigs({ workload, kubeconfigs, now: () => now }, { access, ...request }, new AbortController().signal);
+    return [...cluster.values()]
+      .flatMap(({ subjects, roleRef }) => subjects.map(({ name }) => `${name.replace('slipway:kubeconfig:', '')} ${roleRef.name}`))
+      .filter((line) => !/^slipway:tenant|basic-user/.test(line));
+  };
+  return { store, kubeconfigs, sync };
+}
+
+const tenantBinding = (role: string): Binding => ({
+  apiVersion: 'rbac.authorization.k8s.io/v1',
+  kind: 'RoleBinding',
+  metadata: { name: 'tenant-admins', namespace: 'red', labels: {}, annotations: {} },
+  roleRef: { kind: 'ClusterRole', name: role },
+  subjects: [{ kind: 'Group', name: 'slipway:tenant:red' }],
+});
+
+test("a store that is older than the cluster learns the cluster's kubeconfigs and revocations", async () => {
+  const cluster = new Map<string, Binding>();
+  const [newer, older] = [await connect(cluster), await connect(cluster)];
+  await older.kubeconfigs.add(uid, issue(first));
+  await newer.kubeconfigs.add(uid, { ...issue(first), revoked });
+  await newer.kubeconfigs.add(uid, issue(second));
+  await newer.sync();
+  expect(await older.sync()).toEqual([`${second} cluster-admin`]);
+  expect(await older.kubeconfigs.list(uid)).toEqual([{ ...issue(first), revoked, isWithdrawn: true }, issue(second)]);
+});
+
+test('a record on a binding of a smaller role is not believed', async () => {
+  const cluster = new Map<string, Binding>();
+  const [other, own] = [await connect(cluster), await connect(cluster)];
+  await other.kubeconfigs.add(uid, issue(first));
+  await other.sync();
+  for (const [place, binding] of cluster) cluster.set(place, { ...binding, roleRef: { kind: 'ClusterRole', name: 'view' } });
+  expect([await own.sync(), await own.kubeconfigs.list(uid)]).toEqual([[], []]);
+});
+
+test('expired kubeconfigs leave nothing in store and cluster', async () => {
+  const cluster = new Map([['tenant', tenantBinding('admin')]]);
+  const { store, kubeconfigs, sync } = await connect(cluster);
+  for (const record of [{ ...issue(first), revoked }, issue(second, { tenant: 'red' }), issue('cccccccccccc', 'none')]) {
+    await kubeconfigs.add(uid, record);
+  }
+  expect(await sync({ now: 99 })).toEqual([`${second} admin`]);
+  await sync({ now: 100 });
+  expect([[...cluster.keys()], await store.list('clusters/')]).toEqual([['tenant'], []]);
+});
+
+test("a tenant's kubeconfig follows the roles of the tenant's group, and a sync of one kubeconfig leaves the others alone", async () => {
+  const cluster = new Map<string, Binding>();
+  const { kubeconfigs, sync } = await connect(cluster);
+  await kubeconfigs.add(uid, issue(first, { tenant: 'red' }));
+  expect(await sync()).toEqual([]);
+  cluster.set('tenant', tenantBinding('admin'));
+  expect(await sync()).toEqual([`${first} admin`]);
+  cluster.set('tenant', tenantBinding('view'));
+  await kubeconfigs.add(uid, issue(second, { tenant: 'red' }));
+  expect(await sync({ id: second })).toEqual([`${first} admin`, `${second} view`]);
+  expect(await sync()).toEqual([`${second} view`, `${first} view`]);
+  cluster.delete('tenant');
+  expect(await sync()).toEqual([]);
+});
