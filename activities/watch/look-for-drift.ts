@@ -80,7 +80,7 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
  */
 export function createDriftLook(
   deps: KubeconfigSyncDeps & {
-    readonly provider: Pick<Provider, 'endpoint'>;
+    readonly provider: { readonly endpoint: Pick<Provider['endpoint'], 'listBackends'> };
     readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'>;
     readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
     readonly now: () => number;
@@ -117,7 +117,8 @@ export function createDriftLook(
     ];
     const isWell =
       backends.known && backends.value.every(({ state }) => state !== 'down') && seen.every(({ reason }) => reason === undefined);
-    if (isWell) wellAt.set(uid, now());
+    // Rests only after two successive checks without a finding, because confirmHealth needs both to drop an earlier finding.
+    if (isWell) wellAt.set(uid, wellAt.get(uid) === undefined ? Number.NEGATIVE_INFINITY : now());
     else wellAt.delete(uid);
     return { drift: [...seen, ...labels], backends };
   };

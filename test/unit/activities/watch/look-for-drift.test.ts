@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { createDriftLook } from '../../../../activities/watch/look-for-drift.ts';
+import { createObserver } from '../../../../activities/watch/observer.ts';
+import { acceptedCluster } from '../../domain/support/clusters.ts';
+import { atRest } from '../../domain/support/at-rest.ts';
+
+test('the load balancer is read in two successive checks before it is left alone, so that a finding can end', async () => {
+  let now = 0;
+  const { identity: cluster, desired, allocation } = atRest(acceptedCluster({ controlPlanes: 1, workers: 0 }).desired);
+  if (allocation === undefined) throw new Error('the cluster has no network');
+  const nothing = async () => [];
+  const done = async () => undefined;
+  const look = createDriftLook({
+    now: () => now,
+    provider: { endpoint: { listBackends: nothing } },
+    secrets: { resolveSecret: async () => '' },
+    kubeconfigs: { list: nothing, add: done, markWithdrawn: done, forget: done },
+    workload: {
+      hasNetworkAddon: async () => true,
+      hasKubeadmConfig: async () => true,
+      approveServingRequests: nothing,
+      findChanged: nothing,
+      readObjects: done,
+      deliver: nothing,
+      deleteObject: done,
+    },
+  });
+  const observe = createObserver({ now: () => now, patienceMs: 60_000, cancelled: () => new AbortController().signal });
+  const read: boolean[] = [];
+  for (; now < 100_000; now += 20_000) {
+    const { backends } = await look({ cluster, allocation, desired, machines: [] }, observe, { nodes: undefined, listed: [] });
+    read.push(backends !== undefined);
+  }
+  expect(read).toEqual([true, true, false, true, false]);
+});
