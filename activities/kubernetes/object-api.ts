@@ -98,6 +98,15 @@ export class ObjectApi extends KubernetesObjectApi {
     } while (next !== '');
   }
 
+  /** Replaces the DOMException of a timeout or an abort, because the library assigns to an error's message, which is read-only there. */
+  protected override async requestPromise<T extends KubernetesObject>(request: RequestContext, type?: string): Promise<T> {
+    try {
+      return await super.requestPromise<T>(request, type);
+    } catch (error) {
+      throw error instanceof DOMException ? Object.assign(new Error(error.message, { cause: error }), { name: error.name }) : error;
+    }
+  }
+
   protected override async processResponse<T extends KubernetesObject>(response: ResponseContext, type?: string): Promise<T> {
     // Several headers arrive as one: 299 - "first", 299 - "second".
     for (const [, text = ''] of (response.headers['warning'] ?? '').matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)) {
