@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { defined } from '../api/defined.ts';
 import type { OidcLogin } from '../api/oidc-login.ts';
 import { seal } from '../api/secrets/sealed-box.ts';
@@ -25,7 +26,9 @@ type ClusterReference = { readonly identity: ClusterIdentity; readonly allocatio
 type Asked = { readonly actor?: string; readonly reason?: string };
 
 /** Timeout for the API server while a user waits. The health watch does later what is left. */
-const apiPatienceMs = 5_000;
+const apiPatienceMs = 15_000;
+/** Pause before the one retry, which helps if the load balancer has just lost an API server. */
+const retryAfterMs = 500;
 /** Characters that are kept of a reason. The record must fit into an annotation. */
 const reasonLength = 1_000;
 
@@ -122,7 +125,10 @@ export function createKubeconfigActivities(
     async syncKubeconfig({ cluster, id }: { cluster: ClusterReference; id: string }): Promise<{ readonly pending?: string }> {
       const access = apiAccess({ cluster: cluster.identity, allocation: cluster.allocation });
       try {
-        await withinTime(cancellationSignal(), apiPatienceMs, (signal) => syncKubeconfigs(deps, { access, id }, signal));
+        await withinTime(cancellationSignal(), apiPatienceMs, (signal) => {
+          const sync = () => syncKubeconfigs(deps, { access, id }, signal);
+          return sync().catch((error: unknown) => (signal.aborted ? Promise.reject(error) : sleep(retryAfterMs).then(sync)));
+        });
         return {};
       } catch (error) {
         return { pending: scrub(error instanceof Error ? error.message : String(error)) };

@@ -24,7 +24,7 @@ export const exitCodes = {
   partial: {
     code: 50,
     meaning:
-      'partly done: the support bundle is incomplete, and its MANIFEST.txt says what is missing; or some of the hosts were not imported, and the output names them',
+      'partly done: the support bundle is incomplete, and its MANIFEST.txt says what is missing; or some of the hosts were not imported, and the output names them; or a revocation waits for the API server',
   },
   backupUnusable: {
     code: 60,

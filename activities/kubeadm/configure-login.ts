@@ -37,10 +37,8 @@ export async function configureLogin(
     throw new CommandFailedError({ target, what: 'setting up the login by OIDC', result, next: 'Client certificates keep working.' });
   };
   const write = (path: string, content: string) => runner.writeFiles(target, [{ path, content, mode: '0600' }], options);
-  /** Writes a file, and waits until the API server has loaded it. If it does not, puts the file at `before` back. */
-  const load = async (path: string, content: string, { before, controller }: { before: string; controller?: string }): Promise<void> => {
-    await run(`[ -e ${before} ] || cp -p ${path} ${before}`);
-    await write(path, content);
+  /** Waits until the API server has loaded the file at `path`. If it does not, puts the file at `before` back. */
+  const confirm = async (path: string, before: string, controller?: string): Promise<void> => {
     const { exitCode } = await runner.run(target, waitForReloadScript({ server, path, controller }), options);
     if (exitCode === 0) return void (await run(`rm -f ${before}`));
     const log = await run(lastErrorScript);
@@ -48,8 +46,7 @@ export async function configureLogin(
     throw new LoginRefusedError(target.machine, log);
   };
 
-  // An interrupted attempt has left the manifest without the flag, so that this one waits for the restart too.
-  const pod = parseDocument(await run(`cat ${podBeforePath} 2>/dev/null || cat ${podPath}`));
+  const pod = parseDocument(await run(`cat ${podPath}`));
   const { command } = podSchema.parse(pod.toJS()).spec.containers[0];
   if (!command.includes(flag)) {
     // The API server starts without a provider, so that no value of the manifest can keep it from starting.
@@ -58,10 +55,15 @@ export async function configureLogin(
     const own = command.map((argument) => argument.replace(/^--|=.*/gs, '')).find((name) => OWN_LOGIN_FLAG.test(name));
     if (own !== undefined) return `the API server of ${target.machine} has its own --${own}, so the ClusterLogin does not apply to it`;
     pod.addIn(commandPath, flag);
-    await load(podPath, pod.toString({ lineWidth: 0 }), { before: podBeforePath });
+    await run(`cp -p ${podPath} ${podBeforePath}`);
+    await write(podPath, pod.toString({ lineWidth: 0 }));
   }
+  // Also waits for a restart that an interrupted attempt has begun.
+  if ((await run(`[ ! -e ${podBeforePath} ] || echo restarting`)) !== '') await confirm(podPath, podBeforePath);
+
+  await run(`[ -e ${configBeforePath} ] || cp -p ${authenticationConfigPath} ${configBeforePath}`);
   // Appends a random comment, because the API server reports a reload only if the file changed.
-  const content = `${authenticationFile(oidc, version).content}# ${randomUUID()}\n`;
-  await load(authenticationConfigPath, content, { before: configBeforePath, controller: 'authentication' });
+  await write(authenticationConfigPath, `${authenticationFile(oidc, version).content}# ${randomUUID()}\n`);
+  await confirm(authenticationConfigPath, configBeforePath, 'authentication');
   return undefined;
 }

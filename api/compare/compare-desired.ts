@@ -130,6 +130,7 @@ const viewCluster = (
     remediation,
     failureDomains,
     egress,
+    oidc,
     ...fields
   }: DesiredCluster,
   other: DesiredCluster,
@@ -140,6 +141,8 @@ const viewCluster = (
     : { hostFailureDomains: failureDomains, infrastructureKind: 'SSHCluster' }),
   ...selectProvided(pki),
   remediation: viewPolicy(remediation),
+  // Shows the certificates as a secret, because their text would fill the screen.
+  oidc: { ...oidc, ...defined({ certificateAuthority: oidc?.certificateAuthority && { ref: oidc.certificateAuthority } }) },
   ...defined({
     egress: egress && { ...egress, registries: Object.fromEntries(egress.registries.map(({ host, ...entry }) => [host, entry])) },
   }),

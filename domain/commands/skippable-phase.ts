@@ -14,6 +14,7 @@ const phases = [
   'backup',
   'workloads available',
   'helm uninstall',
+  'kubeconfigs',
 ] as const satisfies readonly PhaseName[];
 
 /** A phase of a step, such as a drain, that a user may skip. No later phase needs its result, so skipping can affect only workloads. */

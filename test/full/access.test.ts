@@ -207,6 +207,15 @@ test("emptying kubeadm's binding locks out an earlier release's kubeconfig, but 
   expect((await revoke('newer')).code).toBe(0);
 });
 
+test("renaming a tenant's group locks out its kubeconfigs of earlier releases", async () => {
+  await issue('earlier tenant', '--user', 'ann', '--group', 'slipway:tenant:red');
+  expect(await readsSecrets('earlier tenant', 'red')).toBe('yes');
+  const file = await manifest();
+  await writeFile(file, (await readFile(file, 'utf8')).replace('slipway:tenant:red', 'nobody'));
+  await slipway('apply', '-f', file, '--yes');
+  expect([await readsSecrets('earlier tenant', 'red'), await readsSecrets('newer tenant', 'red')]).toEqual(['forbidden', 'forbidden']);
+});
+
 test('a clone of the cluster refuses all its kubeconfigs, and keeps none of their bindings', async () => {
   const old = cluster;
   await slipway('delete', 'cluster', old, '--yes');

@@ -27,6 +27,7 @@ export async function startIdentityProvider(address: string, users: Readonly<Rec
     clients: [{ client_id: 'kubernetes', token_endpoint_auth_method: 'none', redirect_uris: [redirectUri] }],
     claims: { openid: ['sub'], email: ['email'], groups: ['groups'] },
     conformIdTokenClaims: false,
+    ttl: { Interaction: 600, Session: 600, Grant: 600, AccessToken: 600, IdToken: 7200 },
     cookies: { keys: [randomUUID()] },
     jwks: { keys: [generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ format: 'jwk' })] },
     findAccount: (_context, sub) => ({ accountId: sub, claims: () => ({ sub, email: `${sub}@example.com`, groups: users[sub] }) }),

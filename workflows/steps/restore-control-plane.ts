@@ -26,7 +26,8 @@ export async function restoreControlPlane(input: StepInput): Promise<StepReport>
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
       await bootstrapMachine(input, run, 'restore');
       await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));
-      await run.phase('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
+      // Skippable, because an admission webhook of the snapshot may refuse bindings until it has Pods. The health watch then catches up.
+      await run.skippable('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
       const known = input.machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
       await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...clusterScope(input), known }));
       if (from !== undefined) {
