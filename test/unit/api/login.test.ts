@@ -56,9 +56,10 @@ test.for<readonly [Record<string, string>, string]>([
   expect(problemsOf(parseFields(manifestWith({}, { extraArgs }))).join()).toContain(problem);
 });
 
+const warnings = (noProxy: readonly string[], apiServer?: object) =>
+  parseGoodFields([...manifestWith({}, apiServer), own('ClusterEgress', { proxy: { url: 'http://proxy.example', noProxy } })]).warnings;
+
 test('a proxy that API servers would not use for the provider is warned of', () => {
-  const warnings = (noProxy: readonly string[], apiServer?: object) =>
-    parseGoodFields([...manifestWith({}, apiServer), own('ClusterEgress', { proxy: { url: 'http://proxy.example', noProxy } })]).warnings;
   expect(warnings(['ample.com'])).toEqual([expect.stringContaining('not through this proxy')]);
   expect(warnings(['*.example.com'])).toEqual([]);
   expect(warnings([], { extraEnvs: [{ name: 'HTTPS_PROXY', value: 'http://proxy.example' }] })).toEqual([]);

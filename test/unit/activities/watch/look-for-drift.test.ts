@@ -4,12 +4,13 @@ import { createObserver } from '../../../../activities/watch/observer.ts';
 import { acceptedCluster } from '../../domain/support/clusters.ts';
 import { atRest } from '../../domain/support/at-rest.ts';
 
+const nothing = async () => [];
+const done = async () => undefined;
+
 test('the load balancer is read in two successive checks before it is left alone, so that a finding can end', async () => {
   let now = 0;
   const { identity: cluster, desired, allocation } = atRest(acceptedCluster({ controlPlanes: 1, workers: 0 }).desired);
   if (allocation === undefined) throw new Error('the cluster has no network');
-  const nothing = async () => [];
-  const done = async () => undefined;
   const look = createDriftLook({
     now: () => now,
     provider: { endpoint: { listBackends: nothing } },
