@@ -27,8 +27,9 @@ export async function sendCommand(
 ): Promise<CommandAccepted> {
   const workflowId = start.workflowId(cluster);
   try {
-    if (command !== 'apply')
+    if (command !== 'apply') {
       return await client.getHandle(workflowId).executeUpdate<CommandAccepted, [unknown]>(command, { args: [request], updateId });
+    }
     const startWorkflowOperation = new WithStartWorkflowOperation(start.workflowType, {
       workflowId,
       taskQueue: start.taskQueue,

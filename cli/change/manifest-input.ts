@@ -133,8 +133,9 @@ export async function parseOrExplain(files: readonly ManifestText[], only?: stri
   if (!result.ok) throw explainProblems(files, result.problems);
   tellWarnings(result.warnings);
   const [first, ...more] = result.manifests.filter(({ cluster }) => only === undefined || cluster.name === only);
-  if (first === undefined)
+  if (first === undefined) {
     throw new UsageError({ what: `there is no Cluster "${only}" in ${nameFiles(files)}`, unchanged: 'nothing was started' });
+  }
   return { manifests: [first, ...more], ...defined({ fleet: only === undefined ? result.fleet : undefined }) };
 }
 

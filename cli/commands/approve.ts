@@ -32,8 +32,9 @@ export function register(command: Command): void {
         const request = { wave, reason, actor: currentActor() };
         return (await import('../fleet/steer-fleet.ts')).steerFleet({ name, command: 'approve', request }, { detach: true });
       }
-      if (gate === undefined)
+      if (gate === undefined) {
         throw new UsageError({ what: `required option '${kind === 'fleet' ? '--wave <name>' : '--gate <gate>'}' not specified` });
+      }
       const request = { gate, reason, actor: currentActor() };
       await withTemporal((session) => carryOut(session, { cluster: name, command: 'approve', request }, { detach: true }));
     });

@@ -88,7 +88,8 @@ const listFlags = ['cluster', 'selector', 'watch', 'timeout', 'blocked'] as cons
 
 function selectorArgument(text: string): LabelSelector {
   const selector = readSelector(text);
-  if (selector === undefined)
+  if (selector === undefined) {
     throw new InvalidArgumentError('use key=value, key!=value, key, !key or "key in (a,b)", with commas between them.');
+  }
   return selector;
 }

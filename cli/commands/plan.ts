@@ -31,8 +31,9 @@ export function register(command: Command): void {
         const texts = new Set(documents.map(({ value }) => stringify(value, { version: '1.1', lineWidth: 0 })));
         return writeData([...texts].join('---\n').trimEnd());
       }
-      if (manifests.some(({ hosts }) => hosts !== undefined))
+      if (manifests.some(({ hosts }) => hosts !== undefined)) {
         writeStory("An apply first adds the manifest's missing hosts to the inventory.");
+      }
       if (manifests.some(({ pools }) => pools !== undefined)) writeStory("An apply first stores the manifest's provisioners.");
       if (manifests.some(({ probes = [] }) => probes.some((pool) => pool.probes.length > 0))) {
         writeStory("An apply first stores the manifest's liveness probes.");

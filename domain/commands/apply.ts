@@ -51,8 +51,9 @@ export function specificationHash(desired: DesiredCluster | undefined): string {
 
 /** Creates the cluster that a manifest describes, changes it, or resumes a stopped operation. */
 export function apply(state: ClusterState | undefined, request: ApplyRequest, now: number): Decision {
-  if (state === undefined)
+  if (state === undefined) {
     return isAsPlanned(state, request) ? create(request, now) : refuse('NotFound', 'the cluster was deleted after the plan was made');
+  }
   const stale = refuseStale(state, request);
   if (stale !== undefined) return stale;
   if (state.phase === 'Deleting') {

@@ -22,8 +22,9 @@ export function decideFleet(state: FleetState): FleetStep {
   const changing = membersOf(state).filter(({ phase }) => phase === 'Changing');
   const { hold } = state;
   const running = changing.filter(({ operation, hasStopped }) => operation !== undefined && hasStopped !== true);
-  if (hold?.phase === 'Cancelled' && running.length > 0)
+  if (hold?.phase === 'Cancelled' && running.length > 0) {
     return { action: 'cancel', members: running, reasons: [`cancelled by ${hold.actor}`] };
+  }
   const held = findHeld(state, wave);
   if (held !== undefined) {
     return changing.length === 0 ? { action: 'wait', reasons: [held] } : { action: 'watch', members: changing, reasons: [held] };

@@ -104,8 +104,9 @@ function resume(state: FleetState, person: Person, now: number): FleetDecision {
     const { hasStopped, ...others } = member;
     const { phase, change, operation } = member;
     const wasRefused = phase === 'Failed' && operation === undefined;
-    if (change !== undefined && (hasStopped === true || wasRefused))
+    if (change !== undefined && (hasStopped === true || wasRefused)) {
       return inPhase({ ...others, goesFirst: true, mayResume: true }, 'Pending', now);
+    }
     return phase === 'Failed' || phase === 'Healthy' ? inPhase(others, 'Checking', now) : member;
   });
   return said(resumed, 'resumed', person, now);

@@ -66,16 +66,17 @@ async function versionsOf(selector: string): Promise<readonly string[]> {
   return items.map(({ controlPlane }) => controlPlane.version);
 }
 
+const writeHeld = (workers: number, names = ['held-a', 'held-b']) =>
+  writeFleet(
+    'held',
+    [{ name: 'all' }],
+    Object.fromEntries(names.map((name) => [name, ['held', simulatedManifest(name, { controlPlanes: 1, workers })] as const])),
+  );
+
 test('a pause, a cancel and a Blocked operation outlast every apply, and a cluster whose file is gone stays', async () => {
   const installation = installed();
-  const write = (workers: number, names = ['held-a', 'held-b']) =>
-    writeFleet(
-      'held',
-      [{ name: 'all' }],
-      Object.fromEntries(names.map((name) => [name, ['held', simulatedManifest(name, { controlPlanes: 1, workers })] as const])),
-    );
   const apply = async (workers: number, ...flags: readonly string[]) =>
-    installation.run(['apply', '-f', await write(workers), '--yes', ...flags]);
+    installation.run(['apply', '-f', await writeHeld(workers), '--yes', ...flags]);
   const workersOf = async (name: string) => (await getMachines(installation, name)).length - 1;
   expect(await apply(1)).toMatchObject({ code: 0 });
   const { uid } = await getCluster(installation, 'held-a');
@@ -107,7 +108,7 @@ test('a pause, a cancel and a Blocked operation outlast every apply, and a clust
 
   await installation.succeed(['resume', 'fleet', 'held']);
   expect([await workersOf('held-a'), await workersOf('held-b')]).toEqual([3, 3]);
-  await installation.succeed(['apply', '-f', await write(3, ['held-a'])]);
+  await installation.succeed(['apply', '-f', await writeHeld(3, ['held-a'])]);
   expect(await getCluster(installation, 'held-b')).toMatchObject({ phase: 'Provisioned' });
   expect(await installation.succeed(['history', 'fleet', 'held'])).toMatch(
     /paused.*: freeze\)\n[^]*cancelled[^]*has failed[^]*wave all is done/,

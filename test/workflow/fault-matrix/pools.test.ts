@@ -52,7 +52,7 @@ async function order(name: string, before: Readonly<Record<string, string>> = {}
     cloud,
     untilReady: () =>
       untilTrue('the machine', async () => (await inventory.pools.list()).find((pool) => pool.name === name)?.orders[0]?.phase === 'ready'),
-    async remove() {
+    remove: async () => {
       await records.markDeleted(name, Date.now());
       await untilCleanedUp(inventory, cluster, AbortSignal.timeout(10 * 60_000));
       await untilTrue('every fault', () => world.worker.pending().length === 0);
@@ -61,6 +61,8 @@ async function order(name: string, before: Readonly<Record<string, string>> = {}
     },
   };
 }
+
+const historyOf = async (pool: string) => historyToJSON(await env().client.workflow.getHandle(`pool/${pool}`).fetchHistory());
 
 const faults: readonly (readonly [string, (subject: string) => Fault])[] = [
   ...killKinds.map((kind) => [kind, (subject: string) => killIn(subject, kind, 20)] as const),
@@ -87,12 +89,11 @@ test.for(faults)(
 test("a provisioner's words are in the pool's history, but no key of a machine", async () => {
   await world.worker.forget();
   const { cloud, untilReady, remove } = await order('words', { CreateRequest: 'echo "the image is missing" >&2; exit 3' });
-  const read = async () => historyToJSON(await env().client.workflow.getHandle('pool/words').fetchHistory());
-  await until('the failure', async () => /ended with status 3; it said: the image is missing/.exec(await read()) ?? undefined);
+  await until('the failure', async () => /ended with status 3; it said: the image is missing/.exec(await historyOf('words')) ?? undefined);
   await rm(`${cloud}/CreateRequest`);
   await untilReady();
   await remove();
-  const payloads = [...(await read()).matchAll(/"data": "([^"]+)"/g)].map(([, data = '']) => atob(data)).join();
+  const payloads = [...(await historyOf('words')).matchAll(/"data": "([^"]+)"/g)].map(([, data = '']) => atob(data)).join();
   expect(payloads).toContain('machine i-1 has the address 127.0.0.1');
   expect(payloads).not.toContain('PRIVATE KEY');
 });

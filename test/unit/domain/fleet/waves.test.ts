@@ -113,8 +113,9 @@ function findBroken(events: readonly Event[]): ReadonlySet<string> {
   let [state, isHeld] = [fresh, false];
   for (const [index, [what, clusters, phase]] of events.entries()) {
     const [step, wave] = [decideFleet(state), currentWave(state)];
-    if (viewFleet(state).phase === 'Running' && (step.action === 'wait' || ('members' in step && step.members.length === 0)))
+    if (viewFleet(state).phase === 'Running' && (step.action === 'wait' || ('members' in step && step.members.length === 0))) {
       broken.add(rules.alive);
+    }
     if (what !== 'step') {
       const decision =
         what === 'apply' ? applying(state, clusters, `${index % 3}`) : fleetCommands[what](state, { actor, wave: 'two' }, now);
@@ -123,13 +124,15 @@ function findBroken(events: readonly Event[]): ReadonlySet<string> {
       isHeld = what === 'pause' || what === 'cancel' || (isHeld && what !== 'resume');
     } else if (step.action === 'begin') {
       if (isHeld) broken.add(rules.held);
-      if (membersOf(state).some((member) => member.phase === 'Failed') || !step.members.every((member) => wave?.members.includes(member)))
+      if (membersOf(state).some((member) => member.phase === 'Failed') || !step.members.every((member) => wave?.members.includes(member))) {
         broken.add(rules.order);
+      }
       state = seen(state, 'Changing', step.members.map(({ identity }) => identity.name).join(''));
       if (membersOf(state).filter((member) => member.phase === 'Changing').length > (wave?.maxConcurrency ?? 0)) broken.add(rules.room);
     } else if (step.action === 'pass' || 'soakEnd' in step) state = passWave(state, now);
-    else if ('members' in step)
+    else if ('members' in step) {
       state = seen(state, phase, step.members[0]?.identity.name ?? '', phase === 'Failed' && index % 2 === 0 && { hasStopped: true });
+    }
   }
   return broken;
 }
