@@ -2,15 +2,20 @@ import { expect, test } from 'vitest';
 import { createDriftLook } from '../../../../activities/watch/look-for-drift.ts';
 import { createObserver } from '../../../../activities/watch/observer.ts';
 import { acceptedCluster } from '../../domain/support/clusters.ts';
-import { atRest } from '../../domain/support/at-rest.ts';
 
 const nothing = async () => [];
 const done = async () => undefined;
 
 test('the load balancer is read in two successive checks before it is left alone, so that a finding can end', async () => {
   let now = 0;
-  const { identity: cluster, desired, allocation } = atRest(acceptedCluster({ controlPlanes: 1, workers: 0 }).desired);
-  if (allocation === undefined) throw new Error('the cluster has no network');
+  const { identity: cluster, desired } = acceptedCluster({ controlPlanes: 1, workers: 0 });
+  const allocation = {
+    host: 'local',
+    subnet: '192.0.2.0/24',
+    gateway: '192.0.2.1',
+    loadBalancerAddress: '192.0.2.2',
+    apiServerHostPort: 1,
+  };
   const look = createDriftLook({
     now: () => now,
     provider: { endpoint: { listBackends: nothing } },
