@@ -309,7 +309,7 @@ test.each([
   [{}, 'slipway logs cp-1'],
   [{ ssh: {} }, 'slipway describe machine cp-1'],
 ])('the notice of a silent API server suggests its log only if no jump host can be the cause: %j', (change, command) => {
-  const machines = whole.machines.map((machine) => ({ ...machine, infrastructure: { ...machine.infrastructure, ...change } }));
+  const machines = whole.machines.map((each) => ({ ...each, infrastructure: { ...each.infrastructure, ...change } }));
   const state = { ...whole, machines, health: { lost: [], unseen: 'connect ETIMEDOUT', apiSilentSince: now } };
   expect(currentNotices(state, later)).toMatchObject([{ next: [expect.stringContaining(command)] }]);
 });
