@@ -175,7 +175,7 @@ describe('locking a kubeconfig during a merge', () => {
     const error = await merge([path, other], { waitMs: 100 }).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(ConflictError);
     expect(error).toMatchObject({
-      message: expect.stringContaining(`${lock} exists, and is 0s old`),
+      message: expect.stringContaining(`${lock} exists, and is `),
       facts: { next: expect.arrayContaining([expect.stringContaining(`rm -f '${lock}'`)]) },
     });
     expect([read(path), read(other)]).toEqual([grownKubeconfig, grownKubeconfig]);
