@@ -3,7 +3,7 @@ export { adoptCluster } from './cluster/adopt-cluster.ts';
 export { adoptKubeadm } from './cluster/adopt-kubeadm.ts';
 export { applyCluster } from './requests/apply-cluster.ts';
 export { fleetWorkflow } from './fleet/fleet.ts';
-export { admitClusters, planClusters, readFleet } from './fleet/fleet-requests.ts';
+export { admitClusters, planClusters, readFleet } from './requests/fleet-requests.ts';
 export { autoscaleCluster } from './cluster/autoscale-cluster.ts';
 export { awaitResourceSets } from './steps/await-resource-sets.ts';
 export { backupCluster } from './backup/backup-cluster.ts';

@@ -4,7 +4,7 @@ import { addonsOf } from '../../domain/status/addons.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import { interactive } from '../contracts/activity-options.ts';
 import { isRead, readQuery, type Read, type ReaderSinks } from '../contracts/reads.ts';
-import { readFleet } from '../fleet/fleet-requests.ts';
+import { readFleet } from './fleet-requests.ts';
 import * as requests from './requests.ts';
 
 /** Workflows for users with Temporal's read role, who may send queries but may not start workflows (ADR 30). */

@@ -6,8 +6,8 @@ import type { MemberPlan } from '../../domain/fleet/fleet-plan.ts';
 import { viewFleet, type FleetView } from '../../domain/fleet/view-fleet.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { admission, interactive } from '../contracts/activity-options.ts';
-import { planCluster } from '../requests/plan-cluster.ts';
-import { admitCluster } from '../requests/requests.ts';
+import { planCluster } from './plan-cluster.ts';
+import { admitCluster } from './requests.ts';
 
 /** Short workflows before a fleet's apply. The caller sends the manifests in parts, because all may not fit into one payload. */
 
