@@ -15,11 +15,12 @@ if [ -e ${softwarePath} ] || [ -e ${idPath} ]; then echo installed; fi`;
 
 /** Stores the software archive of the next Kubernetes version on the host, from standard input, and extracts its kubeadm. */
 export function receiveStagedScript({ id }: { readonly id: string }): string {
+  // --occurrence stops tar after kubeadm. On a slow host, reading the whole archive would exceed the transfer's timeout for silence.
   return `set -eu
 rm -rf ${stagedFolder}
 install -d -m 0700 ${stagedFolder}
 cat >${archive}
-tar --extract --gzip --file=${archive} --to-stdout usr/bin/kubeadm >${stagedKubeadmPath}
+tar --extract --gzip --file=${archive} --to-stdout --occurrence usr/bin/kubeadm >${stagedKubeadmPath}
 chmod 0700 ${stagedKubeadmPath}
 printf '%s' ${quote(`set -eu\n{\n${unpackScript({ id })}} <${archive}\n${installScript()}`)} >${stagedInstallPath}
 printf '%s' '${id}' >${idPath}
