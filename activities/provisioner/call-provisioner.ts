@@ -3,7 +3,6 @@ import { extname } from 'node:path';
 import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { ProvisionedPool, Provisioner } from '../../api/host-pool.ts';
-import { OPENSTACK_PROGRAM } from '../../api/openstack-parameters.ts';
 import { PROVISIONER_API_VERSION, provisionerAnswerSchemas, provisionerRefusalSchema } from '../../api/provisioner-protocol.ts';
 import type { ProvisionerAnswer, ProvisionerRefusal, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
 import { writeSeconds } from '../../api/validation/durations.ts';
@@ -107,10 +106,11 @@ async function run({ command, args, env, timeoutMs }: Provisioner, input: string
   return { stdout: Buffer.concat(chunks).toString('utf8'), stderr, problem };
 }
 
-/** Returns the command line of a provisioner. Slipway's OpenStack provisioner is run by its file path, so it need not be on PATH. */
+/** Returns the command line of a provisioner. Slipway's own provisioners are run by their file paths, so they need not be on PATH. */
 function findProgram(command: string): readonly string[] {
-  if (command !== OPENSTACK_PROGRAM) return [command];
-  return [process.execPath, fileURLToPath(new URL(`../../provisioners/openstack/main${extname(import.meta.url)}`, import.meta.url))];
+  const folder = ['libvirt', 'openstack'].find((name) => command === `slipway-${name}`);
+  if (folder === undefined) return [command];
+  return [process.execPath, fileURLToPath(new URL(`../../provisioners/${folder}/main${extname(import.meta.url)}`, import.meta.url))];
 }
 
 function explainStatus(status: number | null): string {

@@ -1,17 +1,7 @@
 import { execFile } from 'node:child_process';
 import { z } from 'zod';
 import type { OpenStackSelector } from '../../api/openstack-parameters.ts';
-import type { ProvisionerRefusal } from '../../api/provisioner-protocol.ts';
-
-/** The cloud cannot serve a request now, for example because of a quota. The provisioner reports this as a refusal, not a failure. */
-export class Refused extends Error {
-  readonly reason: ProvisionerRefusal['reason'];
-
-  constructor(reason: ProvisionerRefusal['reason'], message: string) {
-    super(message);
-    this.reason = reason;
-  }
-}
+import { Refused } from '../serve-request.ts';
 
 /** Returns the error for a message of OpenStack: Refused if it reports a quota or a lack of hypervisors or addresses. */
 export function toError(message: string): Error {

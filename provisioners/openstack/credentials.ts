@@ -1,9 +1,7 @@
-import { mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { readCloud, type Cloud } from '../../api/read/clouds-yaml.ts';
 import { valueIn } from '../../api/read/manifest-document.ts';
 import { OPENSTACK_VARIABLES } from '../../api/openstack-parameters.ts';
+import { writeSecretFile } from '../secret-file.ts';
 import { adaptAuth } from './auth.ts';
 
 /**
@@ -34,20 +32,4 @@ function chooseRegion({ regions }: Cloud, name: unknown): object {
   // An entry of the list is a name, or a map with the name and the region's own settings.
   const own: unknown = Array.isArray(regions) ? regions.find((region) => valueIn(region, ['name']) === name) : undefined;
   return { region_name: name, regions: own === undefined ? undefined : [own] };
-}
-
-/**
- * Writes a file that exists until this process ends, and returns its path. On Linux the file is only an open descriptor, so that
- * nothing stays on the disk if the process is killed.
- */
-export function writeSecretFile(content: string): string {
-  const folder = mkdtempSync(join(tmpdir(), 'slipway-openstack-'));
-  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
-  const path = join(folder, 'secret');
-  const descriptor = openSync(path, 'w', 0o600);
-  const isLinux = process.platform === 'linux';
-  if (isLinux) removeFolder();
-  else process.once('exit', removeFolder);
-  writeFileSync(descriptor, content);
-  return isLinux ? `/proc/${process.pid}/fd/${descriptor}` : path;
 }

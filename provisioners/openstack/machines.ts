@@ -3,9 +3,9 @@ import { z } from 'zod';
 import type { OpenStackParameters } from '../../api/openstack-parameters.ts';
 import { openStackProviderID } from '../../api/provider-name.ts';
 import type { ProvisionerAnswer, ProvisionerRequest } from '../../api/provisioner-protocol.ts';
+import { writeSecretFile } from '../secret-file.ts';
 import { findAll, POLL_MS, remove, select, toError, withID, type Client, type Flags } from './client.ts';
 import { sharedSchema } from './cluster.ts';
-import { writeSecretFile } from './credentials.ts';
 import { ensureFloatingIP, ensurePort, findFloatingIPs, ofOrder, ofPart, type Owner } from './ownership.ts';
 import { ensureVolume, removeVolumes } from './volumes.ts';
 

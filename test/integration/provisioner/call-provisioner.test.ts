@@ -94,6 +94,20 @@ test('slipway-openstack runs without being on PATH, and refuses wrong parameters
   await expect(callProvisioner(pool, { ...list, tags }, signal)).rejects.toThrow('the program "openstack" is not on PATH');
 });
 
+test("slipway-libvirt runs without being on PATH, and refuses wrong parameters and a template's own uri before it needs virsh", async () => {
+  const pool = poolOf('', { command: 'slipway-libvirt', args: [], env: [{ name: 'PATH', value: await temporaryDirectory() }] });
+  const tags = { 'slipway-installation': 'a', 'slipway-pool': 'cloud', 'slipway-cluster': 'b', 'slipway-order': 'c' };
+  const cluster = { name: 'prod', uid: 'b', apiServerPort: 6443, podCIDR: '10.244.0.0/16' };
+  const uri = 'test:///default';
+  const order = { kind: 'CreateRequest', cluster, tags, order: 'c', role: 'worker', userData: '', shared: { uri } } as const;
+  const create = (parameters: object) => callProvisioner(pool, { ...order, parameters: { uri, ...parameters } }, signal);
+  await Promise.all([
+    expect(create({ memory: 4096 })).rejects.toThrow(/image: expected the name of a volume.*memory: expected a size of at least 256Mi/),
+    expect(create({ image: 'a', uri: 'test:///other' })).rejects.toThrow("uri differs from the pool's. Nothing was changed."),
+    expect(create({ image: 'a' })).rejects.toThrow(`the program "virsh" is not on the worker's PATH`),
+  ]);
+});
+
 test('slipway-openstack refuses an OpenStack client that is too old, and names its version', async () => {
   const folder = await temporaryDirectory();
   await writeFile(`${folder}/openstack`, '#!/bin/sh\necho openstack 5.8.0\n', { mode: 0o755 });

@@ -1,0 +1,115 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parseAllDocuments, stringify } from 'yaml';
+import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
+import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
+import { createSshKey } from '../../../activities/store/ssh-keys.ts';
+import { renderUserData } from '../../../domain/hosts/first-contact.ts';
+import { kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { until } from '../../e2e/harness/until.ts';
+import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { scratchOfFile } from '../../scratch.ts';
+import { askProvisioner } from '../ask-provisioner.ts';
+import { startHypervisor, type Hypervisor } from './hypervisor.ts';
+
+const command = fileURLToPath(new URL('../../../provisioners/slipway-libvirt.mjs', import.meta.url));
+const folder = scratchOfFile();
+let hypervisor: Hypervisor;
+beforeAll(async () => {
+  hypervisor = await startHypervisor(folder);
+});
+afterAll(() => hypervisor?.remove());
+
+const parameters = () => ({ uri: hypervisor.uri, image: 'cloud.img', virtType: 'qemu', cpu: 1, memory: '1Gi', disk: '3Gi' });
+/** Returns the names of all domains and of all files in the storage pool. */
+const listAll = async () => (await hypervisor.run('virsh list --all --name; ls /var/lib/libvirt/images')).split(/\s+/);
+
+describe('slipway-libvirt over SSH', () => {
+  const program = () => askProvisioner({ command, env: process.env, parameters: parameters() });
+
+  test.for([
+    [{ memory: '100Ti' }, 'of memory, and a machine needs 102400Gi'],
+    [{ disk: '100Ti' }, 'free, and a disk needs 102400Gi'],
+  ] as const)('refuses a machine that does not fit: %o', async ([large, message]) => {
+    const refusal = await program().refusal('CreateRequest', { order: 'large', parameters: large });
+    expect(refusal).toMatchObject({ reason: 'NoCapacity', message: expect.stringContaining(message) });
+    await program().ask('DeleteRequest', { order: 'large' });
+    expect(await listAll()).toEqual(['cloud.img']);
+  });
+
+  test.for([
+    [{ image: 'absent.img' }, 'absent.img'],
+    [{ disk: '1Gi' }, 'has 2Gi, and the parameter disk only 1Gi'],
+    [{ storagePool: 'absent' }, 'absent'],
+  ] as const)('makes nothing for wrong parameters: %o', async ([wrong, message]) => {
+    await expect(program().ask('CreateRequest', { order: 'wrong', parameters: wrong })).rejects.toThrow(message);
+    expect(await listAll()).toEqual(['cloud.img']);
+  });
+
+  test("leaves alone a user's domain or volume that has the name of an order", async () => {
+    await hypervisor.run(`echo '<domain type="qemu"><name>mine</name><memory>1024</memory><os><type>hvm</type></os></domain>' | virsh define /dev/stdin
+virsh vol-create-as default data.qcow2 1M`);
+    await expect(program().ask('CreateRequest', { order: 'mine' })).rejects.toThrow('already exists');
+    await expect(program().ask('CreateRequest', { order: 'data' })).rejects.toThrow('already has a volume data.qcow2');
+    for (const order of ['mine', 'data']) await program().ask('DeleteRequest', { order });
+    expect(await listAll()).toEqual(['mine', 'cloud.img', 'data.qcow2']);
+    await hypervisor.run('virsh undefine mine; virsh vol-delete --pool default data.qcow2');
+  });
+
+  test('makes one machine with the pinned host key on a bridge, although a request is killed, then lists and deletes it', async () => {
+    const { ask, start } = program();
+    const hostKey = createSshKey('first');
+    const userData = renderUserData({ user: 'ann', loginKey: hypervisor.key.publicKey, hostKey });
+    const order = { order: 'first', userData, shared: (await ask('PrepareRequest')).shared, parameters: { network: 'bridged' } };
+    const killed = start('CreateRequest', order);
+    await expect.poll(listAll).toContain('first.qcow2');
+    await killed.kill();
+    const made = await ask('CreateRequest', order);
+    expect(await ask('CreateRequest', order)).toEqual(made);
+    expect(await listAll()).toEqual(['first', 'cloud.img', 'first-seed.iso', 'first.qcow2']);
+    expect(await hypervisor.run('stat -c %a /var/lib/libvirt/images/first-seed.iso')).toBe('600');
+
+    const shown = await until('sshd', () => readHostKey({ host: made.address, port: 22, timeoutMs: 60_000 }), { everyMs: 3000 });
+    expect(shown.fingerprint).toBe(parsePinnedHostKey(hostKey.publicKey).fingerprint);
+    expect((await ask('ListRequest')).machines).toMatchObject([{ order: 'first', id: made.id }]);
+    expect((await ask('ListRequest', { pool: 'other' })).machines).toEqual([]);
+    await ask('DeleteRequest', { order: 'first', pool: 'other' });
+    expect(await listAll()).toContain('first');
+
+    await ask('DeleteRequest', { order: 'first' });
+    await ask('DeleteRequest', { order: 'first' });
+    expect([(await ask('ListRequest')).machines, await listAll()]).toEqual([[], ['cloud.img']]);
+  });
+});
+
+describe('a pool with slipway-libvirt', () => {
+  const installed = useInstallation('libvirt');
+
+  test('makes a virtual machine that joins as a worker, and removes it with the cluster', async () => {
+    const installation = installed();
+    const { succeed, home } = installation;
+    const cluster = installation.clusterName('lab');
+    const manifest = join(home.root, 'lab.yaml');
+    const address = hypervisor.hosts[1]?.address ?? '';
+    await succeed(['host', 'add', address, '--user', hypervisor.user, '--key-file', join(folder, 'key'), '--trust-on-first-use']);
+    const documents = parseAllDocuments(
+      await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
+    );
+    for (const document of documents) {
+      if (document.get('kind') !== 'SSHMachineTemplate' || document.getIn(['metadata', 'name']) !== `${cluster}-md-0`) continue;
+      document.setIn(['spec', 'template', 'spec'], document.createNode({ pool: 'lab' }));
+    }
+    const provisioner = { command: 'slipway-libvirt', timeout: '30m', parameters: { ...parameters(), memory: '2Gi', disk: '12Gi' } };
+    const pool = { apiVersion: 'slipway.dev/v1alpha1', kind: 'SSHHostPool', metadata: { name: 'lab' }, spec: { provisioner } };
+    await writeFile(manifest, [...documents.map(String), stringify(pool)].join('---\n'));
+    await succeed(['apply', '-f', manifest, '--yes'], { silenceMs: 30 * 60_000 });
+
+    const kubectl = await kubectlFor(installation, cluster);
+    const workers = await kubectl('get', 'nodes', '--selector=!node-role.kubernetes.io/control-plane', '--output=wide', '--no-headers');
+    expect(workers).toMatch(/-md-0-\S+ +Ready .*-cloud-amd64/);
+    await succeed(['delete', 'cluster', cluster, '--yes']);
+    expect(await listAll()).toEqual(['cloud.img']);
+  });
+});
