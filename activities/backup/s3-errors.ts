@@ -33,6 +33,13 @@ export function describeS3Error(location: string, action: string, error: unknown
       cause: error,
     });
   }
+  // The header identifies PublicEndpointForbidden of Alibaba's OSS also in an answer without a body.
+  if (error instanceof S3ServiceException && error.$response?.headers['x-oss-ec'] === '0048-00000401') {
+    return new BackupDestinationUnreachableError(
+      `${what} OSS has closed its public endpoints in mainland China for this account. In SLIPWAY_BACKUPS, use the internal endpoint, or map BUCKET.DOMAIN to the bucket and set endpoint=https://DOMAIN&addressing=virtual. Then restart the worker.`,
+      { cause: error },
+    );
+  }
   if (CREDENTIALS.test(error.name) || status === 401 || status === 403) {
     return new BackupCredentialsError(
       `${what} Give the worker credentials with s3:ListBucket, s3:GetObject, s3:PutObject and s3:DeleteObject there (AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a profile), and start it again.`,
