@@ -37,6 +37,7 @@ export function byProvider<Name extends string>(
       ensure: on(({ endpoint }, ...args) => endpoint.ensure(...args)),
       setBackends: on(({ endpoint }, ...args) => endpoint.setBackends(...args)),
       listBackends: on(({ endpoint }, ...args) => endpoint.listBackends(...args)),
+      checkHosts: on(async ({ endpoint }, ...args) => endpoint.checkHosts?.(...args)),
     },
     addresses: {
       allocate: on(({ addresses }, ...args) => addresses.allocate(...args)),

@@ -2,6 +2,7 @@ import { isIPv4 } from 'node:net';
 import { defined } from '../../api/defined.ts';
 import { chooseHosts, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
+import { namedCarriers } from '../../domain/network/cluster-network.ts';
 import { networksOverlap, parseIpv4Network } from '../../domain/network/ipv4.ts';
 import type { MachinePlace } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -112,7 +113,7 @@ export function createHostAddresses(deps: {
       );
     },
     async restoreClaims({ cluster, allocation, places }) {
-      if (allocation.loadBalancer !== undefined) await claimLoadBalancer(inventory, cluster, allocation.loadBalancer.hosts);
+      await claimLoadBalancer(inventory, cluster, namedCarriers(allocation.loadBalancer));
       const entries = await inventory.list();
       for (const [machine, { ssh, sshPort }] of Object.entries(places)) {
         // Hosts behind the bastions of two clusters may have the same address.

@@ -22,5 +22,6 @@ export function createHostEndpoint(loadBalancer: Endpoint): Endpoint {
     ensure: async (request, signal) => of(request).ensure(request, signal),
     setBackends: async (scope, backends, signal) => of(scope).setBackends(scope, backends, signal),
     listBackends: async (scope, signal) => of(scope).listBackends(scope, signal),
+    checkHosts: async (scope, signal) => of(scope).checkHosts?.(scope, signal),
   };
 }

@@ -3,7 +3,7 @@ import { balancerStatusScript, tryAddressScript } from '../../domain/hosts/balan
 import { explainHolders, explainBalancerStatus, mergeBackends, parseStanding } from '../../domain/hosts/balancer-state.ts';
 import { balancerPaths } from '../../domain/hosts/balancer-units.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
+import { isOrdered, type ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import { readSlots } from '../../domain/network/haproxy-config.ts';
 import { apiAddress, type HostAndPort } from '../../domain/network/reach.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
@@ -20,6 +20,8 @@ import { untilAllEnded } from '../until-all-ended.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
+import { listCarriers } from './order-load-balancer.ts';
+import { checkOrderedHosts, releaseReplaced, replaceFailedHost } from './replace-load-balancer-host.ts';
 import { createRunOnHost } from './run-on-host.ts';
 import { lookAtCarrier, nodeAddress, renderHaproxyFiles, setUpCarriers, type Carrier } from './set-up-load-balancer.ts';
 
@@ -42,13 +44,17 @@ export function createHostLoadBalancer(
   /** Returns the hosts that are still claimed for the cluster's load balancer. They may be fewer than were originally assigned. */
   const findOwn = async ({ cluster, allocation }: ClusterScope): Promise<readonly Host[]> => {
     const { hosts: names } = loadBalancerOf(allocation);
-    const own = (await inventory.listOf(cluster)).filter(({ host, claim }) => names.includes(host.name) && claim?.machine === undefined);
+    const own = isOrdered(allocation.loadBalancer)
+      ? await listCarriers(inventory, cluster)
+      : (await inventory.listOf(cluster)).flatMap(({ host, claim }) =>
+          names.includes(host.name) && claim?.machine === undefined ? host : [],
+        );
     if (own.length === 0) {
       throw new LoadBalancerError(
         `cluster ${cluster.name}: none of the hosts ${names.join(', ')} is assigned to its load balancer any more. Nothing was changed.`,
       );
     }
-    return own.map(({ host }) => host);
+    return own;
   };
 
   const haproxyOn = (host: Host, { port }: HostAndPort, options: Pick<RunOptions, 'signal' | 'timeoutMs'>): RunningHaproxy => ({
@@ -93,17 +99,23 @@ export function createHostLoadBalancer(
         throw new ClusterDeletedError(`cluster ${cluster.name} (UID ${cluster.uid}) has been deleted, so its hosts are not changed.`);
       }
       const { hosts: names, virtualRouterID } = loadBalancerOf(allocation);
-      const hosts = await claimLoadBalancer(inventory, cluster, names);
+      const scope = { cluster, allocation };
+      const isReplaceable = isOrdered(allocation.loadBalancer);
+      if (isReplaceable) await replaceFailedHost(deps, scope, signal);
+      const hosts = await (isReplaceable ? findOwn(scope) : claimLoadBalancer(inventory, cluster, names));
       const { answers: carriers, silent } = await askAll(hosts, (host) => lookAtCarrier(run, host, signal));
       // Setting up a new load balancer fails if one of its hosts does not answer. For a load balancer that already has backends, such a
       // host is skipped.
-      const isInUse = carriers.some(({ look }) => readSlots(look.config).size > 0);
+      // The first of two hosts that are both gone is replaced while the other is still silent.
+      const isInUse = carriers.some(({ host, look }) => readSlots(look.config).size > 0 || !names.includes(host.name));
       if (silent[0] !== undefined && !isInUse) throw silent[0];
       const endpoint = heldAddress(allocation);
       if (egress !== undefined) await untilAllEnded(carriers.map(({ host }) => configureEgress(runner, hostTarget(host), egress, signal)));
       await setUpCarriers({ run, carriers, addresses: hosts.map(nodeAddress), endpoint, virtualRouterID, signal });
       await untilServing(carriers, endpoint, signal);
+      if (isReplaceable) await releaseReplaced(inventory, scope);
     },
+    checkHosts: async (scope, signal) => (isOrdered(scope.allocation.loadBalancer) ? checkOrderedHosts(deps, scope, signal) : undefined),
     async setBackends(scope, backends, signal) {
       const { answers, silent } = await askAll(await findOwn(scope), (host) =>
         changeBackends(haproxyOn(host, heldAddress(scope.allocation), { signal, timeoutMs: changeTimeoutMs }), backends, signal),

@@ -1,6 +1,7 @@
 import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
 import { defaultRouterID } from '../../api/own-endpoint.ts';
 import { chooseHosts, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
+import type { Host } from '../../domain/hosts/host.ts';
 import { withSpec } from '../../domain/hosts/order.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -51,14 +52,18 @@ export async function findOrderedEndpoint(
   const endpoint = (await inventory.pools.findUse(pool, cluster.uid))?.prepared?.endpoint;
   if (endpoint === undefined) throw new NoHostError(cluster.name, `the provisioner of pool ${pool} has not created the cluster's endpoint`);
   const { host, virtualAddress } = endpoint;
-  const hosts = await listCarriers(inventory, cluster);
+  const hosts = (await listCarriers(inventory, cluster)).map(({ name }) => name);
   return { host: host.toLowerCase(), loadBalancer: { hosts, virtualAddress, virtualRouterID: defaultRouterID(virtualAddress) } };
 }
 
-async function listCarriers(inventory: Inventory, cluster: ClusterIdentity): Promise<readonly string[]> {
+/**
+ * Returns the hosts of a load balancer on a provisioner's machines, without those that are being replaced. The claims are the truth, because
+ * the cluster's allocation keeps the names of the first hosts.
+ */
+export async function listCarriers(inventory: Inventory, cluster: ClusterIdentity): Promise<readonly Host[]> {
   const own = await inventory.listOf(cluster);
   return own
-    .filter(({ claim }) => claim?.machine === undefined)
-    .map(({ host }) => host.name)
-    .toSorted();
+    .filter(({ host, claim }) => claim?.machine === undefined && host.quarantined === undefined)
+    .map(({ host }) => host)
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }

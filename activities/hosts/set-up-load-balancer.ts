@@ -75,7 +75,8 @@ export async function setUpCarriers(request: {
     }
   }
   // Sets the load balancer hosts up one after the other, so that the first one takes the virtual address.
-  for (const { host, look, links, address } of carriers) {
+  // Running hosts come first, because a new host would take the address too if its peer did not yet send it VRRP packets.
+  for (const { host, look, links, address } of carriers.toSorted((a, b) => Number(b.look.active) - Number(a.look.active))) {
     const keepalived = renderKeepalivedConfig({
       virtualAddress: endpoint.host,
       port: endpoint.port,

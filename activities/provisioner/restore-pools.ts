@@ -6,7 +6,7 @@ import type { HostEntry } from '../../domain/hosts/host.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { isBastion, removalOrder, type NewStoredOrder } from '../../domain/hosts/order.ts';
 import { decideRestoredOrder, hasLostMachine, nodeNameScript, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
-import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
+import { namedCarriers, type ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { claimLoadBalancer } from '../hosts/claim-load-balancer.ts';
@@ -54,7 +54,11 @@ async function restore(context: Context, { pools, machines, loadBalancer }: Requ
   if (lost.length === 0) return;
   // Claims a load balancer's hosts that no provisioner made, so that a missing one stops the recovery before a control plane is cleaned.
   const ordered = new Set(pools.flatMap(({ orders }) => orders.map(({ order }) => order.id)));
-  await claimLoadBalancer(inventory, cluster, loadBalancer?.hosts.filter((name) => !ordered.has(name)) ?? []);
+  await claimLoadBalancer(
+    inventory,
+    cluster,
+    namedCarriers(loadBalancer).filter((name) => !ordered.has(name)),
+  );
 
   const restored = lost.map(async ({ saved: { pool, probes = [], installation, prepared, orders }, listed }) => {
     // Leaves out `preparedFor`, so that the provisioner prepares again before the next machine. The network may be gone.

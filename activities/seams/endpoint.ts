@@ -10,6 +10,9 @@ export type BackendState = Backend & {
   readonly missingOn?: readonly string[];
 };
 
+/** What the load balancer's hosts need. `repair`: `ensure` has work to do. `wait`: a replacement for a host is not ready yet. */
+export type EndpointNeed = { readonly action: 'wait' | 'repair'; readonly reasons: readonly string[] };
+
 /** The cluster's load balancer: one address for all of its API servers. Every call is idempotent. */
 export interface Endpoint {
   /** `egress` is for hosts that install the load balancer's packages. */
@@ -21,4 +24,6 @@ export interface Endpoint {
    * manage the endpoint
    */
   listBackends(scope: ClusterScope, signal: AbortSignal): Promise<readonly BackendState[]>;
+  /** Only for providers that can replace a failed host of the load balancer. Returns undefined if none is to be replaced. */
+  checkHosts?(scope: ClusterScope, signal: AbortSignal): Promise<EndpointNeed | undefined>;
 }

@@ -99,9 +99,10 @@ export function createDriftLook(
     const labels = nodes === undefined ? [] : seeNodes(request, nodes);
     if (now() - (wellAt.get(uid) ?? Number.NEGATIVE_INFINITY) < endpointEveryMs) return { drift: labels };
     const isOurs = request.desired.networkAddon === undefined;
-    const [keptObjects, backends, config, network] = await Promise.all([
+    const [keptObjects, backends, hosts, config, network] = await Promise.all([
       lookAtKeptObjects(request, observe),
       observe((signal) => provider.endpoint.listBackends(request, signal)),
+      observe(async (signal) => provider.endpoint.checkHosts?.(request, signal)),
       observe((signal) => workload.hasKubeadmConfig(apiAccess(request), signal)),
       isOurs ? observe((signal) => workload.hasNetworkAddon(apiAccess(request), signal)) : undefined,
       request.desired.controlPlane.safeguards?.kubeletServingCertificates === true
@@ -109,14 +110,18 @@ export function createDriftLook(
         : undefined,
       observe((signal) => syncKubeconfigs(deps, { access: apiAccess(request) }, signal)),
     ]);
+    const need = hosts.known ? hosts.value : undefined;
     const seen = [
-      ...seeEndpoint(request, backends),
+      ...seeEndpoint(request, backends, need?.action === 'repair' ? need.reasons : []),
       ...seeWhole('kubeadm configuration', config),
       ...(network === undefined ? [] : seeWhole('network add-on', network)),
       ...keptObjects,
     ];
     const isWell =
-      backends.known && backends.value.every(({ state }) => state !== 'down') && seen.every(({ reason }) => reason === undefined);
+      need === undefined &&
+      backends.known &&
+      backends.value.every(({ state }) => state !== 'down') &&
+      seen.every(({ reason }) => reason === undefined);
     // Rests only after two successive checks without a finding, because confirmHealth needs both to drop an earlier finding.
     if (isWell) wellAt.set(uid, wellAt.get(uid) === undefined ? Number.NEGATIVE_INFINITY : now());
     else wellAt.delete(uid);

@@ -21,9 +21,18 @@ export async function observeCarriers(
   if (carriers === undefined && machines.every(({ ssh }) => ssh === undefined)) return [];
   try {
     const entries = await askInventory(session, 'listHosts', {});
-    const balancers = entries.filter(({ host }) => carriers?.includes(host.name) === true);
-    const claimed = entries.filter(({ claim }) => claim?.machine !== undefined && claim.cluster.uid === identity.uid);
-    return [...describeDown(ofBalancer, balancers), ...describeDown(ofMachines, claimed)];
+    const own = entries.filter(({ claim }) => claim?.cluster.uid === identity.uid);
+    const claimed = own.filter(({ claim }) => claim?.machine !== undefined);
+    const balancers = entries.filter(
+      (entry) => carriers?.includes(entry.host.name) === true || (own.includes(entry) && !claimed.includes(entry)),
+    );
+    const down = describeDown(ofBalancer, balancers);
+    const message = `it has ${balancers.length} of ${carriers?.length} hosts. See why: slipway host list`;
+    const isShort = down.length === 0 && balancers.length < (carriers?.length ?? 0);
+    return [
+      ...(isShort ? [condition(ofBalancer, 'False', { reason: 'HostMissing', message })] : down),
+      ...describeDown(ofMachines, claimed),
+    ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
     const type = carriers === undefined ? ofMachines : ofBalancer;

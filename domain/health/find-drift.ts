@@ -14,11 +14,14 @@ type Cluster = { readonly desired: DesiredCluster; readonly machines: readonly M
 /**
  * Compares the load balancer's backends with the control planes that have joined.
  * @param backends API servers that the load balancer knows; `missingOn`: hosts of the load balancer that lack this one
+ * @param ofHosts why a host of the load balancer must be replaced now
  */
 export function seeEndpoint(
   { machines }: { readonly machines: readonly Pick<Machine, 'name' | 'role' | 'phase'>[] },
   backends: Observed<readonly { readonly name: string; readonly missingOn?: readonly string[] }[]>,
+  ofHosts: readonly string[] = [],
 ): readonly SeenPart[] {
+  if (ofHosts.length > 0) return [{ part: 'endpoint', reason: ofHosts.join('; ') }];
   if (!backends.known) return [];
   const missing = joinedControlPlanes(machines).filter((machine) => !backends.value.some(({ name }) => name === machine.name));
   const reasons = [

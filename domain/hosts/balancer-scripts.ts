@@ -102,6 +102,12 @@ export function tryAddressScript({ address, port }: { readonly address: string; 
 ! socat -u OPEN:/dev/null TCP4:${quote(address)}:${port},connect-timeout=2 2>/dev/null || echo reaches`;
 }
 
+/** Prints "reaches" if this host can connect to HAProxy on another host, "silent" if it cannot, and nothing if it cannot try. */
+export function reachPeerScript({ address, port }: { readonly address: string; readonly port: number }): string {
+  return `timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/$1"' ${quote(address)} ${port} 2>/dev/null
+case $? in 0) echo reaches ;; 1 | 124) echo silent ;; esac`;
+}
+
 /**
  * Removes the load balancer from a host and checks that nothing is left. Idempotent. Keeps the installed packages, and never touches
  * services that the host's administrator has set up.

@@ -27,6 +27,16 @@ export type ClusterAllocation = {
   readonly apiServerHost?: string;
 };
 
+/** True if a provisioner makes the load balancer's hosts. `hosts` then names the first ones, which may have been replaced since. */
+export function isOrdered(loadBalancer: ClusterAllocation['loadBalancer']): boolean {
+  return loadBalancer?.virtualAddress !== undefined;
+}
+
+/** Returns the load balancer's hosts that the manifest names. */
+export function namedCarriers(loadBalancer: ClusterAllocation['loadBalancer']): readonly string[] {
+  return isOrdered(loadBalancer) ? [] : (loadBalancer?.hosts ?? []);
+}
+
 /**
  * Returns the subnet of a cluster's own network.
  * @throws TypeError for a cluster on SSH hosts, which has none

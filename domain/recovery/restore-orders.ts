@@ -19,7 +19,7 @@ export function decideRestoredOrder(
   if (order.phase !== 'ready' || entry === undefined) return fate('delete', 'it was not a host when the backup was taken');
   const { claim } = entry;
   if (claim !== undefined && claim.cluster.uid !== order.cluster.uid) return fate('delete', 'its removal had begun');
-  // The cluster's allocation names the load balancer's hosts, so even a deleted one must be in the inventory.
+  // Keeps even a deleted host of the load balancer, which the health watch replaces after the recovery.
   if (claim !== undefined && claim.machine === undefined) return fate('keep', 'it is part of the load balancer');
   if (!isListed) return fate('delete', 'it was deleted after the backup');
   if (isBastion(order)) return fate('keep', 'it is the bastion');

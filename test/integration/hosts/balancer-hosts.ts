@@ -1,5 +1,5 @@
 import type { CommandResult, CommandRunner } from '../../../activities/seams/command-runner.ts';
-import { SshUnreachableError } from '../../../activities/ssh/errors.ts';
+import { JumpHostError, SshJumpHostError, SshUnreachableError } from '../../../activities/ssh/errors.ts';
 import { lookForBalancerScript, removeBalancerScript } from '../../../domain/hosts/balancer-scripts.ts';
 import { emptySlot, haproxySlots } from '../../../domain/network/haproxy-config.ts';
 import { fakeRunner } from '../ssh/fake-runner.ts';
@@ -13,6 +13,8 @@ function createBalancerHost(address: string) {
   return {
     address,
     isOff: false,
+    /** What is broken on the worker's way to the host, while the other hosts still reach it. */
+    cutOffBy: undefined as 'network' | 'jump host' | undefined,
     isInstalled: false,
     isRunning: false,
     holds: false,
@@ -37,6 +39,9 @@ export function createBalancerHosts(names: readonly string[]) {
     return host;
   };
 
+  /** Addresses of the hosts, in the order in which they were configured. */
+  const configured: string[] = [];
+
   const answer = (host: BalancerHost, script: string): string => {
     const say = (what: string, text = ''): string => (host.log.push(what), text);
     if (script === lookForBalancerScript) {
@@ -50,10 +55,14 @@ export function createBalancerHosts(names: readonly string[]) {
       host.isInstalled = true;
       return say('install');
     }
+    if (script.includes('/dev/tcp/')) {
+      return [...hosts.values()].some((peer) => script.includes(peer.address) && peer.isRunning && !peer.isOff) ? 'reaches' : 'silent';
+    }
     if (script.startsWith('ip neighbour flush')) return say('ask for the address', host.neighbour);
     if (script.includes('install -d -m 0755 /etc/slipway')) {
       host.config = /put \/etc\/slipway\/haproxy\.cfg '([^']*)'/.exec(script)?.[1] ?? '';
       host.isRunning = true;
+      configured.push(host.address);
       host.holds ||= ![...hosts.values()].some(({ holds, isOff }) => holds && !isOff);
       return say('configure');
     }
@@ -63,7 +72,11 @@ export function createBalancerHosts(names: readonly string[]) {
 
   const reach = (target: Parameters<CommandRunner['run']>[0]): BalancerHost => {
     const host = get(target.machine);
-    if (host.isOff) throw new SshUnreachableError(target, new Error('no route'));
+    if (host.cutOffBy === 'jump host') {
+      const cause = new JumpHostError({ address: 'gate', port: 22, user: 'ann', hostKey: '' }, 'does not answer', 'Check it.');
+      throw new SshJumpHostError({ target, outcome: 'unchanged', cause });
+    }
+    if (host.isOff || host.cutOffBy === 'network') throw new SshUnreachableError(target, new Error('no route'));
     return host;
   };
   const runner = fakeRunner({
@@ -72,7 +85,7 @@ export function createBalancerHosts(names: readonly string[]) {
       reach(target).config = String(files.find(({ path }) => path.endsWith('.cfg'))?.content);
     },
   });
-  return { get, runner };
+  return { get, runner, configured };
 }
 
 function talk({ config, slots }: BalancerHost, commands: string): string {

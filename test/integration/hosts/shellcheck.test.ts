@@ -49,6 +49,7 @@ const rendered = {
   listenScript: listenScript(site, 10),
   moveNodeScript: moveNodeScript(address),
   pullScript: pullScript('registry.example/name:tag'),
+  reachPeerScript: balancer.reachPeerScript({ address, port: 6443 }),
   receiveStagedScript: receiveStagedScript({ id }),
   removeClusterKeyScript: removeClusterKeyScript(user),
   renewalScript: renewalScript({ part: 'kubernetes', desired: cluster, machine: controlPlane }),

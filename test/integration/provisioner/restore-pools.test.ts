@@ -121,7 +121,7 @@ async function openNew() {
     run,
     start: () => void (worker = tendPool({ inventory, store, records, now: Date.now }, signal)),
     restore: (backup: Backup, { through = store, carriers = [] }: { through?: Store; carriers?: readonly string[] } = {}) => {
-      const loadBalancer = { hosts: carriers, virtualAddress: '192.0.2.9', virtualRouterID: 9 };
+      const loadBalancer = { hosts: carriers, virtualRouterID: 9, ...(!carriers.includes('owned') && { virtualAddress: '192.0.2.9' }) };
       return restorePools({ inventory: createInventory({ store: through, box }), runner, store }, { ...backup, loadBalancer, signal });
     },
     /** Returns the user of each host, by the host's name. */
@@ -155,7 +155,7 @@ test('a recovery reuses the servers that still exist, removes those that are new
   await Promise.all([rm(`${cloud.folder}/machines/prod-gone`), cloud.addServer('prod-newer'), lent.reused.become({ node: 'another' })]);
 
   next.start();
-  await next.restore(backup, { carriers: ['prod-balancer'] });
+  await next.restore(backup, { carriers: ['prod-balancer', 'prod-replaced'] });
   await expect.poll(next.orders, patient).toHaveLength(5);
   expect(await next.inventory.probes.list()).toEqual([probed]);
   await next.claim('new-plane', 'control-plane');

@@ -26,6 +26,9 @@ test('a load balancer host that does not answer appears in the conditions of the
     { type: 'LoadBalancerComplete', status: 'False', reason: 'HostDown', message: 'host lb-2: it does not answer by SSH', since: 7 },
   ]);
   expect(await observe('lb-1')).toEqual([]);
+  expect(await observe('lb-1', 'replaced')).toMatchObject([{ reason: 'HostMissing', message: expect.stringContaining('1 of 2 hosts') }]);
+  await open.inventory.claim('lb-3', { cluster: { installation: 'i', name: 'demo', uid: 'u' } });
+  expect(await observe('lb-1', 'replaced')).toMatchObject([{ reason: 'HostDown', message: expect.stringContaining('lb-3') }]);
 });
 
 test("a Machine's host that does not answer appears in the conditions, with the command for a host that has moved", async () => {

@@ -26,3 +26,8 @@ test.each([
 test('the health check reports nothing about a load balancer that could not be observed', () => {
   expect(seeEndpoint({ machines }, { known: false, reason: 'no answer', at: 0 })).toEqual([]);
 });
+
+test('a host of the load balancer that must be replaced is drift, even if no host can list the backends', () => {
+  const seen = seeEndpoint({ machines: [] }, { known: false, reason: 'no answer', at: 0 }, ['host a is gone']);
+  expect(seen).toEqual([{ part: 'endpoint', reason: 'host a is gone' }]);
+});
