@@ -93,7 +93,7 @@ async function readPool(virsh: Virsh, name: string) {
   if (folder === undefined || !/^<pool type='(?:dir|fs|netfs)'/.test(xml)) {
     throw new Error(`the storage pool ${name} does not hold files. Nothing was changed. Use a pool of the type dir, fs or netfs.`);
   }
-  // A refresh finds an image that was copied into the pool's folder, and measures the free space. It fails while another request uploads.
+  // A refresh finds an image that was copied into the pool's folder, and measures the free space. It fails while another request makes a volume.
   const isFresh = await virsh('pool-refresh', { pool: name }).then(
     () => true,
     () => false,

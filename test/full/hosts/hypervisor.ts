@@ -24,7 +24,7 @@ export type Hypervisor = Awaited<ReturnType<typeof startHypervisor>>;
 
 /**
  * Starts libvirt in a container, and writes the SSH key for it into `folder`. Its network "default" is bridged to the container's Docker
- * network and has libvirt's DHCP; "bridged" is the same bridge without libvirt's knowledge of the leases. Its pool "default" has cloud.img.
+ * network and has libvirt's DHCP; "bridged" is a second bridge to it, for which libvirt has no leases. Its pool "default" has cloud.img.
  * The second of `hosts` is free for other use.
  */
 export async function startHypervisor(folder: string) {
@@ -74,7 +74,12 @@ virsh net-create /dev/stdin <<END
 END
 ip link set eth0 master lab
 ip route add default via "$gateway"
-echo '<network><name>bridged</name><forward mode="bridge"/><bridge name="lab"/></network>' | virsh net-create /dev/stdin
+ip link add lan type bridge
+ip link add to-lan type veth peer name to-lab
+ip link set to-lan master lab up
+ip link set to-lab master lan up
+ip link set lan up
+echo '<network><name>bridged</name><forward mode="bridge"/><bridge name="lan"/></network>' | virsh net-create /dev/stdin
 virsh pool-create-as default dir --target /var/lib/libvirt/images`;
 }
 
