@@ -79,8 +79,9 @@ export async function createMachine(
     await virsh('vol-create-as', { pool: pool.name, name: record.disk, capacity: parameters.disk, format: 'qcow2', ...backing });
   }
   // libvirt gives a new volume the mode 0600.
-  if (!volumes.includes(record.seed))
+  if (!volumes.includes(record.seed)) {
     await virsh('vol-create-as', { pool: pool.name, name: record.seed, capacity: seed.length, format: 'raw' });
+  }
   await virsh('vol-upload', { pool: pool.name, vol: record.seed, file: writeSecretFile(seed) });
   await virsh('autostart', { domain });
   await virsh('start', { domain });
@@ -107,8 +108,9 @@ async function readImage(virsh: Virsh, { storagePool, image, disk }: LibvirtPara
   const [, path = '', format = ''] = /<target>\s*<path>([^<]+)<\/path>\s*<format type='(\w+)'/.exec(xml) ?? [];
   if (format !== 'raw' && format !== 'qcow2') throw new Error(`the image ${image} is neither raw nor qcow2. Nothing was changed.`);
   const bytes = Number(/<capacity unit='bytes'>(\d+)</.exec(xml)?.[1]);
-  if (bytes > disk)
+  if (bytes > disk) {
     throw new Error(`the image ${image} has ${inGi(bytes)}, and the parameter disk only ${inGi(disk)}. Nothing was changed.`);
+  }
   return { path: unescapeXml(path), format };
 }
 

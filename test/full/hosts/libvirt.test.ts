@@ -23,12 +23,11 @@ beforeAll(async () => {
 afterAll(() => hypervisor?.remove());
 
 const parameters = () => ({ uri: hypervisor.uri, image: 'cloud.img', virtType: 'qemu', cpu: 1, memory: '1Gi', disk: '3Gi' });
+const program = () => askProvisioner({ command, env: process.env, parameters: parameters() });
 /** Returns the names of all domains and of all files in the storage pool. */
 const listAll = async () => (await hypervisor.run('virsh list --all --name; ls /var/lib/libvirt/images')).split(/\s+/);
 
 describe('slipway-libvirt over SSH', () => {
-  const program = () => askProvisioner({ command, env: process.env, parameters: parameters() });
-
   test.for([
     [{ memory: '100Ti' }, 'of memory, and a machine needs 102400Gi'],
     [{ disk: '100Ti' }, 'free, and a disk needs 102400Gi'],
