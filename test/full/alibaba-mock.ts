@@ -70,8 +70,9 @@ export async function startAlibabaMock(folder: string) {
     CreateSecurityGroup: (query) => ({ SecurityGroupId: add('sg-', query, 'Available') }),
     AuthorizeSecurityGroup(query) {
       find(query['SecurityGroupId'], 'Available', 'InvalidSecurityGroupId.NotFound');
-      for (const n of [1, 2])
+      for (const n of [1, 2]) {
         rules.add(['IpProtocol', 'PortRange', 'SourceCidrIp'].map((name) => query[`Permissions.${n}.${name}`]).join(' '));
+      }
       return {};
     },
     DescribeSecurityGroups: (query) => ({

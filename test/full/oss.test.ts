@@ -49,7 +49,7 @@ async function serve(request: IncomingMessage): Promise<Answer> {
     return { status: 200, body: `<InitiateMultipartUploadResult><UploadId>${begun}</UploadId></InitiateMultipartUploadResult>` };
   }
   const parts = uploads.get(id);
-  switch (request.method) {
+  switch (request.method ?? '') {
     case 'PUT':
       if (parts === undefined) objects.set(key, body);
       else parts.push(body);
