@@ -47,8 +47,9 @@ export async function checkOrderedHosts(deps: HostDeps, scope: ClusterScope, sig
   if (spec !== undefined) await inventory.pools.noteWanted(gap.pool, cluster.uid, spec);
   if (action === 'claim') return { action: 'repair', reasons: [`${gap.reason}, and its replacement is ready`] };
   if (order.length + discard.length > 0) return { action: 'repair', reasons: [`${gap.reason}, so another is ordered`] };
-  if (action === 'lack' && gap.failed !== undefined)
+  if (action === 'lack' && gap.failed !== undefined) {
     return { action: 'repair', reasons: [`${gap.reason}, and must make room for another`] };
+  }
   return { action: 'wait', reasons };
 }
 

@@ -14,6 +14,9 @@ const installed = useInstallation('replace-lb');
 useContainerCloud();
 const seldom = { interval: 3000, timeout: 20 * 60_000 };
 const hostList = z.object({ items: z.array(z.object({ name: z.string(), machine: z.string().nullable() })) });
+/** Returns how often a machine has taken the endpoint's address. */
+const countTakeOvers = (name: string) =>
+  readInside(name, 'journalctl --unit slipway-keepalived --output cat | grep -c "Entering MASTER" || true');
 
 test('a load balancer machine that is gone is replaced once the cluster is resumed, and the endpoint stays with its peer', async () => {
   const installation = installed();
@@ -75,9 +78,7 @@ TOKEN=canary-of-the-cloud exec '${cloud.command}' "$@" <<<"$request"`;
   await expect.poll(carriers, seldom).not.toContain(failed);
   const [next = ''] = (await carriers()).filter((name) => name !== peer);
   expect([await containers(), await holds(peer), await holds(next)]).toEqual([expect.objectContaining({ length: 3 }), true, false]);
-  const changes = (name: string) =>
-    readInside(name, 'journalctl --unit slipway-keepalived --output cat | grep -c "Entering MASTER" || true');
-  expect([await changes(peer), await changes(next)]).toEqual(['1', '0']);
+  expect([await countTakeOvers(peer), await countTakeOvers(next)]).toEqual(['1', '0']);
 
   await docker.getContainer(peer).kill();
   await expect.poll(() => kubectl('get', '--raw', '/readyz').catch(String), seldom).toBe('ok');

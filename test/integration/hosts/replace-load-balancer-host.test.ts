@@ -61,7 +61,7 @@ async function start({ replicas = 2, maxMachines = 10 } = {}) {
     repair,
     noteOutage,
     /** Switches a host off, and lets keepalived move the address. */
-    async fail(name: string, minutes?: number): Promise<void> {
+    fail: async (name: string, minutes?: number): Promise<void> => {
       Object.assign(hosts.get(name), { isOff: true, holds: false });
       const next = ['lb-1', 'lb-2'].map(hosts.get).find(({ isOff, isRunning }) => isRunning && !isOff);
       if (next !== undefined) next.holds = true;
