@@ -101,7 +101,8 @@ export function createHostLoadBalancer(
       const { hosts: names, virtualRouterID } = loadBalancerOf(allocation);
       const scope = { cluster, allocation };
       const isReplaceable = isOrdered(allocation.loadBalancer);
-      if (isReplaceable) await replaceFailedHost(deps, scope, signal);
+      // Leaves the serving host as it is meanwhile, because setting it up as the only one would stop keepalived and drop the address.
+      if (isReplaceable && (await replaceFailedHost(deps, scope, signal)) === 'pending') return;
       const hosts = await (isReplaceable ? findOwn(scope) : claimLoadBalancer(inventory, cluster, names));
       const { answers: carriers, silent } = await askAll(hosts, (host) => lookAtCarrier(run, host, signal));
       // Setting up a new load balancer fails if one of its hosts does not answer. For a load balancer that already has backends, such a

@@ -27,6 +27,8 @@ type Gap = {
   readonly replicas: number;
   readonly failed: string | undefined;
   readonly reason: string;
+  /** True if the cloud has given the failed host's address to a new machine, which the inventory refuses while it has that host. */
+  readonly isInTheWay?: boolean;
   /** True if another host still serves the endpoint. */
   readonly isServing: boolean;
 };
@@ -47,7 +49,7 @@ export async function checkOrderedHosts(deps: HostDeps, scope: ClusterScope, sig
   if (spec !== undefined) await inventory.pools.noteWanted(gap.pool, cluster.uid, spec);
   if (action === 'claim') return { action: 'repair', reasons: [`${gap.reason}, and its replacement is ready`] };
   if (order.length + discard.length > 0) return { action: 'repair', reasons: [`${gap.reason}, so another is ordered`] };
-  if (action === 'lack' && gap.failed !== undefined) {
+  if (gap.isInTheWay === true || (action === 'lack' && gap.failed !== undefined)) {
     return { action: 'repair', reasons: [`${gap.reason}, and must make room for another`] };
   }
   return { action: 'wait', reasons };
@@ -55,30 +57,32 @@ export async function checkOrderedHosts(deps: HostDeps, scope: ClusterScope, sig
 
 /**
  * Orders a machine for a failed host, and exchanges the two in the inventory once it is ready. Waits for the machine only if no host serves.
- * The failed host stays claimed until `releaseReplaced`, unless the pool needs its room.
+ * The failed host stays claimed until `releaseReplaced`, unless the new machine needs its room or its address.
+ * @returns "pending" if another host serves and the new machine is not ready
  * @throws NotProvisionedError or NoHostError, if no host serves and the pool delivers none
  */
-export async function replaceFailedHost(deps: HostDeps, scope: ClusterScope, signal: AbortSignal): Promise<void> {
+export async function replaceFailedHost(deps: HostDeps, scope: ClusterScope, signal: AbortSignal): Promise<'pending' | 'done'> {
   const { inventory } = deps;
   const { cluster } = scope;
   for (;;) {
     const gap = await findGap(deps, scope, signal);
-    if (gap === undefined) return;
-    const { pool, failed, reason, isServing } = gap;
+    if (gap === undefined) return 'done';
+    const { pool, failed, reason, isServing, isInTheWay = false } = gap;
     try {
       await requireHosts(inventory, cluster, [requestFrom(pool)]);
       if (failed !== undefined) await discardHost(inventory, failed, reason);
       const replicas = Math.min(gap.replicas, (await listCarriers(inventory, cluster)).length + 1);
-      return await orderLoadBalancer(inventory, cluster, { pool, replicas, machines: [] });
+      await orderLoadBalancer(inventory, cluster, { pool, replicas, machines: [] });
+      return 'done';
     } catch (error) {
-      if (error instanceof NoHostError && failed !== undefined) {
+      if ((error instanceof NoHostError || isInTheWay) && failed !== undefined) {
         await discardHost(inventory, failed, reason);
         await releaseReplaced(inventory, scope);
       } else if (!(error instanceof HostsOrderedError)) {
         if (!isServing || !(error instanceof NotProvisionedError || error instanceof NoHostError)) throw error;
       }
     }
-    if (isServing) return;
+    if (isServing) return 'pending';
     await delay(pollMs, undefined, { signal });
   }
 }
@@ -118,7 +122,11 @@ async function findGap(deps: HostDeps, { cluster, allocation }: ClusterScope, si
   const common = { pool: pool.name, replicas, isServing: seen.some(({ state }) => state === 'serving') };
   if (isShort) return { ...common, failed: undefined, reason: 'the load balancer lacks a host' };
   const decision = decideReplacement(seen, Date.now());
-  return decision.action === 'keep' ? undefined : { ...common, failed: decision.host, reason: decision.reasons.join('; ') };
+  if (decision.action === 'keep') return undefined;
+  const failed = hosts.find(({ name }) => name === decision.host);
+  const taken = pool.orders.flatMap(({ phase, machine }) => (phase === 'made' && machine !== undefined ? machine.address : []));
+  const isInTheWay = taken.some((address) => address === failed?.address);
+  return { ...common, failed: decision.host, reason: decision.reasons.join('; '), isInTheWay };
 }
 
 /** A host counts as dead only if another host of the cluster confirms it, because the worker's own way to it may be what has failed. */

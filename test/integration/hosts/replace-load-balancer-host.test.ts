@@ -192,3 +192,15 @@ test('at maxMachines, an idle machine of the cluster makes room for the replacem
   await repair();
   expect((await inventory.list()).flatMap(({ host }) => (host.quarantined === undefined ? [] : host.name))).toEqual(['lb-0']);
 });
+
+test('a failed load balancer host is released first if the new machine has got its address, and its peer is left as it is', async () => {
+  const { inventory, hosts, fail, check, repair, coming, carriers } = await start();
+  await fail('lb-1');
+  await repair();
+  const machine = { id: 'new', address: (await inventory.find('lb-1')).host.address, port: 22, at: 0 };
+  for (const order of await coming()) await inventory.pools.saveOrder({ ...order, phase: 'made', machine });
+  expect(await check()).toMatchObject({ action: 'repair' });
+  const before = [...hosts.configured];
+  await repair();
+  expect([await carriers(), hosts.configured]).toEqual([['lb-2'], before]);
+});
