@@ -75,8 +75,12 @@ TOKEN=canary-of-the-cloud exec '${cloud.command}' "$@" <<<"$request"`;
   note('nothing is ordered while the cluster is paused');
 
   await succeed(['resume', 'cluster', cluster]);
+  // Docker gives the new container the address of the removed one, as a cloud may.
+  const listNew = async () => (await carriers()).filter((name) => name !== peer && name !== failed);
+  await expect.poll(listNew, seldom).toHaveLength(1);
+  const [next = ''] = await listNew();
+  await expect.poll(() => readInside(next, 'grep -c control-plane /etc/slipway/haproxy.cfg').catch(() => '0'), seldom).not.toBe('0');
   await expect.poll(carriers, seldom).not.toContain(failed);
-  const [next = ''] = (await carriers()).filter((name) => name !== peer);
   expect([await containers(), await holds(peer), await holds(next)]).toEqual([expect.objectContaining({ length: 3 }), true, false]);
   expect([await countTakeOvers(peer), await countTakeOvers(next)]).toEqual(['1', '0']);
 
