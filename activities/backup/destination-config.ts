@@ -47,21 +47,11 @@ export function parseDestination(text: string): DestinationConfig {
   if (!PREFIX.test(prefix)) throw wrong('has a prefix with characters other than A-Z a-z 0-9 . _ - and /');
   const unknown = [...searchParams.keys()].find((key) => !['region', 'endpoint', 'addressing'].includes(key));
   if (unknown !== undefined) throw wrong('has a parameter other than region, endpoint and addressing');
-  const given = searchParams.get('endpoint') ?? undefined;
-  if (given !== undefined && !isEndpoint(given)) throw wrong('has an endpoint that is not an http or https URL without a path');
-  const endpoint = given && withoutBucket(given, bucket);
+  const endpoint = searchParams.get('endpoint') ?? undefined;
+  if (endpoint !== undefined && !isEndpoint(endpoint)) throw wrong('has an endpoint that is not an http or https URL without a path');
   const addressing = readAddressing(searchParams.get('addressing'), bucket, endpoint);
   const region = searchParams.get('region') ?? '';
   return { kind: 's3', bucket, prefix, ...(region === '' ? {} : { region }), ...defined({ endpoint, addressing }) };
-}
-
-/** Removes the bucket from an endpoint of VIRTUAL_ONLY. Their consoles show the bucket's own domain, where each path would be a key. */
-function withoutBucket(endpoint: string, bucket: string): string {
-  const url = new URL(endpoint);
-  const [first, ...rest] = url.hostname.split('.');
-  if (first !== bucket || !VIRTUAL_ONLY.some((known) => known.test(rest.join('.')))) return endpoint;
-  url.hostname = rest.join('.');
-  return url.origin;
 }
 
 function readAddressing(given: string | null, bucket: string, endpoint: string | undefined): Addressing | undefined {

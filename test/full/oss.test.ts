@@ -100,11 +100,6 @@ function open(host: string) {
 describe('backups in OSS', () => {
   describeDestination(async () => open('s3.oss-eu-central-1'));
 
-  test("the bucket's own domain, which OSS's console shows, works as the endpoint", async () => {
-    await open('backups.oss-eu-central-1').put('own/a/1', Readable.from([Buffer.from('x')]), quiet);
-    expect(await open('oss-eu-central-1').list('own/', signal)).toEqual([{ key: 'own/a/1', bytes: 1 }]);
-  });
-
   test('a public endpoint that OSS has closed for the account causes an error that names the alternatives', async () => {
     const closed = open('oss-cn-hangzhou');
     await expect(closed.list('a/', signal)).rejects.toThrow('internal endpoint');

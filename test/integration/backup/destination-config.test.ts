@@ -18,8 +18,6 @@ test.for<readonly [string, string | undefined]>([
   ['endpoint=https://tos-s3-cn-beijing.volces.com', 'virtual'],
   ['endpoint=https://oss-eu-central-1.aliyuncs.com&addressing=path', 'path'],
   ['endpoint=https://mine.oss-eu-central-1.aliyuncs.com', undefined],
-  ['endpoint=https://backups.oss-eu-central-1.aliyuncs.com', 'virtual'],
-  ['endpoint=https://backups.example.com', undefined],
   ['endpoint=https://s3.example.com', undefined],
   ['endpoint=https://s3.example.com&addressing=virtual', 'virtual'],
 ])('a backup destination with %s has the addressing %s', ([query, addressing]) => {
