@@ -80,7 +80,7 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
  */
 export function createDriftLook(
   deps: KubeconfigSyncDeps & {
-    readonly provider: { readonly endpoint: Pick<Provider['endpoint'], 'listBackends'> };
+    readonly provider: { readonly endpoint: Pick<Provider['endpoint'], 'listBackends' | 'checkHosts'> };
     readonly workload: Pick<WorkloadCluster, 'hasNetworkAddon' | 'hasKubeadmConfig' | 'approveServingRequests' | 'findChanged'>;
     readonly secrets: Pick<ClusterSecrets, 'resolveSecret'>;
     readonly now: () => number;
