@@ -57,7 +57,9 @@ export function describeUpgrade(create: () => Promise<ContractWorld>): void {
       using kubeadm = vi.spyOn(world.bootstrapper, 'runUpgrade').mockResolvedValue({ exitCode: 0, stdout: '', stderr: '' });
       for (const machine of [old, worker]) await world.upgradeAuditedNode(machine);
       const written = writeFile.mock.calls.map(([{ machine }, { path }]) => [machine, path]);
-      expect(written).toEqual([[old.name, '/etc/kubernetes/slipway/audit-policy.yaml']]);
+      expect(written).toEqual(
+        ['/etc/kubernetes/slipway/audit-policy.yaml', '/etc/kubernetes/pki/authentication.yaml'].map((path) => [old.name, path]),
+      );
       expect(writeFile).toHaveBeenCalledBefore(kubeadm);
     });
 
