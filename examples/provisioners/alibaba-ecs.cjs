@@ -48,13 +48,14 @@ function need(values, ...names) {
   if (missing.length > 0) throw new Error(`${missing.join(', ')} must be set. Nothing was changed.`);
 }
 
+const tagsOf = (resource) =>
+  Object.fromEntries((resource.tags?.tag ?? []).map((each) => [each.tagKey ?? each.key, each.tagValue ?? each.value]));
+
 async function serve({ kind, pool, parameters, tags, cluster, shared, order, failureDomain, userData }) {
   need(process.env, 'ALIBABA_CLOUD_REGION_ID', 'ALIBABA_CLOUD_ACCESS_KEY_ID', 'ALIBABA_CLOUD_ACCESS_KEY_SECRET');
   const ecs = connect(require('@alicloud/ecs20140526'), process.env.ECS_ENDPOINT_URL);
   const vpc = connect(require('@alicloud/vpc20160428'), process.env.VPC_ENDPOINT_URL);
   const tag = Object.entries(tags).map(([key, value]) => ({ key, value }));
-  const tagsOf = (resource) =>
-    Object.fromEntries((resource.tags?.tag ?? []).map((each) => [each.tagKey ?? each.key, each.tagValue ?? each.value]));
   // Checks the tags again, so that nothing foreign is deleted if a filter matches on any tag instead of all.
   const own = (resources) => resources.filter((resource) => tag.every(({ key, value }) => tagsOf(resource)[key] === value));
   const listAll = async (action, pick) => {
