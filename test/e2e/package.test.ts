@@ -1,4 +1,4 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -62,7 +62,9 @@ test('the installed package can start a worker with its bundled workflows and th
   expect(await programOf('simulator')).toBe(join(product, 'simulator', 'main.js'));
   expect((await slipway(['status'])).code).toBe(0);
   expect(await slipway(['describe', 'cluster', 'nobody'])).toMatchObject({ code: 11 });
-  const [program, manifest] = [join(product, 'examples', 'client.mjs'), join(options.cwd ?? '', 'small.yaml')];
+  // The program lies beside node_modules, as in a user's project.
+  const [program, manifest] = [join(product, '../../../client.mjs'), join(options.cwd ?? '', 'small.yaml')];
+  await copyFile(join(product, 'examples', 'client.mjs'), program);
   await writeFile(manifest, (await readFile(join(product, 'examples', 'in-memory.yaml'), 'utf8')).replaceAll('replicas: 3', 'replicas: 1'));
   expect(await installation.run([program, manifest], { ...options, command: process.execPath })).toMatchObject({
     code: 0,
