@@ -6,7 +6,7 @@ import { sendApply, startSimulatorFor } from '../cli/change/apply-cluster.ts';
 import { renderTemplates } from '../cli/change/manifest-input.ts';
 import { sealSecrets } from '../cli/change/seal-secrets.ts';
 import { sendCommand } from '../cli/change/send-command.ts';
-import { InvalidManifestError, NotFoundError, NotSupportedError } from '../cli/errors.ts';
+import { InvalidManifestError, NotFoundError, NotSupportedError, SetupError } from '../cli/errors.ts';
 import { isAtRest } from '../cli/follow/follow-operation.ts';
 import { poll } from '../cli/follow/poll.ts';
 import { planInventory } from '../cli/hosts/plan-inventory.ts';
@@ -21,6 +21,8 @@ import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
 import type { Accepted, ApplyOptions, Slipway } from './slipway.d.ts';
 
 export async function connect(): Promise<Slipway> {
+  if (Number.parseInt(process.versions.node) < 24)
+    throw new SetupError({ what: `Slipway's client needs Node.js 24, and this is ${process.version}` });
   setVerbosity('quiet');
   return createClient(await openSession(resolveTarget()));
 }

@@ -33,6 +33,8 @@ async function bundle({ program, to }, external) {
   await build({
     input: { main: program },
     platform: 'node',
+    // The client for programs imports at once what the CLI imports late.
+    checks: { ineffectiveDynamicImport: false },
     // ssh2 and dockerode have native modules, which cannot be bundled.
     external: ['ssh2', 'dockerode', ...external],
     plugins: [

@@ -66,7 +66,7 @@ test('the installed package can start a worker with its bundled workflows and th
   const [program, manifest] = [join(product, '../../../client.mjs'), join(options.cwd ?? '', 'small.yaml')];
   await copyFile(join(product, 'examples', 'client.mjs'), program);
   await writeFile(manifest, (await readFile(join(product, 'examples', 'in-memory.yaml'), 'utf8')).replaceAll('replicas: 3', 'replicas: 1'));
-  expect(await installation.run([program, manifest], { ...options, command: process.execPath })).toMatchObject({
+  expect(await installation.run([manifest], { ...options, command: program })).toMatchObject({
     code: 0,
     stdout: 'in-memory-scale-2 Succeeded\n',
   });
