@@ -21,8 +21,9 @@ import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
 import type { Accepted, ApplyOptions, Slipway } from './slipway.d.ts';
 
 export async function connect(): Promise<Slipway> {
-  if (Number.parseInt(process.versions.node) < 24)
+  if (Number.parseInt(process.versions.node) < 24) {
     throw new SetupError({ what: `Slipway's client needs Node.js 24, and this is ${process.version}` });
+  }
   setVerbosity('quiet');
   return createClient(await openSession(resolveTarget()));
 }
