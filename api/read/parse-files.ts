@@ -2,7 +2,7 @@ import { DEFAULT_FLEET, DEFAULT_WAVE, type DesiredFleet, type Wave } from '../fl
 import { inOneRun, type RenderTemplates } from '../go-template.ts';
 import { selects } from '../label-selector.ts';
 import { LIMITS } from '../limits.ts';
-import { expandTopologies } from '../topology/expand-topology.ts';
+import { expandTopologies, kindOf } from '../topology/expand-topology.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { checkDuplicates } from '../validation/references.ts';
 import { notUsed } from '../validation/warning.ts';
@@ -11,7 +11,7 @@ import { problemAt, type ManifestDocument } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
 import { parseDocuments, type ParsedManifest } from './parse-manifest.ts';
 import { ofKind, readResources, type Resource } from './read-resources.ts';
-import { kindOf, splitClusters, labelsOf } from './split-clusters.ts';
+import { splitClusters, labelsOf } from './split-clusters.ts';
 import { readFiles, type ManifestText, type ReadDocuments } from './yaml-documents.ts';
 
 /** The manifest of one cluster. `documents` have its topology expanded. */

@@ -4,13 +4,12 @@ import { selects } from '../label-selector.ts';
 import { labelsOfCluster } from '../machine-labels.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
 import { labelSelector } from '../schema/label-selector.ts';
-import { expandTopologies } from '../topology/expand-topology.ts';
+import { expandTopologies, kindOf } from '../topology/expand-topology.ts';
 import { isMap, textAt, textsAt, valueAt, type ManifestDocument } from './manifest-document.ts';
 import type { ReadDocuments } from './yaml-documents.ts';
 
 type Documents = readonly ManifestDocument[];
 
-export const kindOf = (document: ManifestDocument): string => textAt(document, ['kind']) ?? '';
 const nameOf = (document: ManifestDocument): string => textAt(document, ['metadata', 'name']) ?? '';
 export const labelsOf = (cluster: ManifestDocument) =>
   labelsOfCluster({ name: nameOf(cluster), labels: textsAt(cluster, ['metadata', 'labels']) });

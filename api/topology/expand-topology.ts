@@ -22,7 +22,7 @@ import { instantiate, writeCluster, writeControlPlane, writeDeployment, writePoo
 /** Matches the kinds that only a class can use. */
 const OF_CLASS = /^(ClusterClass|KubeadmControlPlaneTemplate|(Docker|Dev|SSH|OpenStack)(Cluster|MachinePool)Template)$/;
 
-const kindOf = (document: ManifestDocument): string => textAt(document, ['kind']) ?? '';
+export const kindOf = (document: ManifestDocument): string => textAt(document, ['kind']) ?? '';
 
 /** Returns the documents with each topology expanded, and without the classes and their templates. */
 export const expandTopologies = async (read: ReadDocuments, render: RenderTemplates): Promise<ReadDocuments> => {
