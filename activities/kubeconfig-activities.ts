@@ -22,7 +22,7 @@ import { IdentityRefusedError, KubeconfigNotFoundError, NotRevocableError } from
 import { withinTime } from './within-time.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
-/** Who asks, for example "anna@laptop", and why. */
+/** The user who sends a request, for example "anna@laptop", and the value of their --reason. */
 type Asked = { readonly actor?: string; readonly reason?: string };
 
 /** Timeout for the API server while a user waits. The health watch does later what is left. */

@@ -60,7 +60,7 @@ export function createPoolTasks({ inventory, store, records, now, everyMs = 1_00
 
     /**
      * Carries out a task if the store still calls for it, so that a retry repeats nothing that is done or no longer wanted.
-     * @returns what came of it, for the workflow's history
+     * @returns a line for the workflow's history, such as the new machine's address or the provisioner's refusal
      * @throws ProvisionerError, after recording it in the store
      */
     async perform(

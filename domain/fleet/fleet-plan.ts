@@ -20,7 +20,7 @@ export type Comparison = {
 /** The plan of one cluster of a fleet. */
 export type MemberPlan = Comparison & { readonly plan: ClusterPlan };
 
-/** @param manifest with references instead of secrets */
+/** `manifest` must have references instead of secrets, as `previewManifest` returns it. Otherwise each secret counts as a change. */
 export function compareManifest(
   manifest: DesiredCluster,
   cluster: Pick<ClusterState, 'identity' | 'desired' | 'overrides'> | undefined,

@@ -37,7 +37,7 @@ export type MemberChange = Pick<ApplyRequest, 'seenSpecification' | 'mayLose'> &
 /** A cluster of a fleet. */
 export type Member = MemberProgress & {
   readonly identity: ClusterIdentity;
-  /** Undefined: the cluster matched its manifest, or its wave is done. */
+  /** The manifest to send. Undefined if the cluster already matched it at the apply, and once its wave is done. */
   readonly change?: MemberChange;
   readonly isApproved?: true;
   /** True if the cluster had stopped the fleet. No other begins until it is healthy. */

@@ -4,7 +4,7 @@ import type { PoolFacts, PoolTask } from './decide-orders.ts';
 export type NamedTask = {
   readonly action: PoolTask['action'] | 'list';
   readonly subject: string;
-  /** What the task is about and why it is due, for the workflow's history. */
+  /** Summary of the task's activity in the Web UI: the order or cluster, and the reasons that `decidePool` gives. */
   readonly summary: string;
 };
 

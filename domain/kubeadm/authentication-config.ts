@@ -5,7 +5,7 @@ import { renderDocuments } from './render-documents.ts';
 
 /**
  * Returns the AuthenticationConfiguration for an API server of this Kubernetes version. Without `oidc` it allows no provider. Every control
- * plane has the file, because it may get the flag from an earlier kubeadm configuration.
+ * plane has the file, because an earlier kubeadm configuration may still give its API server --authentication-config.
  */
 export function authenticationFile(oidc: OidcLogin | undefined, version: string): { readonly path: string; readonly content: string } {
   const jwt = oidc && {

@@ -5,7 +5,7 @@ import { draining, type Step, type StepKind } from './step.ts';
 
 const minuteMs = 60_000;
 
-/** The steps that are measured, each with the milliseconds that it is assumed to take until then. */
+/** Milliseconds that each kind of step is assumed to take until the cluster has measured it. Other kinds are not measured. */
 const assumedMs = {
   ProvisionMachine: 5 * minuteMs,
   PrepareControlPlane: 0,

@@ -146,7 +146,7 @@ async function sendNotice(inbox: FleetInbox): Promise<boolean> {
   return true;
 }
 
-/** Returns the message of the failure inside Temporal's wrappers. */
+/** Returns the message of the ApplicationFailure that has made an activity or a child workflow fail. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   return error instanceof ApplicationFailure || error.cause === undefined ? error.message : reasonOf(error.cause);
