@@ -56,7 +56,9 @@ export default class Reporter {
     const tests = [...module.children.allTests('failed')].flatMap((test) =>
       (test.result().errors ?? []).map((error) => this.#line(nameOf(module, test), error)),
     );
-    return [...suites, ...tests];
+    // After a failed hook, the tests that it kept from running would only crowd out its message.
+    const skipped = suites.length > 0 ? [] : [...module.children.allTests('skipped')];
+    return [...suites, ...tests, ...skipped.map((test) => `${nameOf(module, test)}: it was skipped, which counts as a failure`)];
   }
 
   /** @param {SerializedError} error */

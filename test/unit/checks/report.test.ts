@@ -53,6 +53,7 @@ test('the test runner counts skipped tests, files without tests and files that c
     expect.arrayContaining([
       expect.stringMatching(/^failing\.test\.js > b: expected 1 to be 2 .*\(at .*failing\.test\.js:2:\d+\)$/),
       expect.stringMatching(/^broken\.test\.js: no/),
+      'skipping.test.js > b: it was skipped, which counts as a failure',
     ]),
   );
 });
