@@ -115,8 +115,9 @@ async function unlessBooting(input: StepInput, run: StepRun, failure: string): P
  */
 export async function whyNotNow(input: StepInput, run: StepRun): Promise<readonly string[]> {
   const { cluster, allocation, machine } = machineTask(input);
-  if (machine.role === 'worker') return [];
   const machines = input.machines.filter(({ role }) => role === 'control-plane');
+  // The only control plane has no majority to keep, and an etcd that does not answer may be why it needs the restart.
+  if (machine.role === 'worker' || machines.length === 1) return [];
   const { etcd } = await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines }));
   return whyNoPowerCycle(machine, etcd);
 }
