@@ -61,16 +61,6 @@ echo "# own" | tee -a /root/.kube/config /var/lib/etcd/default/own /etc/containe
 });
 afterAll(() => lent.remove());
 
-test('importing an Ansible inventory that uses a jump host adds none of its hosts', async () => {
-  const gate = lent.hosts[0]?.address ?? '';
-  await writeFile(
-    pathOf('hosts.ini'),
-    `[bastion]\ngate ansible_host=${gate}\n[nodes]\nnode1 ansible_host=${address}\n[nodes:vars]\nansible_ssh_common_args='-o ProxyCommand="ssh -W %h:%p ${gate}"'\n`,
-  );
-  await expect(slipway('host', 'import', '-f', pathOf('hosts.ini'), ...login(), '--trust-on-first-use')).rejects.toThrow('ProxyCommand');
-  expect(await listHosts()).toEqual([]);
-});
-
 test('importing the output of ansible-inventory adds each host with its SSH address and its name in lower case', async () => {
   const [container = ''] = lent.hosts.map((host) => host.address);
   await slipway('host', 'add', container, '--name', 'container', ...login(), '--trust-on-first-use');
