@@ -125,10 +125,11 @@ describe('the Temporal workers in Docker Compose', () => {
     expect(script).toContain(waitingTaskQueue('${process.env.SLIPWAY_HOST}'));
   });
 
-  test('the Docker build context has every folder that worker and CLI import, but not .env', () => {
+  test("the Docker build context has every folder that the package's programs import, but not .env", () => {
     const root = new URL('../../../', import.meta.url).href;
     const rules = readFileSync(new URL('.dockerignore', root), 'utf8').split('\n');
-    const modules = new Set(['workers/main.ts', 'workflows/all.ts', 'cli/main.ts'].map((path) => `${root}${path}`));
+    const programs = ['workers/main.ts', 'workflows/all.ts', 'cli/main.ts', 'client/client.ts', 'provisioners/libvirt/main.ts'];
+    const modules = new Set(programs.map((path) => `${root}${path}`));
     for (const module of modules) {
       for (const [, path = ''] of readFileSync(new URL(module), 'utf8').matchAll(/ from '(\.[^']+\.(?:ts|mjs))'/g)) {
         modules.add(new URL(path, module).href);
