@@ -232,7 +232,9 @@ services:
 
         FROM node:24-bookworm-slim
         # ping is for probes. helm needs the certificate authorities, whereas Node.js brings its own.
-        RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates iputils-ping && rm -rf /var/lib/apt/lists/*
+        # The second line has the programs that slipway-libvirt and slipway-openstack run.
+        RUN apt-get update && apt-get install --yes --no-install-recommends ca-certificates iputils-ping \
+          libvirt-clients openssh-client xorriso python3-openstackclient && rm -rf /var/lib/apt/lists/*
         WORKDIR /opt/slipway
         COPY --from=build /opt/slipway/node_modules node_modules
         COPY --from=build /opt/slipway/package.json ./

@@ -115,6 +115,13 @@ test('a worker of the Docker Compose installation can send ping probes', async (
   expect(await sh('docker compose exec -T worker ping -n -c 1 127.0.0.1')).toContain('1 received');
 });
 
+test.for(['virsh --version', 'ssh -V', 'xorriso --version', 'openstack server create --help'])(
+  'a worker of the Docker Compose installation can run what the built-in provisioners need: %s',
+  async (command) => {
+    expect(await sh(`docker compose exec -T worker ${command} 2>&1`)).toMatch(/\d\.\d/);
+  },
+);
+
 test('following docs/production.md turns on the encryption of Temporal payloads in the Docker Compose installation', async () => {
   await sh(
     /^\(umask 077; openssl rand -base64 32 > payload-keys\)$[^`]+/m.exec(readFileSync(at('clone/docs/production.md'), 'utf8'))?.[0] ??
