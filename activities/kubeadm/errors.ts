@@ -59,7 +59,7 @@ export class NoPackageSourcesError extends Error {
 
   constructor(machine: string) {
     super(
-      `Machine ${machine} has no package sources for apt, dnf or zypper. No package was installed. Add sources there, or update it by other means.`,
+      `Machine ${machine} has no package sources for apt, dnf or zypper, or its /usr is read-only. No package was installed. Add sources there, or update it by other means.`,
     );
   }
 }

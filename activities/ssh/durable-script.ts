@@ -1,3 +1,4 @@
+import { extendPath } from '../../domain/hosts/system/read-only-usr.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import type { DurableCommand } from '../seams/command-runner.ts';
 import { FRAMES_BEGIN } from './durable-frames.ts';
@@ -151,6 +152,7 @@ exec </dev/null >>"$run/stdout" 2>>"$run/stderr"
 exec 8>"$dir/running.lock"
 flock -n 8 || { echo "slipway: another generation of this operation is still running" >&2; exit 75; }
 [ "$(cat "$dir/started")" = "$generation" ] || { echo "slipway: a later generation was started" >&2; exit 75; }
+${extendPath}
 sh "$run/script" 8>&-
 RUNNER
 

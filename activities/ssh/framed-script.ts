@@ -1,3 +1,4 @@
+import { extendPath } from '../../domain/hosts/system/read-only-usr.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 
 /** Last line of each script sent over SSH. A script without it arrived incomplete and must not run. */
@@ -30,6 +31,7 @@ if [ "$2" -gt 0 ]; then
   [ "$size" = "$2" ] || incomplete "$size of $2 bytes of input came"
   umask "$umask_before"; unset spool size umask_before
 fi
+${extendPath}
 set --
 eval "$script"`;
 

@@ -1,5 +1,6 @@
 import { quote } from '../kubeadm/quote.ts';
 import { hostFolder } from './machine-scripts.ts';
+import { extendPath, findUsr } from './system/read-only-usr.ts';
 
 const config = '/etc/containerd/config.toml';
 const unit = '/etc/systemd/system/containerd.service';
@@ -7,7 +8,7 @@ const setAside = (path: string): string => `${path}.before-slipway`;
 /** Folder with containerd, ctr and runc from the software file. */
 export const runtimeFolder = '/opt/slipway/bin';
 /** Path of the machine image's containerd configuration, from which Slipway derives the configuration for a host. */
-const configTemplate = '/usr/lib/slipway/containerd.toml';
+const configTemplate = '"$usr/lib/slipway/containerd.toml"';
 /**
  * Marker file that exists while Slipway's containerd configuration replaces the host's own. Once containerd has started with Slipway's
  * configuration, the file contains a copy of it.
@@ -40,7 +41,8 @@ const hasOwnUnit = `grep -qsF 'ExecStart=${runtimeFolder}/' ${unit}`;
  * kubelet as a flag, because older kubelets do not ask containerd for it. On a host that is itself a container, disables AppArmor and restricts OOM
  * scores, because the host lacks the privileges for them.
  */
-export const configureContainerd = `driver=cgroupfs systemd=false
+export const configureContainerd = `${findUsr}
+driver=cgroupfs systemd=false
 if [ "$(stat -f -c %T /sys/fs/cgroup)" = cgroup2fs ]; then driver=systemd systemd=true; fi
 mkdir -p /etc/containerd /etc/systemd/system/kubelet.service.d
 printf '[Service]\\nEnvironment="KUBELET_HOST_ARGS=--cgroup-driver=%s"\\n' "$driver" >/etc/systemd/system/kubelet.service.d/20-host.conf
@@ -79,17 +81,20 @@ fi`;
 
 const ctr = 'ctr --namespace k8s.io';
 /** Folder with the index of the images that Slipway has installed: their names and digests, without content. */
-const imageIndex = '/usr/lib/slipway/images';
+const imageIndex = '"$usr/lib/slipway/images"';
 const imageNames = `$(grep -oE '"io.containerd.image.name": *"[^"]+' ${imageIndex}/index.json | sed 's/.*"//')`;
 const imageDigests = `$(grep -soE 'sha256:[0-9a-f]{64}' ${imageIndex}/index.json)`;
 
-/** Program that registers the installed images again if the kubelet has deleted one. */
-export const restoreImages = '/usr/lib/slipway/restore-images';
+/** Program that registers the installed images again if the kubelet has deleted one. Needs `findUsr`. */
+export const restoreImages = '"$usr/lib/slipway/restore-images"';
+export const restoreImagesUnit = '/etc/systemd/system/slipway-images.service';
 export const restoreImagesTimer = 'slipway-images.timer';
 
 const restoreImagesFiles: Readonly<Record<string, string>> = {
   [restoreImages]: `#!/bin/sh
 set -eu
+${findUsr}
+${extendPath}
 present=$(${ctr} images list --quiet)
 for name in ${imageNames}; do
   echo "$present" | grep -qxF "$name" && continue
@@ -97,7 +102,7 @@ for name in ${imageNames}; do
   break
 done
 `,
-  '/etc/systemd/system/slipway-images.service': `[Unit]
+  [restoreImagesUnit]: `[Unit]
 Description=Restores Kubernetes' own images after the kubelet has deleted them (Slipway)
 After=containerd.service
 
@@ -106,7 +111,7 @@ Type=oneshot
 TimeoutStartSec=2min
 LogLevelMax=notice
 SyslogLevel=warning
-ExecStart=${restoreImages}
+ExecStart=/usr/lib/slipway/restore-images
 `,
   [`/etc/systemd/system/${restoreImagesTimer}`]: `[Timer]
 OnActiveSec=10s
@@ -125,7 +130,8 @@ WantedBy=timers.target
  */
 export function importImages(archive: string): string {
   // Without --local, ctr 2 imports through containerd's transfer service, which takes three times the CPU.
-  return `${runtimeFolder}/${ctr} images import --local --no-unpack ${archive} >/dev/null
+  return `${findUsr}
+${runtimeFolder}/${ctr} images import --local --no-unpack ${archive} >/dev/null
 for digest in ${imageDigests}; do ${ctr} content label "$digest" containerd.io/gc.root= >/dev/null 2>&1 || true; done
 mkdir -p ${imageIndex}
 tar -C ${imageIndex} -xmf ${archive} oci-layout index.json

@@ -10,6 +10,8 @@ export type HostFacts = {
   readonly systemd: number;
   /** Command of the host's package manager, for example "dnf"; undefined if it has none that Slipway knows. */
   readonly packageManager?: string;
+  /** Set if /usr is read-only, as on a host whose system is an image. */
+  readonly isImmutable?: true;
   /** Architecture of the host's processor, for example "x86_64". */
   readonly architecture: string;
   /** Version of the host's kernel, for example "6.1.0-32-amd64". */
@@ -92,6 +94,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     hostName: { name: text('host-name'), resolves: text('host-name-resolves') === 'yes' },
     machineId: /^[0-9a-f]{32}$/.exec(text('machine-id'))?.[0] ?? '',
     ...defined({ nodeAddress, firewalld, packageManager: all('package-manager')[0], selinux: all('selinux')[0] }),
+    ...(text('usr') === 'read-only' && { isImmutable: true }),
     cluster: {
       files: all('cluster-file'),
       networks: all('cluster-network'),

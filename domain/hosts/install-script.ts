@@ -1,7 +1,15 @@
-import { configureContainerd, importImages, restoreImages, restoreImagesTimer, runtimeFolder } from './containerd-scripts.ts';
+import {
+  configureContainerd,
+  importImages,
+  restoreImages,
+  restoreImagesTimer,
+  restoreImagesUnit,
+  runtimeFolder,
+} from './containerd-scripts.ts';
 import { hostFolder, softwarePath } from './machine-scripts.ts';
 import { setNetworksAside } from './pod-networks.ts';
 import { lookForTools } from './system/linux.ts';
+import { findUsr, relocatePaths } from './system/read-only-usr.ts';
 
 /** Commands that a Machine needs. A missing one means that its package must be installed. */
 export const machineTools = [
@@ -38,7 +46,8 @@ export function unpackScript({ id }: { readonly id: string }): string {
 rm -f ${softwarePath} ${unpackedPath}
 install -d -m 0700 ${hostFolder}
 systemctl stop kubelet >/dev/null 2>&1 || true
-tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first --record-size=256K
+${findUsr}
+tar --extract --gzip --file=- --directory=/ --no-same-owner --unlink-first --record-size=256K --transform="s,^usr/,\${usr#/}/,"
 printf '%s' '${id}' >${unpackedPath}
 `;
 }
@@ -64,10 +73,20 @@ fi`;
  * Links Slipway's runtime and CNI plugins into the usual places, unless the host has its own there. Links to /usr/lib/cni are from older
  * versions of Slipway, which took the plugins from Debian.
  */
-const linkPrograms = `for program in ${runtimeFolder}/*; do command -v "\${program##*/}" >/dev/null || ln -sfn "$program" /usr/bin/; done
+const linkPrograms = `${findUsr}
+for program in ${runtimeFolder}/*; do command -v "\${program##*/}" >/dev/null || ln -sfn "$program" "$usr/bin/"; done
 find /opt/cni/bin -maxdepth 1 -lname '/usr/lib/cni/*' -delete
 for plugin in /opt/slipway/cni/*; do [ -e "/opt/cni/bin/\${plugin##*/}" ] || ln -sfn "$plugin" /opt/cni/bin/; done
 ! command -v restorecon >/dev/null || restorecon -R /opt/slipway`;
+
+/** Installed files that name Slipway's programs by their paths in /usr. */
+const filesWithPaths = [
+  ...['kubelet.service', 'kubelet.service.d/10-kubeadm.conf', 'node-problem-detector.service', 'slipway-pod-network.service'].map(
+    (name) => `/etc/systemd/system/${name}`,
+  ),
+  restoreImagesUnit,
+  '"$usr/lib/slipway/pod-network"',
+];
 
 /**
  * Sets up the unpacked Kubernetes software on a host, which may take minutes without output. Records the installed version last, so that
@@ -83,6 +102,7 @@ sysctl --quiet --load /etc/sysctl.d/90-slipway.conf
 ${sizeConntrack}
 ${configureContainerd}
 ${importImages(`${hostFolder}/images.tar`)}
+${relocatePaths(filesWithPaths)}
 systemctl daemon-reload
 mv ${unpackedPath} ${softwarePath}
 rm -f ${hostFolder}/images.tar

@@ -90,11 +90,14 @@ function* judgeSystem({ system, systemd, architecture, selinux }: HostFacts): It
 }
 
 /** Reports the missing tools that Slipway will not install itself. */
-function* judgeTools({ missingTools, packageManager }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
+function* judgeTools({ missingTools, packageManager, isImmutable }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
   const system = findSystem(packageManager);
   if (system === undefined) {
     if (missingTools.length === 0) return;
-    yield fail('tools', `it lacks ${missingTools.join(', ')}, and has no ${packageManagers}`, 'Install these tools on the host.');
+    const lacks = `it lacks ${missingTools.join(', ')}`;
+    yield isImmutable === true
+      ? fail('tools', `${lacks}, and its /usr is read-only`, "Add these tools to the host's image.")
+      : fail('tools', `${lacks}, and has no ${packageManagers}`, 'Install these tools on the host.');
     return;
   }
   const canInstall = packageRepository === undefined || system.installFrom !== undefined;

@@ -2,6 +2,7 @@ import { lookAtFirewalld } from './firewalld.ts';
 import { machineTools } from './install-script.ts';
 import { forEachNetwork } from './pod-networks.ts';
 import { namePackageManager } from './system/linux.ts';
+import { isUsrReadOnly } from './system/read-only-usr.ts';
 
 /** Tools that Slipway does not install, because it needs them earlier: to check, prepare and clean a host. */
 export const hostTools = ['ip', 'ss', 'sysctl', 'pgrep', 'awk', 'bash', 'find', 'flock', 'xargs'];
@@ -40,6 +41,7 @@ say kernel-name "$(uname -s)"
 (. /etc/os-release && say system-id "$ID" && say system-version "$VERSION_ID" && say system-name "$PRETTY_NAME") 2>/dev/null
 for tool in ${[...hostTools, ...machineTools].join(' ')}; do has $tool || say missing-tool $tool; done
 say package-manager "$(${namePackageManager})"
+if ${isUsrReadOnly}; then say usr read-only; fi
 [ ! -d /run/systemd/system ] || say systemd "$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')"
 say architecture "$(uname -m)"
 say kernel "$(uname -r)"

@@ -4,6 +4,7 @@ import { noSourcesExitCode } from '../system-updates.ts';
 import { debian } from './debian.ts';
 import type { HostSystem } from './host-system.ts';
 import { useProxy } from './proxy.ts';
+import { isUsrReadOnly } from './read-only-usr.ts';
 import { redHat, suse } from './rpm-systems.ts';
 
 /** Scripts for any Linux. They choose the package manager on the host, so the inventory need not know it. */
@@ -11,9 +12,10 @@ import { redHat, suse } from './rpm-systems.ts';
 const systems = [debian, suse, redHat];
 export const packageManagers = 'apt, dnf or zypper';
 
-/** Returns a script that runs the branch for the host's package manager, or `otherwise` if the host has none of them. */
+/** Returns a script that runs the branch for the host's package manager, or `otherwise` if it has none of them or a read-only /usr. */
 function bySystem(branch: (system: HostSystem) => string | undefined, otherwise = ':'): string {
-  return `${systems.map((system) => `if ${system.isPresent}; then\n${branch(system) || ':'}\nel`).join('')}se\n${otherwise}\nfi`;
+  const branches = systems.map((system) => `if ! ${isUsrReadOnly} && ${system.isPresent}; then\n${branch(system) || ':'}\nel`);
+  return `${branches.join('')}se\n${otherwise}\nfi`;
 }
 
 const nameOf = (tool: string): string => tool.slice(tool.lastIndexOf('/') + 1);
@@ -55,7 +57,7 @@ export function installTools(tools: readonly string[], repository?: PackageRepos
   return `set -eu
 exec 2>&1
 ${useProxy}
-${bySystem(install, refuse(`The host has no ${packageManagers}`))}
+${bySystem(install, refuse(`The host has no ${packageManagers}, or its /usr is read-only`))}
 `;
 }
 

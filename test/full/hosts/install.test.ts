@@ -16,6 +16,7 @@ import { temporaryDirectory } from '../../integration/store/temporary-directory.
 import { lendHosts } from './lend-hosts.ts';
 import { startPackageRepository, type TestRepository } from './package-repository.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
+import { findUsr } from '../../../domain/hosts/system/read-only-usr.ts';
 
 const cluster = { installation: 'test', name: 'demo', uid: 'uid-demo' };
 const version = versions.kubernetes;
@@ -110,7 +111,7 @@ describe('packages that a host lacks', () => {
 
   test('an image that the kubelet has deleted is restored without a registry', async () => {
     await install(signed());
-    await inHost(`ctr --namespace k8s.io images delete --sync registry.k8s.io/kube-proxy:${version}; ${restoreImages}`);
+    await inHost(`ctr --namespace k8s.io images delete --sync registry.k8s.io/kube-proxy:${version}; ${findUsr}; ${restoreImages}`);
     expect(await inHost(`ctr --namespace k8s.io images check name==registry.k8s.io/kube-proxy:${version}`)).toMatch(/ complete /);
   });
 

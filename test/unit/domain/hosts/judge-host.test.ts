@@ -59,6 +59,13 @@ describe('the tools of a host', () => {
     ]);
   });
 
+  test('a tool that an immutable host lacks must be added to its image', () => {
+    const { packageManager: _none, ...facts } = { ...good, isImmutable: true, missingTools: ['tar'] } as const;
+    expect(judgeHost({ host, facts, installation, others: [] })).toMatchObject([
+      { severity: 'failure', message: 'it lacks tar, and its /usr is read-only', next: "Add these tools to the host's image." },
+    ]);
+  });
+
   test("a pool's packageRepository provides tools only to hosts with apt", () => {
     const inPool = { host: { ...host, packageRepository: { uri: 'http://mirror/debian' } }, installation, others: [] };
     const facts = { ...good, missingTools: ['iptables'] };
