@@ -100,6 +100,7 @@ exec </dev/null >>"$run/stdout" 2>>"$run/stderr"
 exec 8>"$dir/running.lock"
 flock -n 8 || { echo "slipway: another generation of this operation is still running" >&2; exit 75; }
 [ "$(cat "$dir/started")" = "$generation" ] || { echo "slipway: a later generation was started" >&2; exit 75; }
+export PATH="$PATH:/opt/slipway/usr/bin"
 sh "$run/script" 8>&-
 RUNNER
 

@@ -15,5 +15,6 @@ if [ "$2" -gt 0 ]; then
   [ "$size" = "$2" ] || incomplete "$size of $2 bytes of input came"
   umask "$umask_before"; unset spool size umask_before
 fi
+export PATH="$PATH:/opt/slipway/usr/bin"
 set --
 eval "$script"' slipway 20 3
