@@ -85,7 +85,7 @@ const imageIndex = '"$usr/lib/slipway/images"';
 const imageNames = `$(grep -oE '"io.containerd.image.name": *"[^"]+' ${imageIndex}/index.json | sed 's/.*"//')`;
 const imageDigests = `$(grep -soE 'sha256:[0-9a-f]{64}' ${imageIndex}/index.json)`;
 
-/** Program that registers the installed images again if the kubelet has deleted one. Needs `findUsr`. */
+/** Program that registers the installed images again if the kubelet has deleted one. A script must run `findUsr` before it. */
 export const restoreImages = '"$usr/lib/slipway/restore-images"';
 export const restoreImagesUnit = '/etc/systemd/system/slipway-images.service';
 export const restoreImagesTimer = 'slipway-images.timer';

@@ -2,6 +2,7 @@ import { isCancellation } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { whyNoPowerCycle } from '../../domain/remediation/restart-safety.ts';
+import { controlPlanesOf } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../contracts/contracts.ts';
 import { toEvidence } from '../details/evidence.ts';
@@ -115,8 +116,8 @@ async function unlessBooting(input: StepInput, run: StepRun, failure: string): P
  */
 export async function whyNotNow(input: StepInput, run: StepRun): Promise<readonly string[]> {
   const { cluster, allocation, machine } = machineTask(input);
-  const machines = input.machines.filter(({ role }) => role === 'control-plane');
-  // The only control plane has no majority to keep, and an etcd that does not answer may be why it needs the restart.
+  const machines = controlPlanesOf(input.machines);
+  // Skips the check for a single control plane: it has no quorum to lose, and a hung etcd would otherwise prevent its restart.
   if (machine.role === 'worker' || machines.length === 1) return [];
   const { etcd } = await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines }));
   return whyNoPowerCycle(machine, etcd);

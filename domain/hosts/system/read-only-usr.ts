@@ -10,10 +10,10 @@ const writableUsr = '/opt/slipway/usr';
 /** Sets $usr to the folder for Slipway's programs and files on this host. */
 export const findUsr = `usr=/usr; if ${isUsrReadOnly}; then usr=${writableUsr}; fi`;
 
-/** Lets a script find kubeadm, kubectl and ctr on any host. */
+/** Appends to PATH the folder that holds kubeadm, kubectl and ctr if /usr is read-only. */
 export const extendPath = `export PATH="$PATH:${writableUsr}/bin"`;
 
-/** Corrects the paths in files that were written for a writable /usr, and puts the programs on the PATH of login shells. Idempotent. */
+/** If /usr is read-only, points the /usr paths in `files` at `writableUsr`, and extends the PATH of login shells. Idempotent. */
 export function relocatePaths(files: readonly string[]): string {
   return `if ${isUsrReadOnly}; then
   sed -i -E 's,([= ])/usr/(bin|lib/slipway)/,\\1${writableUsr}/\\2/,' ${files.join(' ')}
