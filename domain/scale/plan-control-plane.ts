@@ -42,6 +42,10 @@ export function planControlPlane(view: ControlPlaneView, goal: ControlPlaneGoal)
   if (view.machines.every((machine) => machine.gone === true || !mayHaveJoined(machine))) {
     return stop('all control-plane Machines that had joined are gone: restore the cluster from a backup with slipway recover');
   }
+  // The last voters can be neither removed nor joined once their removals have begun, as when the Machine that was to stay is lost.
+  if (view.machines.every((machine) => machine.phase === 'Deleting' || !mayHaveJoined(machine))) {
+    return stop('all control-plane Machines that had joined are being removed: restore the cluster from a backup with slipway recover');
+  }
   const sorted = sortMachines(view, goal);
   return { free: planFreeSteps(view, sorted), next: planQuorumStep(view, sorted, goal) };
 }

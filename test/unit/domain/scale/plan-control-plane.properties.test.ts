@@ -68,9 +68,10 @@ describe('in random scaling of the control plane, after each simulated tick', ()
   testRules(Object.keys(ofEachTick), fc.tuple(worlds, happenings), (story) => findBroken(...story), runs);
 });
 
-/** True if a joined Machine is running and a majority of the voters answers. */
+/** True if a majority of the voters answers, and a joined Machine is running whose removal has not begun. */
 function isRecoverable(world: World): boolean {
-  return hasMajority(world) && world.machines.some(({ phase, power }) => power === 'on' && (phase === 'Joined' || phase === 'Running'));
+  const staying = world.machines.filter(({ name }) => world.step?.change !== 'remove' || world.step.machine !== name);
+  return hasMajority(world) && staying.some(({ phase, power }) => power === 'on' && (phase === 'Joined' || phase === 'Running'));
 }
 
 describe('in random scaling of the control plane, once failures stop', () => {

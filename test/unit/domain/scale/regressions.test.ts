@@ -36,6 +36,14 @@ test('while etcd has an alarm, the reason for waiting says how to clear it', () 
   });
 });
 
+test('if only Machines in Deleting are left of the voters, the planner stops and names the recovery', () => {
+  const machines = [controlPlane('cp-1', 'Deleting'), controlPlane('cp-2', 'Deleting'), controlPlane('cp-4', 'Provisioned')];
+  expect(next(view(machines, { members: [leading, member('cp-2')] }), 1)).toMatchObject({
+    action: 'stop',
+    reasons: [expect.stringContaining('slipway recover')],
+  });
+});
+
 describe('a join that failed leaves its learner behind (CAPI#13221, #13667)', () => {
   const [ready, halfway] = [controlPlane('cp-3', 'Provisioned'), controlPlane('cp-4', 'Bootstrapping')];
 
