@@ -29,8 +29,10 @@ export function byProvider<Name extends string>(
       setUpDisks: on(async ({ machines }, ...args) => machines.setUpDisks?.(...args) ?? []),
       setUpNtp: on(async ({ machines }, ...args) => machines.setUpNtp?.(...args) ?? []),
       stage: on(async ({ machines }, ...args) => machines.stage?.(...args)),
+      changeImage: on(async ({ machines }, ...args) => machines.changeImage?.(...args)),
       restart: on(({ machines }, ...args) => machines.restart(...args)),
       delete: on(({ machines }, ...args) => machines.delete(...args)),
+      setHostAside: on(async ({ machines }, ...args) => machines.setHostAside?.(...args)),
       list: on(({ machines }, ...args) => machines.list(...args)),
     },
     endpoint: {

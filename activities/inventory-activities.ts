@@ -17,6 +17,7 @@ import { isBastion, type PoolState } from '../domain/hosts/order.ts';
 import { HostInUseError } from './hosts/errors.ts';
 import { PoolInUseError } from './provisioner/errors.ts';
 import { discardHost, removeUnknown } from './provisioner/order-hosts.ts';
+import { admitReinstalled, giveUpReinstall, runReinstall } from './hosts/reinstall-host.ts';
 
 /** Lists, adds, checks, cleans, cordons and removes hosts of the inventory. */
 export function createInventoryActivities(deps: {
@@ -33,7 +34,7 @@ export function createInventoryActivities(deps: {
     /** Lists the named hosts, or all if `names` is undefined. @throws HostNotFoundError */
     async listHosts({ names }: { readonly names?: readonly string[] }): Promise<readonly HostEntry[]> {
       const entries = await (names === undefined ? inventory.list() : Promise.all(names.map((name) => inventory.find(name))));
-      return entries.map(withoutPower);
+      return entries.map(withoutCommands);
     },
 
     /** `key` is the SSH private key for logging in to the host, and `jumpKey` that for its jump host. Both are sealed to the installation's key. */
@@ -46,12 +47,26 @@ export function createInventoryActivities(deps: {
       const privateKey = readSealedText(box.unseal(key, 'host-key'));
       const jumpKey = sealedJumpKey && readSealedText(box.unseal(sealedJumpKey, 'host-key'));
       const added = await addHost({ inventory, described, privateKey, jumpKey, trustOnFirstUse, signal: cancellationSignal(), now });
-      return 'host' in added ? withoutPower(added) : added;
+      return 'host' in added ? withoutCommands(added) : added;
     },
 
     /** @throws HostNotFoundError */
     async checkHosts({ names, pull }: { readonly names: readonly string[]; readonly pull?: string }): Promise<readonly HostEntry[]> {
-      return (await checkHosts({ inventory, runner, testReach, now }, names, cancellationSignal(), pull)).map(withoutPower);
+      return (await checkHosts({ inventory, runner, testReach, now }, names, cancellationSignal(), pull)).map(withoutCommands);
+    },
+
+    /** @throws ReinstallError */
+    async runReinstall({ name }: { readonly name: string }): Promise<void> {
+      await runReinstall({ inventory, now }, name, cancellationSignal());
+    },
+
+    /** @throws ReinstallError */
+    async admitReinstalled({ name }: { readonly name: string }): Promise<void> {
+      await admitReinstalled({ inventory, runner, forgetNode, testReach, now }, name, cancellationSignal());
+    },
+
+    async giveUpReinstall({ name, reason }: { readonly name: string; readonly reason: string }): Promise<void> {
+      await giveUpReinstall({ inventory, now }, name, reason);
     },
 
     /** Removes what Kubernetes left on the host. @throws HostNotFoundError, HostInUseError */
@@ -128,8 +143,8 @@ export function createInventoryActivities(deps: {
   };
 }
 
-/** Removes a host's power commands from an activity's result, because they may contain a password and Temporal's history shows results. */
-function withoutPower<Entry extends { readonly host: Host }>(entry: Entry): Entry {
-  const { power: _commands, ...host } = entry.host;
+/** Removes a host's commands from an activity's result, because they may contain a password and Temporal's history shows results. */
+function withoutCommands<Entry extends { readonly host: Host }>(entry: Entry): Entry {
+  const { power: _power, reinstall: _reinstall, ...host } = entry.host;
   return { ...entry, host };
 }

@@ -15,6 +15,7 @@ import { shareReads, readBoundClaims } from './kubernetes/read-data.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from './progress.ts';
 import type { Services } from './services.ts';
 import { sshTarget } from './ssh/ssh-target.ts';
+import type { HostFate } from '../domain/remediation/host-fate.ts';
 
 const pollMs = 1000;
 
@@ -130,15 +131,16 @@ export function createRemovalActivities({ maintenance, workload, provider, boots
      * claims: a volume may have been bound since the removal was planned.
      */
     async deleteMachine(
-      task: MachineTask & { readonly madeAgain?: true; readonly mayLose?: readonly string[] },
-    ): Promise<{ readonly holds?: readonly string[] }> {
-      const { machine, madeAgain, mayLose } = task;
+      task: MachineTask & { readonly madeAgain?: true; readonly mayLose?: readonly string[]; readonly hostFate?: HostFate },
+    ): Promise<{ readonly holds?: readonly string[]; readonly toReinstall?: string }> {
+      const { machine, madeAgain, mayLose, hostFate } = task;
       const holds =
         mayLose === undefined ? [] : unexpectedClaims(await readSharedData(apiAccess(task), cancellationSignal()), machine.name, mayLose);
       if (holds.length > 0) return { holds };
       const isDiscarded = machine.ordered !== undefined && machine.deletion !== undefined ? (true as const) : undefined;
+      const toReinstall = hostFate && (await provider.machines.setHostAside?.({ ...machineOf(task), hostFate }, cancellationSignal()));
       await provider.machines.delete({ ...machineOf(task), ...defined({ madeAgain, isDiscarded }) }, cancellationSignal());
-      return {};
+      return defined({ toReinstall });
     },
 
     /** Returns those of the given claims whose volumes no Node can reach any more, once the Machine's Node is deleted. */

@@ -6,6 +6,8 @@ import type { ClusterScope } from './seams/cluster-scope.ts';
 import type { Services } from './services.ts';
 import { inBatches } from './until-all-ended.ts';
 import { machineOf, machineReference, type MachineTask } from './infrastructure-activities.ts';
+import type { BootedImage } from '../domain/hosts/system/ostree.ts';
+import type { ImageChange } from './seams/machines.ts';
 
 /** Copies Kubernetes' programs and container images to Machines. Each activity is idempotent. */
 export function createSoftwareActivities({ provider }: Services) {
@@ -26,6 +28,11 @@ export function createSoftwareActivities({ provider }: Services) {
     /** Copies the software of `version` to a Machine that is to be upgraded in place. Changes nothing that runs there. */
     async stageSoftware(task: MachineTask & { readonly version: string }): Promise<void> {
       await provider.machines.stage?.({ ...machineOf(task), version: task.version, onProgress: tellInstalling }, cancellationSignal());
+    },
+    async changeImage(task: MachineTask & ImageChange): Promise<BootedImage> {
+      const booted = await provider.machines.changeImage?.({ ...task, ...machineOf(task) }, cancellationSignal());
+      if (booted === undefined) throw new TypeError(`Machine ${task.machine.name} has no host`);
+      return booted;
     },
     /** Loads `images` into the Machine. The default is the manifest's preLoadImages, which kubeadm may need. */
     async loadImages(task: MachineTask & { readonly images?: readonly string[] }): Promise<void> {

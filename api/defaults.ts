@@ -36,5 +36,8 @@ export const DEFAULT_HOST = { user: 'root', port: 22 } as const;
 /** Default machine counts and timeouts of an SSHHostPool's provisioner. */
 export const DEFAULT_PROVISIONER = { minMachines: 0, maxMachines: 100, idleTimeout: '10m', timeout: '10m' } as const;
 
+/** Default timeouts of an SSHHostPool's `image` and `reinstall`. */
+export const DEFAULT_HOST_TIMEOUTS = { image: '15m', reinstall: '1h' } as const;
+
 /** Kubernetes' defaults for a liveness probe. */
 export const DEFAULT_PROBE = { initialDelaySeconds: 0, periodSeconds: 10, timeoutSeconds: 1, failureThreshold: 3 } as const;

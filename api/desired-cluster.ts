@@ -214,6 +214,9 @@ export type DeletionPolicy = {
   readonly nodeDeletionTimeoutMs?: number;
 };
 
+/** The system that hosts should run: a commit in the ostree repository at `url`. `timeoutMs` is how long it has to prove itself on a host. */
+export type HostImage = { readonly url: string; readonly commit: string; readonly timeoutMs: number };
+
 export type DesiredControlPlane = {
   readonly name: string;
   /** Labels and annotations of the KubeadmControlPlane itself; undefined if it has none. */
@@ -240,6 +243,8 @@ export type DesiredControlPlane = {
   readonly join?: KubeadmCommand;
   readonly bootstrap: BootstrapSpec;
   readonly ntp?: Ntp;
+  /** The image of the SSHHostPool that the Machines' hosts come from. */
+  readonly hostImage?: HostImage;
   /** The cluster's security settings, such as encryption of Secrets. They apply to the whole cluster, not only to the control plane. */
   readonly safeguards?: Safeguards;
   /** Number of the key that encrypts Secrets in etcd; 0: none. In a stored cluster, set if and only if secretsEncryption is on. */
@@ -275,6 +280,8 @@ export type DesiredMachineDeployment = {
   readonly failureDomain?: string;
   readonly bootstrap: BootstrapSpec;
   readonly ntp?: Ntp;
+  /** The image of the SSHHostPool that the Machines' hosts come from. */
+  readonly hostImage?: HostImage;
   /** The cluster's security settings that apply to worker Machines. Changing them replaces the Machines. */
   readonly safeguards?: Safeguards;
 };

@@ -12,6 +12,9 @@ export type HostPower = {
   readonly status?: readonly string[];
 };
 
+/** A program that installs a host's system anew. `timeoutMs` is for the program and the host's first answer together. */
+export type HostReinstall = { readonly command: readonly string[]; readonly timeoutMs: number };
+
 /** Package repository that apt uses instead of the host's own sources. */
 export type PackageRepository = {
   readonly uri: string;
@@ -58,6 +61,8 @@ export type WantedHost = {
   readonly labels: Readonly<Record<string, string>>;
   /** Commands that power the host on and off. Their placeholders are already replaced by the host's name and address. */
   readonly power?: HostPower;
+  /** Its placeholders are replaced like those of `power`. */
+  readonly reinstall?: HostReinstall;
   /** Package repository of the host's SSHHostPool. */
   readonly packageRepository?: PackageRepository;
   /** Content of an OpenSSH private key file; undefined if the manifest names no key. */

@@ -4,6 +4,7 @@ import { describeAddress } from '../../domain/network/reach.ts';
 import { parsePinnedHostKey } from '../ssh/host-key.ts';
 import type { Inventory } from './inventory.ts';
 import { readHostKey, type FoundHostKey } from './read-host-key.ts';
+import { hasHadKey } from '../../domain/hosts/ssh-fingerprint.ts';
 
 const onHost = 'ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub';
 const keyTimeoutMs = 3_000;
@@ -35,6 +36,7 @@ export function checkHostKey(
       next: [`compare on the host itself: ${onHost}`, `if it was reinstalled: slipway host remove ${known.name}, then add it again`],
     };
   }
+  if (known !== undefined && given !== undefined && hasHadKey(known, given)) return undefined;
   const expected = given === undefined || given.startsWith('SHA256:') ? given : parsePinnedHostKey(given).fingerprint;
   if (expected !== undefined && expected !== fingerprint) {
     return {

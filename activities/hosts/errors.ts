@@ -132,3 +132,13 @@ export class NotInstalledBySlipwayError extends Error {
     );
   }
 }
+
+/** A host cannot take its pool's image, or did not answer in time with it. */
+export class HostImageError extends Error {
+  override readonly name = 'HostImageError';
+}
+
+/** A host's system could not be installed anew. */
+export class ReinstallError extends Error {
+  override readonly name = 'ReinstallError';
+}

@@ -15,9 +15,12 @@ import { encodeJson, parseJson } from '../store/store-json.ts';
 import { HostInUseError, HostNotClaimedError, HostNotFoundError } from './errors.ts';
 import { createStoredProbes, type StoredProbes } from '../probes/stored-probes.ts';
 import { createPools, type Pools } from '../provisioner/pools.ts';
+import { createSshKey, type SshKey } from '../store/ssh-keys.ts';
 
 /** The user of a host: a cluster's Machine, or the cluster's load balancer if `machine` is undefined. Only it can release the host. */
 export type Claimant = { readonly cluster: ClusterIdentity; readonly machine?: string };
+
+export type NewHostKeys = { readonly firstHostKey: SshKey; readonly hostKey: SshKey };
 
 type Located = Pick<Host, 'hostKey' | 'address' | 'port'>;
 
@@ -51,6 +54,8 @@ export type Inventory = {
   forget(name: string, pool: string): Promise<void>;
   /** Returns the text of an OpenSSH private key file. @throws HostNotFoundError */
   loadKey(name: string): Promise<string>;
+  /** Returns the SSH host keys for the reinstall that began at `at`: the one for the user data, and the one that replaces it. */
+  ensureHostKeys(name: string, at: number): Promise<NewHostKeys>;
   /** Returns the host's jump host with its private key, or undefined if it has none. @throws HostNotFoundError */
   loadJumpLogin(host: Host): Promise<JumpLogin | undefined>;
   /** Returns the way through the host's jump host, or undefined if it has none. @throws HostNotFoundError */
@@ -77,6 +82,8 @@ const hostSchema = z.looseObject({
   labels: z.record(z.string(), z.string()),
   power: z.looseObject({ on: z.array(z.string()) }).optional(),
 });
+const keySchema = z.object({ privateKey: z.string(), publicKey: z.string() });
+const hostKeysSchema = z.object({ at: z.number(), firstHostKey: keySchema, hostKey: keySchema });
 const movedSchema = z.object({ host: z.string(), port: z.int() });
 const claimSchema = z.object({
   cluster: z.object({ installation: z.string(), name: z.string(), uid: z.string() }),
@@ -176,7 +183,7 @@ export function createInventory({
     async remove(name) {
       const { claim } = await find(name);
       if (claim !== undefined) throw new HostInUseError(name, claim);
-      for (const key of [hostKey(name), secretKey(name), jumpSecretKey(name)]) await store.delete(key);
+      for (const key of [hostKey(name), secretKey(name), jumpSecretKey(name), hostKeysKey(name)]) await store.delete(key);
     },
     async forget(name, pool) {
       const host = (await findEntry(name))?.host;
@@ -184,6 +191,15 @@ export function createInventory({
       for (const key of [hostKey(name), secretKey(name), jumpSecretKey(name), claimKey(name)]) await store.delete(key);
     },
     loadKey: (name) => loadSecret(name, secretKey(name)),
+    async ensureHostKeys(name, at) {
+      const key = hostKeysKey(name);
+      const stored = await store.get(key);
+      const known = stored && hostKeysSchema.parse(parseJson(box.decrypt(stored, key)));
+      if (known?.at === at) return known;
+      const keys = { at, firstHostKey: createSshKey(name), hostKey: createSshKey(name) };
+      await store.put(key, box.encrypt(JSON.stringify(keys), key));
+      return keys;
+    },
     loadJumpLogin,
     async findJump(host) {
       const login = await loadJumpLogin(host);
@@ -229,6 +245,10 @@ function claimKey(name: string): string {
 
 function jumpSecretKey(name: string): string {
   return `hosts/${name}/jump-key`;
+}
+
+function hostKeysKey(name: string): string {
+  return `hosts/${name}/host-keys`;
 }
 
 function secretKey(name: string): string {

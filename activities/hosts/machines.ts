@@ -22,6 +22,7 @@ import type { CommandRunner } from '../seams/command-runner.ts';
 import type { Machines, ObservedMachine } from '../seams/machines.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { OwnedByAnotherError } from '../docker/errors.ts';
+import { changeImage } from './change-image.ts';
 import { cleanHost } from './clean-host.ts';
 import { HostPowerError, NotInstalledBySlipwayError } from './errors.ts';
 import { findHostOf, requireHostOf } from './host-of-machine.ts';
@@ -55,7 +56,9 @@ export function createHostMachines(
     const reason = await cleanHost(runner, host, signal, claim.machine === undefined ? removeBalancerScript : cleanScript(host));
     const { cluster, machine } = claim;
     const was = machine === undefined ? undefined : { cluster, machine };
-    if (reason !== undefined) await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, reason, ...defined({ was }) });
+    if (reason !== undefined && host.quarantined?.reinstall === undefined) {
+      await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, reason, ...defined({ was }) });
+    }
     await inventory.release(host.name, claim);
   };
 
@@ -140,6 +143,10 @@ export function createHostMachines(
       }
       await runOn(host, what, importStagedScript, { signal, timeoutMs: installTimeoutMs });
     },
+    async changeImage(request, signal) {
+      const { host } = await requireHostOf(inventory, request.cluster, request.machine);
+      return changeImage({ runner, inventory, now }, { host, signal }, request);
+    },
     async restart({ cluster, machine, since, keepsPower }, signal) {
       const entry = await findHostOf(inventory, cluster, machine);
       if (entry === undefined) return;
@@ -154,6 +161,19 @@ export function createHostMachines(
       if (madeAgain !== true) return release(entry, signal);
       const reason = await cleanHost(runner, entry.host, signal, cleanScript(entry.host));
       if (reason !== undefined) throw new Error(`host ${entry.host.name}: ${reason}. Machine ${machine} cannot be created again on it.`);
+    },
+    async setHostAside({ cluster, machine, hostFate }) {
+      const host = (await findHostOf(inventory, cluster, machine))?.host;
+      if (host?.reinstall !== undefined && host.quarantined?.reinstall === undefined) {
+        const why =
+          hostFate === 'reinstall'
+            ? ({ reinstall: 'running', reason: 'it is being installed anew' } as const)
+            : ({ reinstall: 'failed', reason: `Machine ${machine} has failed on its new system` } as const);
+        await setQuarantine(inventory, host.name, { at: now(), actor: quarantineActor, was: { cluster, machine }, ...why });
+      }
+      const isWaiting = ({ host: { quarantined } }: HostEntry): boolean =>
+        quarantined?.reinstall === 'running' && quarantined.was?.cluster.uid === cluster.uid && quarantined.was.machine === machine;
+      return (await inventory.list()).find(isWaiting)?.host.name;
     },
     async list(cluster, signal) {
       return (await Promise.all((await inventory.listOf(cluster)).map((entry) => observe(runner, entry, signal)))).flat();

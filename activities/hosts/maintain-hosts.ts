@@ -36,7 +36,9 @@ export async function maintainHosts(deps: Deps): Promise<void> {
  * has claimed it.
  */
 function isWaiting({ host: { quarantined, ordered }, claim }: HostEntry): boolean {
-  if (claim !== undefined || ordered !== undefined || quarantined?.actor !== quarantineActor) return false;
+  if (claim !== undefined || ordered !== undefined || quarantined?.actor !== quarantineActor || quarantined.reinstall !== undefined) {
+    return false;
+  }
   return quarantined.reason !== beingCleaned || Date.now() - quarantined.at > cleanTimeoutMs;
 }
 

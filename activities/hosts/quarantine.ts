@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { FormerMachine, Host, HostNote, HostQuarantine } from '../../domain/hosts/host.ts';
 import { cleanHost } from './clean-host.ts';
-import { HostInUseError } from './errors.ts';
+import { HostInUseError, ReinstallError } from './errors.ts';
 import type { HostDeps, Inventory } from './inventory.ts';
 
 /** Recorded as the actor when Slipway, not a user, puts a host in quarantine. Slipway ends such a quarantine by itself. */
@@ -43,8 +43,11 @@ export async function cleanFreeHost(
     if (claim !== undefined) throw new HostInUseError(name, claim);
     return host;
   };
-  const { quarantined: before } = await refuseUse();
-  await setQuarantine(inventory, name, { ...before, ...note(beingCleaned) });
+  const { quarantined: before, reinstall } = await refuseUse();
+  if (before?.reinstall === 'running' && now() < before.at + (reinstall?.timeoutMs ?? 0)) {
+    throw new ReinstallError(`host ${name} is being installed anew. Nothing was changed. It is free when that has ended.`);
+  }
+  await setQuarantine(inventory, name, { ...defined({ was: before?.was }), ...note(beingCleaned) });
   // Checks again that the host is unused, because a Machine may have claimed it before the quarantine was set.
   const host = await refuseUse().catch(async (error: unknown) => {
     await setQuarantine(inventory, name, before);

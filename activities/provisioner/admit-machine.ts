@@ -1,17 +1,11 @@
 import { defined } from '../../api/defined.ts';
 import type { JumpLogin, ProvisionedPool } from '../../api/host-pool.ts';
-import { replaceHostKeyScript } from '../../domain/hosts/first-contact.ts';
 import { findBastion, isBastion, nodeLabelsOf, type Order } from '../../domain/hosts/order.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
-import { addHost, withKey } from '../hosts/add-host.ts';
-import { hostTarget } from '../hosts/host-target.ts';
+import { addHost } from '../hosts/add-host.ts';
+import { replaceFirstHostKey } from '../hosts/first-contact.ts';
 import type { Inventory } from '../hosts/inventory.ts';
-import { NoHostKeyError, readHostKey } from '../hosts/read-host-key.ts';
-import { SshError } from '../ssh/errors.ts';
-import { parsePinnedHostKey } from '../ssh/host-key.ts';
-import { lastLines } from '../ssh/last-lines.ts';
-import { scrub } from '../../domain/secrets/scrub.ts';
 
 /** Result of one attempt to add a new machine to the inventory. `notYet`: it may still be booting. `unfit`: waiting does not help. */
 export type Admission = { readonly outcome: 'added' } | { readonly outcome: 'notYet' | 'unfit'; readonly reason: string };
@@ -30,26 +24,11 @@ export async function admitMachine(
   const jumpHost = order.isBehindBastion === true ? await loadBastion(inventory, order) : pool.jumpHost;
   if (order.isBehindBastion === true && jumpHost === undefined) return { outcome: 'notYet', reason: 'its cluster has no bastion' };
   const jump = jumpHost && inventory.jumpHosts.through(jumpHost);
-  try {
-    const { fingerprint } = await readHostKey({ host: machine.address, port: machine.port, timeoutMs: 10_000, jump });
-    if (fingerprint === parsePinnedHostKey(firstHostKey.publicKey).fingerprint) {
-      const host = { ...reached, hostKey: firstHostKey.publicKey };
-      const { exitCode, stdout, stderr } = await withKey({ privateKey: login.privateKey, hostKey: host.hostKey, jump }, (runner) =>
-        runner.run(hostTarget(host), replaceHostKeyScript, { signal, timeoutMs: pool.provisioner.timeoutMs, input: hostKey.privateKey }),
-      );
-      if (exitCode !== 0) return { outcome: 'notYet', reason: `replacing its host key failed: ${lastLines(scrub(stderr || stdout), 1)}` };
-      // No `addHost` follows that would confirm a bastion's new key, so the next attempt does.
-      if (isBastion(order)) return { outcome: 'notYet', reason: 'it still shows the host key from its user data' };
-    } else if (fingerprint !== parsePinnedHostKey(hostKey.publicKey).fingerprint) {
-      return {
-        outcome: 'notYet',
-        reason: `it shows the host key ${fingerprint}, not the one that Slipway put into its user data; check that its image runs cloud-init`,
-      };
-    }
-  } catch (error) {
-    if (error instanceof NoHostKeyError || error instanceof SshError) return { outcome: 'notYet', reason: error.message };
-    throw error;
-  }
+  const { timeoutMs } = pool.provisioner;
+  const key = await replaceFirstHostKey({ host: reached, firstHostKey, hostKey, privateKey: login.privateKey, jump, timeoutMs }, signal);
+  if (typeof key === 'object') return { outcome: 'notYet', reason: key.reason };
+  // No `addHost` follows that would confirm a bastion's new key, so the next attempt does.
+  if (key === 'replaced' && isBastion(order)) return { outcome: 'notYet', reason: 'it still shows the host key from its user data' };
   const { spec, cluster } = order;
   const ordered = {
     spec: spec.hash,

@@ -1,9 +1,11 @@
-import type { MachineInfrastructure, Ntp } from '../../api/desired-cluster.ts';
+import type { HostImage, MachineInfrastructure, Ntp } from '../../api/desired-cluster.ts';
 import type { ServerDisks } from '../../domain/hosts/disk-scripts.ts';
 import type { SshReach } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { ClusterScope } from './cluster-scope.ts';
+import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
+import type { HostFate } from '../../domain/remediation/host-fate.ts';
 
 export type MachineReference = { readonly machine: string; readonly machineUid: string };
 
@@ -36,6 +38,15 @@ export type ObservedMachine = MachineFacts & {
   readonly unknown?: string;
 };
 
+/**
+ * One part of an update of a host's image. `boot` does nothing if the host has booted since `bootId`, and waits until `until` (epoch
+ * milliseconds) for it to answer.
+ */
+export type ImageChange = { readonly image: HostImage } & (
+  | { readonly part: 'download' | 'deploy' | 'keep' | 'go back' }
+  | { readonly part: 'boot'; readonly bootId: string; readonly until: number }
+);
+
 /** Creates, restarts and removes the containers or hosts on which Machines run. Every call is idempotent. */
 export interface Machines {
   /**
@@ -64,6 +75,8 @@ export interface Machines {
    * whose Machines need no such copy.
    */
   readonly stage?: Machines['install'];
+  /** Returns what the host runs afterwards. Undefined for providers whose Machines are not servers. */
+  readonly changeImage?: (request: ClusterScope & MachineReference & ImageChange, signal: AbortSignal) => Promise<BootedImage | undefined>;
   /**
    * Restarts a machine unless it has booted after `since` (epoch milliseconds). Starts a stopped machine and ignores a deleted one. With
    * `keepsPower`, never power-cycles an unresponsive host.
@@ -80,6 +93,14 @@ export interface Machines {
     request: ClusterScope & MachineReference & { readonly madeAgain?: true; readonly isDiscarded?: true },
     signal: AbortSignal,
   ): Promise<void>;
+  /**
+   * Quarantines a Machine's host if it has a reinstall program. Returns the host's name if it is to be installed anew, also once the
+   * Machine is deleted. Undefined for providers whose Machines are not servers.
+   */
+  readonly setHostAside?: (
+    request: ClusterScope & MachineReference & { readonly hostFate: HostFate },
+    signal: AbortSignal,
+  ) => Promise<string | undefined>;
   list(cluster: ClusterIdentity, signal: AbortSignal): Promise<readonly ObservedMachine[]>;
   /** Yields a cluster each time one of its machines stops running. Undefined for providers that cannot report this. */
   readonly ends?: (signal: AbortSignal) => AsyncIterable<Pick<ClusterIdentity, 'name' | 'uid'>>;

@@ -139,6 +139,9 @@ const INIT = `${CONFIG}.initConfiguration`;
 const JOIN = `${CONFIG}.joinConfiguration`;
 const SAFEGUARDS: Field = { path: ['safeguards'], kind: 'ClusterSafeguards', field: 'spec', show: (value) => value === true };
 const MACHINE: readonly Field[] = [
+  { path: ['hostImage', 'timeoutMs'], kind: 'SSHHostPool', field: 'spec.image.timeout', effect: 'record', show: showDuration },
+  { path: ['hostImage', 'url'], kind: 'SSHHostPool', field: 'spec.image.url', effect: 'record' },
+  { path: ['hostImage'], kind: 'SSHHostPool', field: 'spec.image', effect: 'nodes' },
   { path: ['infrastructure', 'ssh'], kind: 'SSHMachineTemplate', field: 'spec.template.spec' },
   { path: ['infrastructure', 'inMemory'], kind: 'DevMachineTemplate', field: 'spec.template.spec.backend.inMemory' },
   { path: ['infrastructure'], kind: 'DevMachineTemplate', field: 'spec.template.spec.backend.docker' },

@@ -33,6 +33,7 @@ import { convertEndpoint, convertFailureDomains, convertMachine } from './infras
 import { convertProvided } from './provided.ts';
 import { convertControlPlaneRemediation, convertRemediation } from './remediation.ts';
 import type { Manifests } from '../schema/manifests.ts';
+import { convertHostImage } from './host-pools.ts';
 
 const readTime = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseDateTime(text));
 
@@ -173,6 +174,7 @@ const convertControlPlane = (resources: readonly Resource[], name: string): Desi
     }),
     bootstrap: convertBootstrap(resources, config),
     ...convertNtp(config.ntp, infrastructure),
+    ...convertHostImage(resources, infrastructure),
     ...convertSafeguards(resources),
   };
 };
@@ -210,6 +212,7 @@ const convertDeployment = (resources: readonly Resource[], name: string): Desire
     ...withoutEmpty({ join: convertCommand(config.joinConfiguration), failureDomain: spec.template.spec.failureDomain }),
     bootstrap: convertBootstrap(resources, config),
     ...convertNtp(config.ntp, infrastructure),
+    ...convertHostImage(resources, infrastructure),
   };
 };
 

@@ -1,10 +1,11 @@
-import { DEFAULT_HOST, DEFAULT_PROVISIONER } from '../defaults.ts';
+import { DEFAULT_HOST, DEFAULT_HOST_TIMEOUTS, DEFAULT_PROVISIONER } from '../defaults.ts';
 import { defined } from '../defined.ts';
 import type { SecretValue } from '../secrets/secret-value.ts';
 import {
   nameHost,
   SSH_KEY_SECRET,
   type HostPower,
+  type HostReinstall,
   type PackageRepository,
   type ProvisionedPool,
   type Provisioner,
@@ -19,14 +20,16 @@ import { parseDuration } from '../validation/durations.ts';
 import { withOpenStackPool } from './openstack.ts';
 import type { Manifests } from '../schema/manifests.ts';
 import { findManifest } from '../read/find-manifest.ts';
+import type { HostImage, MachineInfrastructure } from '../desired-cluster.ts';
 
 type PoolSpec = Manifests['SSHHostPool']['spec'];
+type ListedHost = NonNullable<PoolSpec['hosts']>[number];
 
 /** Returns the hosts of all SSHHostPools in checked documents, in the order of the file. */
 export const convertHostPools = (resources: readonly Resource[]): readonly WantedHost[] =>
   ofKind(resources, 'SSHHostPool').flatMap(({ name: pool, manifest }) => {
     if (manifest === undefined) return [];
-    const { hosts = [], user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, sshKeySecretRef, power } = manifest.spec;
+    const { hosts = [], user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, sshKeySecretRef, power, reinstall } = manifest.spec;
     const packageRepository = convertRepository(manifest.spec.packageRepository);
     return hosts.map((host): WantedHost => ({
       pool,
@@ -39,6 +42,7 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
         hostKeyFingerprint: host.hostKeyFingerprint?.replace(/=$/, ''),
         failureDomain: host.failureDomain,
         power: powerOf(host, host.power ?? power),
+        reinstall: reinstallOf(host, host.reinstall ?? reinstall),
         packageRepository,
         jumpHost: convertJumpHost(resources, manifest.spec),
       }),
@@ -95,11 +99,27 @@ const convertJumpHost = (resources: readonly Resource[], { jumpHost, user = DEFA
     }),
   };
 
-const powerOf = (host: NonNullable<PoolSpec['hosts']>[number], commands: PoolSpec['power']): HostPower | undefined => {
-  if (commands === undefined) return undefined;
-  const fill = (words: readonly string[] | undefined): readonly string[] | undefined =>
-    words?.map((word) => word.replaceAll('{name}', nameHost(host)).replaceAll('{address}', host.address));
-  return { on: fill(commands.on) ?? [], ...defined({ off: fill(commands.off), status: fill(commands.status) }) };
+const fillIn = (host: ListedHost, words: readonly string[]): readonly string[] =>
+  words.map((word) => word.replaceAll('{name}', nameHost(host)).replaceAll('{address}', host.address));
+
+const powerOf = (host: ListedHost, power: PoolSpec['power']): HostPower | undefined =>
+  power && {
+    on: fillIn(host, power.on),
+    ...defined({ off: power.off && fillIn(host, power.off), status: power.status && fillIn(host, power.status) }),
+  };
+
+const reinstallOf = (host: ListedHost, reinstall: PoolSpec['reinstall']): HostReinstall | undefined =>
+  reinstall && {
+    command: fillIn(host, reinstall.command),
+    timeoutMs: parseDuration(reinstall.timeout ?? DEFAULT_HOST_TIMEOUTS.reinstall) ?? 0,
+  };
+
+/** Returns the image of the pool that a machine template names. It is kept with the template's owner, so that an undo covers it. */
+export const convertHostImage = (resources: readonly Resource[], { ssh }: MachineInfrastructure): { readonly hostImage?: HostImage } => {
+  const image = ofKind(resources, 'SSHHostPool').find(({ name }) => name === ssh?.pool)?.manifest?.spec.image;
+  if (image === undefined) return {};
+  const { url, commit, timeout = DEFAULT_HOST_TIMEOUTS.image } = image;
+  return { hostImage: { url, commit, timeoutMs: parseDuration(timeout) ?? 0 } };
 };
 
 /** Returns a package repository in canonical form, so that another spelling does not differ from the one in the host inventory. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { DEFAULT_PROVISIONER } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
 import { parseQuantity } from '../quantity.ts';
-import { checkDuration, parseDuration } from '../validation/durations.ts';
+import { checkBetween, checkDuration } from '../validation/durations.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkThat, type Check } from '../validation/wrong.ts';
@@ -23,11 +23,6 @@ export const checkVariableValue: Check<string> = (value) =>
   value.includes('\0') || value.length > LIMITS.variableLength
     ? { message: 'cannot be the value of a variable', expected: `use text of at most ${LIMITS.variableLength} characters` }
     : undefined;
-
-const checkCallTimeout: Check<string> = (value) => {
-  const ms = parseDuration(value) ?? 0;
-  return ms >= 1000 && ms <= 24 * 3_600_000 ? undefined : { message: 'is out of range', expected: 'use from 1s to 24h' };
-};
 
 const quantity = checked(z.union([z.string(), z.number()]), (value) =>
   (parseQuantity(value) ?? 0) > 0 ? undefined : { message: 'is not a quantity', expected: 'write one such as 4 or 16Gi' },
@@ -88,7 +83,7 @@ export const provisioner = object({
   idleTimeout: text(checkDuration)
     .optional()
     .meta({ description: 'How long an unused machine is kept before the program deletes it.', default: DEFAULT_PROVISIONER.idleTimeout }),
-  timeout: text(checkDuration, checkCallTimeout).optional().meta({
+  timeout: text(checkDuration, checkBetween('1s', '24h')).optional().meta({
     description: 'Timeout for one call of the program, and for a new machine to answer SSH.',
     default: DEFAULT_PROVISIONER.timeout,
   }),

@@ -1,5 +1,6 @@
-import { DEFAULT_HOST } from '../defaults.ts';
+import { DEFAULT_HOST, DEFAULT_HOST_TIMEOUTS } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
+import { checkBetween, checkDuration } from '../validation/durations.ts';
 import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin } from '../validation/hosts.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
@@ -8,7 +9,7 @@ import { addWrong, checked, integer, list, notEmpty, object, text } from './fiel
 import { headOf, labels, status } from './metadata.ts';
 import { probe } from './probe.ts';
 import { checkArgument, provisioner } from './provisioner.ts';
-import { conflictsWith, missing } from '../validation/wrong.ts';
+import { checkThat, conflictsWith, missing } from '../validation/wrong.ts';
 
 const names = (check: typeof checkSuite) => list(text(check), { max: LIMITS.packageSuites, key: (name) => name });
 
@@ -46,6 +47,31 @@ const power = object({
   status: command.optional().describe('Prints whether a host is on. Without it, Slipway never assumes that a silent host is switched off.'),
 }).optional();
 
+const reinstall = object({
+  command: command.describe("The program and its arguments. It gets cloud-init's user data for the new system on standard input."),
+  timeout: text(checkDuration, checkBetween('1s', '6h'))
+    .optional()
+    .meta({ description: 'How long the program and the first boot may take together.', default: DEFAULT_HOST_TIMEOUTS.reinstall }),
+}).optional();
+
+const checkImageUrl = checkThat(/^(?:https?:\/\/[^\s/?#@]+(?:\/[^\s?#]*)?|file:\/\/\/[^\s?#]*)$/, {
+  message: 'is not the address of an ostree repository',
+  expected: 'write one such as "https://images.example.com/repo", without a login',
+});
+const checkCommit = checkThat(/^[0-9a-f]{64}$/, {
+  message: 'is not the checksum of a commit',
+  expected: 'write the 64 characters that "ostree rev-parse BRANCH" prints',
+});
+
+const image = object({
+  url: text(checkImageUrl).describe('Address of the ostree repository, from which the hosts download.'),
+  commit: text(checkCommit).describe('Checksum of the commit. It proves the content, so the repository needs no signature.'),
+  timeout: text(checkDuration, checkBetween('1m', '1h')).optional().meta({
+    description: "How long a host may take from the start of its boot until its Node is Ready and the cluster's checks pass.",
+    default: DEFAULT_HOST_TIMEOUTS.image,
+  }),
+});
+
 const jumpHost = object({
   address: text(checkHostAddress).describe("IP address or DNS name at which Slipway's worker reaches the jump host."),
   port: port.meta({ description: 'SSH port of the jump host.', default: DEFAULT_HOST.port }),
@@ -73,6 +99,7 @@ const host = object({
   failureDomain: text(checkFailureDomain).optional().describe('Name of a group of hosts that can fail together, such as a rack.'),
   labels: labels.optional().describe('For the `hostSelector` of an SSHMachineTemplate.'),
   power: power.describe("Default: the pool's."),
+  reinstall: reinstall.describe("Default: the pool's."),
   sshKeySecretRef: sshKeySecretRef.describe("Default: the pool's."),
 }).superRefine(refuseBothHostKeys);
 
@@ -98,6 +125,8 @@ export const sshHostPoolSchema = object({
     power: power.describe(
       "Programs that run on the worker's host, without a shell. Slipway fills in the host's `{name}` and `{address}`. Do not write passwords here: name a file that the program reads.",
     ),
+    reinstall: reinstall.describe("Installs a host's system anew when its Machine is reprovisioned. It is run like `power`."),
+    image: image.optional().describe("The system that the hosts of this manifest's cluster should run. A change is rolled out."),
     packageRepository: packageRepository
       .optional()
       .describe(
@@ -113,6 +142,10 @@ export const sshHostPoolSchema = object({
     for (const field of ['hostKey', 'sshKeySecretRef'] as const) {
       if (spec.provisioner === undefined || spec.jumpHost === undefined || spec.jumpHost[field] !== undefined) continue;
       addWrong(context, ['jumpHost', field], missing('write it: the jump host of a pool with a provisioner needs it'));
+    }
+    if (spec.reinstall !== undefined && spec.hosts === undefined && spec.provisioner !== undefined) {
+      const expected = "leave it out: a reprovision replaces a provisioner's machine";
+      addWrong(context, ['reinstall'], { reason: 'Forbidden', message: 'is only for listed hosts', expected });
     }
     if (spec.hosts !== undefined || spec.provisioner !== undefined) return;
     addWrong(context, ['hosts'], missing('list the hosts, or name a provisioner'));

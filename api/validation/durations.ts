@@ -26,6 +26,16 @@ export const writeSeconds = (seconds: number): string => {
   return `${seconds / size}${unit}`;
 };
 
+/** Returns a check that refuses durations outside a range, such as from "1s" to "24h". */
+export const checkBetween = (least: string, most: string): Check<string> =>
+  checkThat(
+    (text) => {
+      const [ms = 0, min = 0, max = 0] = [text, least, most].map((each) => parseDuration(each));
+      return ms >= min && ms <= max;
+    },
+    { message: 'is out of range', expected: `use from ${least} to ${most}` },
+  );
+
 /** Returns a check that refuses durations below `milliseconds`. `least` is that minimum as text for the error message. */
 export const checkAtLeast = (milliseconds: number, least: string, example: string): Check<string> =>
   checkThat((text) => (parseDuration(text) ?? 0) >= milliseconds, {

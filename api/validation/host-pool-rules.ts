@@ -14,7 +14,18 @@ import { missing, type Wrong } from './wrong.ts';
 export const checkHostPools = (resources: readonly Resource[]): readonly ManifestProblem[] => [
   ...checkHosts(resources),
   ...checkKeys(resources),
+  ...checkImagePools(resources),
 ];
+
+/** Refuses a template without a pool if a pool has an image, because the plan could not tell which image its hosts should run. */
+const checkImagePools = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const pool = ofKind(resources, 'SSHHostPool').find(({ manifest }) => manifest?.spec.image !== undefined);
+  if (pool === undefined) return [];
+  const wrong = missing(`name the pool of its hosts, because pool ${pool.name} has an image`);
+  return ofKind(resources, 'SSHMachineTemplate')
+    .filter(({ manifest }) => manifest !== undefined && manifest.spec.template.spec.ssh.pool === undefined)
+    .map(({ document }) => problemAt(document, ['spec', 'template', 'spec', 'pool'], wrong));
+};
 
 const NO_NAME: Wrong = {
   reason: 'Required value',

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../api/defined.ts';
 import type { WantedHost } from '../../api/host-pool.ts';
-import { sshFingerprint } from '../../domain/hosts/ssh-fingerprint.ts';
+import { hasHadKey } from '../../domain/hosts/ssh-fingerprint.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import { pinKnownJumpHost } from '../../domain/hosts/jump-host.ts';
 import { matchHost, type DescribedHost } from '../../domain/hosts/match-host.ts';
@@ -76,16 +76,16 @@ export async function bringHosts(
 }
 
 /**
- * Returns whether a host has the same settings in the inventory as in the manifest. SSH keys and power commands are not compared, because
+ * Returns whether a host has the same settings in the inventory as in the manifest. SSH keys and commands are not compared, because
  * the worker never returns them.
  */
 function isSame(
   { hostKey }: DescribedHost,
-  { host: { power: _commands, ...host }, known }: { readonly host: Omit<HostEntry['host'], 'hostKey'>; readonly known: HostEntry },
+  {
+    host: { power: _power, reinstall: _reinstall, ...host },
+    known,
+  }: { readonly host: Omit<HostEntry['host'], 'hostKey'>; readonly known: HostEntry },
 ): boolean {
   const pinned = known.host.hostKey;
-  return (
-    isDeepStrictEqual({ ...host, hostKey: pinned }, known.host) &&
-    (hostKey === undefined || hostKey === pinned || hostKey === sshFingerprint(pinned))
-  );
+  return isDeepStrictEqual({ ...host, hostKey: pinned }, known.host) && (hostKey === undefined || hasHadKey(known.host, hostKey));
 }

@@ -1,7 +1,7 @@
 import type { PackageRepository } from '../../api/host-pool.ts';
 import type { HostFinding } from '../../domain/hosts/host-finding.ts';
 import { stateOfHost } from '../../domain/hosts/host-state.ts';
-import type { HostEntry, HostNote } from '../../domain/hosts/host.ts';
+import { shortCommit, type HostEntry, type HostNote } from '../../domain/hosts/host.ts';
 import { describeJumpHost } from '../../domain/hosts/jump-host.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
 import type { Colors } from '../terminal.ts';
@@ -21,6 +21,9 @@ export function renderHosts(entries: readonly HostEntry[], { wide, now }: Listin
     CPUS: ({ host }) => host.facts?.cpus,
     MEMORY: ({ host: { facts } }) => facts && formatMebibytes(facts.memoryMiB),
     'FAILURE DOMAIN': ({ host }) => host.failureDomain,
+    ...(entries.some(({ host }) => host.facts?.image !== undefined) && {
+      IMAGE: ({ host: { facts } }) => facts?.image && printableLine(shortCommit(facts.image)),
+    }),
     ...(wide && {
       CLUSTER: ({ host, claim }) => claim?.cluster.name ?? host.ordered?.cluster,
       USER: ({ host }) => host.user,
@@ -81,6 +84,7 @@ export function renderHost(entry: HostEntry, colors: Colors, now: number): strin
     Packages: packageRepository && `from ${formatRepository(packageRepository)}`,
     Labels: formatLabels(host.labels) || '<none>',
     System: facts && `${facts.system}, ${facts.architecture}`,
+    Image: facts?.image && printableLine(facts.image),
     Size: facts && `${facts.cpus} CPUs, ${formatMebibytes(facts.memoryMiB)} memory, ${formatMebibytes(facts.diskMiB)} disk free`,
     'Node address': facts?.nodeAddress,
     'Machine ID': facts?.machineId,

@@ -97,6 +97,7 @@ const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: 
   UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
   RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },
   PatchMachine: { mark: '~', style: 'yellow', verb: 'if it has updates: drain, update, reboot if required, uncordon' },
+  UpdateImage: { mark: '~', style: 'yellow', verb: 'drain, boot the new image once, keep it if the Node is Ready' },
   RenewCertificates: { mark: '~', style: 'yellow', verb: "renew the control plane's certificates" },
   DefragmentEtcd: { mark: '~', style: 'yellow', verb: 'compact and defragment etcd' },
   RemoveEtcdMember: { mark: '-', style: 'red', verb: 'remove an etcd member without a Machine' },

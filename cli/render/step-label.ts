@@ -13,6 +13,7 @@ const names: Readonly<Record<StepKind, { readonly progress: string; readonly his
   UncordonNode: { progress: 'uncordon', history: 'uncordon' },
   RestartMachine: { progress: 'restart', history: 'restart' },
   PatchMachine: { progress: 'patch', history: 'patch' },
+  UpdateImage: { progress: 'update image', history: 'update image' },
   RenewCertificates: { progress: 'renew certificates', history: 'renew certificates' },
   DefragmentEtcd: { progress: 'defragment etcd', history: 'defragment etcd' },
   RemoveEtcdMember: { progress: 'remove etcd member', history: 'remove etcd member' },

@@ -20,7 +20,7 @@ import type { Order, OrderSpec, PoolState, PoolUse, FailedCall } from './order.t
 export type NewOrder = { readonly pool: PoolState; readonly spec: OrderSpec };
 
 /**
- * How Machines get hosts. `claim`: enough hosts are free. `wait`: a provisioner is creating hosts. `held`: the provisioner keeps failing.
+ * How Machines get hosts. `claim`: enough hosts are free. `wait`: hosts are being made or installed. `held`: the provisioner keeps failing.
  * `lack`: no provisioner can help. With `wait`, the caller stores the new orders and deletes the idle hosts in `discard` to make room.
  */
 export type SupplyDecision = {
@@ -50,7 +50,13 @@ export function decideSupply(
     requests.filter(({ machine }) => !chosen.has(machine)).map((each) => [each.machine, findSpec(each, cluster, pools)]),
   );
   const hopeless = without.filter(({ machine }) => specs.get(machine) === undefined);
-  if (hopeless.length > 0) return { action: 'lack', ...nothing, reasons: [describeLack(hopeless)] };
+  if (hopeless.length > 0) {
+    const coming = awaitReinstalls(
+      requests.filter((each) => findSpec(each, cluster, pools) === undefined),
+      hosts,
+    );
+    return { action: coming.length > 0 ? 'wait' : 'lack', ...nothing, reasons: coming.length > 0 ? coming : [describeLack(hopeless)] };
+  }
   const lacking = [...specs.values()].filter((found) => found !== undefined);
   const used = new Set(chosen.values());
   const idle = new Set(
@@ -212,4 +218,16 @@ function isDue(setback: FailedCall | undefined, { savedAt }: PoolState, now: num
   const { isUndone, times, at } = setback;
   if (isUndone === true) return now - at >= Math.min(30 * 60_000, 120_000 * 2 ** (times - 1));
   return times % callAttempts !== 0 || now - at >= (times === callAttempts ? 10_000 : 60_000);
+}
+
+/** Returns a line for each host that is being installed anew and that the Machines need. Empty: these hosts would not be enough. */
+function awaitReinstalls(requests: readonly HostRequest[], hosts: readonly HostEntry[]): readonly string[] {
+  const coming = new Set(hosts.filter(({ host }) => host.quarantined?.reinstall === 'running').map(({ host }) => host.name));
+  const afterwards = hosts.map((entry) => {
+    const { quarantined: _now, findings: _old, ...host } = entry.host;
+    return coming.has(host.name) ? { ...entry, host } : entry;
+  });
+  const { chosen, without } = chooseHosts(requests, afterwards);
+  const awaited = without.length === 0 ? [...chosen.values()].filter((name) => coming.has(name)) : [];
+  return awaited.map((name) => `host ${name} is being installed anew`);
 }

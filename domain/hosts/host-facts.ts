@@ -12,6 +12,8 @@ export type HostFacts = {
   readonly packageManager?: string;
   /** Set if /usr is read-only, as on a host whose system is an image. */
   readonly isImmutable?: true;
+  /** The ostree commit that the host has booted, and whether it can boot another one for a trial. */
+  readonly image?: { readonly commit: string; readonly hasKexec: boolean };
   /** Architecture of the host's processor, for example "x86_64". */
   readonly architecture: string;
   /** Version of the host's kernel, for example "6.1.0-32-amd64". */
@@ -95,6 +97,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     machineId: /^[0-9a-f]{32}$/.exec(text('machine-id'))?.[0] ?? '',
     ...defined({ nodeAddress, firewalld, packageManager: all('package-manager')[0], selinux: all('selinux')[0] }),
     ...(text('usr') === 'read-only' && { isImmutable: true }),
+    ...(text('image') !== '' && { image: { commit: text('image'), hasKexec: text('kexec') === 'yes' } }),
     cluster: {
       files: all('cluster-file'),
       networks: all('cluster-network'),
@@ -118,12 +121,12 @@ export function readNamedValues(stdout: string): (name: string) => readonly stri
 
 /** Returns the summary of a host check that the inventory stores; undefined if the check found no address at which other hosts reach it. */
 export function summarizeFacts(
-  { nodeAddress, system, architecture, cpus, memoryMiB, diskMiB, machineId }: HostFacts,
+  { nodeAddress, system, architecture, cpus, memoryMiB, diskMiB, machineId, image }: HostFacts,
   at: number,
 ): HostSummary | undefined {
   return nodeAddress === undefined
     ? undefined
-    : { at, nodeAddress, system: system.name, architecture, cpus, memoryMiB, diskMiB, machineId };
+    : { at, nodeAddress, system: system.name, architecture, cpus, memoryMiB, diskMiB, machineId, ...defined({ image: image?.commit }) };
 }
 
 function splitOnce(text: string): readonly [string, string] {

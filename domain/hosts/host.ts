@@ -1,5 +1,5 @@
 import { architectures } from '../../api/versions.mjs';
-import type { HostPower, JumpHost, PackageRepository } from '../../api/host-pool.ts';
+import type { HostPower, HostReinstall, JumpHost, PackageRepository } from '../../api/host-pool.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { MachineRole } from '../state/machine.ts';
 import type { HostFinding } from './host-finding.ts';
@@ -25,6 +25,11 @@ export type Host = {
   readonly facts?: HostSummary;
   /** Commands that switch the host on and off; undefined: it must be switched by hand. */
   readonly power?: HostPower;
+  readonly reinstall?: HostReinstall;
+  /** When Slipway last installed the host's system anew, in epoch milliseconds. */
+  readonly reinstalledAt?: number;
+  /** Fingerprints of the host keys that reinstalls have replaced. A manifest may still name one of them. */
+  readonly formerHostKeys?: readonly string[];
   /** When Slipway last switched the host off to restart it, in epoch milliseconds. */
   readonly switchedOffAt?: number;
   /** Package repository of the host's pool, from which missing packages are installed; undefined: the host's own sources. */
@@ -59,8 +64,11 @@ export type OrderedHost = {
 /** Who or what cordoned or quarantined a host or reported its outage, why, and when (epoch milliseconds). */
 export type HostNote = { readonly at: number; readonly actor: string; readonly reason: string };
 
-/** Why a host is quarantined. `was`: the Machine that may still run on it, whose kubelet would register its Node again. */
-export type HostQuarantine = HostNote & { readonly was?: FormerMachine };
+/**
+ * Why a host is quarantined. `was`: the Machine that may still run on it, whose kubelet would register its Node again.
+ * `reinstall`: its system is being installed anew, or that has not helped. Slipway does not clean and free such a host by itself.
+ */
+export type HostQuarantine = HostNote & { readonly was?: FormerMachine; readonly reinstall?: 'running' | 'failed' };
 
 export type FormerMachine = { readonly cluster: ClusterIdentity; readonly machine: string };
 
@@ -79,6 +87,8 @@ export type HostSummary = {
   readonly diskMiB: number;
   /** Content of /etc/machine-id. Machines copied from one image can have the same. */
   readonly machineId: string;
+  /** The ostree commit that the host runs. Undefined: its system is none. */
+  readonly image?: string;
 };
 
 /** The record that a host is in use, either by a Machine or by a cluster's load balancer. */
@@ -105,4 +115,9 @@ export type HostEntry = { readonly host: Host; readonly claim?: HostClaim };
 /** Returns a host's architecture as Kubernetes names it, such as arm64; undefined if the host has not been checked. */
 export function architectureOf({ facts }: Host): string | undefined {
   return facts && architectures[facts.architecture];
+}
+
+/** Returns the start of an image's commit, for people to read. */
+export function shortCommit(commit: string | undefined): string {
+  return commit?.slice(0, 12) ?? 'unknown';
 }

@@ -90,7 +90,8 @@ function* judgeSystem({ system, systemd, architecture, selinux }: HostFacts): It
 }
 
 /** Reports the missing tools that Slipway will not install itself. */
-function* judgeTools({ missingTools, packageManager, isImmutable }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
+function* judgeTools({ missingTools, packageManager, isImmutable, image }: HostFacts, { packageRepository }: Host): Iterable<HostFinding> {
+  if (image?.hasKexec === false) yield warn('tools', 'it lacks kexec, so Slipway cannot update its image', 'Add kexec-tools to the image.');
   const system = findSystem(packageManager);
   if (system === undefined) {
     if (missingTools.length === 0) return;

@@ -3,6 +3,7 @@ import { machineTools } from './install-script.ts';
 import { forEachNetwork } from './pod-networks.ts';
 import { namePackageManager } from './system/linux.ts';
 import { isUsrReadOnly } from './system/read-only-usr.ts';
+import { sayImage } from './system/ostree.ts';
 
 /** Tools that Slipway does not install, because it needs them earlier: to check, prepare and clean a host. */
 export const hostTools = ['ip', 'ss', 'sysctl', 'pgrep', 'awk', 'bash', 'find', 'flock', 'xargs'];
@@ -42,6 +43,8 @@ say kernel-name "$(uname -s)"
 for tool in ${[...hostTools, ...machineTools].join(' ')}; do has $tool || say missing-tool $tool; done
 say package-manager "$(${namePackageManager})"
 if ${isUsrReadOnly}; then say usr read-only; fi
+${sayImage}
+! has kexec || say kexec yes
 [ ! -d /run/systemd/system ] || say systemd "$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')"
 say architecture "$(uname -m)"
 say kernel "$(uname -r)"

@@ -21,7 +21,7 @@ export type HostRefusal = {
 
 /**
  * A host's settings as the user gave them. `isWhole` is set if they come from a manifest: then an omitted failure domain, power commands,
- * jump host or package repository is cleared instead of kept.
+ * reinstall, jump host or package repository is cleared instead of kept.
  */
 export type DescribedHost = Omit<ListedHost, 'keyFile' | 'jumpKeyFile'> & { readonly user: string; readonly isWhole?: true };
 
@@ -34,7 +34,7 @@ export function matchHost(
   described: DescribedHost,
   entries: readonly HostEntry[],
 ): { readonly host: Omit<Host, 'hostKey'>; readonly known?: HostEntry } | { readonly refused: HostRefusal } {
-  const { address, user, name, pool, labels, failureDomain, power } = described;
+  const { address, user, name, pool, labels, failureDomain, power, reinstall } = described;
   const named = entries.find(({ host }) => host.name === name);
   const port = described.port ?? (named?.host.address === address ? named.host.port : DEFAULT_HOST.port);
   const there = entries.find(({ host }) => host.address === address && host.port === port);
@@ -56,7 +56,7 @@ export function matchHost(
   }
   const before = known?.host;
   const { packageRepository: _repository, jumpHost: stored, ...former }: Partial<Host> = before ?? {};
-  const { failureDomain: _domain, power: _power, ...lasting } = former;
+  const { failureDomain: _domain, power: _power, reinstall: _reinstall, ...lasting } = former;
   const jumpHost = described.isWhole === true || described.jumpHost !== undefined ? undefined : stored;
   const isElsewhere = before?.address !== address || before.port !== port;
   if (known?.claim !== undefined && (before?.user !== user || (isElsewhere && !mayMove(known)))) {
@@ -83,6 +83,7 @@ export function matchHost(
         labels,
         failureDomain,
         power,
+        reinstall,
         jumpHost,
         packageRepository: findRepository(described, pool ?? before?.pool, entries),
       }),

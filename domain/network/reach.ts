@@ -16,7 +16,12 @@ export function sshReach({ sshPort, ssh }: SshReach): SshReach {
 }
 
 /** Where a new Machine runs. `address` is set for an SSH host; other Machines get the next free address of the cluster's subnet. */
-export type MachinePlace = SshReach & { readonly address?: string; readonly ordered?: OrderedPlace };
+export type MachinePlace = SshReach & {
+  readonly address?: string;
+  readonly ordered?: OrderedPlace;
+  readonly hostImage?: string;
+  readonly reinstalledAt?: number;
+};
 /** The host pool, Node labels and provider ID of a Machine whose host was created on demand by a provisioner. */
 export type OrderedPlace = { readonly pool: string; readonly labels: Readonly<Record<string, string>>; readonly providerID?: string };
 /** SSH endpoint and, on a host, IP address of each new Machine, by Machine name. */

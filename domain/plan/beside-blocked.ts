@@ -7,7 +7,7 @@ import { ownerOfControlPlane, mapOwners, ownerOf, type Owner } from '../state/ow
 import { controlPlaneRollout, planUploadConfig } from '../rollout/control-plane-rollout.ts';
 import { outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
-import type { Step, StepKind } from '../state/step.ts';
+import { hostUpdates, type Step, type StepKind } from '../state/step.ts';
 import { defined } from '../../api/defined.ts';
 import type { LanePlan, PlannedStep } from '../state/plan-parts.ts';
 import { planControlPlaneLane } from './control-plane-lane.ts';
@@ -99,10 +99,10 @@ function wantedBefore({ previous, desired }: ClusterState): DesiredCluster {
   return previous ?? desired;
 }
 
-/** Returns the Blocked steps, except host patches and steps whose Machine no longer exists. */
+/** Returns the Blocked steps, except updates of hosts and steps whose Machine no longer exists. */
 function blockedSteps(state: ClusterState, operation: Operation): readonly Step[] {
   return state.steps.filter(({ kind, state: stands, machine, operation: of }) => {
-    if (kind === 'PatchMachine') return false;
+    if (hostUpdates.includes(kind)) return false;
     return stands === 'Blocked' && (machine === undefined ? of === operation.id : state.machines.some(({ name }) => name === machine));
   });
 }

@@ -28,7 +28,7 @@ import { controlPlaneDomains } from '../scale/failure-domains.ts';
 import { planLostMachines } from '../recovery/plan-recovery.ts';
 import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
-import { controlPlaneBootstraps } from '../state/step.ts';
+import { hostUpdates, controlPlaneBootstraps } from '../state/step.ts';
 import type { Wait } from '../state/wait.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { mapObserved } from '../state/observation.ts';
@@ -182,7 +182,7 @@ function join(machine: string): PlannedStep {
 
 /** True while a step on this Machine may change etcd's membership. Only one Machine may do this at a time. */
 function isChangingMembership(state: ClusterState, operation: Operation, machine: Machine): boolean {
-  if (isStepRunning(state, machine, ['RemoveMachine', 'RestartMachine', 'UpgradeMachine', 'PatchMachine'])) return true;
+  if (isStepRunning(state, machine, ['RemoveMachine', 'RestartMachine', 'UpgradeMachine', ...hostUpdates])) return true;
   if (mustLookFirst(operation)) return machine.phase === 'Bootstrapping' && isStepRunning(state, machine, controlPlaneBootstraps);
   return machine.phase === 'Bootstrapping' || (machine.phase === 'Provisioned' && isStepRunning(state, machine, controlPlaneBootstraps));
 }

@@ -21,6 +21,7 @@ import { planWorkerLanes } from './worker-lanes.ts';
 import { planLogin } from './plan-login.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
+import { planImageUpdate } from './plan-patch.ts';
 
 /**
  * A stage of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
@@ -60,7 +61,10 @@ export function planLife(state: ClusterState, operation: Operation, facts: PlanF
   const { start, lanes: held } = guardSteps(state, wanted, facts);
   const all = [...lanes, ...held];
   const plan = toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
-  const last = plan.action === 'finished' ? planAwaitSets(state, operation) : undefined;
+  if (plan.action !== 'finished') return plan;
+  const image = planImageUpdate(state, operation, facts);
+  if (image !== undefined) return image;
+  const last = planAwaitSets(state, operation);
   return last === undefined ? plan : toStepPlan(state, operation, { start: [last], waiting: plan.waiting });
 }
 

@@ -5,12 +5,16 @@ import { failingReasons } from '../state/conditions.ts';
 import { hasJoined, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { beforePatch, machinesToPatch } from '../state/patch.ts';
-import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
 import { windowWaitOf } from '../state/windows.ts';
 import { guardSteps } from './guard-steps.ts';
 import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
+import { pauseReasons } from '../rollout/hold-rollout.ts';
+import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
+import { ownerOf } from '../state/owner.ts';
+import { shortCommit } from '../hosts/host.ts';
 
 /**
  * Plans the operating-system update of the next host, once nothing else runs and the control plane is healthy. Health is also checked after
@@ -23,21 +27,48 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
     const reason = `${other.id} goes first`;
     return waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: other.id } }], reason);
   }
+  const [machine] = machinesToPatch(state, operation);
+  return planNextHost(state, operation, facts, machine && { machine, step: { kind: 'PatchMachine', reasons: [] } });
+}
+
+/** Plans the update of the next host's image. The operation has done all its other work. Undefined: it has no such host. */
+export function planImageUpdate(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan | undefined {
+  const update = nextImageUpdate(state, operation);
+  if (update === undefined) return undefined;
+  const { machine, commit } = update;
+  if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps are under way');
+  const { role, name: subject } = ownerOf(machine);
+  const paused = pauseReasons(state, ownerOf(machine));
+  if (paused.length > 0) {
+    return isMadeBy(operation, machine)
+      ? undefined
+      : waitingPlan([{ subject, role, reasons: paused, person: true }], 'a rollout is paused');
+  }
+  const reasons = [`image ${shortCommit(machine.hostImage)} → ${shortCommit(commit)}`];
+  return planNextHost(state, operation, facts, { machine, step: { kind: 'UpdateImage', brings: commit, reasons } });
+}
+
+function planNextHost(
+  state: ClusterState,
+  operation: Operation,
+  facts: PlanFacts | undefined,
+  update: { readonly machine: Machine; readonly step: PlannedStep } | undefined,
+): StepPlan {
   const window = windowWaitOf(state, operation);
   if (window !== undefined) return waitingPlan([window], 'the next host waits for a maintenance window');
   if (facts === undefined) {
     return { action: 'observe', start: [], waiting: [], reasons: ["the control plane's health must be checked first"] };
   }
-  const [next] = machinesToPatch(state, operation);
-  const held = waitForControlPlane(state, next, facts);
+  const held = waitForControlPlane(state, update?.machine, facts);
   if (held !== undefined) return { ...waitingPlan([held], 'the control plane is not healthy'), recheckMs: recheckEveryMs };
-  if (next === undefined) return finished('no host is left to patch');
+  if (update === undefined) return finished('no host is left to patch');
+  const { machine: next, step } = update;
   const isOnly = next.role === 'control-plane' && joinedControlPlanes(state.machines).length === 1;
-  const reasons = ['one host at a time', ...(isOnly ? ['a reboot of the only control plane interrupts the API'] : [])];
+  const reasons = [...step.reasons, 'one host at a time', ...(isOnly ? ['a reboot of the only control plane interrupts the API'] : [])];
   const {
     start,
     lanes: [lane],
-  } = guardSteps(state, [{ kind: 'PatchMachine', machine: next.name, reasons }], facts);
+  } = guardSteps(state, [{ ...step, machine: next.name, reasons }], facts);
   if (lane === undefined) return { action: 'start', start, waiting: [], reasons: [] };
   if (lane.stuck !== undefined) return { action: 'stuck', start: [], waiting: [], reasons: lane.stuck };
   return { ...waitingPlan(lane.waiting, 'a ClusterCheck does not pass'), recheckMs: recheckEveryMs };

@@ -1,7 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { runningSteps, plannedId, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import { isBeingUncordoned } from '../progress/take-back.ts';
-import type { Step } from '../state/step.ts';
+import { hostUpdates, type Step } from '../state/step.ts';
 import { rolloutVerbs, type Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
@@ -38,7 +38,7 @@ export type StepPlan = {
 export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pick<Wanted, 'start'> & Partial<Wanted>): StepPlan {
   const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
   const ids = new Set(running.map((step) => step.id));
-  const patched = running.find(({ kind }) => kind === 'PatchMachine')?.machine;
+  const patched = running.find(({ kind }) => hostUpdates.includes(kind))?.machine;
   const isFree = (step: PlannedStep): boolean => (patched === undefined || step.machine !== patched) && !isBeingUncordoned(state, step);
   const start = own.start.filter((step) => !ids.has(plannedId(state.identity.name, step)) && isFree(step));
   const surge = lanes.flatMap((lane) => lane.surge ?? []);

@@ -9,7 +9,7 @@ import { advanceMachine } from './machine-phases.ts';
 import { addonsHash, recordPublished } from '../rollout/published.ts';
 import { openTicket } from '../remediation/breakfix.ts';
 import { recordRestart } from '../remediation/record-remediation.ts';
-import { stepKinds, type Step, type StepReport } from '../state/step.ts';
+import { hostUpdates, stepKinds, type Step, type StepReport } from '../state/step.ts';
 import { recordMaintenance } from './record-maintenance.ts';
 import { recordPatchEnd, recordUncordoned } from './record-patch.ts';
 import { isOfBefore } from './steps-to-stop.ts';
@@ -24,7 +24,7 @@ import { recordDuration } from '../state/durations.ts';
 export function applyReport(state: ClusterState, report: StepReport, now: number): ClusterState {
   const step = state.steps.find((candidate) => candidate.id === report.stepId);
   if (step === undefined || step.generation !== report.generation || step.state !== 'Running') return state;
-  if (step.kind === 'PatchMachine') return applyOutcome(recordPatchEnd(state, step, report, now), step, report, now);
+  if (hostUpdates.includes(step.kind)) return applyOutcome(recordPatchEnd(state, step, report, now), step, report, now);
   const machines = recordUpgradeEnded(state.machines, step, report, now);
   return applyOutcome(machines === state.machines ? state : { ...state, machines }, step, report, now);
 }

@@ -8,8 +8,8 @@ import type { Operation } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
 import { openPatch } from '../state/patch.ts';
 import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
-import { stepKinds, type Step } from '../state/step.ts';
-import { recordCordoned } from './record-patch.ts';
+import { hostUpdates, stepKinds, type Step } from '../state/step.ts';
+import { recordPatchStart } from './record-patch.ts';
 import { rememberWhereFrom } from './take-back.ts';
 import { bump } from '../state/update-state.ts';
 import { recordUpgradeStarted } from './record-upgrade.ts';
@@ -50,7 +50,7 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
     machines: advanceMachine(machines, { name: planned.machine, phase: stepKinds[planned.kind].start, now }),
   });
   if (planned.release !== undefined) return recordReleaseStarted(started, planned);
-  return planned.kind === 'PatchMachine' ? recordCordoned(started, planned.machine) : started;
+  return hostUpdates.includes(planned.kind) ? recordPatchStart(started, planned) : started;
 }
 
 /**

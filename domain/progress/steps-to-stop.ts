@@ -14,6 +14,7 @@ import { isWellAgain } from '../remediation/well-again.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { causeOf } from '../state/wait.ts';
+import { findOwner } from '../state/owner.ts';
 
 /**
  * Returns the running steps that must be stopped before their operation can continue, because they are no longer wanted
@@ -27,8 +28,8 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     if (operation.verb === 'delete') return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
     return running.filter((step) =>
-      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, awaitsOldSets, installsInVain].some((holds) =>
-        holds(state, step),
+      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, updatesInVain, awaitsOldSets, installsInVain].some(
+        (holds) => holds(state, step),
       ),
     );
   });
@@ -75,6 +76,12 @@ function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): bo
 function upgradesInVain(state: ClusterState, { kind, machine: name }: Step): boolean {
   const machine = kind === 'UpgradeMachine' ? state.machines.find((each) => each.name === name) : undefined;
   return machine !== undefined && (!isStaying(machine) || planUpgrade(state, machine)?.upgrade?.template !== machine.upgrading?.template);
+}
+
+/** True if the step updates the image of a Machine that is now to be removed, or to get another image. */
+function updatesInVain({ desired, machines }: ClusterState, { kind, machine: name, brings }: Step): boolean {
+  const machine = kind === 'UpdateImage' ? machines.find((each) => each.name === name) : undefined;
+  return machine !== undefined && (!isStaying(machine) || findOwner(desired, machine)?.hostImage?.commit !== brings);
 }
 
 /** True if the manifest no longer wants what the step installs. The step may be waiting for Pods that never start. */

@@ -12,6 +12,7 @@ import { lateStarts } from './late-starts.ts';
 import { alertExpiries } from './alerts.ts';
 import { isOfNode, rulesOf } from './rules.ts';
 import { machinesToRemediate, signalsOf, type SeenSignal } from './signals.ts';
+import { isJustReinstalled } from './host-fate.ts';
 
 export type RemediationDecision =
   /** The Machine has no health signals, or none that a rule acts on. */
@@ -67,9 +68,12 @@ export function decideRemediation(
     .filter((each) => asked || each.dueAt <= now)
     .toSorted((a, b) => REMEDIATION_ACTIONS.indexOf(b.rung) - REMEDIATION_ACTIONS.indexOf(a.rung));
   if (first === undefined) return { action: 'none', reasons: ['nothing is due'] };
-  const { signal, rung } = first;
+  const { signal } = first;
+  const isAgain = first.rung === 'reprovision' && isJustReinstalled(machine, now);
+  const rung = isAgain ? 'breakfix' : first.rung;
   const hold = findHold(state, { machine, signal: signal.signal, rung, asked }, now);
   const reasons = [signal.message, ...(first.restart === undefined ? [] : [describeRestart(first.restart)])];
+  if (isAgain) reasons.push('its host was installed anew less than a day ago');
   if (hold === undefined) return { action: rung, signal, reasons };
   // Starts a Machine that has stopped again after a restart, because its replacement has to wait and another start does no harm.
   const isOffAgain = signal.signal === 'MachineStopped' && first.restart !== undefined && first.restart.notHelped === undefined;

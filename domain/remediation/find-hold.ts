@@ -11,6 +11,7 @@ import type { Wait } from '../state/wait.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
 import { limitsFor, coolDownEndsAt, type UnhealthyLimit } from './pool-health.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
+import { hostUpdates } from '../state/step.ts';
 
 type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
 
@@ -63,7 +64,7 @@ function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
   const upgraded = state.machines.find(
     (other) =>
       (other.name === machine.name || (isNeeded && other.role === 'control-plane')) &&
-      isStepRunning(state, other, ['UpgradeMachine', 'PatchMachine']),
+      isStepRunning(state, other, ['UpgradeMachine', ...hostUpdates]),
   );
   if (upgraded !== undefined) {
     const [work, done] = isBeingPatched(state, upgraded) ? ['patch', 'patched'] : ['upgrade', 'upgraded'];

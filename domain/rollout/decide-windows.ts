@@ -18,6 +18,7 @@ import { closedWindow, isOutsideWindow, isWaitingForWindow, windowWaitOf } from 
 import { pauseOf } from './hold-rollout.ts';
 import { behindTemplate, outdatedControlPlanes, outdatedWorkers } from './rollout-turn.ts';
 import { planUpgrade } from './upgrade-way.ts';
+import { isMadeBy, nextImageUpdate } from './host-images.ts';
 
 /** The next Machine of a rollout or patch, or a renewal of certificates. It must fit into a maintenance window. */
 export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing'> & { readonly estimate: Estimate };
@@ -45,8 +46,16 @@ export function findWork(state: ClusterState): readonly WindowWork[] {
   return [
     ...rollouts.map((owner) => nextOfRollout(state, owner)),
     ...(next === undefined ? [] : nextStep(state, patch, { kind: 'PatchMachine', owner: ownerOf(next), machine: next.name })),
+    ...unfinishedOperations(state).flatMap((operation) => nextImage(state, operation)),
     ...nextStep(state, openMaintenance(state, 'renew'), { kind: 'RenewCertificates', owner: ownerOfControlPlane(state.desired) }),
   ];
+}
+
+/** A new Machine gets its image at once, because growth does not wait. */
+function nextImage(state: ClusterState, operation: Operation): readonly WindowWork[] {
+  const machine = nextImageUpdate(state, operation)?.machine;
+  if (machine === undefined || isMadeBy(operation, machine) || pauseOf(state, ownerOf(machine)) !== undefined) return [];
+  return nextStep(state, operation, { kind: 'UpdateImage', owner: ownerOf(machine), machine: machine.name });
 }
 
 function isToRollOut(state: ClusterState, owner: Owner): boolean {

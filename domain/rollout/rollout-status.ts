@@ -11,6 +11,7 @@ import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress
 import { isAvailable } from '../scale/view-worker.ts';
 import { addonsFirst, behindTemplate, turnReasons } from './rollout-turn.ts';
 import { describePause } from '../state/pause-cluster.ts';
+import { listImageUpdates } from './host-images.ts';
 
 /** Progress of one owner's rollout. */
 export type OwnerRollout = {
@@ -39,7 +40,7 @@ export type RolloutStatus = { readonly owners: readonly OwnerRollout[]; readonly
 export function rolloutStatus(state: ClusterState, nodes: Observed<readonly ObservedNode[]>): RolloutStatus {
   const { controlPlane, machineDeployments } = state.desired;
   const owners = [controlPlane, ...machineDeployments].map((wanted) => ownerRollout(state, wanted, nodes));
-  const waitsFor = [...stopped(state), ...unpublished(state)];
+  const waitsFor = [...stopped(state), ...unpublished(state), ...behindImage(state)];
   return { owners, complete: waitsFor.length === 0 && owners.every(({ complete }) => complete), waitsFor };
 }
 
@@ -116,4 +117,9 @@ function unpublished(state: ClusterState): readonly string[] {
     ...(egress === (wanted.egress ?? noEgress) ? [] : ['the proxy and the registries are not updated yet']),
     ...(isLoginOutdated(state) ? ['the login by OIDC is not updated yet'] : []),
   ];
+}
+
+function behindImage(state: ClusterState): readonly string[] {
+  const { length } = listImageUpdates(state);
+  return length === 0 ? [] : [`the image of ${length} ${length === 1 ? 'host' : 'hosts'} is not updated yet`];
 }

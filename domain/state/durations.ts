@@ -14,6 +14,7 @@ const assumedMs = {
   RemoveMachine: 5 * minuteMs,
   UpgradeMachine: 15 * minuteMs,
   PatchMachine: 15 * minuteMs,
+  UpdateImage: 15 * minuteMs,
   RenewCertificates: 15 * minuteMs,
 } satisfies Partial<Record<StepKind, number>>;
 

@@ -80,6 +80,12 @@ export type Machine = SshReach & {
   readonly cordonedForPatch?: true;
   /** When the Machine's last patch ended, whatever its result (epoch milliseconds, workflow time). */
   readonly patchEndedAt?: number;
+  /** The ostree commit that the Machine's host runs. Undefined: not known, or its system is none. */
+  readonly hostImage?: string;
+  /** The commit that the last update of the host's image has failed with. */
+  readonly failedImage?: string;
+  /** When Slipway last installed the host's system anew, before the Machine got it (epoch milliseconds). */
+  readonly reinstalledAt?: number;
   /** When a user last returned the Machine from breakfix (epoch milliseconds, workflow time). */
   readonly returnedAt?: number;
 };

@@ -4,6 +4,7 @@ import { isOpen, type Operation } from './operation.ts';
 import { unfinishedOperations } from './operations-of.ts';
 import { isStepRunning } from './plan-parts.ts';
 import { isWaitingForWindow } from './windows.ts';
+import { hostUpdates } from './step.ts';
 
 /** Returns the patch that is Running, Blocked or Cancelling. A cluster has at most one. */
 export function openPatch({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
@@ -28,7 +29,7 @@ export function beforePatch(state: ClusterState): Operation | undefined {
 }
 
 export function isBeingPatched(state: ClusterState, machine: Machine): boolean {
-  return isStepRunning(state, machine, ['PatchMachine']);
+  return isStepRunning(state, machine, hostUpdates);
 }
 
 /**

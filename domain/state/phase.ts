@@ -69,7 +69,13 @@ type Upgrading =
   | 'find updates'
   | 'install updates'
   | 'reboot'
-  | 'Node back';
+  | 'Node back'
+  | 'download image'
+  | 'deploy image'
+  | 'boot image once'
+  | 'ClusterChecks'
+  | 'keep image'
+  | 'former image';
 
 type Restarting = 'look' | 'containerd and kubelet' | 'time to boot' | 'liveness probes' | 'machine' | 'load balancer';
 

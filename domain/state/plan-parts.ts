@@ -15,7 +15,7 @@ export type PlannedStep = {
   readonly release?: string;
   /** IDs of etcd's members when the removal was planned. The removal is refused if the member list has changed since. */
   readonly expectedMembers?: readonly string[];
-  /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster. */
+  /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster, or the commit of a host's image. */
   readonly brings?: string;
   /** True if an InstallAddons step leaves out the ClusterResourceSets that follow the Helm releases. */
   readonly beforeCharts?: true;

@@ -32,6 +32,7 @@ const kinds = {
   UncordonNode: { id: 'machine/*/uncordon' },
   RestartMachine: { id: 'machine/*/repair' },
   PatchMachine: { id: 'machine/*/patch' },
+  UpdateImage: { id: 'machine/*/image' },
   RenewCertificates: { id: 'renew-certificates' },
   DefragmentEtcd: { id: 'defragment-etcd' },
   RemoveEtcdMember: { id: 'etcd-member/*/remove' },
@@ -52,8 +53,11 @@ export const stepKinds: Readonly<Record<StepKind, { readonly id: string; readonl
 /** Steps that make a control-plane Machine a member of etcd. */
 export const controlPlaneBootstraps: readonly StepKind[] = ['InitControlPlane', 'RestoreControlPlane', 'JoinControlPlane'];
 
+/** Steps that update the system of a Machine's host. They may reboot it, and uncordon its Node however they end. */
+export const hostUpdates: readonly StepKind[] = ['PatchMachine', 'UpdateImage'];
+
 /** Steps that drain a Node. A person may end their waits for Pods and volumes. */
-export const draining: readonly StepKind[] = ['RemoveMachine', 'UpgradeMachine', 'PatchMachine'];
+export const draining: readonly StepKind[] = ['RemoveMachine', 'UpgradeMachine', ...hostUpdates];
 
 export function isStepKind(text: string): text is StepKind {
   return Object.hasOwn(kinds, text);
@@ -140,7 +144,7 @@ export type Step = {
   readonly member?: string;
   /** The Helm release that the step installs or uninstalls, as "namespace/name". */
   readonly release?: string;
-  /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster. */
+  /** Hash of the configuration, add-ons or Node settings that the step writes into the cluster, or the commit of a host's image. */
   readonly brings?: string;
   /**
    * `cluster`: the step runs inside the cluster workflow. Undefined: it is a workflow of its own, with `id` as its ID.

@@ -134,6 +134,7 @@ function hostActivities(act: Act): HostActivities {
     waitForSsh: onMachine('waitForSsh'),
     installSoftware: onMachine('installSoftware'),
     setUpNtp: answering('setUpNtp', []),
+    changeImage: async ({ image }) => ({ commit: image.commit, isTrial: false, bootId: '' }),
     setUpDisks: answering('setUpDisks', []),
     loadImages: onMachine('loadImages'),
     setBackends: () => act('setBackends'),
@@ -325,6 +326,9 @@ function inventoryActivities(act: Act): ReturnType<typeof createInventoryActivit
       return { host: host(address), updated: false };
     },
     checkHosts: listing('checkHosts'),
+    runReinstall: ({ name }) => act('runReinstall', name),
+    admitReinstalled: ({ name }) => act('admitReinstalled', name),
+    giveUpReinstall: ({ name }) => act('giveUpReinstall', name),
     cleanHost: () => act('cleanHost'),
     cordonHost: () => act('cordonHost'),
     removeHost: () => act('removeHost').then(() => ({})),

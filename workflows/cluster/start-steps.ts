@@ -21,6 +21,7 @@ import type { Machine } from '../../domain/state/machine.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { skipSignal } from '../contracts/messages.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
+import { decideHostFate } from '../../domain/remediation/host-fate.ts';
 
 /** Starts steps in parallel. Waits until Temporal has created each child workflow, so that none is lost in a continue-as-new. */
 export async function startSteps(inbox: ClusterInbox, steps: readonly PlannedStep[], shortSteps: ShortSteps): Promise<void> {
@@ -63,6 +64,7 @@ async function startStep(inbox: ClusterInbox, planned: PlannedStep, { shortSteps
     ...defined({
       recovery: state.recovery,
       data: planned.data,
+      hostFate: decideHostFate(state, planned, Date.now()),
       endsAfterDrain: planned.endsAfterDrain,
       beforeCharts: planned.beforeCharts,
     }),

@@ -45,6 +45,8 @@ export const finalErrors: readonly string[] = [
   'DetectorFailedError',
   'ContainerdConfigError',
   'UpdatesFailedError',
+  'HostImageError',
+  'ReinstallError',
   'NotRenewedError',
   'EtcdFullError',
   'NoPackageSourcesError',

@@ -11,6 +11,7 @@ import type { Recovery } from '../../domain/state/recovery.ts';
 import type { StepKind, RemovalData } from '../../domain/state/step.ts';
 import type { AnsweredUpdate } from './messages.ts';
 import { anyHost } from '../../domain/state/serving-host.ts';
+import type { HostFate } from '../../domain/remediation/host-fate.ts';
 
 /** Names of queues, workflow types and inputs that workflows and workers share. */
 
@@ -95,6 +96,8 @@ export type StepInput = {
   readonly data?: RemovalData;
   /** True if a RemoveMachine step ends after the drain, because a pre-terminate hook holds the rest. */
   readonly endsAfterDrain?: true;
+  /** What a RemoveMachine step does with a host that has a reinstall program. Undefined: it only cleans it. */
+  readonly hostFate?: HostFate;
   /** IDs of the etcd members when a removal was planned. If the list has changed since, the removal is refused. */
   readonly expectedMembers?: readonly string[];
   /**
@@ -157,6 +160,7 @@ export const stepWorkflowTypes = {
   UncordonNode: 'uncordonNode',
   RestartMachine: 'restartMachine',
   PatchMachine: 'patchMachine',
+  UpdateImage: 'updateImage',
   RenewCertificates: 'renewCertificates',
   DefragmentEtcd: 'defragmentEtcd',
   RemoveEtcdMember: 'removeEtcdMember',

@@ -23,6 +23,7 @@ const repeated: readonly string[] = [
   workflowTypes.recoverLost,
   workflowTypes.recoverOnto,
   'tellPeople',
+  'reinstallHost',
 ];
 
 /**

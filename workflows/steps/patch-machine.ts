@@ -18,9 +18,14 @@ const readyMs = 5 * 60_000;
  * without updates is not drained. The Node is uncordoned however the step ends.
  */
 export async function patchMachine(input: StepInput): Promise<StepReport> {
+  return runHostUpdate(input, patch);
+}
+
+/** Runs a step that updates a host, and uncordons the Node however the step ends. */
+export function runHostUpdate(input: StepInput, update: typeof patch): Promise<StepReport> {
   return runStep(input, async (run) => {
     try {
-      return await patch(input, run);
+      return await update(input, run);
     } finally {
       await CancellationScope.nonCancellable(() => uncordon(input, run));
     }
@@ -52,13 +57,17 @@ function install(input: StepInput, run: StepRun): Promise<SystemUpdates> {
 }
 
 async function reboot(input: StepInput, run: StepRun): Promise<void> {
+  await moveEtcdLeader(input, run);
+  const since = Date.now();
+  await run.phase('reboot', ({ boot }) => boot.restartMachine({ ...machineTask(input), since, keepsPower: true }));
+}
+
+export async function moveEtcdLeader(input: StepInput, run: StepRun): Promise<void> {
   const task = machineTask(input);
   const { machines } = input;
   if (task.machine.role === 'control-plane' && joinedControlPlanes(machines).length > 1) {
     await run.phase('etcd leader', ({ quick }) => quick.moveEtcdLeader({ ...task, machines }));
   }
-  const since = Date.now();
-  await run.phase('reboot', ({ boot }) => boot.restartMachine({ ...task, since, keepsPower: true }));
 }
 
 /** Waits until the Node is Ready and its kubelet has reported after `since` (epoch milliseconds). */
@@ -76,7 +85,7 @@ async function waitUntilReady(input: StepInput, run: StepRun, since: number): Pr
  * Uncordons the Node. A failure is recorded and not thrown, so that it does not hide an earlier error. The cluster workflow then uncordons
  * the Node when the API server is back.
  */
-async function uncordon(input: StepInput, run: StepRun): Promise<void> {
+export async function uncordon(input: StepInput, run: StepRun): Promise<void> {
   const left = await run.phase('uncordon', ({ brief }) =>
     brief.uncordonNode(machineTask(input)).then(
       () => [],

@@ -12,6 +12,7 @@ import type { StepActivities, StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
 import { remainingBackends } from './api-server-backends.ts';
 import { clusterScope, machineTask } from './step-context.ts';
+import { startReinstall } from '../hosts/reinstall-host.ts';
 
 /**
  * Removes a Machine. Each phase first checks what is done already, so an interrupted removal continues where it
@@ -41,13 +42,16 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
       await run.phase('taint', ({ quick }) => quick.taintBreakfix(task));
       return defined({ journal });
     }
-    const { holds } = await run.phase('infrastructure', ({ quick }) => quick.deleteMachine({ ...task, mayLose: mayLose(input) }));
+    const { holds, toReinstall } = await run.phase('infrastructure', ({ quick }) =>
+      quick.deleteMachine({ ...task, mayLose: mayLose(input), ...defined({ hostFate: input.hostFate }) }),
+    );
+    if (toReinstall !== undefined) await CancellationScope.nonCancellable(() => startReinstall(toReinstall));
     // A control plane that has left etcd cannot return to service.
     if (holds !== undefined) return { putOff: describeNewData(holds), ...(isMember && { drained: true as const }) };
     if (!isEmpty) await run.phase('out of service', ({ wait }) => wait.markOutOfService(task));
     await deleteNode(input, run);
     await renewClaims(input, run);
-    return {};
+    return toReinstall === undefined ? {} : { did: `host ${toReinstall} is being installed anew` };
   });
 }
 

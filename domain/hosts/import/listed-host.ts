@@ -1,4 +1,4 @@
-import type { HostPower, PackageRepository } from '../../../api/host-pool.ts';
+import type { HostPower, HostReinstall, PackageRepository } from '../../../api/host-pool.ts';
 
 /** Fields of a host that an imported CSV file or Ansible inventory can set. */
 export type HostField =
@@ -29,6 +29,7 @@ export type ListedHost = {
   readonly failureDomain?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly power?: HostPower;
+  readonly reinstall?: HostReinstall;
   readonly packageRepository?: PackageRepository;
   /** Path of the private SSH key file, as the user wrote it in the list of hosts. */
   readonly keyFile?: string;

@@ -13,7 +13,6 @@ import { note } from '../../e2e/harness/note.ts';
 import { startTestHosts } from './test-hosts.ts';
 
 const execute = promisify(execFile);
-const recipe = fileURLToPath(new URL('cloud-image.sh', import.meta.url));
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
 
 const dockerfile = `FROM slipway/base:${versions.debian}
@@ -24,16 +23,16 @@ export type Hypervisor = Awaited<ReturnType<typeof startHypervisor>>;
 
 /**
  * Starts libvirt in a container, and writes the SSH key for it into `folder`. Its network "default" is bridged to the container's Docker
- * network and has libvirt's DHCP; "bridged" is a second bridge to it, for which libvirt has no leases. Its pool "default" has cloud.img.
- * The second of `hosts` is free for other use.
+ * network and has libvirt's DHCP; "bridged" is a second bridge to it, for which libvirt has no leases. Its pool "default" has the disk
+ * as cloud.img. The second of `hosts` is free for other use.
  */
-export async function startHypervisor(folder: string) {
+export async function startHypervisor(folder: string, ensureDisk = ensureCloudImage) {
   await execute('sh', ['-ec', '[ "$(id -u)" = 0 ]; command -v virsh; command -v xorriso; command -v mmdebstrap']).catch(
     (cause: unknown) => {
       throw new Error('the hypervisor needs root, and: apt-get install libvirt-clients xorriso mmdebstrap', { cause });
     },
   );
-  const [image, disk] = await Promise.all([ensureContainerImage(), ensureCloudImage()]);
+  const [image, disk] = await Promise.all([ensureContainerImage(), ensureDisk()]);
   const lent = await startTestHosts({ count: 2, label: 'libvirt', image });
   const { name = '', address = '' } = lent.hosts[0] ?? {};
   const run = (script: string): Promise<string> => readInside(name, `set -eu\n${script}`);
@@ -93,14 +92,28 @@ async function ensureContainerImage(): Promise<string> {
   return image;
 }
 
-/** Returns the path of the guests' image in set-up's cache. Builds it if its recipe has changed. */
-async function ensureCloudImage(): Promise<string> {
-  const folder = join(cacheDir(), `cloud-image-${digest(`${await readFile(recipe, 'utf8')}${versions.debian}`)}`);
+/** Returns a folder in set-up's cache with what a script builds. Runs the script if it or its arguments have changed. */
+async function ensureBuilt(script: string, argument: string, env: Readonly<Record<string, string>> = {}): Promise<string> {
+  const path = fileURLToPath(new URL(script, import.meta.url));
+  const folder = join(cacheDir(), `guest-image-${digest(JSON.stringify([await readFile(path, 'utf8'), argument, env]))}`);
   if (!existsSync(folder)) {
     note(`building ${folder}`);
     const work = await mkdtemp(`${folder}.part-`);
-    await execute('nice', ['bash', recipe, work, versions.debian], { maxBuffer: 16 * 1024 * 1024 });
+    await execute('nice', ['bash', path, work, argument], { maxBuffer: 16 * 1024 * 1024, env: { ...process.env, ...env } });
     await rename(work, folder);
   }
-  return join(folder, 'disk.img');
+  return folder;
+}
+
+async function ensureCloudImage(): Promise<string> {
+  return join(await ensureBuilt('cloud-image.sh', versions.debian), 'disk.img');
+}
+
+/** Returns the folder with the disk.qcow2 and the ostree repository of examples/host-image, adapted to an emulated processor. */
+export function ensureHostImage(): Promise<string> {
+  return ensureBuilt(
+    '../../../examples/host-image/build.sh',
+    'echo KUBELET_EXTRA_ARGS=--runtime-request-timeout=15m >/etc/default/kubelet; systemctl mask getty.target',
+    { KERNEL_ARGUMENTS: 'no_timer_check tsc=reliable mitigations=off norandmaps systemd.default_timeout_start_sec=900' },
+  );
 }

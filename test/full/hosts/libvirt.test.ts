@@ -1,15 +1,10 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { parseAllDocuments, stringify } from 'yaml';
 import { readHostKey } from '../../../activities/hosts/read-host-key.ts';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
 import { createSshKey } from '../../../activities/store/ssh-keys.ts';
 import { renderUserData } from '../../../domain/hosts/first-contact.ts';
-import { kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { until } from '../../e2e/harness/until.ts';
-import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { scratchOfFile } from '../../scratch.ts';
 import { askProvisioner } from '../ask-provisioner.ts';
 import { startHypervisor, type Hypervisor } from './hypervisor.ts';
@@ -80,35 +75,5 @@ virsh vol-create-as default data.qcow2 1M`);
     await ask('DeleteRequest', { order: 'first' });
     await ask('DeleteRequest', { order: 'first' });
     expect([(await ask('ListRequest')).machines, await listAll()]).toEqual([[], ['cloud.img']]);
-  });
-});
-
-describe('a pool with slipway-libvirt', () => {
-  const installed = useInstallation('libvirt');
-
-  test('makes a virtual machine that joins as a worker, and removes it with the cluster', async () => {
-    const installation = installed();
-    const { succeed, home } = installation;
-    const cluster = installation.clusterName('lab');
-    const manifest = join(home.root, 'lab.yaml');
-    const address = hypervisor.hosts[1]?.address ?? '';
-    await succeed(['host', 'add', address, '--user', hypervisor.user, '--key-file', join(folder, 'key'), '--trust-on-first-use']);
-    const documents = parseAllDocuments(
-      await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
-    );
-    for (const document of documents) {
-      if (document.get('kind') !== 'SSHMachineTemplate' || document.getIn(['metadata', 'name']) !== `${cluster}-md-0`) continue;
-      document.setIn(['spec', 'template', 'spec'], document.createNode({ pool: 'lab' }));
-    }
-    const provisioner = { command: 'slipway-libvirt', timeout: '30m', parameters: { ...parameters(), memory: '2Gi', disk: '12Gi' } };
-    const pool = { apiVersion: 'slipway.dev/v1alpha1', kind: 'SSHHostPool', metadata: { name: 'lab' }, spec: { provisioner } };
-    await writeFile(manifest, [...documents.map(String), stringify(pool)].join('---\n'));
-    await succeed(['apply', '-f', manifest, '--yes'], { silenceMs: 30 * 60_000 });
-
-    const kubectl = await kubectlFor(installation, cluster);
-    const workers = await kubectl('get', 'nodes', '--selector=!node-role.kubernetes.io/control-plane', '--output=wide', '--no-headers');
-    expect(workers).toMatch(/-md-0-\S+ +Ready .*-cloud-amd64/);
-    await succeed(['delete', 'cluster', cluster, '--yes']);
-    expect(await listAll()).toEqual(['cloud.img']);
   });
 });

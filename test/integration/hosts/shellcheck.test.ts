@@ -25,10 +25,12 @@ import { waitForReloadScript } from '../../../domain/kubeadm/wait-for-api-server
 import { scratchOfTest } from '../../scratch.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { desired, machine } from '../../unit/domain/support/clusters.ts';
+import * as ostree from '../../../domain/hosts/system/ostree.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
 const repository = { uri: 'http://packages.example/debian', signingKey: 'first\n\nlast' };
+const image = { url: 'http://images.example/repo', commit: 'a'.repeat(64), timeoutMs: 60_000 };
 const site = { host: createHost('web-1'), address, opened: [tcp(6443), udp(8472)], used: [tcp(10_250)] };
 const [cluster, controlPlane] = [desired(), machine('cp-1')];
 
@@ -37,6 +39,11 @@ const rendered = {
   admitClusterScript: admitClusterScript({ user, authorizedKey: 'ssh-ed25519 AAAA' }),
   awaitListenersScript: awaitListenersScript(site),
   balancerStatusScript: balancer.balancerStatusScript(address),
+  bootImageOnceScript: ostree.bootImageOnceScript(image),
+  deployImageScript: ostree.deployImageScript(image),
+  dropImageScript: ostree.dropImageScript(image),
+  keepImageScript: ostree.keepImageScript(image),
+  pullImageScript: ostree.pullImageScript(image),
   cleanAfterUseScript: balancer.cleanAfterUseScript({ user }),
   cleanScript: cleanScript({ user }),
   connectScript: connectScript('192.0.2.11', [site]),

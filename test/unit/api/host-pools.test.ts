@@ -6,6 +6,7 @@ import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { secret } from './support/provided-documents.ts';
 import { writeDocuments, writeManifest, type Fields } from './support/small-manifest.ts';
 import { problemsOf } from './support/parse-good.ts';
+import { generateManifest } from '../../../api/generate/manifest.ts';
 
 const HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g';
 const FINGERPRINT = 'SHA256:EEkf6FxPnv7lcU3g0/76q+lXmrqKogpjNOvILs0u4iY';
@@ -237,5 +238,45 @@ describe('the provisioner of an SSHHostPool', () => {
     ],
   ])("an SSHHostPool's provisioner is refused with %s", (_what, fields, problem) => {
     expect(refusalsOf(withProvisioner(fields))).toEqual([expect.stringMatching(problem)]);
+  });
+});
+
+describe('the image and the reinstall program of an SSHHostPool', () => {
+  const image = { url: 'https://images.example/repo', commit: 'a'.repeat(64) };
+  const hosts = [{ name: 'web-1', address: '10.0.0.1' }];
+
+  test("the program gets each host's name and address", () => {
+    const text = write(pool(hosts, { reinstall: { command: ['pxe', '{name}', '{address}'] } }));
+    expect(hostsOf(text)).toMatchObject([{ reinstall: { command: ['pxe', 'web-1', '10.0.0.1'], timeoutMs: 3_600_000 } }]);
+  });
+
+  test.each<readonly [Fields, string]>([
+    [{ image: { ...image, commit: 'stable' } }, 'spec.image.commit'],
+    [{ image: { ...image, url: 'https://ann:canary@images.example/repo' } }, 'spec.image.url'],
+    [{ image: { ...image, url: '--help' } }, 'spec.image.url'],
+    [{ image: { ...image, timeout: '10s' } }, 'spec.image.timeout'],
+    [{ reinstall: { command: [] } }, 'spec.reinstall.command'],
+  ])('%j is refused at %s', (spec, path) => {
+    const refusals = refusalsOf(write(pool(hosts, spec)));
+    expect(refusals).toEqual([expect.stringContaining(path)]);
+    expect(refusals.join()).not.toContain('canary');
+  });
+
+  test('the image goes to the owners whose template names the pool, and every template has to name one', () => {
+    const generated = generateManifest({
+      name: 'lab',
+      kubernetesVersion: 'v1.34.4',
+      infrastructure: 'ssh',
+      controlPlaneMachineCount: 1,
+      workerMachineCount: 1,
+    });
+    const text = `${generated}---\n${write(pool(hosts, { image }))}`;
+    expect(problemsOf(parseManifest(text))).toEqual([expect.stringContaining('has an image'), expect.stringContaining('has an image')]);
+    const names = ['other', 'rack-a'];
+    const named = parseManifest(
+      text.replaceAll(/(kind: SSHMachineTemplate[^]*?template:\s+spec:) \{\}/g, (_, start: string) => `${start} {pool: ${names.shift()}}`),
+    );
+    expect(named).toHaveProperty('cluster.machineDeployments.0.hostImage', { ...image, timeoutMs: 900_000 });
+    expect(named).not.toHaveProperty('cluster.controlPlane.hostImage');
   });
 });

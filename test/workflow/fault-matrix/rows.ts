@@ -35,6 +35,7 @@ const recovering = { not: 'a recovery: recovery.test.ts strikes it' } as const;
 const lent = { not: 'changes the inventory for somebody at a terminal: test/integration/activities/inventory-activities.test.ts' } as const;
 const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kills the worker during it' } as const;
 export const ofPool = { not: "belongs to a pool's workflow: pools.test.ts strikes it" } as const;
+const ofReinstall = { not: 'only for servers: test/integration/hosts/reinstall.test.ts runs it twice' } as const;
 const ofFleet = { not: 'belongs to a fleet: test/full/fleet.test.ts kills the worker during its waves' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
@@ -155,6 +156,10 @@ export const rows: Readonly<Record<Subject, Row>> = {
   sendNotice: { beside: 'a workflow of its own, which no cluster waits for: notices.test.ts' },
   installSoftware: { not: 'machines that are made come with it' },
   setUpNtp: { not: 'only for servers: test/full/hosts/disks.test.ts runs its script twice' },
+  changeImage: { not: 'only for servers: test/full/hosts/immutable.test.ts kills the worker during it' },
+  runReinstall: ofReinstall,
+  admitReinstalled: ofReinstall,
+  giveUpReinstall: ofReinstall,
   setUpDisks: { not: 'only for servers: test/full/hosts/disks.test.ts runs its script twice' },
   loadImages: { not: 'no manifest of a simulated Machine can ask for it' },
   lookAtKubeadmCluster: asked,
