@@ -17,7 +17,7 @@ const pollMs = 3_000;
 
 type Deps = { readonly inventory: Inventory; readonly now: () => number };
 
-/** Returns the host with what its new system needs. Undefined: it no longer waits for a reinstall, and may be in use. */
+/** Loads the host, its reinstall command, its SSH keys and the time left. Undefined: the host is claimed, or no reinstall is running. */
 async function findReinstall({ inventory, now }: Deps, name: string) {
   const { host, claim } = await inventory.find(name);
   const { quarantined, reinstall } = host;

@@ -87,7 +87,7 @@ export type HostSummary = {
   readonly diskMiB: number;
   /** Content of /etc/machine-id. Machines copied from one image can have the same. */
   readonly machineId: string;
-  /** The ostree commit that the host runs. Undefined: its system is none. */
+  /** The ostree commit that the host runs. Undefined if the host does not use ostree. */
   readonly image?: string;
 };
 

@@ -31,7 +31,7 @@ export function planPatch(state: ClusterState, operation: Operation, facts: Plan
   return planNextHost(state, operation, facts, machine && { machine, step: { kind: 'PatchMachine', reasons: [] } });
 }
 
-/** Plans the update of the next host's image. The operation has done all its other work. Undefined: it has no such host. */
+/** Plans the operation's next UpdateImage step, once its other steps are done. Undefined: it has no host left to update. */
 export function planImageUpdate(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan | undefined {
   const update = nextImageUpdate(state, operation);
   if (update === undefined) return undefined;

@@ -51,7 +51,7 @@ export function findWork(state: ClusterState): readonly WindowWork[] {
   ];
 }
 
-/** A new Machine gets its image at once, because growth does not wait. */
+/** Returns the operation's next UpdateImage step if it needs a window. A Machine that the operation has created needs none. */
 function nextImage(state: ClusterState, operation: Operation): readonly WindowWork[] {
   const machine = nextImageUpdate(state, operation)?.machine;
   if (machine === undefined || isMadeBy(operation, machine) || pauseOf(state, ownerOf(machine)) !== undefined) return [];

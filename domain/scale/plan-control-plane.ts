@@ -42,7 +42,7 @@ export function planControlPlane(view: ControlPlaneView, goal: ControlPlaneGoal)
   if (view.machines.every((machine) => machine.gone === true || !mayHaveJoined(machine))) {
     return stop('all control-plane Machines that had joined are gone: restore the cluster from a backup with slipway recover');
   }
-  // The last voters can be neither removed nor joined once their removals have begun, as when the Machine that was to stay is lost.
+  // A join waits while a Machine is Deleting, and a removal needs another joined Machine, so neither could ever start here.
   if (view.machines.every((machine) => machine.phase === 'Deleting' || !mayHaveJoined(machine))) {
     return stop('all control-plane Machines that had joined are being removed: restore the cluster from a backup with slipway recover');
   }

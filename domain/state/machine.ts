@@ -80,7 +80,7 @@ export type Machine = SshReach & {
   readonly cordonedForPatch?: true;
   /** When the Machine's last patch ended, whatever its result (epoch milliseconds, workflow time). */
   readonly patchEndedAt?: number;
-  /** The ostree commit that the Machine's host runs. Undefined: not known, or its system is none. */
+  /** The ostree commit that the Machine's host runs. Undefined if it is unknown, or the host does not use ostree. */
   readonly hostImage?: string;
   /** The commit that the last update of the host's image has failed with. */
   readonly failedImage?: string;

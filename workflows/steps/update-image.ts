@@ -33,7 +33,7 @@ async function update(input: StepInput, run: StepRun): Promise<StepResult | PutO
   const found = await run.phase('download image', ({ delivery }) => delivery.changeImage({ ...task, part: 'download' }));
   const did = `runs image ${shortCommit(image.commit)}`;
   if (found.commit === image.commit && !found.isTrial) {
-    // An earlier run may have been stopped while it kept the image.
+    // Repeats "keep", because an earlier run of this step may have stopped before it removed the host's trial timer.
     await run.phase('keep image', ({ remote }) => remote.changeImage({ ...task, part: 'keep' }));
     return { did };
   }

@@ -5,7 +5,7 @@ import { useProxy } from './proxy.ts';
 
 /** Shell text that changes the image of a host whose system is an ostree commit (ADR 44). Each script is idempotent. */
 
-/** The system that a host runs. `isTrial`: Slipway has booted it once, and the next boot leaves it. */
+/** The ostree commit that a host has booted. `isTrial`: Slipway started it by kexec, so a reboot returns to the former commit. */
 export type BootedImage = { readonly commit: string; readonly isTrial: boolean; readonly bootId: string };
 
 /** Kernel argument of a trial boot. */
