@@ -52,7 +52,8 @@ export async function changeImage(deps: Deps, on: OnHost, change: ImageChange): 
 }
 
 async function bootOnce(deps: Deps, on: OnHost, { image, bootId, until }: Extract<ImageChange, { part: 'boot' }>): Promise<BootedImage> {
-  if ((await glance(deps, on))?.bootId === bootId) {
+  // Waits for any answer, because a host that is away may not have been told yet.
+  if ((await waitFor(deps, on, until, () => true))?.bootId === bootId) {
     const options = { signal: on.signal, timeoutMs: changeTimeoutMs };
     await createRunOnHost(deps.runner)(on.host, 'booting the new image', bootImageOnceScript(image), options);
   }
@@ -71,7 +72,9 @@ async function leaveTrial(deps: Deps, on: OnHost, timeoutMs: number): Promise<vo
   // After a cancel, the whole trial may be left, and then the boot of the former image.
   const until = deps.now() + 2 * timeoutMs + trialGraceSeconds * 1000;
   if ((await waitFor(deps, on, until, ({ isTrial }) => !isTrial)) !== undefined) return;
-  throw new HostImageError(`host ${host.name} does not answer with it. Switch the host off and on: its boot loader starts that image.`);
+  throw new HostImageError(
+    `host ${host.name} has not rebooted in time. Switch it off and on: its boot loader still starts the former image.`,
+  );
 }
 
 /** Returns undefined if the host does not show what is wanted by `until` (epoch milliseconds). */

@@ -79,7 +79,7 @@ test.for([
 ] as const)('a host %s goes back to its former image', async ([, unit, reason]) => {
   const { run, succeed } = lab.installed();
   // Without --force, the manifest may not change what an undo has set.
-  const { code, stdout, stderr } = await run([...(await withImage(await withBroken(unit), '3m')), '--force'], slowly);
+  const { code, stdout, stderr } = await run([...(await withImage(await withBroken(unit), '4m')), '--force'], slowly);
   expect(code).not.toBe(0);
   expect(stdout + stderr).toMatch(reason);
   expect(stdout + stderr).toContain(`It runs image ${first.slice(0, 12)} again`);
