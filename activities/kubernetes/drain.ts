@@ -4,6 +4,7 @@ import type { DrainRule } from '../../api/drain-rule.ts';
 import { decideDrain, decidePods, nameOf, type PodDecision } from '../../domain/drain/decide-drain.ts';
 import type { EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import { needsNamespaces } from '../../domain/drain/drain-rules.ts';
+import { dnsNamespace, isDnsPod, keepDns } from '../../domain/drain/keep-dns.ts';
 import type { NodeStanding } from '../../domain/drain/node-standing.ts';
 import type { Progress } from '../progress.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
@@ -47,7 +48,9 @@ export async function drain(request: {
     const standing = await request.lookAtNode();
     const pods = await maintenance.listPods(access, node, signal);
     const namespaces = needsNamespaces(rules) ? await maintenance.listNamespaces(access, signal) : undefined;
-    const decisions = decidePods(pods, standing, { rules, ...defined({ namespaces }) });
+    const dnsPods = pods.some(isDnsPod) ? (await maintenance.listPodsOfNamespace(access, dnsNamespace, signal)).filter(isDnsPod) : [];
+    const wanted = decidePods(pods, standing, { rules, ...defined({ namespaces }) });
+    const decisions = keepDns(wanted, { dnsPods, elapsedMs: request.elapsedMs(), ...defined({ timeoutMs }) });
     const graceSeconds = standing === 'answers' ? undefined : unreachableGraceSeconds;
     const answers = new Map<string, EvictionAnswer>();
     // Evicts one Pod after the other, because a budget that allows one disruption refuses the second of two parallel requests.

@@ -1,5 +1,6 @@
 import { ApiException, type V1Pod, type V1Taint, type V1Node } from '@kubernetes/client-node';
 import { defined } from '../../api/defined.ts';
+import { isPodReady } from '../../domain/addons/workload-objects.ts';
 import type { DrainPod, EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import { breakfixTaint } from '../../domain/node/breakfix-taint.ts';
 import { decideCordon, decideUncordon } from '../../domain/node/cordon.ts';
@@ -188,7 +189,8 @@ function answerOf(error: unknown): EvictionAnswer {
   return readEvictionRefusal(error.code, error.body);
 }
 
-function readPod({ metadata, spec, status }: V1Pod): DrainPod {
+function readPod(pod: V1Pod): DrainPod {
+  const { metadata, spec, status } = pod;
   const controller = metadata?.ownerReferences?.find((owner) => owner.controller === true);
   const deleting = metadata?.deletionTimestamp;
   const claims =
@@ -206,6 +208,7 @@ function readPod({ metadata, spec, status }: V1Pod): DrainPod {
     emptyDir: spec?.volumes?.some((volume) => volume.emptyDir !== undefined) ?? false,
     ...(claims.length === 0 ? {} : { claims }),
     phase: phases.find((phase) => phase === status?.phase) ?? 'Unknown',
+    ...(isPodReady(pod) && { ready: true }),
     ...(deleting === undefined ? {} : { deletingSince: new Date(deleting).getTime() }),
   };
 }

@@ -10,7 +10,7 @@ import type { NodeStanding } from './node-standing.ts';
  * leave    do nothing: the Pod belongs to a DaemonSet, is static, has ended, or is skipped by a label or rule
  * wait     the Pod is being deleted already
  * complete wait until the Pod ends by itself
- * later    do nothing until the Pods of a lower order are gone
+ * later    do nothing until the Pods of a lower order are gone, or another DNS Pod is ready
  */
 export type PodDecision = {
   readonly pod: DrainPod;

@@ -17,6 +17,8 @@ export type DrainPod = {
   /** PersistentVolumeClaims that the Pod uses, each as "namespace/name". Undefined: none. */
   readonly claims?: readonly string[];
   readonly phase: 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
+  /** True if the Pod's condition Ready is true. */
+  readonly ready?: true;
   /** Epoch milliseconds since when the Pod is being deleted. Undefined: it is not. */
   readonly deletingSince?: number;
 };
