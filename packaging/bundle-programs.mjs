@@ -1,6 +1,7 @@
 // @ts-check
-import { join, relative, sep } from 'node:path';
+import { relative, sep } from 'node:path';
 import { build } from 'rolldown';
+import { temporalMessages, withoutUnusedMessages } from './temporal-messages.mjs';
 
 /** @typedef {{program: string, to: string}} Paths the program's first module; the folder for the bundle, whose main.mjs runs it */
 
@@ -41,7 +42,7 @@ async function bundle({ program, to }, external) {
       {
         name: 'temporal-messages',
         transform(code, id) {
-          return id.endsWith(temporalMessages) ? { code: withoutOthersMessages(code), map: null } : undefined;
+          return id.endsWith(temporalMessages) ? { code: withoutUnusedMessages(code), map: null } : undefined;
         },
       },
       {
@@ -64,21 +65,4 @@ async function bundle({ program, to }, external) {
     },
   });
   return own;
-}
-
-const temporalMessages = join('@temporalio', 'proto', 'protos', 'json-module.js');
-
-/**
- * Removes the Protobuf message types that only Temporal workers and Temporal Cloud use. Temporal's client builds a class for every type at
- * start-up, which takes a sixth of a short command's time.
- * @param {string} code which hands one large object to `addJSON`
- */
-function withoutOthersMessages(code) {
-  const call = '.addJSON(';
-  const [start, end] = [code.indexOf(call) + call.length, code.lastIndexOf('});') + 1];
-  const { coresdk: _workers, ...messages } = JSON.parse(code.slice(start, end));
-  delete messages.temporal.nested.api.nested.cloud;
-  delete messages.grpc.nested.gateway;
-  // Emits the Protobuf definitions as a JSON.parse call, because V8 parses JSON faster than an object literal.
-  return `${code.slice(0, start)}JSON.parse(${JSON.stringify(JSON.stringify(messages))})${code.slice(end)}`;
 }
