@@ -102,6 +102,11 @@ export const variables = /** @type {const} */ ({
     meaning: 'the Chromium or Google Chrome that the test of the Web UI uses',
   },
   SLIPWAY_TEST_FULL: { for: 'tests', default: '', meaning: '`1`: also what `npm run test:full` adds' },
+  SLIPWAY_TEST_PLAIN_WORKER: {
+    for: 'tests',
+    default: '',
+    meaning: "`1`: workflow tests leave Temporal's worker unchanged, and take longer",
+  },
   SLIPWAY_TEST_SEED: { for: 'tests', default: '', meaning: 'the seed that a test has printed, to repeat its random choices' },
 });
 

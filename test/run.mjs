@@ -8,35 +8,37 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describeTime } from './describe-time.mjs';
 import { runCheck } from './run-check.mjs';
+import { slowParts } from './slow-parts.mjs';
 import { stopRunning } from './spawn-watched.mjs';
 import { renderTotals } from './totals.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const output = join(root, 'test-output');
 const minute = 60_000;
-/** Time limit for all checks, twice as long as they usually take. A check that hangs is found earlier, by its silence. */
-const deadline = Date.now() + (process.env['SLIPWAY_TEST_FULL'] === '1' ? 300 : 80) * minute;
-const silentMs = 15 * minute;
+const isFull = process.env['SLIPWAY_TEST_FULL'] === '1';
+const startedAt = Date.now();
+/** Time limit for all checks, or for each one in the full run. A check that hangs is found earlier, by its silence. */
+const limitMs = 80 * minute;
+// An emulated machine is silent for a long time.
+const silentMs = (isFull ? 40 : 15) * minute;
 
 /** @typedef {import('./run-check.mjs').Check} Check */
 
+/** @param {string} name @param {readonly string[]} selection arguments of Vitest @returns {Check} */
+const tests = (name, selection) => ({
+  name,
+  command: ['vitest', 'run', ...selection, '--reporter=default', `--reporter=${join(root, 'test', 'vitest-report.mjs')}`],
+  report: join(output, `${name.replaceAll(' ', '-')}.json`),
+});
+
+const slowFolders = ['test/full/**', 'test/workflow/{full,fault-matrix}/**'];
+
 /** @param {string} project @param {{name?: string, without?: readonly string[]}} [part] @returns {Check} */
-const vitest = (project, { name = `${project} tests`, without = [] } = {}) => {
-  const report = join(output, `${name.replaceAll(' ', '-')}.json`);
-  return {
-    name,
-    command: [
-      'vitest',
-      'run',
-      '--project',
-      `${project}*`,
-      ...without.flatMap((files) => ['--exclude', files]),
-      '--reporter=default',
-      `--reporter=${join(root, 'test', 'vitest-report.mjs')}`,
-    ],
-    report,
-  };
-};
+const vitest = (project, { name = `${project} tests`, without = [] } = {}) =>
+  tests(name, ['--project', `${project}*`, ...[...without, ...slowFolders].flatMap((files) => ['--exclude', files])]);
+
+/** @param {Check} check @param {readonly string[]} prefix a program that runs the check's own @returns {Check} */
+const under = (check, prefix) => ({ ...check, command: [...prefix, ...check.command] });
 
 /**
  * Returns the check for a part of the project e2e. It selects its files by excluding all others, because a second run adds the failed files
@@ -60,7 +62,13 @@ const withoutClusters = [
   // One checker, because each further one would check the shared types again, which doubles the CPU time.
   { name: 'types', command: [...collectLess, 'tsc', '--noEmit', '--checkers', '1'] },
   { name: 'lint', command: [...collectLess, 'oxlint', '--type-aware', '--deny-warnings'] },
-  e2e('package', ['test/e2e/!(package).test.ts', 'test/{contract,full}/**']),
+  e2e('package', ['test/e2e/!(package).test.ts', 'test/contract/**']),
+];
+
+/** @type {readonly Check[]} */
+const slow = [
+  under(vitest('workflow', { name: 'plain-worker' }), ['env', 'SLIPWAY_TEST_FULL=', 'SLIPWAY_TEST_PLAIN_WORKER=1']),
+  ...Object.entries(slowParts).map(([name, paths]) => tests(name, paths)),
 ];
 
 /**
@@ -70,13 +78,14 @@ const withoutClusters = [
  */
 const stages = [
   [
-    withoutClusters.map((check) => ({ ...check, command: [...lowPriority, ...check.command] })),
+    withoutClusters.map((check) => under(check, lowPriority)),
     [e2e('clusters', ['test/e2e/@(package|in-memory|take-over).test.ts', 'test/contract/**'])],
   ],
   [
-    [vitest('workflow'), e2e('contracts', ['test/{e2e,full}/**'])],
-    [e2e('commands', ['test/e2e/!(in-memory|take-over).test.ts', 'test/{contract,full}/**']), vitest('integration')],
+    [vitest('workflow'), e2e('contracts', ['test/e2e/**'])],
+    [e2e('commands', ['test/e2e/!(in-memory|take-over).test.ts', 'test/contract/**']), vitest('integration')],
   ],
+  [isFull ? slow : []],
 ];
 
 for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP'])) {
@@ -96,6 +105,7 @@ async function run(check, isAside) {
   /** @param {string} text */
   const write = (text) => void (isAside ? (kept += text) : process.stdout.write(text));
   if (!isAside) process.stdout.write(`\n=== ${check.name} ===\n`);
+  const deadline = (isFull ? Date.now() : startedAt) + limitMs;
   const result = await runCheck(check, { root, deadline, silentMs, write });
   process.stdout.write(`${kept}=== ${check.name}: ${result.failed === 0 ? 'ok' : 'FAILED'} after ${describeTime(result.ms)} ===\n`);
   return result;

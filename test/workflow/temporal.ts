@@ -145,5 +145,5 @@ function installRuntime(): void {
   isInstalled = true;
   const filter = { core: 'ERROR', other: 'ERROR' } as const;
   Runtime.install({ logger: new DefaultLogger('ERROR'), telemetryOptions: { logging: { forward: {}, filter } } });
-  economizeSandbox();
+  if (process.env['SLIPWAY_TEST_PLAIN_WORKER'] !== '1') economizeSandbox();
 }

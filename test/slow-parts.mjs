@@ -1,0 +1,60 @@
+// @ts-check
+
+/** @param {string} folder @returns {(...names: string[]) => string[]} A name is a test file, or a folder if it ends with a slash. */
+const inFolder =
+  (folder) =>
+  (...names) =>
+    names.map((name) => `${folder}/${name}${name.endsWith('/') ? '' : '.test.ts'}`);
+const [full, matrix] = [inFolder('test/full'), inFolder('test/workflow/fault-matrix')];
+
+/** The tests that only `npm run test:full` runs, in parts of at most 40 minutes on two cores. Each value lists paths. */
+export const slowParts = {
+  'long-workflows': ['test/workflow/full/'],
+  'matrix-scale': matrix('workers', 'control-plane', 'autoscaler', 'pools'),
+  'matrix-change': matrix('rollouts', 'remediation'),
+  'matrix-recover': matrix('recovery', 'recover-onto'),
+  programs: full(
+    'backup-memory',
+    'demo-simulated',
+    'node-versions',
+    'postgresql-versions',
+    'program-options',
+    'scheduler',
+    'temporal-upgrade',
+    'ssh/',
+  ),
+  docker: full('docker/', 'seams', 'two-engines'),
+  clouds: full('alibaba-ecs', 'ec2', 'oss', 'openstack/program'),
+  openstack: full('openstack/cluster'),
+  compose: full('compose/'),
+  creates: full('create-under-faults', 'endings', 'manifest-fields'),
+  kills: full('kill-worker', 'kill-worker-joins', 'stopped-leader'),
+  scales: full('scale', 'scale-1-3-5-3-1', 'autoscaler'),
+  upgrades: full('upgrade-3-2', 'side-by-side', 'flannel'),
+  minors: full('upgrade-all-minors', 'fleet'),
+  repairs: full('remediation', 'node-problems', 'maintenance'),
+  backups: full('backup', 'backup-schedule', 'adopt', 'recover-refusals'),
+  recoveries: full('recover-2-of-3', 'recover-from', 'recover-from-nothing'),
+  safeguards: full('safeguards', 'safeguards-later', 'own-encryption'),
+  workloads: full('helm', 'data', 'access'),
+  advice: full('next-commands', 'next-commands-docker', 'hosts/next-commands'),
+  'hosts-cluster': full('hosts/cluster'),
+  'hosts-software': full(
+    'hosts/install',
+    'hosts/disks',
+    'hosts/provider',
+    'hosts/package-managers',
+    'hosts/other-systems',
+    'hosts/read-only-usr',
+  ),
+  'hosts-upgrades': full('hosts/first-cluster', 'hosts/upgrade-in-place', 'hosts/data'),
+  'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),
+  'hosts-network': full('hosts/egress', 'hosts/jump-host'),
+  'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),
+  'hosts-pools': full('hosts/provisioner', 'hosts/recover-pool', 'hosts/autoscaler', 'hosts/cloud-controller'),
+  'vm-server': full('hosts/server'),
+  'vm-arm64': full('hosts/arm64'),
+  'vm-libvirt': full('hosts/libvirt'),
+  'vm-image': full('hosts/immutable'),
+  'vm-reinstall': full('hosts/reinstall'),
+};
