@@ -45,7 +45,8 @@ beforeEach(async () => {
     docker,
   });
   await lendHosts(access.inventory, lent);
-  await inHost(`systemctl stop containerd; apt-get purge --yes containerd runc containernetworking-plugins curl; apt-get clean`);
+  // apt-get would remove nothing once it no longer knows one of these packages.
+  await inHost('systemctl stop containerd; dpkg --purge containerd runc containernetworking-plugins curl && apt-get clean');
   await inHost('rm -rf /var/lib/slipway /var/lib/containerd /etc/containerd /etc/systemd/system/containerd.service');
 });
 
