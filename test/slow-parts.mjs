@@ -56,5 +56,6 @@ export const slowParts = {
   'vm-arm64': full('hosts/arm64'),
   'vm-libvirt': full('hosts/libvirt'),
   'vm-image': full('hosts/immutable'),
+  'vm-bad-image': full('hosts/bad-image'),
   'vm-reinstall': full('hosts/reinstall'),
 };

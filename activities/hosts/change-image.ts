@@ -21,7 +21,7 @@ import { restartHost } from './restart-host.ts';
 import { createRunOnHost } from './run-on-host.ts';
 
 const lookTimeoutMs = 30_000;
-const changeTimeoutMs = 8 * 60_000;
+const changeTimeoutMs = 30 * 60_000;
 const downloadTimeoutMs = 2 * 3_600_000;
 const pollMs = 2_000;
 

@@ -34,7 +34,7 @@ async function update(input: StepInput, run: StepRun): Promise<StepResult | PutO
   const did = `runs image ${shortCommit(image.commit)}`;
   if (found.commit === image.commit && !found.isTrial) {
     // Repeats "keep", because an earlier run of this step may have stopped before it removed the host's trial timer.
-    await run.phase('keep image', ({ remote }) => remote.changeImage({ ...task, part: 'keep' }));
+    await run.phase('keep image', ({ delivery }) => delivery.changeImage({ ...task, part: 'keep' }));
     return { did };
   }
   await emptyNode(input, run);
@@ -73,7 +73,7 @@ async function tryImage(input: StepInput, task: ImageTask, run: StepRun): Promis
   if (missing !== undefined) return `${late}, Slipway still waited for ${missing}`;
   const failing = await waitForChecks(input, run, until);
   if (failing.length > 0) return `${late}, ${failing.join('; ')}`;
-  const kept = await run.phase('keep image', ({ remote }) => remote.changeImage({ ...task, part: 'keep' }));
+  const kept = await run.phase('keep image', ({ delivery }) => delivery.changeImage({ ...task, part: 'keep' }));
   return kept.commit === commit ? undefined : 'the host rebooted during the trial';
 }
 

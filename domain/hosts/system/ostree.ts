@@ -18,6 +18,12 @@ const rebootOnFailure = 'panic=10 rd.shell=0 rd.emergency=reboot systemd.crash_r
 const listDeployments = `deployments() { LC_ALL=C ostree admin status | sed -n 's/^\\([* ]\\) [^ ]* \\([0-9a-f]\\{64\\}\\)[.].*/\\1\\2/p' | tr -d ' '; }
 booted() { deployments | sed -n 's/^[*]//p'; }`;
 
+/** Begins a script that changes the host. It waits for an earlier one, which may still run if its connection was lost. */
+const alone = `set -eu
+exec 9>/run/slipway-ostree.lock
+flock 9
+${listDeployments}`;
+
 /** Prints the booted commit as "image=…", if the host has one. */
 export const sayImage = `${listDeployments}
 [ ! -e /run/ostree-booted ] || echo "image=$(booted)"`;
@@ -38,7 +44,7 @@ export function readBootedImage(stdout: string): BootedImage | { readonly refuse
 
 /** Downloads a commit, unless the host has all of it. */
 export function pullImageScript({ url, commit }: HostImage): string {
-  return `set -eu
+  return `${alone}
 if ostree show ${quote(commit)} >/dev/null 2>&1 && [ ! -e /ostree/repo/state/${quote(commit)}.commitpartial ]; then exit 0; fi
 ${useProxy}
 ostree remote add --force --no-gpg-verify slipway ${quote(url)}
@@ -52,10 +58,12 @@ const removeTimer = `rm -f ${units}/slipway-trial.timer ${units}/slipway-trial.s
 export const trialGraceSeconds = 60;
 
 /** Removes the deployments of a commit, except the booted one. */
-export function dropImageScript({ commit }: HostImage): string {
-  return `set -eu
-${listDeployments}
-while line=$(deployments | grep -nxF -m 1 ${quote(commit)}); do ostree admin undeploy $((\${line%%:*} - 1)); done`;
+export function dropImageScript(image: HostImage): string {
+  return `${alone}\n${undeploy(image)}`;
+}
+
+function undeploy({ commit }: HostImage): string {
+  return `while line=$(deployments | grep -nxF -m 1 ${quote(commit)}); do ostree admin undeploy $((\${line%%:*} - 1)); done`;
 }
 
 /** Deploys a commit behind the default one, with today's /etc and a timer that ends a trial boot. */
@@ -67,16 +75,16 @@ DefaultDependencies=no
 IgnoreOnIsolate=yes`;
   const timer = `${unit}\n[Timer]\nOnBootSec=${Math.ceil(image.timeoutMs / 1000) + trialGraceSeconds}\nAccuracySec=1`;
   const service = `${unit}\nSuccessAction=reboot-force\nFailureAction=reboot-force\n[Service]\nType=oneshot\nExecStart=/bin/true`;
-  // The reference keeps the commit when an earlier deployment of it is removed.
-  return `set -eu
+  // The reference keeps the commit when an earlier deployment of it is removed. Pruning is left to later, because the Node is drained.
+  return `${alone}
 ostree refs --force --create=slipway/next ${quote(image.commit)}
-${dropImageScript(image)}
+${undeploy(image)}
 trap ${quote(removeTimer)} EXIT
 mkdir -p ${units}/sysinit.target.wants
 echo ${quote(timer)} >${units}/slipway-trial.timer
 echo ${quote(service)} >${units}/slipway-trial.service
 ln -sf ../slipway-trial.timer ${units}/sysinit.target.wants/
-ostree admin deploy --not-as-default ${quote(image.commit)}`;
+ostree admin deploy --not-as-default --no-prune ${quote(image.commit)}`;
 }
 
 /** Boots a deployed commit without telling the boot loader, one second later so that the SSH command can still return. */
@@ -96,8 +104,7 @@ exit 1`;
 
 /** Makes the booted commit the default, if it is the given one. The former commit's files stay, so that an undo needs no download. */
 export function keepImageScript({ commit }: HostImage): string {
-  return `set -eu
-${listDeployments}
+  return `${alone}
 [ "$(booted)" = ${quote(commit)} ] || exit 0
 # Older versions of ostree have no set-default.
 while first=$(deployments | head -n 1); [ "$first" != ${quote(`*${commit}`)} ]; do

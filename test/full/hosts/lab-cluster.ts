@@ -43,7 +43,7 @@ export function useLab(name: string) {
     installed,
     write,
     hypervisor: () => hypervisor,
-    parameters: () => ({ uri: hypervisor.uri, image: 'cloud.img', virtType: 'qemu', cpu: 1, memory: '2Gi', disk: '16Gi' }),
+    parameters: () => ({ uri: hypervisor.uri, image: 'cloud.img', virtType: 'qemu', cpu: 2, memory: '2Gi', disk: '16Gi' }),
     /** Returns the worker's name, and its line of `kubectl get nodes --output=wide`. */
     async worker() {
       const kubectl = await kubectlFor(installed(), 'lab');
