@@ -66,10 +66,9 @@ function findCalls() {
 function keepUsed({ nested = {} }, used, keepsAll) {
   const kept = Object.entries(nested).flatMap(([name, inner]) => {
     if (inner.methods !== undefined) {
-      const methods = Object.entries(inner.methods)
-        .filter(([method]) => used.has(`${method}()`))
-        .map(([method, { requestType, responseType }]) => [method, { requestType, responseType }]);
-      for (const [method] of methods) used.add(`${method}Request`).add(`${method}Response`);
+      const called = Object.entries(inner.methods).filter(([method]) => used.has(`${method}()`));
+      for (const [, { requestType, responseType }] of called) used.add(requestType).add(responseType);
+      const methods = called.map(([method, { requestType, responseType }]) => [method, { requestType, responseType }]);
       return [[name, { methods: Object.fromEntries(methods) }]];
     }
     const isMessage = inner.fields !== undefined || inner.values !== undefined;
