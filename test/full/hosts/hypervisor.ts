@@ -68,7 +68,8 @@ virsh net-create /dev/stdin <<END
 <network xmlns:dnsmasq="http://libvirt.org/schemas/network/dnsmasq/1.0">
   <name>default</name><forward mode="open"/><bridge name="lab" stp="off"/>
   <ip address="${address}" prefix="$prefix"><dhcp><range start="${at(200)}" end="${at(220)}"/></dhcp></ip>
-  <dnsmasq:options><dnsmasq:option value="dhcp-option=option:router,$gateway"/></dnsmasq:options>
+  <!-- A machine keeps its address when a new system gives it another client ID. -->
+  <dnsmasq:options><dnsmasq:option value="dhcp-option=option:router,$gateway"/><dnsmasq:option value="dhcp-ignore-clid"/></dnsmasq:options>
 </network>
 END
 ip link set eth0 master lab

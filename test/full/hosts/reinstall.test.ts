@@ -29,7 +29,7 @@ virsh start "$2"
 `;
 
 test('a reprovision gives a listed virtual machine a fresh system with a new host key, and its new Machine joins', async () => {
-  const { succeed } = lab.installed();
+  const { run, succeed } = lab.installed();
   const { key, uri } = lab.hypervisor();
   const hostKey = createSshKey('server');
   const { ask } = askProvisioner({ command: libvirt, env: process.env, parameters: lab.parameters() });
@@ -57,7 +57,10 @@ test('a reprovision gives a listed virtual machine a fresh system with a new hos
   const before = await lab.worker();
   await succeed(['ssh', before.name, '--', 'sudo', 'touch', '/etc/broken']);
 
-  await succeed(['remediate', before.name, '--action', 'reprovision'], slowly);
+  // The pool has no other host, so the operation is Blocked until this one is free again.
+  const { stderr } = await run(['remediate', before.name, '--action', 'reprovision'], slowly);
+  expect(stderr).toContain('the operation continues by itself once a host is free');
+  await expect.poll(() => succeed(['get', 'remediations']), { interval: 15_000, timeout: slowly.silenceMs }).toContain('Replaced');
   const after = await lab.worker();
   expect(after.name).not.toBe(before.name);
   expect(after.line).toMatch(/ Ready /);
