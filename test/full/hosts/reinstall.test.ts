@@ -69,5 +69,5 @@ test('a reprovision gives a listed virtual machine a fresh system with a new hos
   expect(hostKey.publicKey).not.toContain(publicLine);
   expect(await succeed(['host', 'describe', 'server'])).toContain(publicLine);
   // The manifest still names the former host key.
-  expect(await succeed(apply)).toContain('unchanged');
+  expect(await run(apply)).toMatchObject({ code: 0, stderr: expect.stringContaining('is unchanged') });
 });
