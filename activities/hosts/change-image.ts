@@ -52,7 +52,7 @@ export async function changeImage(deps: Deps, on: OnHost, change: ImageChange): 
 }
 
 async function bootOnce(deps: Deps, on: OnHost, { image, bootId, until }: Extract<ImageChange, { part: 'boot' }>): Promise<BootedImage> {
-  // Waits for any answer, because a host that is away may not have been told yet.
+  // Waits until the host answers, because only its boot ID shows whether an earlier attempt has run the kexec.
   if ((await waitFor(deps, on, until, () => true))?.bootId === bootId) {
     const options = { signal: on.signal, timeoutMs: changeTimeoutMs };
     await createRunOnHost(deps.runner)(on.host, 'booting the new image', bootImageOnceScript(image), options);

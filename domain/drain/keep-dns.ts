@@ -24,7 +24,7 @@ export function keepDns(
   const serving = dnsPods.filter(({ ready, deletingSince }) => ready === true && deletingSince === undefined);
   const last = serving.at(-1);
   if (last === undefined || serving.some(({ uid }) => !evicted.has(uid))) return decisions;
-  // A Pod on this Node counts too, because its eviction brings a successor. One that no Node can take does not.
+  // Counts Pods on the drained Node too, because Kubernetes replaces them once evicted. Unscheduled Pods may never start.
   const isAnotherComing = dnsPods.some(
     ({ uid, node, phase }) => uid !== last.uid && node !== undefined && phase !== 'Failed' && phase !== 'Succeeded',
   );

@@ -18,7 +18,7 @@ const rebootOnFailure = 'panic=10 rd.shell=0 rd.emergency=reboot systemd.crash_r
 const listDeployments = `deployments() { LC_ALL=C ostree admin status | sed -n 's/^\\([* ]\\) [^ ]* \\([0-9a-f]\\{64\\}\\)[.].*/\\1\\2/p' | tr -d ' '; }
 booted() { deployments | sed -n 's/^[*]//p'; }`;
 
-/** Begins a script that changes the host. It waits for an earlier one, which may still run if its connection was lost. */
+/** First lines of a script that changes ostree's state. They take a lock, because a script whose connection was lost may still run. */
 const alone = `set -eu
 exec 9>/run/slipway-ostree.lock
 flock 9
@@ -75,7 +75,7 @@ DefaultDependencies=no
 IgnoreOnIsolate=yes`;
   const timer = `${unit}\n[Timer]\nOnBootSec=${Math.ceil(image.timeoutMs / 1000) + trialGraceSeconds}\nAccuracySec=1`;
   const service = `${unit}\nSuccessAction=reboot-force\nFailureAction=reboot-force\n[Service]\nType=oneshot\nExecStart=/bin/true`;
-  // The reference keeps the commit when an earlier deployment of it is removed. Pruning is left to later, because the Node is drained.
+  // The ref slipway/next keeps `undeploy` from pruning the commit. --no-prune shortens the time for which the Node is drained.
   return `${alone}
 ostree refs --force --create=slipway/next ${quote(image.commit)}
 ${undeploy(image)}
