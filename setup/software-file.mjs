@@ -19,7 +19,7 @@ import { writeTar } from './tar-files.mjs';
 const rootfs = fileURLToPath(new URL('../node-image/rootfs', import.meta.url));
 
 /** Raise it when this file or software-images.mjs writes something else, so that set-up replaces existing software files. */
-const revision = 1;
+const revision = 2;
 
 /**
  * Folder on a host for the programs of each part; all of them, unless `only` names some. The runtime has folders of its own, so that it

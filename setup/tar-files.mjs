@@ -46,7 +46,7 @@ export async function writeTar(path, entries) {
   const tar = (await tarStream()).pack();
   const hash = createHash('sha256');
   const hashing = new PassThrough().on('data', (/** @type {Buffer} */ chunk) => hash.update(chunk));
-  const compress = path.endsWith('.tgz') ? createGzip({ level: 1, chunkSize: 1024 * 1024 }) : new PassThrough();
+  const compress = path.endsWith('.tgz') ? createGzip({ chunkSize: 1024 * 1024 }) : new PassThrough();
   const addAll = async () => {
     for (const entry of entries) await add(tar, entry);
     tar.finalize();
