@@ -31,16 +31,17 @@ export function withoutUnusedMessages(code) {
   const [start, end] = [code.indexOf(call) + call.length, code.lastIndexOf('});') + 1];
   const { temporal, google, grpc } = JSON.parse(code.slice(start, end));
   delete temporal.nested.api.nested.cloud;
-  const used = findCalls();
+  const used = { calls: findCalls(), messages: new Set() };
   for (;;) {
-    const before = used.size;
+    const before = used.messages.size;
     const { nested } = keepUsed({ nested: { temporal, google, grpc } }, used, false);
+    if (used.messages.size > before) continue;
     // Emits a JSON.parse call, because V8 parses JSON faster than an object literal.
-    if (used.size === before) return `${code.slice(0, start)}JSON.parse(${JSON.stringify(JSON.stringify(nested))})${code.slice(end)}`;
+    return `${code.slice(0, start)}JSON.parse(${JSON.stringify(JSON.stringify(nested))})${code.slice(end)}`;
   }
 }
 
-/** Returns the methods that the CLI or Temporal's WorkflowClient may call, spelled as in Protobuf: "DescribeNamespace()". */
+/** Returns the methods that the CLI or Temporal's WorkflowClient may call, spelled as in Protobuf: "DescribeNamespace". */
 function findCalls() {
   const client = dirname(createRequire(import.meta.url).resolve('@temporalio/client'));
   const sources = [
@@ -52,29 +53,29 @@ function findCalls() {
     ),
   ];
   const calls = sources.flatMap((path) => [...readFileSync(path, 'utf8').matchAll(/\.([a-z])(\w+)\(/g)]);
-  return new Set(calls.map(([, first = '', rest]) => `${first.toUpperCase()}${rest}()`));
+  return new Set(calls.map(([, first = '', rest]) => `${first.toUpperCase()}${rest}`));
 }
 
 /**
- * Returns a package with only the methods and messages that `used` names, and adds to `used` what those refer to. Names are compared without their
- * packages, which may keep too much, but never too little.
+ * Returns a package with only the calls and messages that `used` names, and adds the messages that those refer to. Names are compared
+ * without their packages, which may keep too much, but never too little.
  * @param {Definition} definition
- * @param {Set<string>} used
+ * @param {{calls: ReadonlySet<string>, messages: Set<string>}} used
  * @param {boolean} keepsAll
  * @returns {Definition}
  */
 function keepUsed({ nested = {} }, used, keepsAll) {
   const kept = Object.entries(nested).flatMap(([name, inner]) => {
     if (inner.methods !== undefined) {
-      const called = Object.entries(inner.methods).filter(([method]) => used.has(`${method}()`));
-      for (const [, { requestType, responseType }] of called) used.add(requestType).add(responseType);
+      const called = Object.entries(inner.methods).filter(([method]) => used.calls.has(method));
+      for (const [, { requestType, responseType }] of called) used.messages.add(requestType).add(responseType);
       const methods = called.map(([method, { requestType, responseType }]) => [method, { requestType, responseType }]);
       return [[name, { methods: Object.fromEntries(methods) }]];
     }
     const isMessage = inner.fields !== undefined || inner.values !== undefined;
     if (!isMessage) return inner.nested === undefined ? [] : [[name, keepUsed(inner, used, keepsAll || namedBySdk.has(name))]];
-    if (!keepsAll && !used.has(name)) return [];
-    for (const type of typesIn(inner)) for (const part of type.split('.')) used.add(part);
+    if (!keepsAll && !used.messages.has(name)) return [];
+    for (const type of typesIn(inner)) for (const part of type.split('.')) used.messages.add(part);
     return [[name, inner]];
   });
   return { nested: Object.fromEntries(kept) };
