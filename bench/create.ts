@@ -6,6 +6,7 @@ import { prepareByHand } from './by-hand.ts';
 import { applyGenerated, deleteBySlipway, lastOperation, readState } from './by-slipway.ts';
 import { criticalPath, summarizePath } from './critical-path.ts';
 import { startInstallation } from './installation.ts';
+import { readContainersCpu } from './process-cost.ts';
 import { readSpans } from './read-spans.ts';
 import { renderReport } from './report.ts';
 import type { CreateResults, Round } from './results.ts';
@@ -66,6 +67,7 @@ async function measureCreate(size: Size, handFirst: boolean, idleMinutes: number
   try {
     const seconds = await applyGenerated(installation, name, size);
     const state = await readState(installation.client, name);
+    const machinesCpu = await readContainersCpu(state.machines.map((machine) => machine.name));
     const path = summarizePath(criticalPath(await readSpans(installation.client, state), lastOperation(state)));
     const workerMemory = (await installation.workerCost()).residentMiB;
     const idle = idleMinutes > 0 ? { idleTasksPerMinute: await countIdleTasks(installation.client, idleMinutes) } : {};
@@ -73,6 +75,7 @@ async function measureCreate(size: Size, handFirst: boolean, idleMinutes: number
     const round = {
       byHand: before.hand ?? (await byHand.measure(size)),
       slipway: seconds,
+      machinesCpu,
       delete: removal,
       path,
       load,

@@ -3,11 +3,12 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
 import { versions } from '../api/versions.mjs';
-import { docker, readInside } from '../test/e2e/harness/docker.ts';
+import { readInside } from '../test/e2e/harness/docker.ts';
 import { startTestHosts } from '../test/full/hosts/test-hosts.ts';
 import { applyManifest, scaleBySlipway } from './by-slipway.ts';
 import { compareHosts, perHost, type HostRound } from './host-results.ts';
 import { startInstallation } from './installation.ts';
+import { readContainersCpu } from './process-cost.ts';
 import { describeRun, parseWhole, print, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 
 /**
@@ -74,7 +75,7 @@ async function measureJoin(count: number): Promise<HostRound> {
   const [load = Number.NaN] = loadavg();
   const cost = async () => ({
     worker: (await installation.workerCost()).cpuSeconds,
-    hosts: (await Promise.all(workers.map((host) => readCpuSeconds(host.name)))).reduce((sum, each) => sum + each, 0),
+    hosts: await readContainersCpu(workers.map((host) => host.name)),
   });
   const deployment = `machinedeployment/${name}-md-0`;
   const before = await cost();
@@ -83,10 +84,4 @@ async function measureJoin(count: number): Promise<HostRound> {
   await scaleBySlipway(installation, deployment, 0);
   await Promise.all(workers.map((host) => readInside(host.name, forgetSoftware)));
   return { count, seconds, workerCpu: after.worker - before.worker, hostCpu: after.hosts - before.hosts, load };
-}
-
-/** Returns the CPU seconds of everything in a container since its start. */
-async function readCpuSeconds(container: string): Promise<number> {
-  const stats = await docker.getContainer(container).stats({ stream: false, 'one-shot': true });
-  return stats.cpu_stats.cpu_usage.total_usage / 1e9;
 }

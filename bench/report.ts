@@ -21,7 +21,7 @@ export function renderReport(results: CreateResults): string {
   return [
     renderTable({ header: ['SIZE', 'BY HAND', 'SLIPWAY', 'RATIO', 'DELETE', 'OUTSIDE ACTIVITIES', 'ROUNDS'], rows: summary }),
     ...(beside.length === 0 ? [] : [renderTable({ header: ['SIZE', 'PEER', 'SLIPWAY', 'RATIO'], rows: beside })]),
-    ...results.sizes.map((size) => renderPath(size)),
+    ...results.sizes.flatMap((size) => [renderPath(size), ...renderLimit(size, results.machine.cores)]),
     `Worker: ${workerMemory.empty.toFixed(0)} MiB before the first cluster, at most ${workerMemory.most.toFixed(0)} MiB with one.`,
     ...(idleTasksPerMinute === undefined ? [] : [`Idle cluster: ${idleTasksPerMinute.toFixed(1)} workflow tasks a minute.`]),
     '',
@@ -70,4 +70,10 @@ function renderPath(results: SizeResults): string {
     ['and the command line before and after', formatSeconds(slipway - path.totalMs / 1000), ''],
   ];
   return `Critical path of ${results.size} (the round of ${formatSeconds(slipway)}):\n\n${renderTable({ header: ['PHASE', 'TOOK', 'SHARE'], rows })}`;
+}
+
+/** Says how long the Machines' own processes keep all cores busy, which no create can undercut. */
+function renderLimit(results: SizeResults, cores: number): readonly string[] {
+  const cpu = middleRound(results)?.machinesCpu;
+  return cpu === undefined ? [] : [`The Machines used ${cpu.toFixed(0)} CPU seconds: ${formatSeconds(cpu / cores)} of ${cores} cores.`];
 }

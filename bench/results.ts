@@ -6,6 +6,8 @@ const round = z.object({
   /** Seconds that the tool given with --peer took to create the cluster. */
   peer: z.number().exactOptional(),
   slipway: z.number(),
+  /** CPU seconds of everything inside the Machines, until Slipway had created the cluster. */
+  machinesCpu: z.number().exactOptional(),
   delete: z.number(),
   /** Timings of the critical path when Slipway creates the cluster. */
   path: z.object({

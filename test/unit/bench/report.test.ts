@@ -35,6 +35,11 @@ test('the benchmark report compares Slipway with another tool if that was measur
   expect(renderReport({ ...results, sizes: [beside, large] })).toMatch(/SIZE +PEER +SLIPWAY +RATIO\n1\+1 +38\.0 s +19\.0 s +0\.50\n\n/);
 });
 
+test("the benchmark report spreads the Machines' CPU time over the cores", () => {
+  const rounds = [{ ...round(80, 50, 1000), machinesCpu: 85 }];
+  expect(renderReport({ ...results, sizes: [{ ...large, rounds }] })).toContain('The Machines used 85 CPU seconds: 42.5 s of 2 cores.');
+});
+
 test('the benchmark chart matches its golden file, and all its bars have the same scale', async () => {
   const chart = renderChart(results);
   await expect(chart).toMatchFileSnapshot('../../golden/bench/chart.svg');
