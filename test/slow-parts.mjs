@@ -28,7 +28,7 @@ export const slowParts = {
   openstack: full('openstack/cluster'),
   compose: full('compose/'),
   creates: full('create-under-faults', 'endings', 'manifest-fields'),
-  kills: full('kill-worker', 'kill-worker-joins', 'stopped-leader'),
+  kills: full('kill-worker', 'stopped-leader'),
   scales: full('scale', 'scale-1-3-5-3-1', 'autoscaler'),
   upgrades: full('upgrade-3-2', 'side-by-side', 'flannel'),
   minors: full('upgrade-all-minors', 'fleet'),

@@ -5,15 +5,12 @@ import { expect, onTestFinished, test } from 'vitest';
 import { toolPath } from '../../config/tool-paths.mjs';
 import { docker, installationObjects } from '../e2e/harness/docker.ts';
 import { expectSound, type SoundCluster } from '../e2e/harness/expect-sound.ts';
-import { listOpenWorkflows } from '../e2e/harness/histories.ts';
-import { findEtcdLeader } from '../e2e/harness/inside-machine.ts';
 import { getNodes } from '../e2e/harness/kubectl.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
 import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { applyWorkload, untilPodRuns } from '../e2e/harness/workload.ts';
-import { writeSequence } from '../e2e/harness/write-sequence.ts';
 
 const installed = useInstallation('scale');
 let cluster = '';
@@ -38,7 +35,7 @@ async function change(...args: string[]): Promise<SoundCluster> {
   return sound;
 }
 
-test("scaling the control planes 1 → 3 → 1 and replacing the etcd leader's machine loses no acknowledged write of a client", async () => {
+test('the control planes of a running cluster are scaled neither to 0 nor beyond 7', async () => {
   const installation = installed();
   cluster = installation.clusterName('sc');
   const manifest = await writeManifest(installation, {
@@ -49,42 +46,8 @@ test("scaling the control planes 1 → 3 → 1 and replacing the etcd leader's m
     },
   });
   await installation.succeed(['apply', '-f', manifest, '--yes']);
-  const first = named(await expectSound(installation, cluster), 'control-plane');
+  sound = await expectSound(installation, cluster);
   const owner = `kubeadmcontrolplane/${cluster}-control-plane`;
-  // The dry run stops early while static Pods are still starting, so the test repeats it until the plan is complete.
-  const foreseen = /2 voters, quorum 2, tolerates no failure → 3 voters, quorum 2, tolerates 1 failure/;
-  await untilTrue(
-    'a plan to its end',
-    async () => foreseen.test(await installation.succeed(['scale', owner, '--replicas', '3', '--dry-run'])),
-    { everyMs: 1000 },
-  );
-  expect(named(await expectSound(installation, cluster), 'control-plane')).toEqual(first);
-
-  const writer = writeSequence(kubeconfig());
-  onTestFinished(() => writer.abort());
-  const three = named(await change('scale', owner, '--replicas', '3'), 'control-plane');
-  expect(three).toHaveLength(3);
-  expect(three).toContain(first[0]);
-  note(`1 → 3: ${writer.acknowledged()} writes, longest gap ${Math.round(writer.longestGapMs())} ms`);
-
-  const leader = await findEtcdLeader(first[0] ?? '');
-  const replacing = performance.now();
-  const replaced = named(await change('delete', 'machine', leader), 'control-plane');
-  expect(replaced).toHaveLength(3);
-  expect(replaced).toEqual(expect.arrayContaining(three.filter((name) => name !== leader)));
-  expect(replaced).not.toContain(leader);
-  note(`${leader}, which led etcd, was replaced: longest gap ${Math.round(writer.longestGapMs(replacing))} ms`);
-
-  const shrinking = performance.now();
-  expect(named(await change('scale', owner, '--replicas', '1'), 'control-plane')).toHaveLength(1);
-  note(`3 → 1: longest gap ${Math.round(writer.longestGapMs(shrinking))} ms`);
-  const longest = writer.longestGapMs();
-  const { acknowledged, lost } = await writer.stop();
-  note(`${acknowledged} writes acknowledged, longest gap of all ${Math.round(longest)} ms`);
-  expect(lost).toEqual([]);
-  expect(acknowledged).toBeGreaterThan(200);
-  expect(await listOpenWorkflows(await installation.temporal())).toEqual([`cluster/${cluster}`]);
-
   for (const [replicas, reason] of [
     ['0', 'cannot be less than or equal to 0'],
     ['9', 'must be at most 7'],

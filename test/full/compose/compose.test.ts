@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Connection, WorkflowClient } from '@temporalio/client';
-import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { parsePayloadKeys, payloadConverter } from '../../../api/encrypted-payloads.ts';
 import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
@@ -52,15 +52,15 @@ beforeAll(async () => {
     SLIPWAY_TEMPORAL_METRICS_PORT: `${temporalMetrics}`,
     TEMPORAL_CODEC_ENDPOINT: `http://127.0.0.1:${codec}`,
   });
+  return async () => {
+    await sh('docker compose down --volumes --rmi local');
+    if (storeId !== undefined) await removeInstallation(storeId);
+    await installation.remove();
+    await removeStandIns();
+  };
 });
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') note(await sh('docker compose ps --all; docker compose logs --tail 20 | cut -c1-400'));
-});
-afterAll(async () => {
-  await sh('docker compose down --volumes --rmi local');
-  if (storeId !== undefined) await removeInstallation(storeId);
-  await installation.remove();
-  await removeStandIns();
 });
 
 /** Checks the cluster's consistency. Copies the PostgreSQL store to a directory first, because the test harness reads only file stores. */
