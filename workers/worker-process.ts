@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { Client } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
 import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
@@ -74,6 +75,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   };
   const control = await createControlWorker({ ...common, ...workflows }, activities);
   const host = await createHostWorkers(common, { ...workflows, host: config.host, activities: activities.host });
+  freeBuffersEarly();
 
   await client.workflow.start(workflowTypes.takeOver, {
     workflowId: takeOverWorkflowId,
@@ -118,6 +120,14 @@ async function endWithoutKey(
   if (!(await untilGone(file, { signal }))) return;
   Runtime.instance().logger.error("the store's key has been removed, so this worker stops", { file });
   stopWorkers(workers);
+}
+
+/**
+ * Makes Node 24 free short-lived Buffers in minor garbage collections, as Node 22 did. Its full collections would take half of the CPU time
+ * of a transfer over SSH (nodejs/node#61967). Call it after the workflow threads have started, because it shrinks the heaps of new threads.
+ */
+function freeBuffersEarly(): void {
+  if (process.versions.node.startsWith('24.')) setFlagsFromString('--scavenger-max-new-space-capacity-mb=8');
 }
 
 function installRuntime(config: WorkerConfig): Runtime {
