@@ -72,7 +72,7 @@ function renderPath(results: SizeResults): string {
   return `Critical path of ${results.size} (the round of ${formatSeconds(slipway)}):\n\n${renderTable({ header: ['PHASE', 'TOOK', 'SHARE'], rows })}`;
 }
 
-/** Says how long the Machines' own processes keep all cores busy, which no create can undercut. */
+/** Returns a line with the Machines' CPU time divided by the cores, which is a lower bound for the duration of the create. */
 function renderLimit(results: SizeResults, cores: number): readonly string[] {
   const cpu = middleRound(results)?.machinesCpu;
   return cpu === undefined ? [] : [`The Machines used ${cpu.toFixed(0)} CPU seconds: ${formatSeconds(cpu / cores)} of ${cores} cores.`];

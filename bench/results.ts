@@ -6,7 +6,7 @@ const round = z.object({
   /** Seconds that the tool given with --peer took to create the cluster. */
   peer: z.number().exactOptional(),
   slipway: z.number(),
-  /** CPU seconds of everything inside the Machines, until Slipway had created the cluster. */
+  /** CPU seconds that the Machines' containers used during Slipway's create. */
   machinesCpu: z.number().exactOptional(),
   delete: z.number(),
   /** Timings of the critical path when Slipway creates the cluster. */

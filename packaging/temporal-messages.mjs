@@ -57,8 +57,8 @@ function findCalls() {
 }
 
 /**
- * Returns a package with only the calls and messages that `used` names, and adds the messages that those refer to. Names are compared
- * without their packages, which may keep too much, but never too little.
+ * Returns a copy of a Protobuf package with only `used.calls` and `used.messages`. Extends `used.messages` by the types that they need, for
+ * the next pass. Compares names without their packages, so it also keeps an unused message that has the name of a used one.
  * @param {Definition} definition
  * @param {{calls: ReadonlySet<string>, messages: Set<string>}} used
  * @param {boolean} keepsAll

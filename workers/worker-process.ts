@@ -123,8 +123,8 @@ async function endWithoutKey(
 }
 
 /**
- * Makes Node 24 free short-lived Buffers in minor garbage collections, as Node 22 did. Its full collections would take half of the CPU time
- * of a transfer over SSH (nodejs/node#61967). Call it after the workflow threads have started, because it shrinks the heaps of new threads.
+ * Makes Node 24 free short-lived Buffers in minor garbage collections. Otherwise full collections take half of the CPU time of an SSH
+ * transfer (nodejs/node#61967). Must run after the workflow threads have started, because the flag gives later threads a smaller new space.
  */
 function freeBuffersEarly(): void {
   if (process.versions.node.startsWith('24.')) setFlagsFromString('--scavenger-max-new-space-capacity-mb=8');
