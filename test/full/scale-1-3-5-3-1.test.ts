@@ -109,6 +109,15 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write, even 
     const telling = victims.filter((name) => !silent.some((workflowId) => workflowId.endsWith(`/${name}/remove`)));
     expect(await movedFrom(telling)).toEqual(telling);
   };
+  const replaceLeader = async (harm?: (leader: string) => Promise<unknown>): Promise<void> => {
+    const before = await controlPlane();
+    const leader = await findEtcdLeader(before[0] ?? '');
+    await harm?.(leader);
+    await installation.succeed(['delete', 'machine', leader, '--yes']);
+    const after = await controlPlane();
+    expect(after).toHaveLength(before.length);
+    expect(before.filter((name) => !after.includes(name))).toEqual([leader]);
+  };
   /** Returns the Machines whose removal has moved etcd's leadership away from them, according to the workflow histories. */
   const movedFrom = async (machines: readonly string[]): Promise<readonly string[]> => {
     const dumps = decodePayloads(await dumpHistories(await installation.temporal(), `cluster/${cluster}/machine/`));
@@ -118,18 +127,18 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write, even 
     );
   };
 
+  // Repeats the dry run, because its plan ends early while static Pods are still starting.
+  const quorums = '2 voters, quorum 2, tolerates no failure → 3 voters, quorum 2, tolerates 1 failure';
+  const isForeseen = async () => (await installation.succeed(['scale', owner, '--replicas', '3', '--dry-run'])).includes(quorums);
+  await untilTrue('a plan that shows the quorum', isForeseen, { everyMs: 1000 });
+  expect(await controlPlane()).toHaveLength(1);
+
   await stretch('1 → 3', () => killing(joinPhases, 0, () => scaleTo(3)));
+  await stretch('the running leader replaced', () => replaceLeader());
   await stretch('3 → 5', () => killing(joinPhases, 1, () => scaleTo(5)));
-  await stretch('the leader’s container removed by force, and replaced', async () => {
-    const before = await controlPlane();
-    const leader = await findEtcdLeader(before[0] ?? '');
-    await docker.getContainer(leader).remove({ force: true });
-    note(`docker rm -f ${leader}, which led etcd`);
-    await installation.succeed(['delete', 'machine', leader, '--yes']);
-    const after = await controlPlane();
-    expect(after).toHaveLength(5);
-    expect(after).not.toContain(leader);
-  });
+  await stretch('the leader’s container removed by force, and replaced', () =>
+    replaceLeader((leader) => docker.getContainer(leader).remove({ force: true })),
+  );
   await stretch('5 → 3', () => shrinkTo(3));
   await stretch('3 → 5, taken back at once', async () => {
     const before = await controlPlane();
