@@ -3,6 +3,7 @@ import { defined } from '../api/defined.ts';
 import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { guardApiServer } from '../domain/kubeadm/api-server-safeguards.ts';
 import { authenticationFile } from '../domain/kubeadm/authentication-config.ts';
+import { dnsPatch } from '../domain/kubeadm/dns-patch.ts';
 import { addonsConfigPath, uploadConfigPath, uploadKubeconfigPath } from '../domain/kubeadm/paths.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../domain/kubeadm/render-upgrade.ts';
 import {
@@ -103,6 +104,7 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
       if (addon === undefined) return;
       reportProgress({ phase: upgradePartNames.addons, waitingFor: 'static Pods of Machines that are gone to be removed' });
       await removeStaticPodsOfLostNodes({ workload, maintenance, access: apiAccess(task), signal });
+      await write(task, dnsPatch.path, dnsPatch.content);
       await write(task, addonsConfigPath, renderAddonsConfig({ desired, version }));
       await run(task, 'addons', others.length === 0 ? { addon } : {});
     },

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { dnsPatch } from '../../domain/kubeadm/dns-patch.ts';
 import { joinRegistrationOf } from '../../domain/kubeadm/node-registration.ts';
 import { discoveryPath, encryptionConfigPath, kubeadmConfigPath } from '../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../domain/kubeadm/render-config.ts';
@@ -45,7 +46,8 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
     if (role !== 'join-worker') {
       files.push(...certificateFiles(await secrets.loadPki(cluster.uid)));
       const { init, join } = desired.controlPlane;
-      files.push(...startupProbePatches(role === 'init' ? init : join).map((patch) => ({ ...patch, mode: '0600' })));
+      const patches = role === 'init' ? [...startupProbePatches(init), dnsPatch] : startupProbePatches(join);
+      files.push(...patches.map((patch) => ({ ...patch, mode: '0600' })));
     }
     files.push(...(await safeguardFiles(task, { bootstrapper, secrets })));
     const etcdImageTag = deps.etcdImageTag(machine.version);

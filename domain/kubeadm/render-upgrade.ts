@@ -4,6 +4,7 @@ import type { Machine } from '../state/machine.ts';
 import { clusterConfiguration } from './cluster-configuration.ts';
 import { kubeletConfiguration } from './component-configs.ts';
 import { criSocket } from './node-registration.ts';
+import { patchesFolder } from './paths.ts';
 import { renderDocuments } from './render-documents.ts';
 
 /**
@@ -39,12 +40,12 @@ export function renderUploadConfig(request: {
  */
 export function renderAddonsConfig({ desired, version }: { readonly desired: DesiredCluster; readonly version: string }): string {
   // `kubeadm init` applied patches from this folder to CoreDNS. Without the setting the upgrade would drop them.
-  const patches = desired.controlPlane.init?.patches;
+  const directory = desired.controlPlane.init?.patches ?? patchesFolder;
   return renderDocuments([
     {
       apiVersion: 'kubeadm.k8s.io/v1beta4',
       kind: 'UpgradeConfiguration',
-      apply: { kubernetesVersion: version, ...(patches === undefined ? {} : { patches: { directory: patches } }) },
+      apply: { kubernetesVersion: version, patches: { directory } },
     },
   ]);
 }

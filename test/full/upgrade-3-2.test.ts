@@ -32,9 +32,13 @@ async function imagesOf(kubectl: Kubectl, selector: string): Promise<readonly st
   return [...new Set(items.flatMap(({ spec }) => spec.containers.map(({ image }) => image.split('/').at(-1) ?? image)))].toSorted();
 }
 
-function tell(what: string, { requests, failed, longestGapMs }: Asked, allowed: number): void {
+const dnsProbePeriod = (kubectl: Kubectl): Promise<string> =>
+  kubectl('-n', 'kube-system', 'get', 'deployment/coredns', '-o', 'jsonpath={..readinessProbe.periodSeconds}');
+
+function tell(what: string, { requests, failed, slow, longestGapMs }: Asked, allowed: number): void {
   note(`${what}: ${failed.length} of ${requests} requests failed (budget ${allowed}), longest gap ${Math.round(longestGapMs)} ms`);
   for (const { second, node, error } of failed.slice(0, 30)) note(`  after ${second} s by ${node}: ${error}`);
+  for (const { since, node, ms } of slow.slice(0, 30)) note(`  at ${since.toISOString()} by ${node}: answered after ${ms} ms`);
 }
 
 test('a cluster of 3 control planes and 2 workers is upgraded without a failed request to its Service and without a lost write', async () => {
@@ -46,6 +50,7 @@ test('a cluster of 3 control planes and 2 workers is upgraded without a failed r
   const kubeconfigFile = join(installation.home.root, `${cluster}.kubeconfig`);
   const old = (await getMachines(installation, cluster)).map(({ name }) => name);
   const port = await applyServedWorkload(installation, kubectl);
+  expect(await dnsProbePeriod(kubectl)).toBe('1');
 
   const outside = askService({ kubeconfigFile, port, path: '/', timeoutMs: 5000 });
   // A Pod sends these requests, so they use the cluster's DNS and the Service's own address, from any Machine.
@@ -68,6 +73,7 @@ test('a cluster of 3 control planes and 2 workers is upgraded without a failed r
   expect(machines.filter(({ name }) => old.includes(name))).toEqual([]);
   expect((await getNodes(kubectl)).map(({ status }) => status.nodeInfo.kubeletVersion)).toEqual(Array(5).fill(to));
   await expectNewAddons(kubectl, machines[0]?.name ?? '');
+  expect(await dnsProbePeriod(kubectl)).toBe('1');
 
   // Checks that each client has sent enough requests for the failure counts below to mean something.
   expect(Math.min(asked.requests, askedByName.requests, written.acknowledged)).toBeGreaterThan(500);

@@ -14,6 +14,8 @@ export type FailedRequest = { readonly second: number; readonly node: string; re
 export type Asked = {
   readonly requests: number;
   readonly failed: readonly FailedRequest[];
+  /** Requests that were answered, but only after more than a second. */
+  readonly slow: readonly { readonly since: Date; readonly node: string; readonly ms: number }[];
   /** Longest time without an answer from the Service, in milliseconds. */
   readonly longestGapMs: number;
 };
@@ -40,6 +42,7 @@ export function askService(service: {
   const stopped = new AbortController();
   const startedAt = performance.now();
   const failed: FailedRequest[] = [];
+  const slow: Asked['slow'][number][] = [];
   let backends: readonly Backend[] = [];
   let requests = 0;
   let lastAnswerAt: number | undefined;
@@ -54,10 +57,13 @@ export function askService(service: {
     // The lack of a healthy worker Node counts as a failed request only after the Service has answered once.
     if (backend === undefined && lastAnswerAt === undefined) return;
     requests += 1;
+    const since = new Date();
     const error = backend === undefined ? 'no worker serves' : await get(backend.address, port, path, timeoutMs);
     const now = performance.now();
     if (error !== undefined) failed.push({ second: Math.round((now - startedAt) / 1000), node: backend?.name ?? '', error });
     if (error !== undefined) return;
+    const ms = Date.now() - since.getTime();
+    if (ms > 1000) slow.push({ since, node: backend?.name ?? '', ms });
     longestGapMs = Math.max(longestGapMs, now - (lastAnswerAt ?? now));
     lastAnswerAt = now;
   });
@@ -71,7 +77,7 @@ export function askService(service: {
       stopped.abort();
       await Promise.all([balancing, asking]);
       connection.close();
-      return { requests, failed, longestGapMs: Math.max(longestGapMs, performance.now() - (lastAnswerAt ?? startedAt)) };
+      return { requests, failed, slow, longestGapMs: Math.max(longestGapMs, performance.now() - (lastAnswerAt ?? startedAt)) };
     },
   };
 }
