@@ -22,6 +22,8 @@ import { getMachines } from '../e2e/harness/views.ts';
 /** The flannel of clusters that Slipway's first releases made. */
 const oldVersion = 'v0.28.4';
 const oldImage = flannelImage.replace(versions.flannel, oldVersion);
+/** The oldest process, because each child that flannel starts has flannel's name for a moment. */
+const flanneld = '/proc/$(pgrep --oldest --exact flanneld)';
 const installed = useInstallation('flannel');
 let cluster = '';
 let backup = '';
@@ -39,7 +41,7 @@ async function apply(workers: number, controlPlaneVersion: string): Promise<void
 async function runningVersions(name: string): Promise<readonly string[]> {
   const kubectl = await kubectlFor(installed(), name);
   await until('flannel to be rolled out', () => kubectl('-n', 'kube-flannel', 'rollout', 'status', 'daemonset/flannel', '--timeout=10s'));
-  return Promise.all((await namesOf(name)).map((machine) => readInside(machine, '/proc/$(pidof flanneld)/exe --version 2>&1')));
+  return Promise.all((await namesOf(name)).map((machine) => readInside(machine, `${flanneld}/exe --version 2>&1`)));
 }
 
 /** Builds the old flannel, and makes its image in the Docker engine from the files of the current image on `machine`. */
@@ -51,7 +53,7 @@ async function makeOldImage(machine: string): Promise<void> {
     await obtainPart({ part, source: 'build', go: async () => go, log: join(installed().home.root, 'go.log'), detail: () => {} });
   }
   const archive = join(installed().home.root, 'flannel.tar');
-  await readInside(machine, 'mkdir /var/old && tar -C /proc/$(pidof flanneld)/root --one-file-system -c . | tar -C /var/old -x');
+  await readInside(machine, `mkdir /var/old && tar -C ${flanneld}/root --one-file-system -c . | tar -C /var/old -x`);
   await docker(['cp', programPath(part, 'flanneld'), `${machine}:/var/old/opt/bin/flanneld`]);
   await readInside(machine, 'tar -C /var/old --exclude=./run/* --exclude=./var/run/* -cf /var/old.tar .');
   await docker(['cp', `${machine}:/var/old.tar`, archive]);

@@ -22,6 +22,8 @@ export function useInstallation(name: string, env?: NodeJS.ProcessEnv): () => In
   });
   afterEach(async ({ task }) => {
     if (task.result?.state !== 'fail' || installation === undefined) return;
+    // Vitest prints errors only at the end of a run, which may be far off.
+    for (const { message } of task.result.errors ?? []) note(`failed: ${message}`);
     note(`evidence of "${task.name}": ${await saveEvidence(installation)}`);
   });
   afterAll(async () => {
