@@ -17,6 +17,7 @@ import type { MatrixWorld } from './matrix-world.ts';
 const patienceMs = 8 * 60_000;
 /** Number of attempts that show that an error is retried without limit. */
 const enoughAttempts = 3;
+const reason = 'the cause was taken away';
 
 type Followed = {
   readonly world: MatrixWorld;
@@ -59,12 +60,12 @@ export async function followOperation(
       await followed.onBlocked(state);
       for (const subject of lasting) await world.worker.lift(subject);
       const how = followed.decide(operation);
-      const accepted = await sendTo(handle)('resume', { how, reason: 'the cause was taken away' });
+      const accepted = await sendTo(handle)('resume', { how, operationId: current, reason });
       current = accepted.operationId;
     } else if (state !== undefined && operation !== undefined && !isOpen(operation)) {
       return { state, aborted: current !== operationId };
     } else if (state !== undefined) {
-      await letRolloutsGoOn(handle, state);
+      await letWorkGoOn(handle, state);
     }
     await liftEndless(world);
     await delay(100);
@@ -99,9 +100,13 @@ export function isInjected(error: unknown, subject: string): boolean {
   return false;
 }
 
-/** Approves gates and resumes paused rollouts, as a person would. */
-async function letRolloutsGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, state: ClusterState): Promise<void> {
+/** Does what a person would: retries other operations that an injected fault has blocked, approves gates and resumes paused rollouts. */
+async function letWorkGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, state: ClusterState): Promise<void> {
   try {
+    for (const { id, phase, evidence } of state.operations) {
+      if (phase === 'Blocked' && isInjectedText(evidence?.message ?? ''))
+        await sendTo(handle)('resume', { how: 'retry', operationId: id, reason });
+    }
     for (const gate of APPROVAL_GATES.filter((each) => waitingAt(state, each).length > 0)) {
       await sendTo(handle)('approve', { gate, reason: 'looked at' });
     }
