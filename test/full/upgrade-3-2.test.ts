@@ -35,10 +35,9 @@ async function imagesOf(kubectl: Kubectl, selector: string): Promise<readonly st
 const dnsProbePeriod = (kubectl: Kubectl): Promise<string> =>
   kubectl('-n', 'kube-system', 'get', 'deployment/coredns', '-o', 'jsonpath={..readinessProbe.periodSeconds}');
 
-function tell(what: string, { requests, failed, slow, longestGapMs }: Asked, allowed: number): void {
+function tell(what: string, { requests, failed, longestGapMs }: Asked, allowed: number): void {
   note(`${what}: ${failed.length} of ${requests} requests failed (budget ${allowed}), longest gap ${Math.round(longestGapMs)} ms`);
   for (const { second, node, error } of failed.slice(0, 30)) note(`  after ${second} s by ${node}: ${error}`);
-  for (const { since, node, ms } of slow.slice(0, 30)) note(`  at ${since.toISOString()} by ${node}: answered after ${ms} ms`);
 }
 
 test('a cluster of 3 control planes and 2 workers is upgraded without a failed request to its Service and without a lost write', async () => {

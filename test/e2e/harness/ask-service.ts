@@ -2,6 +2,7 @@ import { Agent, request } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { openKeptConnection, type KeptConnection } from './kept-connection.ts';
+import { note } from './note.ts';
 import { kubeProxyHealthPort } from './served-workload.ts';
 
 const lookEveryMs = 500;
@@ -14,8 +15,6 @@ export type FailedRequest = { readonly second: number; readonly node: string; re
 export type Asked = {
   readonly requests: number;
   readonly failed: readonly FailedRequest[];
-  /** Requests that were answered, but only after more than a second. */
-  readonly slow: readonly { readonly since: Date; readonly node: string; readonly ms: number }[];
   /** Longest time without an answer from the Service, in milliseconds. */
   readonly longestGapMs: number;
 };
@@ -42,7 +41,6 @@ export function askService(service: {
   const stopped = new AbortController();
   const startedAt = performance.now();
   const failed: FailedRequest[] = [];
-  const slow: Asked['slow'][number][] = [];
   let backends: readonly Backend[] = [];
   let requests = 0;
   let lastAnswerAt: number | undefined;
@@ -63,7 +61,7 @@ export function askService(service: {
     if (error !== undefined) failed.push({ second: Math.round((now - startedAt) / 1000), node: backend?.name ?? '', error });
     if (error !== undefined) return;
     const ms = Date.now() - since.getTime();
-    if (ms > 1000) slow.push({ since, node: backend?.name ?? '', ms });
+    if (ms > 1000) note(`${path} by ${backend?.name} at ${since.toISOString()}: answered after ${ms} ms`);
     longestGapMs = Math.max(longestGapMs, now - (lastAnswerAt ?? now));
     lastAnswerAt = now;
   });
@@ -77,7 +75,7 @@ export function askService(service: {
       stopped.abort();
       await Promise.all([balancing, asking]);
       connection.close();
-      return { requests, failed, slow, longestGapMs: Math.max(longestGapMs, performance.now() - (lastAnswerAt ?? startedAt)) };
+      return { requests, failed, longestGapMs: Math.max(longestGapMs, performance.now() - (lastAnswerAt ?? startedAt)) };
     },
   };
 }
