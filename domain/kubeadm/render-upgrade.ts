@@ -35,7 +35,7 @@ export function renderUploadConfig(request: {
 }
 
 /**
- * Returns the configuration file for `kubeadm upgrade apply phase addon all`. It must contain the version; kubeadm
+ * Returns the configuration file for `kubeadm upgrade apply phase addon`. It must contain the version; kubeadm
  * reads everything else from the cluster's ConfigMaps.
  */
 export function renderAddonsConfig({ desired, version }: { readonly desired: DesiredCluster; readonly version: string }): string {

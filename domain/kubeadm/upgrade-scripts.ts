@@ -86,6 +86,13 @@ const kubeletAccess = JSON.stringify({
   subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'kube-apiserver-kubelet-client' }],
 });
 
+/**
+ * Waits up to a minute for CoreDNS's rollout, because a Node keeps sending queries to the old Pods while its kube-proxy restarts. It always
+ * succeeds: the next phase reports a rollout that is stuck.
+ */
+const waitForDns =
+  'timeout 60 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system rollout status deployment/coredns || true';
+
 function ignoring({ node }: UpgradeRequest): string {
   return `--ignore-preflight-errors=${quote(node?.ignorePreflightErrors.join(',') ?? '')}`;
 }
@@ -96,12 +103,15 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
     `kubeadm init phase upload-config all --config ${uploadConfigPath} --kubeconfig ${uploadKubeconfigPath}${detail}`,
     `printf '%s' ${quote(kubeletAccess)} | kubectl --kubeconfig ${uploadKubeconfigPath} apply -f -`,
   ],
-  addons: (detail, { addon = 'all' }) => [
-    `said=$(kubeadm upgrade apply phase addon ${addon} --config ${addonsConfigPath}${detail} 2>&1) && status=0 || status=$?`,
-    `printf '%s\\n' "$said"`,
-    // Fails if kubeadm has skipped the add-ons because a control plane has another version. kubeadm itself reports success then.
-    `case "$said" in *'Skipping upgrade of addons'*) exit 3 ;; esac`,
-    'exit "$status"',
+  addons: (detail, { addon }) => [
+    'upgrade() {',
+    `  said=$(kubeadm upgrade apply phase addon "$1" --config ${addonsConfigPath}${detail} 2>&1) && status=0 || status=$?`,
+    `  printf '%s\\n' "$said"`,
+    // Fails if kubeadm has skipped the add-on because a control plane has another version. kubeadm itself reports success then.
+    `  case "$said" in *'Skipping upgrade of addons'*) exit 3 ;; esac`,
+    '  return "$status"',
+    '}',
+    ...(addon === undefined ? ['upgrade coredns', waitForDns, 'upgrade kube-proxy'] : [`upgrade ${quote(addon)}`]),
   ],
   'node-preflight': (detail, request) => [`${stagedKubeadmPath} upgrade node phase preflight ${ignoring(request)}${detail}`],
   // The old kubelet runs until the API server is upgraded, because a kubelet must never be newer than its API server.

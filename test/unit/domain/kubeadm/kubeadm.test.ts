@@ -199,10 +199,12 @@ describe('kubeadm scripts', () => {
     expect(text.indexOf('kubeadm init phase upload-config kubeadm --config')).toBeGreaterThan(text.lastIndexOf('kubeadm init --config'));
   });
 
-  test('the upgrade script for a single add-on upgrades only that one', () => {
-    expect(upgradeScript({ part: 'addons', version: 'v1.34.4', addon: 'coredns' })).toContain(
-      'kubeadm upgrade apply phase addon coredns --config ',
-    );
+  test.each([
+    ['only the add-on that it is given', { addon: 'coredns' }, ['coredns']],
+    ['kube-proxy after it has waited for CoreDNS, even in vain', {}, ['coredns', 'wait', 'kube-proxy']],
+  ])('the add-ons script upgrades %s', (_what, options, order) => {
+    const input = `kubeadm() { echo "$5"; }; timeout() { echo wait; return 124; }\n${upgradeScript({ part: 'addons', version: 'v1.34.4', ...options })}`;
+    expect(execFileSync('sh', { input, encoding: 'utf8' }).trim().split('\n')).toEqual(order);
   });
 
   test.each([
@@ -215,7 +217,7 @@ describe('kubeadm scripts', () => {
     ['failed', 'echo "connection refused" >&2; exit 1', 1],
   ])('the exit code of the add-ons script tells whether kubeadm %s', (_what, kubeadm, status) => {
     const run = spawnSync('sh', {
-      input: `kubeadm() { ${kubeadm}; }\n${upgradeScript({ part: 'addons', version: 'v1.34.4' })}`,
+      input: `kubeadm() { ${kubeadm}; }; timeout() { :; }\n${upgradeScript({ part: 'addons', version: 'v1.34.4' })}`,
       encoding: 'utf8',
     });
     expect(run.status).toBe(status);
