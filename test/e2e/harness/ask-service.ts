@@ -50,7 +50,9 @@ export function askService(service: {
     backends = await lookAtNodes(connection, backends);
   });
   const asking = repeat(stopped.signal, pauseMs, async () => {
-    const serving = backends.filter(({ serves }) => serves);
+    const healthy = backends.filter(({ serves }) => serves);
+    // Fails open like a cloud's load balancer: a Node forwards requests while its kube-proxy restarts, and two restarts can overlap.
+    const serving = healthy.length === 0 && lastAnswerAt !== undefined ? backends : healthy;
     const backend = serving[requests % Math.max(serving.length, 1)];
     // The lack of a healthy worker Node counts as a failed request only after the Service has answered once.
     if (backend === undefined && lastAnswerAt === undefined) return;
