@@ -3,14 +3,21 @@ import type { ServerDisks } from '../domain/hosts/disk-scripts.ts';
 import type { Machine } from '../domain/state/machine.ts';
 import { cancellationSignal, reportProgress } from './progress.ts';
 import type { ClusterScope } from './seams/cluster-scope.ts';
-import type { Services } from './services.ts';
+import type { Images } from './seams/images.ts';
 import { inBatches } from './until-all-ended.ts';
 import { machineOf, machineReference, type MachineTask } from './infrastructure-activities.ts';
 import type { BootedImage } from '../domain/hosts/system/ostree.ts';
-import type { ImageChange } from './seams/machines.ts';
+import type { ImageChange, Machines } from './seams/machines.ts';
+
+type Dependencies = {
+  readonly provider: {
+    readonly machines: Pick<Machines, 'setUpNtp' | 'setUpDisks' | 'install' | 'stage' | 'changeImage'>;
+    readonly images: Pick<Images, 'load' | 'carry'>;
+  };
+};
 
 /** Copies Kubernetes' programs and container images to Machines. Each activity is idempotent. */
-export function createSoftwareActivities({ provider }: Services) {
+export function createSoftwareActivities({ provider }: Dependencies) {
   return {
     /** @returns warnings */
     async setUpNtp(task: MachineTask & Ntp): Promise<readonly string[]> {
@@ -50,21 +57,14 @@ export function createSoftwareActivities({ provider }: Services) {
       const { cluster, allocation, from, to } = request;
       const signal = cancellationSignal();
       const carried = new Set<string>();
+      const carry = (source: Machine, target: Machine): Promise<readonly string[]> => {
+        reportProgress({ phase: 'add-on images', waitingFor: `the images of ${source.name} to be copied to ${target.name}` });
+        const ends = { from: machineReference(source), to: machineReference(target) };
+        return provider.images.carry({ cluster, allocation, ...ends, repositories: addonRepositories, version: source.version }, signal);
+      };
       const carryTo = async (target: Machine): Promise<void> => {
-        for (const source of oneOfEachVersion(from)) {
-          reportProgress({ phase: 'add-on images', waitingFor: `the images of ${source.name} to be copied to ${target.name}` });
-          const images = await provider.images.carry(
-            {
-              cluster,
-              allocation,
-              from: machineReference(source),
-              to: machineReference(target),
-              repositories: addonRepositories,
-              version: source.version,
-            },
-            signal,
-          );
-          for (const image of images) carried.add(image);
+        for (const sources of Map.groupBy(from, ({ version }) => version).values()) {
+          for (const image of await copyFromAny(sources, (source) => carry(source, target))) carried.add(image);
         }
       };
       await inBatches(to, copiesAtOnce, carryTo);
@@ -79,8 +79,16 @@ export const copiesAtOnce = 4;
 /** Images of the add-ons that kubeadm deploys. Their Pods can run on every Machine. */
 const addonRepositories = ['kube-proxy', 'coredns'] as const;
 
-function oneOfEachVersion(machines: readonly Machine[]): readonly Machine[] {
-  return machines.filter((machine, index) => machines.findIndex(({ version }) => version === machine.version) === index);
+/** Tries the sources in turn, because one may be down or have been removed since the step began. Throws the error of the last one. */
+async function copyFromAny(sources: readonly Machine[], copy: (source: Machine) => Promise<readonly string[]>): Promise<readonly string[]> {
+  for (const source of sources) {
+    try {
+      return await copy(source);
+    } catch (error) {
+      if (source === sources.at(-1) || cancellationSignal().aborted) throw error;
+    }
+  }
+  return [];
 }
 
 function tellInstalling(waitingFor: string): void {

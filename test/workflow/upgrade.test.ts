@@ -31,7 +31,11 @@ test('an upgrade of three control planes and two workers follows exactly the pla
   expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
   expect(state.machines.map(({ version }) => version)).toEqual(Array(5).fill('v1.34.4'));
   const lastJoin = state.steps.findLast(({ kind }) => kind === 'JoinControlPlane');
-  expect(lastJoin?.phases.map(({ name }) => name)).toContain('add-on images');
+  const phaseOf = (name: string) => lastJoin?.phases.find((phase) => phase.name === name);
+  // The old Machine, which has the images, may be removed as soon as the new API server runs.
+  for (const copy of ['add-on images', 'flannel images']) {
+    expect(phaseOf(copy)?.endedAt).toBeLessThanOrEqual(phaseOf('kubeadm join: API server')?.startedAt ?? 0);
+  }
   // kube-proxy and CoreDNS are upgraded before the workers.
   expect(state.steps.find(({ kind }) => kind === 'UpgradeAddons')?.phases.map(({ name }) => name)).toEqual([
     'add-on images',

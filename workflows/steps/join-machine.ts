@@ -43,7 +43,9 @@ async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
     }
     await run.joined('at once');
   }
-  await Promise.all([startApiServer(input, run), fetchAddonImages(input, run), fetchFlannelImages(input, run)]);
+  // The images come first, because the old Machine that has them may be removed as soon as this API server runs.
+  await Promise.all([fetchAddonImages(input, run), fetchFlannelImages(input, run)]);
+  await startApiServer(input, run);
   // Reports the join again to trigger planning: the old Machine can be removed once the new control-plane Pods are Ready, even if the new
   // Node is not Ready yet.
   await run.joined('at once');

@@ -42,7 +42,7 @@ export async function provision(input: StepInput, run: StepRun): Promise<void> {
   }
   await phase('SSH and containerd', ({ wait }) => wait.waitForSsh(task));
   if (task.machine.infrastructure.preLoadImages !== undefined) await phase('images', ({ delivery }) => delivery.loadImages(task));
-  // Control-plane Machines copy the kube-proxy and CoreDNS images later, while their API server starts.
+  // Control-plane Machines copy the kube-proxy and CoreDNS images later, during their join.
   if (task.machine.role === 'worker') await fetchAddonImages(input, run);
 }
 
