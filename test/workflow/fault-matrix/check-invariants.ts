@@ -86,8 +86,9 @@ const whenDone: Readonly<Record<string, Invariant>> = {
 /** Invariants that hold while an operation is Blocked. */
 const whenBlocked: Readonly<Record<string, Invariant>> = {
   'what stopped it is named': ({ state }) => {
-    const evidence = currentOperation(state)?.evidence;
-    return evidence === undefined || evidence.at === '' || evidence.message === '' ? [JSON.stringify(currentOperation(state))] : [];
+    const blocked = state.operations.find(({ phase }) => phase === 'Blocked');
+    const { at = '', message = '' } = blocked?.evidence ?? {};
+    return at === '' || message === '' ? [JSON.stringify(blocked ?? state.operations)] : [];
   },
   'etcd answers': ({ held }) => (held.etcd.memberships.length === 0 || held.etcd.leader !== undefined ? [] : ['no leader']),
 };

@@ -17,7 +17,6 @@ import type { MatrixWorld } from './matrix-world.ts';
 const patienceMs = 8 * 60_000;
 /** Number of attempts that show that an error is retried without limit. */
 const enoughAttempts = 3;
-const reason = 'the cause was taken away';
 
 type Followed = {
   readonly world: MatrixWorld;
@@ -49,23 +48,25 @@ export async function followOperation(
     seen = state ?? seen;
     if (state !== undefined && state.version !== version) [version, changedAt] = [state.version, Date.now()];
     const operation = state?.operations.find(({ id }) => id === current);
-    if (state !== undefined && operation?.phase === 'Blocked') {
+    // A fault can also block an operation that Slipway has started beside this one, such as a repair.
+    const blocked = state?.operations.find(({ phase }) => phase === 'Blocked');
+    if (state !== undefined && blocked !== undefined) {
       const lasting = lastingFailures(world);
       // Also checks the error's text, because the operation may be Blocked by an injected fault that the test has removed since.
-      const isStruck = lasting.length > 0 || isInjectedText(operation.evidence?.message ?? '');
+      const isStruck = lasting.length > 0 || isInjectedText(blocked.evidence?.message ?? '');
       if (!isStruck && blocks === 0) {
-        throw new Error(`${current} is Blocked, and no fault was to stop it: ${JSON.stringify(operation.evidence)}`);
+        throw new Error(`${blocked.id} is Blocked, and no fault was to stop it: ${JSON.stringify(blocked.evidence)}`);
       }
       if (!isStruck) blocks -= 1;
       await followed.onBlocked(state);
       for (const subject of lasting) await world.worker.lift(subject);
-      const how = followed.decide(operation);
-      const accepted = await sendTo(handle)('resume', { how, operationId: current, reason });
-      current = accepted.operationId;
-    } else if (state !== undefined && operation !== undefined && !isOpen(operation)) {
+      const how = followed.decide(blocked);
+      const accepted = await sendTo(handle)('resume', { how, operationId: blocked.id, reason: 'the cause was taken away' });
+      if (blocked === operation) current = accepted.operationId;
+    } else if (state !== undefined && operation !== undefined && !state.operations.some(isOpen)) {
       return { state, aborted: current !== operationId };
     } else if (state !== undefined) {
-      await letWorkGoOn(handle, state);
+      await letRolloutsGoOn(handle, state);
     }
     await liftEndless(world);
     await delay(100);
@@ -100,13 +101,9 @@ export function isInjected(error: unknown, subject: string): boolean {
   return false;
 }
 
-/** Does what a person would: retries other operations that an injected fault has blocked, approves gates and resumes paused rollouts. */
-async function letWorkGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, state: ClusterState): Promise<void> {
+/** Approves gates and resumes paused rollouts, as a person would. */
+async function letRolloutsGoOn(handle: WorkflowHandle<typeof clusterWorkflow>, state: ClusterState): Promise<void> {
   try {
-    for (const { id, phase, evidence } of state.operations) {
-      if (phase === 'Blocked' && isInjectedText(evidence?.message ?? ''))
-        await sendTo(handle)('resume', { how: 'retry', operationId: id, reason });
-    }
     for (const gate of APPROVAL_GATES.filter((each) => waitingAt(state, each).length > 0)) {
       await sendTo(handle)('approve', { gate, reason: 'looked at' });
     }
