@@ -73,7 +73,11 @@ test("the fault matrix's check of invariants finds no violation in a healthy clu
         ...sound,
         state: {
           ...state,
-          operations: state.operations.map((one) => ({ ...one, evidence: { at: 'here', error: 'E', message: 'why', attempts: 1 } })),
+          operations: state.operations.map((one) => ({
+            ...one,
+            phase: 'Blocked',
+            evidence: { at: 'here', error: 'E', message: 'why', attempts: 1 },
+          })),
         },
       },
       'Blocked',
