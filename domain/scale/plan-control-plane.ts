@@ -58,13 +58,13 @@ function planQuorumStep(view: ControlPlaneView, sorted: Sorted, { replicas, targ
   const quorum = etcdHasQuorum(view.etcd.value);
   if (quorum.status !== 'True') return waitForChecks(quorum);
   // After a replacement has joined, an old Machine is removed before the next one joins, which keeps etcd's member list short. No voter is
-  // removed while a joining member is still a learner.
+  // removed while a joining member is still a learner. The target alone is no limit, because it counts a surge Machine that has not joined.
   const joined = view.machines.filter(hasJoined).length;
   const isLearning = sorted.joining.some((machine) => memberOf(view, machine)?.learner === true);
   return (
     planStrayMember(view, view.etcd.value) ??
     planUrgentRemoval(view, sorted, target) ??
-    (joined > target && !isLearning ? planLeaving(view, sorted) : undefined) ??
+    (joined > Math.min(target, replicas) && !isLearning ? planLeaving(view, sorted) : undefined) ??
     planJoin(view, sorted, replicas) ??
     (sorted.staying.length < target ? waitForMachines(view.etcd.value) : undefined) ??
     planLeaving(view, sorted) ??

@@ -196,6 +196,12 @@ describe('while a rollout removes an old control-plane Machine', () => {
     expect(startedIn(prepared)).toEqual([]);
     expect(startedIn({ ...without(prepared, 'cp-1'), steps: prepared.steps.slice(1) })).toEqual(['JoinControlPlane cp-5']);
   });
+
+  test('if a removal is taken back, the next control plane does not join as a fifth voter, but waits for that removal', () => {
+    const next = joined(withBackup(uploaded(joined(upgrading(), 'cp-4'))), 'cp-5', 'Provisioned');
+    const prepared = { ...next, steps: [...next.steps, step('PrepareControlPlane', { machine: 'cp-5', state: 'Done' })] };
+    expect(startedIn(prepared)).toEqual(['RemoveMachine cp-1']);
+  });
 });
 
 test('an upgrade first removes a control plane whose container is gone, because etcd accepts no new member while one is dead', () => {
