@@ -7,7 +7,7 @@ const from = ['v1.36.8', 'v1.36.8', 'v1.37.3'].map((version, index) => ({ ...mac
 
 /** Copies images to a new Machine. Each control plane that is not `gone` has one image, with the Machine's name. */
 function carryWithout(gone: readonly string[]): Promise<unknown> {
-  const { carryAddonImages } = createSoftwareActivities({
+  const activities = createSoftwareActivities({
     provider: {
       machines: {},
       images: {
@@ -20,7 +20,7 @@ function carryWithout(gone: readonly string[]): Promise<unknown> {
     },
   });
   const request = { cluster: acceptedCluster().identity, allocation, from, to: [machine('cp-4')] };
-  return new MockActivityEnvironment().run(carryAddonImages, request);
+  return new MockActivityEnvironment().run(() => activities.carryAddonImages(request));
 }
 
 test("a Machine gets the add-ons' images of each version from the first control plane that still has them", async () => {
