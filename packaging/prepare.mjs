@@ -3,5 +3,13 @@
  * npm's "prepare" script. Builds dist/ for `npm pack` or an install from a git URL; only those set npm_package_resolved. After an install
  * in a checkout, it bundles the CLI and the worker instead.
  */
-if (process.env['npm_package_resolved']) await import('./build.mjs');
+import { existsSync } from 'node:fs';
+
+// npm passes --global on to the install in its clone of a git URL, so the clone gets no dependencies.
+if (process.env['npm_config_global'] === 'true' && !existsSync(new URL('../node_modules', import.meta.url))) {
+  process.stderr.write(
+    'Slipway was not installed, because npm cannot build it with --global. Run: npm pack GIT_URL && npm install --global ./slipway-*.tgz\n',
+  );
+  process.exitCode = 1;
+} else if (process.env['npm_package_resolved']) await import('./build.mjs');
 else await import('./checkout-programs.mjs');
