@@ -79,7 +79,7 @@ export const copiesAtOnce = 4;
 /** Images of the add-ons that kubeadm deploys. Their Pods can run on every Machine. */
 const addonRepositories = ['kube-proxy', 'coredns'] as const;
 
-/** Tries the sources in turn, because one may be down or have been removed since the step began. Throws the error of the last one. */
+/** Calls `copy` for each source Machine until one succeeds, because a Machine may be down or deleted. If all fail, throws the last error. */
 async function copyFromAny(sources: readonly Machine[], copy: (source: Machine) => Promise<readonly string[]>): Promise<readonly string[]> {
   for (const source of sources) {
     try {

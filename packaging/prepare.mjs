@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 
-// npm passes --global on to the install in its clone of a git URL, so the clone gets no dependencies.
+// For `npm install --global GIT_URL`, npm clones the repository but installs no node_modules in the clone, so the build cannot run.
 if (process.env['npm_config_global'] === 'true' && !existsSync(new URL('../node_modules', import.meta.url))) {
   process.stderr.write(
     'Slipway was not installed, because npm cannot build it with --global. Run: npm pack GIT_URL && npm install --global ./slipway-*.tgz\n',

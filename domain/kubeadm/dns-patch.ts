@@ -1,9 +1,9 @@
 import { patchesFolder } from './paths.ts';
 
 /**
- * kubeadm patch that makes a stopping CoreDNS Pod unready within 2 s instead of 30 s. CoreDNS answers for only 5 s more, and while its Pod is
- * ready, kube-proxy keeps sending it the queries that reuse a source port. The long timeout keeps a busy Pod ready. kubeadm does not read
- * the patch if the manifest names its own patch folder.
+ * kubeadm patch for CoreDNS's readiness probe: the kubelet marks a terminating Pod unready within 2 s instead of 30 s. CoreDNS exits 5 s
+ * after SIGTERM, but kube-proxy keeps UDP connections to the Pod until it is unready, so queries on them would be lost. `timeoutSeconds` is
+ * high so that a busy Pod stays ready. kubeadm does not read the patch if the manifest names its own patch folder.
  */
 export const dnsPatch = {
   path: `${patchesFolder}/corednsdeployment+strategic.json`,

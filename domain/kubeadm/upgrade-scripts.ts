@@ -87,8 +87,8 @@ const kubeletAccess = JSON.stringify({
 });
 
 /**
- * Waits up to a minute for CoreDNS's rollout, because a Node keeps sending queries to the old Pods while its kube-proxy restarts. It always
- * succeeds: the next phase reports a rollout that is stuck.
+ * Command that waits up to a minute for CoreDNS's rollout before kube-proxy is upgraded. A restarting kube-proxy cannot update its Node's
+ * rules, so DNS queries would still go to stopped Pods. The command never fails; the activity `waitForAddons` reports a stuck rollout.
  */
 const waitForDns =
   'timeout 60 kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system rollout status deployment/coredns || true';

@@ -58,7 +58,8 @@ function planQuorumStep(view: ControlPlaneView, sorted: Sorted, { replicas, targ
   const quorum = etcdHasQuorum(view.etcd.value);
   if (quorum.status !== 'True') return waitForChecks(quorum);
   // After a replacement has joined, an old Machine is removed before the next one joins, which keeps etcd's member list short. No voter is
-  // removed while a joining member is still a learner. The target alone is no limit, because it counts a surge Machine that has not joined.
+  // removed while a joining member is still a learner.
+  // `joined` is also compared with `replicas`, because `target` is one higher while a surge Machine waits to join.
   const joined = view.machines.filter(hasJoined).length;
   const isLearning = sorted.joining.some((machine) => memberOf(view, machine)?.learner === true);
   return (

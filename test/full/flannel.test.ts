@@ -22,7 +22,7 @@ import { getMachines } from '../e2e/harness/views.ts';
 /** The flannel of clusters that Slipway's first releases made. */
 const oldVersion = 'v0.28.4';
 const oldImage = flannelImage.replace(versions.flannel, oldVersion);
-/** The oldest process, because each child that flannel starts has flannel's name for a moment. */
+/** Shell expression for flanneld's folder in /proc. It picks the oldest process, because a forked child briefly has the same name. */
 const flanneld = '/proc/$(pgrep --oldest --exact flanneld)';
 const installed = useInstallation('flannel');
 let cluster = '';

@@ -43,7 +43,7 @@ async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
     }
     await run.joined('at once');
   }
-  // The images come first, because the old Machine that has them may be removed as soon as this API server runs.
+  // Copies the images before starting the API server: once that runs, the cluster workflow may remove the old Machine that has them.
   await Promise.all([fetchAddonImages(input, run), fetchFlannelImages(input, run)]);
   await startApiServer(input, run);
   // Reports the join again to trigger planning: the old Machine can be removed once the new control-plane Pods are Ready, even if the new

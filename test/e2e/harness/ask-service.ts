@@ -51,7 +51,7 @@ export function askService(service: {
   });
   const asking = repeat(stopped.signal, pauseMs, async () => {
     const healthy = backends.filter(({ serves }) => serves);
-    // Fails open like a cloud's load balancer: a Node forwards requests while its kube-proxy restarts, and two restarts can overlap.
+    // Uses all Nodes if none passes the health check, because a Node still forwards requests while its kube-proxy restarts.
     const serving = healthy.length === 0 && lastAnswerAt !== undefined ? backends : healthy;
     const backend = serving[requests % Math.max(serving.length, 1)];
     // The lack of a healthy worker Node counts as a failed request only after the Service has answered once.
