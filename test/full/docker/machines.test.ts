@@ -171,6 +171,7 @@ const podNetworkSchema = z.object({
   plugins: z.tuple([
     z.object({ mtu: z.number(), ipam: z.object({ ranges: z.array(z.array(z.object({ subnet: z.string() }))) }) }),
     z.unknown(),
+    z.object({ type: z.literal('slipway-bandwidth') }),
   ]),
 });
 
