@@ -43,25 +43,7 @@ export async function unpackOpenStack(): Promise<string> {
 }
 
 /** A version of python-openstackclient. `libraries` pins what a distribution ships with it; undefined for Debian's own package. */
-type ClientRelease = { readonly version: string; readonly libraries?: readonly string[] };
-
-/** The oldest client that Slipway supports (Debian 12), that of Ubuntu 24.04, and the newest. */
-export const CLIENTS: readonly ClientRelease[] = [
-  { version: '6.0.0' },
-  {
-    version: '6.6.0',
-    libraries: [
-      'openstacksdk==3.0.0',
-      'osc-lib==3.0.1',
-      'keystoneauth1==5.6.0',
-      'cliff==4.6.0',
-      'python-novaclient==18.5.0',
-      'python-cinderclient==9.5.0',
-      'python-keystoneclient==5.4.0',
-    ],
-  },
-  { version: '10.5.0', libraries: [] },
-];
+export type ClientRelease = { readonly version: string; readonly libraries?: readonly string[] };
 
 /** Returns a cloud's environment in which `openstack` is the given client. Installs the client when it is first used. */
 export function withClient(env: Readonly<Record<string, string>>, { version, libraries }: ClientRelease): Readonly<Record<string, string>> {

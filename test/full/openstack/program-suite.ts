@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import type { ProvisionerAnswer } from '../../../api/provisioner-protocol.ts';
@@ -9,9 +9,7 @@ import { scratchOfFile } from '../../scratch.ts';
 import { askProvisioner, USER_DATA } from '../ask-provisioner.ts';
 import { startCloud, type Cloud } from './cloud.ts';
 import { listEverything, listResources } from './inspect.ts';
-import { CLIENTS, withClient } from './packages.ts';
-
-/** Tests slipway-openstack against OpenStack's own services, with several versions of the client. Each test builds on those before it. */
+import { withClient, type ClientRelease } from './packages.ts';
 
 const command = fileURLToPath(new URL('../../../provisioners/slipway-openstack.mjs', import.meta.url));
 const parameters = {
@@ -54,7 +52,8 @@ const LOGINS: readonly (readonly [string, (auth: Auth) => object])[] = [
 
 const often = { interval: 500 };
 
-describe.for(CLIENTS)('with the client $version', (client) => {
+/** Tests slipway-openstack against OpenStack's own services, with one version of the client. Each test builds on those before it. */
+export function testProgram(client: ClientRelease): void {
   const [folder, temporary] = [scratchOfFile(), scratchOfFile()];
   let env: Cloud['env'];
   let cloud: Cloud;
@@ -255,4 +254,4 @@ describe.for(CLIENTS)('with the client $version', (client) => {
     await cloud.ask('keystone', `/services/${found.services[0].id}`, undefined, 'DELETE');
     expect(await program.ask('DeleteRequest', { order: 'first' })).toMatchObject({ kind: 'DeleteAnswer' });
   });
-});
+}
