@@ -220,8 +220,9 @@ describe('Nodes', () => {
     await create(admin, pod('default', 'slow', { annotations: { 'kubernetes.io/ingress-bandwidth': '1M' } }));
     const { node, url } = await running('default', 'slow');
     // Sending 1 MB at 1 Mbit/s takes eight seconds, or seven with the allowed burst. A busy machine can only make it slower.
-    const send = `for _ in $(seq 20); do curl -sf -o /dev/null -w '%{time_total}\\n' -H "Filler: $(printf %050000d 0)" ${url}; done`;
-    const seconds = (await readInside(node, send)).split('\n').reduce((sum, line) => sum + Number(line), 0);
+    // The pauses between the requests count too, because the limit lets a Pod catch up after a pause.
+    const send = `curl -sf -H "Filler: $(printf %050000d 0)" $(yes ${url} | head -20) >/dev/null`;
+    const seconds = Number(await readInside(node, `start=$(date +%s%N) && ${send} && echo $(($(date +%s%N) - start))`)) / 1e9;
     note(`1 MB to a Pod with 1 Mbit/s: ${seconds.toFixed(1)} s`);
     expect(seconds).toBeGreaterThan(6);
   });
