@@ -22,11 +22,14 @@ export type KubeconfigSyncDeps = {
 
 type Request = {
   readonly access: ApiAccess;
-  /** ID of the only kubeconfig to look at; undefined: all. */
+  /** ID of the only kubeconfig to look at. A user waits for it, so the API servers must confirm the change. Undefined: all. */
   readonly id?: string;
   /** True if the cluster's data comes from a cluster with another certificate authority, so the records in it are of no use. */
   readonly isClone?: boolean;
 };
+
+/** Simultaneous lists that confirm a change. Each has its own connection, so the load balancer spreads them over the API servers. */
+const confirmingReads = 7;
 
 const texts = z.record(z.string(), z.string()).default({});
 const reference = z.object({ apiGroup: z.string().exactOptional(), kind: z.string(), name: z.string() });
@@ -90,4 +93,10 @@ export async function syncKubeconfigs(
     else if (record.revoked !== undefined && record.isWithdrawn !== true) await kubeconfigs.markWithdrawn(uid, record.issued.id);
   }
   if (create.length > 0) await workload.deliver(access, { objects: create, strategy: 'ApplyOnce' }, signal);
+
+  if (id === undefined) return;
+  // An API server authorizes from its own cache, which can be seconds behind etcd, but it catches up before it answers a list.
+  for (const kind of hasTenants ? ['ClusterRoleBinding', 'RoleBinding'] : ['ClusterRoleBinding']) {
+    await Promise.all(Array.from({ length: confirmingReads }, () => read(kind, ours)));
+  }
 }

@@ -18,7 +18,8 @@ export async function leadVictims<T>(victims: readonly string[], via: string, re
       await until(
         `${before} to be no member`,
         async () => ((await listEtcdMembers(via)).some(({ name }) => name === before) ? undefined : true),
-        // Polls slowly, because etcdctl in a tight loop starves the cluster. The caller's kills leave many seconds between two removals.
+        // Polls slowly, because etcdctl in a tight loop starves the cluster. Two removals are many seconds apart, because the
+        // scale test kills the Temporal worker between them.
         { everyMs: 3000 },
       );
       await lead(victim);

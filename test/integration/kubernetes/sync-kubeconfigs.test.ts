@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { syncKubeconfigs, type KubeconfigSyncDeps } from '../../../activities/kubernetes/sync-kubeconfigs.ts';
 import { createIssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
 import { selects } from '../../../api/label-selector.ts';
@@ -38,7 +38,7 @@ async function connect(cluster: Map<string, Binding>) {
       .flatMap(({ subjects, roleRef }) => subjects.map(({ name }) => `${name.replace('slipway:kubeconfig:', '')} ${roleRef.name}`))
       .filter((line) => !/^slipway:tenant|basic-user/.test(line));
   };
-  return { store, kubeconfigs, sync };
+  return { store, kubeconfigs, workload, sync };
 }
 
 const tenantBinding = (role: string): Binding => ({
@@ -93,4 +93,21 @@ test("a tenant's kubeconfig follows the roles of the tenant's group, and a sync 
   expect(await sync()).toEqual([`${second} view`, `${first} view`]);
   cluster.delete('tenant');
   expect(await sync()).toEqual([]);
+});
+
+test.for([
+  ['grant', issue(first), 'ClusterRoleBinding'],
+  ['revocation', { ...issue(first), revoked }, 'ClusterRoleBinding'],
+  ["tenant's grant", issue(first, { tenant: 'red' }), 'RoleBinding'],
+] as const)('a %s is not confirmed while one of five API servers has not seen it', async ([, record, kind]) => {
+  const cluster = new Map([['tenant', tenantBinding('admin')]]);
+  const { kubeconfigs, workload, sync } = await connect(cluster);
+  await kubeconfigs.add(uid, record);
+  const { readObjects } = workload;
+  let readsAfterWrite = 0;
+  vi.spyOn(workload, 'readObjects').mockImplementation(async (access, query, options) => {
+    if (cluster.size > 1 && query.kind === kind && ++readsAfterWrite === 5) throw new Error('the cache is behind');
+    await readObjects(access, query, options);
+  });
+  await expect(sync({ id: first })).rejects.toThrow('the cache is behind');
 });
