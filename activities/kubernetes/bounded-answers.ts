@@ -96,6 +96,9 @@ export function boundAnswers(): HttpLibrary {
         .send(request)
         .toPromise()
         .catch((error: unknown) => Promise.reject(explain(request.getUrl(), error)));
+      // Closes the connection after the answer. The library never reuses it, and the load balancer would count it and send the next client
+      // to another API server, which may not have seen this request's change.
+      void request.getDispatcher()?.close();
       const text = async (): Promise<string> => readAnswer(request.getUrl(), listen(body.stream() ?? new ReadableStream(), heard));
       if (isBusy(request.getUrl(), httpStatusCode)) {
         throw new ApiBusyError(request.getUrl(), { code: httpStatusCode, answer: messageOf(await text()) });

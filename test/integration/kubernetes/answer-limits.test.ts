@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse, RequestListener } from 'node:http';
 import { Readable } from 'node:stream';
 import { beforeEach, expect, test } from 'vitest';
@@ -135,4 +136,14 @@ test('the wait for a Node to be Ready works even if the watch events arrive in p
   const ready = await workload.waitForNodeReady(access, 'a', { signal, onProgress: (text) => said.push(text) });
   expect(ready).toMatchObject({ name: 'ä', ready: 'True' });
   expect(said).toEqual(['Node a to register', 'Node a: Kubelet: says so']);
+});
+
+test('the Kubernetes client closes its connection after the answer', async () => {
+  const closedByClient: Promise<boolean>[] = [];
+  const { access, workload } = await serve(({ socket }, response) => {
+    closedByClient.push(once(socket, 'close').then(() => socket.readableEnded));
+    response.writeHead(200, { 'Content-Type': 'application/json', 'Keep-Alive': 'timeout=600' }).end('{"items":[]}');
+  });
+  await workload.listNodes(access, signal);
+  expect(await Promise.all(closedByClient)).toEqual([true]);
 });
