@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import type Docker from 'dockerode';
 import { versions } from '../../../api/versions.mjs';
 import { machineRights, kernelModulesMount } from '../../../activities/docker/container-spec.ts';
 import { createEngineLimits } from '../../../activities/docker/engine-limits.ts';
@@ -24,9 +25,17 @@ export type TestHosts = {
   readonly remove: () => Promise<void>;
 };
 
+/** Docker fixes a container's address only in a subnet that was asked for. So a first network finds a free one, and a second asks for it. */
+async function createNetwork(options: Docker.NetworkCreateOptions): Promise<{ network: Docker.Network; gateway: string }> {
+  const first = await docker.createNetwork(options);
+  const { Subnet = '', Gateway = '' } = (await first.inspect()).IPAM?.Config?.[0] ?? {};
+  await first.remove();
+  return { network: await docker.createNetwork({ ...options, IPAM: { Config: [{ Subnet, Gateway }] } }), gateway: Gateway };
+}
+
 /**
  * Starts hosts that no Docker provider knows: systemd containers in a separate network, reached only by SSH. The
- * engine is used only for events such as a power failure.
+ * engine is used only for events such as a power failure, after which a host has its address again.
  */
 export async function startTestHosts({
   count,
@@ -42,10 +51,11 @@ export async function startTestHosts({
   const signal = AbortSignal.timeout(60_000);
   const limits = await createEngineLimits(docker)({ image, labels: {}, signal });
   const labels = { [ownerLabel]: describeOwner() };
-  const network = await docker.createNetwork({ Name: id, Labels: labels });
+  const { network, gateway } = await createNetwork({ Name: id, Labels: labels });
   const script = await readFile(entrypoint, 'utf8');
   const start = async (_: unknown, index: number): Promise<TestHost> => {
     const name = `${id}-${index + 1}`;
+    const address = gateway.replace(/\d+$/, String(index + 2));
     const container = await docker.createContainer({
       name,
       Hostname: name,
@@ -55,6 +65,7 @@ export async function startTestHosts({
       Env: ['container=docker', `OWNER_KEY=${key.publicKey}`],
       Labels: labels,
       StopSignal: 'SIGRTMIN+3',
+      NetworkingConfig: { EndpointsConfig: { [id]: { IPAMConfig: { IPv4Address: address } } } },
       HostConfig: {
         ...machineRights(limits),
         Mounts: [{ Type: 'volume', Source: '', Target: '/var' }, ...kernelModulesMount(limits)],
@@ -65,8 +76,7 @@ export async function startTestHosts({
       },
     });
     await container.start();
-    const { NetworkSettings } = await container.inspect();
-    return { name, address: NetworkSettings.Networks[id]?.IPAddress ?? '' };
+    return { name, address };
   };
   const hosts = await Promise.all(Array.from({ length: count }, start));
   await Promise.all(
