@@ -189,10 +189,11 @@ test("if one host hangs, only that host's Machine has an unknown status", async 
 });
 
 test('a full disk causes DiskPressure, and Pods run again once there is space, even though the kubelet has deleted images', async () => {
+  onTestFinished(async () => void (await vm.run('rm -f /var/full')));
   await vm.run('fallocate --length $(($(df --output=avail / | tail -n 1) - 500000))KiB /var/full');
   await expect.poll(conditionOf('DiskPressure'), seldom).toBe('True');
   await expect.poll(() => kubectl('get', 'pods', '-o', 'jsonpath={.items[*].status.phase}'), seldom).not.toContain('Running');
-  await expect.poll(() => vm.run('journalctl --unit containerd --grep ImageDelete --output cat'), seldom).toContain('pause');
+  await expect.poll(() => vm.run('journalctl --unit containerd --grep ImageDelete --output cat'), seldom).toContain('probe');
   // Restarts the kubelet, which would otherwise keep DiskPressure for five minutes.
   await vm.run('rm /var/full; systemctl restart kubelet');
   await expect.poll(conditionOf('DiskPressure'), seldom).toBe('False');
