@@ -51,7 +51,7 @@ export class NoHostError extends Error {
 
   /** @param lack says which hosts are missing, "2 Machines have no host: …" */
   constructor(cluster: string, lack: string) {
-    super(`cluster ${cluster}: ${lack}. Nothing was changed. Add a host (slipway host add), or free one`);
+    super(`cluster ${cluster}: ${lack}. Add a host (slipway host add), or free one`);
   }
 }
 
