@@ -5,6 +5,7 @@ import { judgeFlapping, type ReadyChanges } from '../../domain/health/judge-flap
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
 import { atCurrentAddresses } from '../../domain/node/serving-request.ts';
 import { kubeletsReturnMs } from '../../domain/state/control-plane-health.ts';
+import { isHeldBack } from '../../domain/state/machine-annotations.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Observed } from '../../domain/state/observation.ts';
 import { ClusterCache } from '../cluster-cache.ts';
@@ -46,9 +47,10 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
   /** When Nodes became Ready or stopped being Ready, by cluster UID and Node name. */
   const changes = new ClusterCache<ReadyChanges>();
   /** Adds the condition Flapping to a Node that changes repeatedly, because it can look healthy at each single check. */
-  const withFlapping = (cluster: string, node: WatchedNode): WatchedNode => {
+  const withFlapping = (cluster: string, node: WatchedNode, heldBack: ReadonlySet<string>): WatchedNode => {
     const key = `${cluster} ${node.name}`;
-    const { condition, ...seen } = judgeFlapping(changes.get(key) ?? { changedAt: [] }, node, now());
+    const before = changes.get(key) ?? { changedAt: [] };
+    const { condition, ...seen } = judgeFlapping(before, { ...node, isHeldBack: heldBack.has(node.name) }, now());
     if (seen.changedAt.length === 0) changes.delete(key);
     else changes.set(key, seen);
     return condition === undefined ? node : { ...node, conditions: [...node.conditions, condition] };
@@ -64,7 +66,8 @@ export function createNodesLook({ workload, now }: { readonly workload: Pick<Wor
       return nodes;
     }
     seenAt.set(uid, now());
-    const seen = nodes.value.map((node) => withFlapping(uid, node));
+    const heldBack = new Set(request.machines.filter((machine) => isHeldBack(request, machine)).map(({ name }) => name));
+    const seen = nodes.value.map((node) => withFlapping(uid, node, heldBack));
     const mayReturn = now() - (hiddenAt.get(uid) ?? Number.NEGATIVE_INFINITY) < kubeletsReturnMs;
     return {
       ...nodes,

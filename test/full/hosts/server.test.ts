@@ -82,7 +82,9 @@ echo '{"name":"old","cniVersion":"0.3.1","plugins":[{"type":"calico"}]}' >/etc/c
 });
 
 test("creating a cluster on SSH hosts shows apt's last error lines if apt fails, and the cluster becomes Available without a load balancer", async () => {
-  const spec = { clusterName: cluster, nodeProblemDetector: {}, rules: [{ signal: 'ReadonlyFilesystem', action: 'ignore' }] };
+  // Later tests restart the host and its kubelet four times within minutes.
+  const rules = ['ReadonlyFilesystem', 'Flapping'].map((signal) => ({ signal, action: 'ignore' }));
+  const spec = { clusterName: cluster, nodeProblemDetector: {}, rules };
   const policy = { apiVersion: 'slipway.dev/v1alpha1', kind: 'RemediationPolicy', metadata: { name: cluster }, spec };
   const generated = await slipway('generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1');
   await writeFile(pathOf('lab.yaml'), `${generated}---\n${stringify(policy)}`);

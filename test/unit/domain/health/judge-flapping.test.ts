@@ -4,6 +4,8 @@ import { judgeFlapping, type ReadyChanges } from '../../../../domain/health/judg
 const minute = 60_000;
 const node = (changedAt: number, status: 'True' | 'False' | 'Unknown' = 'True') => ({
   conditions: [{ type: 'Ready', status, reason: '', message: '', changedAt }],
+  taints: [],
+  isHeldBack: false,
 });
 
 test('a Node whose Ready condition keeps changing is flapping until the condition has been steady for a while', () => {
