@@ -49,12 +49,14 @@ test.for([
   ['while its Machine skips remediation is not flapping afterwards', skipped, inService, false],
 ] as const)('a Node that reboots three times %s', async ([, during, afterwards, isFlapping]) => {
   const [machine = expect.unreachable()] = machines;
-  const now = () => 60_000;
+  let time = 0;
+  const now = () => time;
   let nodes: readonly WatchedNode[] = [];
   const look = createNodesLook({ now, workload: { readNodes: async () => nodes } });
   const observe = createObserver({ now, patienceMs: 1000, cancelled: () => new AbortController().signal });
   const conditionsAfter = async (changedAt: number, { taints, annotations }: Pick<WatchedNode, 'taints' | 'annotations'>) => {
     const ready = { type: 'Ready', status: changedAt % 2 === 0 ? 'True' : 'Unknown', reason: '', message: '', changedAt } as const;
+    time = changedAt;
     nodes = [{ name: machine.name, labels: {}, annotations: {}, taints, conditions: [ready] }];
     const seen = await look({ cluster, machines: [{ ...machine, annotations }], desired, allocation }, observe);
     return seen?.known === true ? seen.value[0]?.conditions.map(({ type }) => type) : undefined;
