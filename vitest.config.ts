@@ -56,8 +56,9 @@ export default defineConfig({
           maxWorkers: 4,
           // The worker is a native module: it does not survive in a thread that is torn down.
           pool: 'forks',
-          // Test files share Temporal's worker module, because it takes seconds to load.
-          isolate: false,
+          // Test files share Temporal's worker module, because it takes seconds to load. Unchanged workers cannot: each leaves its
+          // source map in WebAssembly's memory, which runs out after some hundred workers.
+          isolate: process.env['SLIPWAY_TEST_PLAIN_WORKER'] === '1',
           ...native,
           ...patient,
         },
