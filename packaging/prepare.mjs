@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 
 const resolved = process.env['npm_package_resolved'];
-/** `npx slipway` links the checkout into npm's cache, before npm 11 at every call. It runs the sources, so it needs no build. */
+/** `npx slipway` runs the sources and needs no build. npx links the checkout, for which npm sets npm_package_resolved to "null". */
 const isLinkedByNpx = process.env['npm_command'] === 'exec' && resolved === 'null';
 
 // For `npm install --global GIT_URL`, npm clones the repository but installs no node_modules in the clone, so the build cannot run.
