@@ -49,8 +49,10 @@ export async function openSession(
   const startedAt = performance.now();
   // Imports Temporal's client lazily, because it is large and commands that send nothing do not need it.
   const { Connection, WorkflowClient } = await import('@temporalio/client');
+  const { retryInterceptor } = await import('./retries.ts');
   const connection = Connection.lazy({
     ...target.connection,
+    interceptors: [retryInterceptor],
     ...(target.connection.apiKey === undefined ? {} : { apiKey: renewedToken(target.connection.apiKey) }),
     connectTimeout: isDirect ? patienceMs : CONNECT_TIMEOUT_MS,
     ...(isThisHost(hostOf(target.address)) ? { channelArgs: { 'grpc.enable_http_proxy': 0 } } : {}),

@@ -22,15 +22,15 @@ const open = () =>
     origin: 'environment',
     connection: { address: env().address },
   });
-const phaseOf = (views: readonly View[], id: string) =>
-  views.flatMap((view) => (view.kind === 'Operation' && view.id === id ? [view.phase] : []))[0];
+const phaseOfScale = (views: readonly View[]) =>
+  views.flatMap((view) => (view.kind === 'Operation' && view.verb === 'scale' ? [view.phase] : []))[0];
 
 const refuseEnd = () => Promise.reject(new Error('the cluster stays'));
 
-/** Watches an operation like `slipway get operations --watch`. */
-function watch(session: TemporalSession, operation: string, signal: AbortSignal) {
+/** Watches the scale operation like `slipway get operations --watch`. */
+function watch(session: TemporalSession, signal: AbortSignal) {
   const phases = new Set<string | undefined>();
-  const screen = { show: async (views: readonly View[]) => void phases.add(phaseOf(views, operation)), end: () => undefined };
+  const screen = { show: async (views: readonly View[]) => void phases.add(phaseOfScale(views)), end: () => undefined };
   const look = () => findViews(session, { kind: 'operation', names: [], cluster: name });
   return { phases, ended: followViews({ look, hasWorker: async () => true, screen, signal, pollMs: 100 }) };
 }
@@ -55,12 +55,14 @@ test('an abort is accepted while twenty callers wait for the Blocked operation',
   await using world = await startWithCluster(name, 1, 2);
   world.failing.set('drainNode', () => new DrainImpossibleError('w-1', ['two PodDisruptionBudgets match']));
   const owner = { role: 'worker', name: `${name}-md-0` } as const;
-  const { operationId } = await send(name, 'scale', { owner, replicas: 1 });
   const sessions = await Promise.all(Array.from({ length: callers }, open));
   const stop = new AbortController();
   try {
+    // The watches begin while the workflow is idle, because a watch ends if its first query times out.
+    const watchers = sessions.map((session) => watch(session, stop.signal));
+    await expect.poll(() => watchers.every(({ phases }) => phases.size > 0)).toBe(true);
+    const { operationId } = await send(name, 'scale', { owner, replicas: 1 });
     const followers = sessions.map((session) => follow(session, operationId, stop.signal));
-    const watchers = sessions.map((session) => watch(session, operationId, stop.signal));
     expect((await Promise.all(followers)).map((followed) => followed.kind === 'rested' && followed.operation.phase)).toEqual(
       Array.from({ length: callers }, () => 'Blocked'),
     );
