@@ -1,5 +1,6 @@
 import { WithStartWorkflowOperation, WorkflowUpdateFailedError, type WorkflowClient } from '@temporalio/client';
 import { ApplicationFailure, type SearchAttributePair } from '@temporalio/common';
+import { isLostUpdate } from '../../api/lost-update.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 
@@ -41,8 +42,8 @@ export async function sendCommand(
     return await client.executeUpdateWithStart(command, { args: [request], updateId, startWorkflowOperation });
   } catch (error) {
     const cause = error instanceof WorkflowUpdateFailedError ? error.cause : undefined;
-    // An update that reached a run as it ended is sent to the next run by a retry.
-    if (!(cause instanceof ApplicationFailure) || cause.type === 'AcceptedUpdateCompletedWorkflow') throw error;
+    // A retry of the activity sends a lost update again.
+    if (!(cause instanceof ApplicationFailure) || isLostUpdate(cause)) throw error;
     throw Object.assign(ApplicationFailure.nonRetryable(cause.message, cause.type), { name: cause.type });
   }
 }

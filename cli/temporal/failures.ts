@@ -1,4 +1,5 @@
 import { ApplicationFailure, TimeoutFailure, WorkflowNotFoundError } from '@temporalio/common';
+import { isLostUpdate } from '../../api/lost-update.ts';
 import {
   BackupDestinationError,
   BackupUnusableError,
@@ -93,15 +94,12 @@ export function translateFailure(error: unknown, attempt: Attempt): unknown {
 /**
  * Returns why an update failed.
  * - answer: it was refused or cannot be delivered, so sending it again would not help
- * - closingRun: it reached a run that was ending; if the workflow is open, a new run can accept it
+ * - closingRun: it reached a run that was ending or did not process it; if the workflow is open, it can be sent again
  * - silence: no answer arrived in time, or too many updates are waiting; it may still be carried out
  */
 export function whyUpdateFailed(error: unknown): 'answer' | 'closingRun' | 'silence' {
   if (isNamed(error, 'WorkflowUpdateRPCTimeoutOrCancelledError')) return 'silence';
-  if (isNamed(error, 'WorkflowUpdateFailedError')) {
-    const { cause } = error;
-    return cause instanceof ApplicationFailure && cause.type === 'AcceptedUpdateCompletedWorkflow' ? 'closingRun' : 'answer';
-  }
+  if (isNamed(error, 'WorkflowUpdateFailedError')) return isLostUpdate(error.cause) ? 'closingRun' : 'answer';
   if (error instanceof WorkflowNotFoundError) return 'closingRun';
   const code = grpcCode(error);
   if (code === RESOURCE_EXHAUSTED) return 'silence';

@@ -12,6 +12,10 @@ const closing = [
     'an update that its run did not answer',
     new WorkflowUpdateFailedError('failed', ApplicationFailure.create({ type: 'AcceptedUpdateCompletedWorkflow', message: 'it closed' })),
   ],
+  [
+    'an update that its run did not process',
+    new WorkflowUpdateFailedError('failed', ApplicationFailure.create({ type: 'UnprocessedUpdate' })),
+  ],
 ] as const;
 const refused = new WorkflowUpdateFailedError('refused', ApplicationFailure.nonRetryable('it is paused', 'Conflict'));
 const silent = new WorkflowUpdateRPCTimeoutOrCancelledError('no answer in time');
