@@ -1,5 +1,10 @@
 import { defaultGrpcRetryOptions, makeGrpcRetryInterceptor } from '@temporalio/client';
 
+type Call = ReturnType<Parameters<typeof byDefault>[1]>;
+
+/** gRPC's status code. */
+const CANCELLED = 1;
+
 const byDefault = makeGrpcRetryInterceptor(defaultGrpcRetryOptions());
 const often = makeGrpcRetryInterceptor(defaultGrpcRetryOptions({ maxAttempts: 50, initialIntervalMs: () => 50, maxIntervalMs: () => 500 }));
 
@@ -10,5 +15,33 @@ const often = makeGrpcRetryInterceptor(defaultGrpcRetryOptions({ maxAttempts: 50
  * backoff, a query would get only three or four attempts before its deadline. A larger buffer is no alternative: all its answers travel
  * in one message with the task's result, and could exceed gRPC's limit.
  */
-export const retryInterceptor: typeof byDefault = (options, nextCall) =>
-  (options.method_definition.path.endsWith('/QueryWorkflow') ? often : byDefault)(options, nextCall);
+export const retryInterceptor: typeof byDefault = (options, nextCall) => {
+  let attempts = 0;
+  return (options.method_definition.path.endsWith('/QueryWorkflow') ? often : byDefault)(options, (attempt) => {
+    if (++attempts === 1) return nextCall(attempt);
+    try {
+      return nextCall(attempt);
+    } catch (error) {
+      // gRPC throws if the connection is closed. Temporal's client retries from a timer, where that would end the process.
+      return cancelledCall(String(error));
+    }
+  });
+};
+
+function cancelledCall(details: string): Call {
+  return {
+    start: (metadata, listener) => {
+      // Empties the request's metadata, because it becomes part of the error and may hold a token.
+      for (const key of Object.keys(metadata.getMap())) metadata.remove(key);
+      listener?.onReceiveMessage?.(null);
+      listener?.onReceiveStatus?.({ code: CANCELLED, details, metadata });
+    },
+    getPeer: () => 'closed',
+    getAuthContext: () => null,
+    cancelWithStatus() {},
+    sendMessageWithContext() {},
+    sendMessage() {},
+    startRead() {},
+    halfClose() {},
+  };
+}
