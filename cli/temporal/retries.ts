@@ -18,11 +18,13 @@ const often = makeGrpcRetryInterceptor(defaultGrpcRetryOptions({ maxAttempts: 50
 export const retryInterceptor: typeof byDefault = (options, nextCall) => {
   let attempts = 0;
   return (options.method_definition.path.endsWith('/QueryWorkflow') ? often : byDefault)(options, (attempt) => {
+    // Lets the first attempt throw, because callers would repeat a cancelled call.
     if (++attempts === 1) return nextCall(attempt);
     try {
       return nextCall(attempt);
     } catch (error) {
-      // gRPC throws if the connection is closed. Temporal's client retries from a timer, where that would end the process.
+      // `nextCall` throws once the connection is closed. Temporal's client calls it from a retry timer, so the error would be uncaught and
+      // crash the CLI.
       return cancelledCall(String(error));
     }
   });

@@ -1,4 +1,5 @@
 import { createServer } from 'node:http2';
+import { inspect } from 'node:util';
 import { isGrpcCancelledError } from '@temporalio/client';
 import { expect, onTestFinished, test } from 'vitest';
 import { findCluster } from '../../../cli/temporal/clusters.ts';
@@ -34,7 +35,12 @@ test('a call is cancelled if the session closes before its retry, as after Ctrl-
     return RESOURCE_EXHAUSTED;
   });
 
-  await expect(session.client.getHandle('busy').query('status')).rejects.toSatisfy(isGrpcCancelledError);
+  const error = await session.connection
+    .withApiKey('secret-token', () => session.client.getHandle('busy').query('status'))
+    .catch((cause: unknown) => cause);
+
+  expect(error).toSatisfy(isGrpcCancelledError);
+  expect(inspect(error, { depth: null })).not.toContain('secret-token');
   // A new call fails in another way, so that callers that repeat cancelled calls stop.
   await expect(session.client.getHandle('busy').query('status')).rejects.not.toSatisfy(isGrpcCancelledError);
 });
