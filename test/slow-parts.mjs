@@ -33,7 +33,9 @@ export const slowParts = {
   'compose-upgrade': full('compose/upgrade', 'compose/deploy'),
   creates: full('create-under-faults', 'endings', 'manifest-fields'),
   kills: full('kill-worker', 'stopped-leader'),
-  scales: full('scale', 'scale-1-3-5-3-1', 'autoscaler'),
+  scales: full('scale', 'autoscaler'),
+  // Runs alone, because five control planes use all of two cores.
+  'five-control-planes': full('scale-1-3-5-3-1'),
   upgrades: full('upgrade-3-2', 'side-by-side', 'flannel'),
   minors: full('upgrade-all-minors', 'fleet'),
   repairs: full('remediation', 'node-problems', 'maintenance'),
