@@ -15,6 +15,8 @@ const pending = new Set(process.argv.slice(2).map(parseInterruption));
 
 // The parent process holds standard input open. When it ends, this process must end as well.
 process.stdin.resume().once('close', () => process.exit(1));
+// Without this, the open standard input would keep the process alive after the Temporal worker has shut down.
+process.stdin.unref();
 
 function announce(announcement: Announcement): void {
   // Written synchronously, because SIGKILL may follow and lose what is in a buffer.
