@@ -63,7 +63,8 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write, even 
   const manifest = await writeManifest(installation, { cluster, controlPlanes: 1, workers: 1 });
   await installation.succeed(['apply', '-f', manifest, '--yes']);
   const { uid } = await expectSound(installation, cluster);
-  const writer = writeSequence(join(installation.home.root, `${cluster}.kubeconfig`));
+  // Writes and polls slowly, because five control planes leave little of two cores, and etcd would miss its deadlines.
+  const writer = writeSequence(join(installation.home.root, `${cluster}.kubeconfig`), { pauseMs: 250 });
   onTestFinished(() => writer.abort());
 
   // Scales with --detach and polls, because a waiting `slipway scale` would complain while the test keeps killing the Temporal worker.
@@ -71,7 +72,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write, even 
     await installation.succeed(['scale', owner, '--replicas', String(replicas), '--yes', '--detach']);
     const isDone = async (): Promise<boolean> =>
       (await getCluster(installation, cluster)).operation?.phase === 'Succeeded' && (await controlPlane()).length === replicas;
-    await untilTrue(`${replicas} control planes`, isDone, { timeoutMs: 15 * MINUTE, everyMs: 2000 });
+    await untilTrue(`${replicas} control planes`, isDone, { timeoutMs: 15 * MINUTE, everyMs: 10_000 });
   };
   const controlPlane = async (): Promise<readonly string[]> =>
     (await getMachines(installation, cluster)).filter(({ role }) => role === 'control-plane').map(({ name }) => name);

@@ -7,7 +7,6 @@ import { openKeptConnection, type KeptConnection } from './kept-connection.ts';
  * changes), and etcd takes 7 s to notice, so the client retries sooner.
  */
 const timeoutMs = 2000;
-const pauseMs = 25;
 /** The test writes each number of its sequence as a ConfigMap of its own, so that every write can be found later. */
 const label = 'e2e-sequence';
 const path = '/api/v1/namespaces/default/configmaps';
@@ -27,7 +26,7 @@ export type SequenceWriter = {
  * Writes the numbers 1, 2, 3 … as ConfigMaps to a cluster, and retries each write until it is acknowledged. "Already exists" counts as
  * acknowledged, because the response to an earlier attempt may have been lost.
  */
-export function writeSequence(kubeconfigFile: string): SequenceWriter {
+export function writeSequence(kubeconfigFile: string, { pauseMs = 25 } = {}): SequenceWriter {
   const connection = openKeptConnection(kubeconfigFile);
   const stopped = new AbortController();
   const startedAt = performance.now();
