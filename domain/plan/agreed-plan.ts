@@ -55,8 +55,9 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
     const found = left.findIndex((each) => isSame(each, now));
     // After a scale, the confirmed plan may list more replacements than are needed, so entries that repeat the last step may be skipped.
     const isNext = found === 0 || (plan.scaled === true && left.slice(0, found).every((each) => isSame(each, plan.begun?.[lane])));
+    const takenBack = plan.takenBack === true || isOwed(state, step);
     if (found === -1 || (rule === 'ordered' && !isNext)) {
-      const isOneMore = (step.kind !== 'RemoveMachine' || plan.scaled === true || isOwed(state, step)) && isSame(plan.begun?.[lane], now);
+      const isOneMore = (step.kind !== 'RemoveMachine' || plan.scaled === true || takenBack) && isSame(plan.begun?.[lane], now);
       if (rule === 'asked' || isOneMore) continue;
       return {
         action: 'stop',
@@ -70,6 +71,7 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
         ...plan,
         lanes: { ...plan.lanes, [lane]: rule === 'ordered' ? left.slice(found + 1) : left.toSpliced(found, 1) },
         begun: { ...plan.begun, [lane]: now },
+        ...(takenBack && { takenBack }),
       },
     });
   }

@@ -79,11 +79,13 @@ export type PlanOrder = {
  * The remaining steps of a plan that the user confirmed.
  * `checked`: the plan was verified when the operation began.
  * `scaled`: the cluster was scaled since, so the plan's counts of Machines and etcd voters are outdated.
+ * `takenBack`: a removal was taken back after the plan had counted it, so the plan lists too few removals.
  * `begun`: the last step started for each control plane or MachineDeployment, kept for retries.
  */
 export type AgreedPlan = PlanOrder & {
   readonly checked?: true;
   readonly scaled?: true;
+  readonly takenBack?: true;
   readonly begun?: Readonly<Record<string, AgreedStep>>;
 };
 

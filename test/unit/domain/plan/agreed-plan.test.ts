@@ -83,6 +83,12 @@ const newcomer = (state: ClusterState, name: string): ClusterState => {
   const { version, hash: template } = wantedTemplates(state).controlPlane;
   return { ...state, machines: [...state.machines, machine(name, 'Running', { version, template })] };
 };
+const without = (state: ClusterState, name: string): ClusterState => ({
+  ...state,
+  machines: state.machines.filter((each) => each.name !== name),
+});
+/** Starts a Machine's removal again after it was taken back. */
+const removedAgain = (state: ClusterState, name: string) => followed(withMachine(state, name, { takenBack: true }), removalOf(name));
 
 describe('a plan of steps', () => {
   test("an upgrade's plan changes kubeadm's configuration, then control planes one by one, then add-ons and workers", async () => {
@@ -213,6 +219,23 @@ describe('a plan of steps', () => {
       expect(left(followed(behind, removalOf('w-1')), lane)).toBe(1);
       const member = replaced(replacing, 'cp-1');
       expect(left(followed(member, removalOf('cp-1')), 'kubeadmcontrolplane/demo-control-plane')).toBe(2);
+    });
+
+    test.for(['cp-1', 'cp-2', 'cp-3'])('a confirmed upgrade plan runs to its end if the removal of %s is taken back twice', (postponed) => {
+      let state = followed(agreedTo(), uploading);
+      for (const name of ['cp-1', 'cp-2', 'cp-3']) {
+        state = followed(newcomer(state, `${name}-new`), removalOf(name));
+        if (name === postponed) state = removedAgain(removedAgain(state, name), name);
+        state = without(state, name);
+      }
+      expect(followNewest(state, [{ kind: 'UpgradeAddons', reasons: [] }]).action).toBe('follow');
+    });
+
+    test("a confirmed upgrade plan allows the last worker's removal after an earlier one was taken back, but no extra one otherwise", () => {
+      const upgraded = ['cp-1', 'cp-2', 'cp-3'].reduce((state, name) => without(newcomer(state, `${name}-new`), name), agreedTo());
+      const begun = followed(upgraded, removalOf('w-1'));
+      expect(followNewest(without(removedAgain(begun, 'w-1'), 'w-1'), removalOf('w-2')).action).toBe('follow');
+      expect(followNewest(followed(begun, removalOf('w-1')), removalOf('w-2')).action).toBe('stop');
     });
 
     describe('after a later command', () => {
