@@ -24,6 +24,7 @@ import type { KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
 
 type ControlActivities = ReturnType<typeof createRecordActivities> &
+  Record<'findBackupSource', () => Promise<never>> &
   ReturnType<typeof createRequestActivities> &
   ReturnType<typeof createObserveActivities> &
   ReturnType<typeof createHistoryActivities> &
@@ -276,6 +277,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       await act('lookUpCluster');
       return world.recorded.state === undefined ? {} : { state: world.recorded.state };
     },
+    findBackupSource: async () => Promise.reject(ApplicationFailure.nonRetryable('the fake activities take no backup')),
     findNodeDrift: async () => [],
     findBlockingBudgets: async () => [],
     checkEncryptionChange: async () => [],

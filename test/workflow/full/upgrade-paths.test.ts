@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import { healthyFacts } from '../../healthy-facts.ts';
 import { applyAgreed, ofVersion, planOf } from '../agreed-plan.ts';
 import { operationOf } from '../cluster-fixture.ts';
 import { simulatedDesired } from '../simulated-world.ts';
 import { useClusters } from '../use-clusters.ts';
 
-const { env, startSimulation, send, until, untilEnded } = useClusters();
+const { env, startSimulation, startWithCluster, send, until, untilEnded } = useClusters();
 
 test('a confirmed upgrade plan stays valid after a Machine is replaced, but a step that deviates from the plan waits for the user', async () => {
   const name = 'sim-held';
@@ -91,4 +92,26 @@ test('if etcd is too old for the next Kubernetes version, the upgrade first repl
   expect(etcd.members).toHaveLength(1);
   // etcd has had three members in all, because three Machines have been the only control plane, one after the other.
   expect(etcd.membersEver).toBe(3);
+});
+
+test.for([1, 0] as const)('a confirmed rollout with maxSurge %i finishes although each removal is postponed once', async (maxSurge) => {
+  const name = `postponed-${maxSurge}`;
+  await using world = await startWithCluster(name, 3, 0);
+  const { desired, machines: old } = world.created;
+  const uncordoned = () => new Set(world.calls.filter(({ activity }) => activity === 'uncordonNode').map(({ machine }) => machine));
+  world.facts = (machines) =>
+    machines.some((machine) => machine.phase === 'Deleting' && !uncordoned().has(machine.name))
+      ? { ...healthyFacts(machines), etcd: { known: false, reason: 'no answer', at: 0 } }
+      : healthyFacts(machines);
+  const infrastructure = { ...desired.controlPlane.infrastructure, customImage: 'mine:2' };
+  const wanted = { ...desired, controlPlane: { ...desired.controlPlane, infrastructure, rollout: { maxSurge } } };
+  const untilStopped = () => until(name, (seen) => operationOf(seen).phase !== 'Running');
+
+  await applyAgreed(env(), wanted, await planOf(env(), wanted));
+  await untilStopped();
+  await send(name, 'resume', { how: 'skip', reason: 'the fake activities take no backup' });
+
+  const { phase, evidence } = operationOf(await untilStopped());
+  expect({ phase, evidence }).toEqual({ phase: 'Succeeded' });
+  expect(uncordoned()).toEqual(new Set(old.map((machine) => machine.name)));
 });
