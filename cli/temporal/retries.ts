@@ -18,7 +18,7 @@ const often = makeGrpcRetryInterceptor(defaultGrpcRetryOptions({ maxAttempts: 50
 export const retryInterceptor: typeof byDefault = (options, nextCall) => {
   let attempts = 0;
   return (options.method_definition.path.endsWith('/QueryWorkflow') ? often : byDefault)(options, (attempt) => {
-    // Lets the first attempt throw, because callers would repeat a cancelled call.
+    // A new call on a closed connection must throw. If it ended with CANCELLED, the CLI would take that for a timeout and call again.
     if (++attempts === 1) return nextCall(attempt);
     try {
       return nextCall(attempt);

@@ -55,7 +55,7 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
     const found = left.findIndex((each) => isSame(each, now));
     // After a scale, the confirmed plan may list more replacements than are needed, so entries that repeat the last step may be skipped.
     const isNext = found === 0 || (plan.scaled === true && left.slice(0, found).every((each) => isSame(each, plan.begun?.[lane])));
-    const takenBack = plan.takenBack === true || isOwed(state, step);
+    const takenBack = plan.takenBack === true || hasMachineTakenBack(state, step);
     if (found === -1 || (rule === 'ordered' && !isNext)) {
       const isOneMore = (step.kind !== 'RemoveMachine' || plan.scaled === true || takenBack) && isSame(plan.begun?.[lane], now);
       if (rule === 'asked' || isOneMore) continue;
@@ -132,7 +132,7 @@ function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule
  * True if the removal of a Machine in the same control plane or MachineDeployment was reverted. The confirmed plan has already counted that
  * removal, so this step may remove a Machine instead.
  */
-function isOwed({ machines }: ClusterState, { machine: name }: PlannedStep): boolean {
+function hasMachineTakenBack({ machines }: ClusterState, { machine: name }: PlannedStep): boolean {
   const leaving = machines.find((machine) => machine.name === name);
   return machines.some(({ takenBack, role, owner }) => takenBack === true && role === leaving?.role && owner === leaving.owner);
 }

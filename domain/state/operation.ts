@@ -79,7 +79,8 @@ export type PlanOrder = {
  * The remaining steps of a plan that the user confirmed.
  * `checked`: the plan was verified when the operation began.
  * `scaled`: the cluster was scaled since, so the plan's counts of Machines and etcd voters are outdated.
- * `takenBack`: a removal was taken back after the plan had counted it, so the plan lists too few removals.
+ * `takenBack`: a Machine returned to service after its removal had used up an entry of `lanes`, so `followPlan` allows more removals
+ * that equal the one in `begun`.
  * `begun`: the last step started for each control plane or MachineDeployment, kept for retries.
  */
 export type AgreedPlan = PlanOrder & {

@@ -10,7 +10,7 @@ import { planChanged, compareOrders, describeAgreed, orderOf } from '../../../..
 import { wantedPublished } from '../../../../domain/rollout/published.ts';
 import { wantedTemplates } from '../../../../domain/rollout/wanted-templates.ts';
 import { controlPlaneOwner, poolOwner, withVersion } from '../rollout/support/rolling.ts';
-import { withMachine, withOperations, clusterWith, machine, now } from '../support/clusters.ts';
+import { withMachine, withOperations, without, clusterWith, machine, now } from '../support/clusters.ts';
 import { howMany } from '../../../how-many.ts';
 import { newestOperation, blockNewest, followNewest, projectNewest } from '../support/newest-operation.ts';
 import { withOperation } from '../../../../domain/state/update-state.ts';
@@ -83,10 +83,6 @@ const newcomer = (state: ClusterState, name: string): ClusterState => {
   const { version, hash: template } = wantedTemplates(state).controlPlane;
   return { ...state, machines: [...state.machines, machine(name, 'Running', { version, template })] };
 };
-const without = (state: ClusterState, name: string): ClusterState => ({
-  ...state,
-  machines: state.machines.filter((each) => each.name !== name),
-});
 /** Starts a Machine's removal again after it was taken back. */
 const removedAgain = (state: ClusterState, name: string) => followed(withMachine(state, name, { takenBack: true }), removalOf(name));
 
