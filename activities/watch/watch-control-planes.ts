@@ -159,17 +159,26 @@ export async function keepWatching(watch: ControlPlaneWatch, { signal, failed }:
 /** Milliseconds to wait before subscribing to a Docker engine's events again after their stream has ended or failed. */
 const listenAgainMs = 5_000;
 
-/** Checks a cluster's health as soon as one of its machines stops. If such an event is missed, the periodic check notices the stop. */
+/**
+ * Checks a cluster's health as soon as one of its machines stops. If such an event is missed, the periodic check notices the stop. A
+ * failure that repeats is reported once, because a worker for hosts and clouds may never have Docker.
+ */
 export async function listenForEnds(
-  watch: ControlPlaneWatch,
-  { ends, signal, failed }: Loop & { readonly ends: MachineEnds },
+  watch: Pick<ControlPlaneWatch, 'lookAt'>,
+  { ends, againAfterMs = listenAgainMs, signal, failed }: Loop & { readonly ends: MachineEnds; readonly againAfterMs?: number },
 ): Promise<void> {
+  let lastReason: string | undefined;
   while (!signal.aborted) {
     try {
-      for await (const cluster of ends(signal)) void watch.lookAt(cluster, signal);
+      for await (const cluster of ends(signal)) {
+        lastReason = undefined;
+        void watch.lookAt(cluster, signal);
+      }
     } catch (error) {
-      if (!signal.aborted) failed(describe(error));
+      const reason = describe(error);
+      if (!signal.aborted && reason !== lastReason) failed(reason);
+      lastReason = reason;
     }
-    await delay(listenAgainMs, undefined, { signal }).catch(() => undefined);
+    await delay(againAfterMs, undefined, { signal }).catch(() => undefined);
   }
 }

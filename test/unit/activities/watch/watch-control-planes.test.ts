@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { createControlPlaneWatch, type ControlPlaneWatch } from '../../../../activities/watch/watch-control-planes.ts';
+import { createControlPlaneWatch, listenForEnds, type ControlPlaneWatch } from '../../../../activities/watch/watch-control-planes.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { HealthReport } from '../../../../domain/state/control-plane-health.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
@@ -88,4 +88,25 @@ test("a health report's timestamp is the start of the health check, not its end"
   vi.setSystemTime(20_000);
   await lookTwice(watch);
   expect(cluster.reports().at(-1)).toMatchObject({ lost: [], lookedAt: 20_700 });
+});
+
+test("a failure to get Docker's events is reported once, until its reason changes or events arrive again", async () => {
+  const attempts = ['no socket', 'no socket', 'denied', 'denied', 'event', 'denied'];
+  const stopped = new AbortController();
+  const reasons: string[] = [];
+  await listenForEnds(
+    { lookAt: () => Promise.resolve() },
+    {
+      async *ends() {
+        const attempt = attempts.shift();
+        if (attempt === undefined) stopped.abort();
+        else if (attempt === 'event') yield runningState().identity;
+        else throw new Error(attempt);
+      },
+      againAfterMs: 0,
+      signal: stopped.signal,
+      failed: (reason) => void reasons.push(reason),
+    },
+  );
+  expect(reasons).toEqual(['no socket', 'denied', 'denied']);
 });
