@@ -1,6 +1,6 @@
+import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { installationsAtOnce } from './test/side-by-side.ts';
 import { SlowestFirst } from './test/slowest-first.ts';
 
 const MINUTE = 60_000;
@@ -69,9 +69,9 @@ export default defineConfig({
           include: ['test/contract/**/*.test.ts', 'test/e2e/**/*.test.ts', ...full],
           pool: 'forks',
           ...native,
-          // Limits how many test files create real clusters at once: with three, etcd missed kubeadm's timeout of two seconds.
-          // `npm test` allows one, because other checks run beside it.
-          maxWorkers: isFull ? installationsAtOnce() : 1,
+          // A test file with real clusters needs two cores. With less, etcd misses its deadlines and the work is repeated.
+          // `npm test` runs one file at a time, because other checks run beside it.
+          maxWorkers: isFull && availableParallelism() >= 4 ? 2 : 1,
           // The harness ends a command that hangs, and waits for as long as there is progress.
           testTimeout: 60 * MINUTE,
           hookTimeout: 60 * MINUTE,
