@@ -49,10 +49,13 @@ test('while a client writes more than the quota, Slipway defragments etcd in tim
 });
 
 test('the command defragments the leader last and disarms the alarm', async () => {
-  await untilTrue('the last defragmentation', async () =>
-    (await listOperations(installed(), cluster, 'defrag')).every(({ phase }) => phase === 'Succeeded'),
-  );
-  await installed().succeed(['pause', 'cluster', cluster]);
+  // Slipway may start a defragmentation until it is paused, and the command would only follow that one.
+  await untilTrue('a pause with no defragmentation under way', async () => {
+    await installed().succeed(['pause', 'cluster', cluster]);
+    const isIdle = (await listOperations(installed(), cluster, 'defrag')).every(({ phase }) => phase === 'Succeeded');
+    if (!isIdle) await installed().succeed(['resume', 'cluster', cluster]);
+    return isIdle;
+  });
   const [first = ''] = names;
   await readInside(first, 'head -c 1000000 /dev/zero >/tmp/filler');
   await untilTrue(
