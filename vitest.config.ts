@@ -69,7 +69,7 @@ export default defineConfig({
           include: ['test/contract/**/*.test.ts', 'test/e2e/**/*.test.ts', ...full],
           pool: 'forks',
           ...native,
-          // A test file with real clusters needs two cores. With less, etcd misses its deadlines and the work is repeated.
+          // A test file with real clusters needs two cores. With fewer, etcd misses its deadlines and Slipway retries its steps.
           // `npm test` runs one file at a time, because other checks run beside it.
           maxWorkers: isFull && availableParallelism() >= 4 ? 2 : 1,
           // The harness ends a command that hangs, and waits for as long as there is progress.

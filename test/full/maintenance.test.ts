@@ -49,7 +49,7 @@ test('while a client writes more than the quota, Slipway defragments etcd in tim
 });
 
 test('the command defragments the leader last and disarms the alarm', async () => {
-  // Slipway may start a defragmentation until it is paused, and the command would only follow that one.
+  // Unless the cluster is paused, Slipway may start a defragmentation itself. `etcd defrag` would then follow it and start none.
   await untilTrue('a pause with no defragmentation under way', async () => {
     await installed().succeed(['pause', 'cluster', cluster]);
     const isIdle = (await listOperations(installed(), cluster, 'defrag')).every(({ phase }) => phase === 'Succeeded');
