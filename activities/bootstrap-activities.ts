@@ -74,8 +74,8 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
         const words = judgeLastWords(withoutSecrets(result.stderr));
         if (words.action === 'stop') throw new SettingRefusedError({ machine: machine.name, command, reasons: words.reasons });
         const problem = waitsForKubelet.test(lastLines(result.stderr, 20)) ? await askKubelet(kubelet) : undefined;
-        const output = withoutSecrets([result.stdout, result.stderr, problem ?? ''].join('\n'));
-        throw new KubeadmFailedError({ machine: machine.name, command, exitCode: result.exitCode, output });
+        const [stdout, stderr] = [withoutSecrets(result.stdout), withoutSecrets(`${result.stderr}\n${problem ?? ''}`)];
+        throw new KubeadmFailedError({ machine: machine.name, command, result: { ...result, stdout, stderr } });
       }
     },
 
@@ -84,13 +84,13 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
      * that the manifest runs before or after kubeadm has failed.
      */
     async resetMachine(task: MachineTask & CommandTask): Promise<NothingUndone | undefined> {
-      const { exitCode, stdout, stderr } = await bootstrapper.reset(
+      const result = await bootstrapper.reset(
         sshTarget(task),
         { step: task.generation, generation: attemptGeneration(task) },
         { signal: cancellationSignal(), onOutput: reportOutput('kubeadm reset') },
       );
-      if (exitCode !== 0) throw new KubeadmFailedError({ machine: task.machine.name, command: 'kubeadm reset', exitCode, output: stderr });
-      const failed = (['before', 'after'] as const).find((when) => stdout.includes(nothingUndone[when]));
+      if (result.exitCode !== 0) throw new KubeadmFailedError({ machine: task.machine.name, command: 'kubeadm reset', result });
+      const failed = (['before', 'after'] as const).find((when) => result.stdout.includes(nothingUndone[when]));
       return failed === undefined ? undefined : { undone: false, failed };
     },
   };

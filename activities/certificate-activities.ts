@@ -16,19 +16,12 @@ export function createCertificateActivities({ bootstrapper, credentials, now }: 
     async renewCertificates(task: MachineTask & CommandTask & Renewal): Promise<void> {
       const { part, desired, machine, generation: step } = task;
       const [target, signal] = [sshTarget(task), cancellationSignal()];
-      const { exitCode, stdout, stderr } = await bootstrapper.renewCertificates(
+      const result = await bootstrapper.renewCertificates(
         target,
         { part, desired, machine, step, generation: attemptGeneration(task) },
         { signal, onOutput: reportOutput('renewing certificates') },
       );
-      if (exitCode !== 0) {
-        throw new KubeadmFailedError({
-          machine: machine.name,
-          command: 'the renewal of certificates',
-          exitCode,
-          output: `${stdout}\n${stderr}`,
-        });
-      }
+      if (result.exitCode !== 0) throw new KubeadmFailedError({ machine: machine.name, command: 'the renewal of certificates', result });
       if (part === 'etcd') return;
       const endsAt = await bootstrapper.certificatesExpireAt(target, 'control-plane', signal);
       const isStillDue = findExpiring([{ kind: 'machine', name: machine.name, endsAt }], desired, now()).length > 0;

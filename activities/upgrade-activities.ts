@@ -6,6 +6,7 @@ import { authenticationFile } from '../domain/kubeadm/authentication-config.ts';
 import { dnsPatch } from '../domain/kubeadm/dns-patch.ts';
 import { addonsConfigPath, uploadConfigPath, uploadKubeconfigPath } from '../domain/kubeadm/paths.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../domain/kubeadm/render-upgrade.ts';
+import { longestWaitSeconds } from '../domain/kubeadm/time-limits.ts';
 import {
   addonsRolledOut,
   nodeOptions,
@@ -63,15 +64,15 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     const { machine, version, step, desired } = task;
     const phase = upgradePartNames[part];
     const { verbosity } = desired.controlPlane.bootstrap;
+    const waitSeconds = longestWaitSeconds(desired, machine);
     reportProgress({ phase });
     const result = await bootstrapper.runUpgrade(
       sshTarget(task),
-      { part, version, step, generation: attemptGeneration(task), ...defined({ verbosity }), ...options },
+      { part, version, step, generation: attemptGeneration(task), ...defined({ verbosity, waitSeconds }), ...options },
       { signal: cancellationSignal(), onOutput: reportOutput(phase) },
     );
     if (result.exitCode === 0) return;
-    const output = `${result.stdout}\n${result.stderr}`;
-    throw new KubeadmFailedError({ machine: machine.name, command: phase, exitCode: result.exitCode, output });
+    throw new KubeadmFailedError({ machine: machine.name, command: phase, result });
   };
 
   return {

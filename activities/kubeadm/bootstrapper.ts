@@ -7,6 +7,7 @@ import { bootstrapFolder, encryptionConfigPath, uploadKubeconfigPath, writtenFil
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
+import { kubeadmLimits, longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
 import { upgradeScript } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandRunner, RemoteFile, SshTarget } from '../seams/command-runner.ts';
@@ -21,10 +22,8 @@ import { kubeletProblemScript, readKubeletProblem } from './kubelet-problem.ts';
 const filesTimeoutMs = 30_000;
 const readTimeoutMs = 10_000;
 const stopTimeoutMs = 30_000;
-const kubeadmTimeoutSeconds = 480;
-/** Timeout for upgrading a Node. kubeadm waits up to five minutes for each of four static Pods, and then needs time to roll back. */
-const nodeUpgradeTimeoutSeconds = 30 * 60;
-const resetTimeoutSeconds = 120;
+/** Longest wait in the upgrade of a Node. It is generous, because a kubeadm that is stopped cannot roll its static Pods back. */
+const nodeUpgradeWaitSeconds = 15 * 60;
 const restartTimeoutSeconds = 45;
 const updatesTimeoutSeconds = 2 * 60 * 60;
 const journalScript = 'journalctl --no-pager --output=short-iso --priority=warning --lines=30';
@@ -117,12 +116,12 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     async run(target, { generation, ...command }, options) {
       const [operation, script] = [operations[command.stage], kubeadmScript(command)];
-      return runner.runDurable(target, { operation, generation, script, timeoutSeconds: kubeadmTimeoutSeconds }, options);
+      return runner.runDurable(target, { operation, generation, script, ...kubeadmLimits(command.options.waitSeconds) }, options);
     },
-    async runUpgrade(target, { step, generation, ...command }, options) {
-      const operation = `kubeadm-${command.part}-${step}`;
-      const timeoutSeconds = command.part === 'node' ? nodeUpgradeTimeoutSeconds : kubeadmTimeoutSeconds;
-      const result = await runner.runDurable(target, { operation, generation, script: upgradeScript(command), timeoutSeconds }, options);
+    async runUpgrade(target, { step, generation, waitSeconds, ...command }, options) {
+      const [operation, script] = [`kubeadm-${command.part}-${step}`, upgradeScript(command)];
+      const limits = kubeadmLimits(command.part === 'node' ? Math.max(nodeUpgradeWaitSeconds, waitSeconds ?? 0) : waitSeconds);
+      const result = await runner.runDurable(target, { operation, generation, script, ...limits }, options);
       // The script deletes the admin kubeconfig, but a retry writes it again, and the Machine then only repeats the script's result.
       if (command.part === 'upload-config') await read(target, `rm -f ${uploadKubeconfigPath}`, options.signal);
       return result;
@@ -138,10 +137,11 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     async renewCertificates(target, { step, generation, ...renewal }, options) {
       const [operation, script] = [`renew-${renewal.part}-${step}`, renewalScript(renewal)];
-      return runner.runDurable(target, { operation, generation, script, timeoutSeconds: kubeadmTimeoutSeconds }, options);
+      const limits = kubeadmLimits(longestWaitSeconds(renewal.desired, renewal.machine));
+      return runner.runDurable(target, { operation, generation, script, ...limits }, options);
     },
     async reset(target, { step, generation }, options) {
-      const command = { operation: `kubeadm-reset-${step}`, generation, script: resetScript(), timeoutSeconds: resetTimeoutSeconds };
+      const command = { operation: `kubeadm-reset-${step}`, generation, script: resetScript(), ...kubeadmLimits() };
       return runner.runDurable(target, { ...command, undoes: Object.values(operations) }, options);
     },
   };

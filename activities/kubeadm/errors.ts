@@ -1,4 +1,5 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { EXIT_TIMED_OUT } from '../ssh/durable-status.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult } from '../seams/command-runner.ts';
@@ -47,10 +48,25 @@ export class SettingRefusedError extends Error {
 export class KubeadmFailedError extends Error {
   override readonly name = 'KubeadmFailedError';
 
-  constructor(request: { readonly machine: string; readonly command: string; readonly exitCode: number; readonly output: string }) {
-    const { machine, command, exitCode, output } = request;
-    super(`${command} on Machine ${machine} exited with ${exitCode}. Its last lines:\n${lastLines(scrub(output), 20)}`);
+  constructor({ machine, command, result }: { readonly machine: string; readonly command: string; readonly result: CommandResult }) {
+    const output = lastLines(`${lastPhase(scrub(result.stdout))}\n${scrub(result.stderr)}`, 20);
+    super(
+      result.exitCode === EXIT_TIMED_OUT
+        ? `${command} on Machine ${machine} timed out. If the Machine is only slow, raise the KubeadmControlPlane's initConfiguration.timeouts.controlPlaneComponentHealthCheckSeconds. Its last lines:\n${output}`
+        : `${command} on Machine ${machine} exited with ${result.exitCode}. Its last lines:\n${output}`,
+    );
   }
+}
+
+/** Matches kubeadm's closing text, which it prints after each run of some phases, so also before a later command fails. */
+const textOfSuccess =
+  /^Your Kubernetes control-plane has initialized[^]*?worker nodes.*\s+kubeadm join.*(\n\t.*)*|^This node has joined the cluster[^]*?^Run 'kubectl get nodes'.*/gm;
+
+/** Returns standard output from the last line with a phase, such as "[preflight] …", because the earlier phases have succeeded. */
+function lastPhase(stdout: string): string {
+  const lines = stdout.replaceAll(textOfSuccess, '').split('\n');
+  const start = lines.findLastIndex((line) => /^\[[\w/-]+\] /.test(line));
+  return lines.slice(Math.max(start, 0)).join('\n');
 }
 
 /** A host has no package sources, or no package manager. Looking for updates again would fail too. */

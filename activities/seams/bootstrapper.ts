@@ -99,7 +99,7 @@ export interface Bootstrapper {
    */
   runUpgrade(
     target: SshTarget,
-    command: UpgradeRequest & { readonly step: number; readonly generation: number },
+    command: UpgradeRequest & { readonly step: number; readonly generation: number; readonly waitSeconds?: number },
     options: BootstrapOptions,
   ): Promise<CommandResult>;
   /** Returns the kubelet's own message about why it cannot register its Node, or undefined if it logs none. */

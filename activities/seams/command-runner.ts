@@ -37,6 +37,8 @@ export type DurableCommand = {
    */
   readonly undoes?: readonly string[];
   readonly timeoutSeconds: number;
+  /** Seconds without output after which the Machine stops the command before its timeout; undefined: it may stay silent. */
+  readonly silenceSeconds?: number;
 };
 
 export type RemoteFile = {

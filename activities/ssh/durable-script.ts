@@ -16,7 +16,7 @@ const OPERATION = /^[a-z0-9](?:[a-z0-9-]{0,198}[a-z0-9])?$/;
  * @throws RangeError if operation, generation or timeout are invalid
  */
 export function renderDurableScript(command: DurableCommand, directory = OPERATIONS_DIRECTORY): string {
-  const { operation, generation, script, undoes = [], timeoutSeconds } = command;
+  const { operation, generation, script, undoes = [], timeoutSeconds, silenceSeconds = 0 } = command;
   for (const name of [operation, ...undoes]) {
     if (!OPERATION.test(name)) {
       throw new RangeError(`the name of an operation must consist of lowercase letters, digits and dashes, not ${JSON.stringify(name)}`);
@@ -32,6 +32,7 @@ export function renderDurableScript(command: DurableCommand, directory = OPERATI
     `operation=${operation}`,
     `generation=${generation}`,
     `timeout_seconds=${Math.ceil(timeoutSeconds)}`,
+    `silence_seconds=${Math.ceil(silenceSeconds)}`,
     `state=${quote(directory)}`,
     `script_text=${quote(script)}`,
     `undoes=${quote(undoes.join(' '))}`,
@@ -145,7 +146,7 @@ if [ "$start" = yes ]; then
 
   # The unit's main process.
   cat >"$run/runner" <<'RUNNER' || refuse "cannot write to $run"
-dir=$1 generation=$2 run=$1/$2
+dir=$1 generation=$2 run=$1/$2 silence_seconds=$3
 exec </dev/null >>"$run/stdout" 2>>"$run/stderr"
 # Two guards beside systemd's own, for a start that was asked for twice: the lock of whichever runs,
 # which the kernel frees at its death, and the record of which one is meant.
@@ -153,6 +154,17 @@ exec 8>"$dir/running.lock"
 flock -n 8 || { echo "slipway: another generation of this operation is still running" >&2; exit 75; }
 [ "$(cat "$dir/started")" = "$generation" ] || { echo "slipway: a later generation was started" >&2; exit 75; }
 ${extendPath}
+# Counts its sleeps instead of reading the clock, which jumps when a board without a battery gets the time.
+[ "$silence_seconds" -eq 0 ] || (
+  silent=0 before='0 0 '
+  while [ "$silent" -lt "$silence_seconds" ]; do
+    sleep 2
+    sizes=$(stat --printf '%s ' "$run/stdout" "$run/stderr")
+    if [ "$sizes" = "$before" ]; then silent=$((silent + 2)); else silent=0 before=$sizes; fi
+  done
+  touch "$run/silent"
+  kill $$
+) 8>&- 2>/dev/null &
 sh "$run/script" 8>&-
 RUNNER
 
@@ -162,6 +174,7 @@ RUNNER
 run=$1
 verdict=failed
 [ "$SERVICE_RESULT $EXIT_CODE $EXIT_STATUS" != "success exited 0" ] || verdict=succeeded
+[ ! -e "$run/silent" ] || SERVICE_RESULT=silent
 printf '%s\\nresult=%s\\ncode=%s\\nstatus=%s\\n' "$verdict" "$SERVICE_RESULT" "$EXIT_CODE" "$EXIT_STATUS" >"$run/status.new"
 sync "$run/status.new" && mv -f "$run/status.new" "$run/status"
 RECORD
@@ -183,7 +196,7 @@ RECORD
     --property=TimeoutStopSec=10 \\
     --property=RuntimeMaxSec="$timeout_seconds" \\
     --property=ExecStopPost="/bin/sh $run/record $run" \\
-    /bin/sh "$run/runner" "$dir" "$generation" 2>&1) || refuse "start-failed $message"
+    /bin/sh "$run/runner" "$dir" "$generation" "$silence_seconds" 2>&1) || refuse "start-failed $message"
   started=$generation
 fi
 exec 9>&-

@@ -4,7 +4,7 @@ import { exitCodeOfSignal } from './exit-code.ts';
 /** How a durable command's systemd unit ended. Uses systemd's terms (systemd.exec(5), SERVICE_RESULT and EXIT_CODE). */
 export type DurableStatus = {
   readonly verdict: 'succeeded' | 'failed' | 'vanished';
-  /** systemd's result of the unit: "success", "exit-code", "signal", "timeout", "oom-kill" … */
+  /** systemd's result of the unit: "success", "exit-code", "signal", "timeout", "oom-kill" …, or Slipway's own "silent". */
   readonly result: string;
   /** How the unit's main process ended: "exited", "killed" or "dumped". Empty if it did not start. */
   readonly code: string;
@@ -13,7 +13,7 @@ export type DurableStatus = {
 };
 
 /** Exit code for a timeout, as timeout(1) returns it. */
-const EXIT_TIMED_OUT = 124;
+export const EXIT_TIMED_OUT = 124;
 
 /** Parses the status file that a durable command leaves on a Machine. Returns undefined if the text has another format. */
 export function parseDurableStatus(text: string): DurableStatus | undefined {
@@ -30,20 +30,21 @@ type EndedCommand = {
   readonly stdout: string;
   readonly stderr: string;
   readonly timeoutSeconds: number;
+  readonly silenceSeconds?: number;
 };
 
 /**
  * Converts a durable command's systemd status into a command result. The exit code is 124 after a timeout and 128 + n after signal n.
  * Details that an exit code cannot express are appended to stderr as a last line.
  */
-export function toCommandResult({ status, stdout, stderr, timeoutSeconds }: EndedCommand): CommandResult {
+export function toCommandResult({ status, stdout, stderr, timeoutSeconds, silenceSeconds }: EndedCommand): CommandResult {
   const note = (text: string): string => `${stderr}${stderr === '' || stderr.endsWith('\n') ? '' : '\n'}slipway: ${text}\n`;
   if (status.verdict === 'succeeded') {
     return { exitCode: 0, stdout, stderr };
   }
-  if (status.result === 'timeout') {
-    const text = `timed out: stopped with all its processes after ${Math.ceil(timeoutSeconds)} s`;
-    return { exitCode: EXIT_TIMED_OUT, stdout, stderr: note(text) };
+  if (status.result === 'timeout' || status.result === 'silent') {
+    const limit = status.result === 'silent' ? `${silenceSeconds} s without output` : `${Math.ceil(timeoutSeconds)} s`;
+    return { exitCode: EXIT_TIMED_OUT, stdout, stderr: note(`timed out: stopped with all its processes after ${limit}`) };
   }
   if (status.code === 'exited' && /^[0-9]+$/.test(status.status)) {
     // The unit failed although its process exited with 0, so the result must not look like a success.

@@ -76,7 +76,7 @@ export async function runDurable(connection: SshConnection, request: RunDurableR
   if (status.verdict === 'vanished') {
     throw new DurableCommandVanishedError(target, operation);
   }
-  return toCommandResult({ status, stdout, stderr, timeoutSeconds: command.timeoutSeconds });
+  return toCommandResult({ ...command, status, stdout, stderr });
 }
 
 /** Collects a remote command's stdout or stderr: keeps its last bytes, and passes each line without secrets to `onOutput`. */

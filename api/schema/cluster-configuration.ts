@@ -121,7 +121,7 @@ export const clusterConfigurationSchema = object({
     ...apiServerFields(argumentMap),
     timeoutForControlPlane: text(checkDuration, checkAtLeast(1000, 'one second', '4m'))
       .optional()
-      .describe('How long kubeadm waits for the control plane; at most 8 minutes have an effect.'),
+      .describe('How long kubeadm waits for the control plane. More than 4 minutes also extend the limits of all Machines for kubeadm.'),
   }).optional(),
   ...clusterConfigurationFields(argumentMap),
   // These kubeadm fields duplicate settings of the Cluster and the KubeadmControlPlane. Validation checks that the values match.

@@ -3,26 +3,15 @@ import { MACHINE_ARGUMENTS } from '../convert/bootstrap.ts';
 import { selectsMachine } from '../drain-rule.ts';
 import { KUBELET_FLAGS } from '../kubelet-settings.ts';
 import { selects } from '../label-selector.ts';
-import {
-  argumentsAt,
-  isMap,
-  itemsAt,
-  mapAt,
-  problemAt,
-  textAt,
-  valueAt,
-  type ManifestDocument,
-  type Path,
-} from '../read/manifest-document.ts';
+import { argumentsAt, isMap, itemsAt, problemAt, textAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { findResource, ofKind, type Resource } from '../read/read-resources.ts';
-import { CLUSTER_CONFIGURATION, CONFIG_PATHS, KUBEADM_COMMANDS, listKubeletArguments } from '../read/secret-sources.ts';
+import { CLUSTER_CONFIGURATION, CONFIG_PATHS, listKubeletArguments } from '../read/secret-sources.ts';
 import { findUnmountedFiles } from './argument-rules.ts';
 import { lacksServers } from './backend-rules.ts';
 import { findCloudInitWarnings } from './cloud-init-rules.ts';
 import { findDoubtfulOptions } from './known-options.ts';
 import { findWrongUnits } from './quantities.ts';
-import { parseDuration } from './durations.ts';
 import { findEmptyDeliveries } from './provided-rules.ts';
 import { findFixedControlPlanes, findUnusedEndpoints } from './endpoint-rules.ts';
 import { isSecretName, looksSecret } from './hidden.ts';
@@ -152,7 +141,6 @@ const findUnused = (resource: Resource): readonly Warning[] => {
     ...findOverriddenSettings(resource, [...config, 'kubeletConfiguration']),
     ...findLockedPasswords(document, [...config, 'users']),
     ...findUnusedOverwrites(document, [...config, 'diskSetup', 'filesystems']),
-    ...findLongTimeouts(document, config),
     ...findProxyConfigurations(document, config),
   ];
 };
@@ -191,25 +179,6 @@ const findLockedPasswords = (document: ManifestDocument, users: Path): readonly 
     const wrong = notUsed('the password is locked by default, as with cloud-init', 'set lockPassword: false, or leave it out');
     return field === undefined ? [] : [{ path: [...users, index, field], wrong }];
   });
-
-/** Slipway's timeout for a run of kubeadm. Longer timeouts in kubeadm's own configuration have no effect. */
-const LONGEST_MS = 8 * 60_000;
-
-const findLongTimeouts = (document: ManifestDocument, config: Path): readonly Warning[] => {
-  const older: Path = [...config, 'clusterConfiguration', 'apiServer', 'timeoutForControlPlane'];
-  const newer = KUBEADM_COMMANDS.flatMap((command) =>
-    Object.keys(mapAt(document, [...config, command, 'timeouts'])).map((name) => [...config, command, 'timeouts', name]),
-  );
-  return [older, ...newer]
-    .filter((path) => {
-      const value = valueAt(document, path);
-      return (typeof value === 'string' ? (parseDuration(value) ?? 0) : typeof value === 'number' ? value * 1000 : 0) > LONGEST_MS;
-    })
-    .map((path) => ({
-      path,
-      wrong: notUsed('Slipway stops kubeadm after 8 minutes and retries it', 'use 8 minutes at most'),
-    }));
-};
 
 const METADATA: readonly Path[] = [['metadata'], ['spec', 'machineTemplate', 'metadata'], ['spec', 'template', 'metadata']];
 const COMPONENTS: readonly Path[] = [['apiServer'], ['controllerManager'], ['scheduler'], ['etcd', 'local']];

@@ -6,6 +6,7 @@ import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
 import { renderDocuments } from './render-documents.ts';
 import { removeEmptySuperAdmin, stopKubeVip } from './kube-vip.ts';
+import { kubeadmOptions } from './kubeadm-options.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
 
 /** Certificates that kubeadm issues for a control plane: paths below its certificate folder, without file extension. */
@@ -67,7 +68,9 @@ export function renewalScript({ part, desired, machine }: Renewal): string {
     removeEmptySuperAdmin,
     ...names.map((name) => `kubeadm certs renew ${name} --config "$config"`),
     ...makePrivate(privatePaths(desired)),
-    ...(part === 'etcd' ? [] : [restartComponents, waitForApiServer(machine, desired.network, 'ready'), waitForControllers]),
+    ...(part === 'etcd'
+      ? []
+      : [restartComponents, waitForApiServer(machine, kubeadmOptions(desired, machine, 'join'), 'ready'), waitForControllers]),
     '',
   ].join('\n');
 }

@@ -1,7 +1,9 @@
 import { defined } from '../../api/defined.ts';
 import type { ControlPlaneComponent, DesiredCluster, EnvironmentVariable, ExtraArgs } from '../../api/desired-cluster.ts';
+import { providerOf } from '../../api/provider-name.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { apiAddress, clusterEndpoint } from '../network/reach.ts';
+import { isOlder } from '../version/oldest-version.ts';
 import { extraArgs } from './extra-args.ts';
 import { authenticationConfigPath } from './paths.ts';
 import { guardApiServer } from './api-server-safeguards.ts';
@@ -59,7 +61,7 @@ export function clusterConfiguration(request: {
         ]),
       ],
     },
-    controllerManager: component(configuration.controllerManager, { ...controllerManagerArgs, ...profiling }),
+    controllerManager: component(configuration.controllerManager, { ...controllerManagerArgs, ...flexVolumeArgs(request), ...profiling }),
     scheduler: component(configuration.scheduler, profiling),
     etcd: {
       local: {
@@ -73,6 +75,15 @@ export function clusterConfiguration(request: {
     ...certificateSettings(desired),
     ...(Object.keys(configuration.featureGates).length === 0 ? {} : { featureGates: configuration.featureGates }),
   };
+}
+
+/**
+ * Moves the controller manager's folder for FlexVolume drivers out of /usr, which is read-only on some hosts. Older kubeadm versions mount
+ * that folder, and the Pod does not start unless the kubelet can create it.
+ */
+function flexVolumeArgs({ desired, version }: { readonly desired: DesiredCluster; readonly version: string }): ExtraArgs {
+  const isMounted = providerOf(desired.controlPlane.infrastructure) === 'ssh' && isOlder(version, 'v1.36.0');
+  return isMounted ? { 'flex-volume-plugin-dir': '/var/lib/kubelet/volumeplugins' } : {};
 }
 
 /** Returns the fields of kubeadm's ClusterConfiguration for the certificates that it issues. */

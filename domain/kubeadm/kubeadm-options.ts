@@ -3,6 +3,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { findOwner } from '../state/owner.ts';
 import type { Machine } from '../state/machine.ts';
 import { privatePaths } from './private-files.ts';
+import { longestWaitSeconds } from './time-limits.ts';
 
 /** Options for running kubeadm on a Machine that are not in its configuration file. */
 export type KubeadmOptions = {
@@ -18,6 +19,8 @@ export type KubeadmOptions = {
   readonly verbosity?: number;
   /** Files and folders that only root may read once kubeadm has written them. */
   readonly privatePaths?: readonly string[];
+  /** Seconds to wait for a component, if the manifest allows more than kubeadm's default. */
+  readonly waitSeconds?: number;
 };
 
 export function kubeadmOptions(
@@ -33,6 +36,6 @@ export function kubeadmOptions(
   return {
     apiServerPort: desired.network.apiServerPort,
     skipPhases: settings?.skipPhases ?? [],
-    ...defined({ verbosity, kubeletCertificates, privatePaths: privatePaths(desired) }),
+    ...defined({ verbosity, kubeletCertificates, privatePaths: privatePaths(desired), waitSeconds: longestWaitSeconds(desired, machine) }),
   };
 }

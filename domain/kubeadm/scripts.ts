@@ -160,6 +160,16 @@ export const nothingUndone = {
 } as const;
 
 /**
+ * Kills the containers of all Pods, and waits for their end. `kubeadm reset` gives each Pod two seconds and then only warns, so on a slow
+ * Machine the API server would keep its port.
+ */
+const killContainers = `running() { ctr --namespace k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }'; }
+while tasks=$(running); [ -n "$tasks" ]; do
+  for task in $tasks; do ctr --namespace k8s.io tasks kill --all --signal SIGKILL "$task" 2>/dev/null || true; done
+  sleep 0.2
+done`;
+
+/**
  * Returns a script that undoes kubeadm's work and restores the files that existed before it. `kubeadm reset` must not
  * change etcd's member list, because only the cluster workflow does that.
  */
@@ -171,6 +181,7 @@ export function resetScript(): string {
     // The kubelet would start kube-vip again.
     'systemctl stop kubelet || true',
     stopKubeVip,
+    killContainers,
     'kubeadm reset --force --skip-phases=remove-etcd-member',
     'rm -rf /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/etcd/member',
     'rm -f /etc/kubernetes/*.conf',

@@ -2,12 +2,10 @@ import type { KubeadmCommand } from '../../api/desired-cluster.ts';
 import type { Machine } from '../state/machine.ts';
 import { patchesFolder } from './paths.ts';
 import { quote } from './quote.ts';
+import { defaultWaitSeconds } from './time-limits.ts';
 
 /** Static Pods of a control plane, as kubeadm names the targets of patches. */
 const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
-
-/** kubeadm's own limit for a component to come up (constants.ControlPlaneComponentHealthCheckTimeout). */
-const defaultTimeoutSeconds = 240;
 
 /**
  * Returns kubeadm patches that make the kubelet probe a starting static Pod every second. By default it waits 10 s and then probes every 10
@@ -19,7 +17,7 @@ export function startupProbePatches({ patches, timeouts }: KubeadmCommand = {}):
   readonly content: string;
 }[] {
   if (patches !== undefined) return [];
-  const failureThreshold = timeouts?.controlPlaneComponentHealthCheck ?? defaultTimeoutSeconds;
+  const failureThreshold = timeouts?.controlPlaneComponentHealthCheck ?? defaultWaitSeconds;
   return staticPods.map((name) => ({
     path: `${patchesFolder}/${name}+strategic.json`,
     content: JSON.stringify({

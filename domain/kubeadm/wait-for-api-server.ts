@@ -1,6 +1,7 @@
 import type { Machine } from '../state/machine.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
 import { quote } from './quote.ts';
+import { defaultWaitSeconds } from './time-limits.ts';
 
 /** curl's flags for a client certificate, because the API server may refuse anonymous requests. */
 const credentials =
@@ -12,7 +13,7 @@ const credentials =
  */
 export function waitForApiServer(
   { address }: Pick<Machine, 'address'>,
-  { apiServerPort }: Pick<KubeadmOptions, 'apiServerPort'>,
+  { apiServerPort, waitSeconds = defaultWaitSeconds }: Pick<KubeadmOptions, 'apiServerPort' | 'waitSeconds'>,
   until: 'answers' | 'ready',
 ): string {
   // A starting API server returns HTTP errors at first. They count as success if the caller only waits for an answer.
@@ -20,7 +21,7 @@ export function waitForApiServer(
   const ask = `curl --silent --show-error${wanted} --max-time 5 ${credentials} https://${address}:${apiServerPort}/readyz`;
   return [
     'echo "[slipway] Waiting for the API server of this Machine"',
-    'deadline=$(($(date +%s) + 240))',
+    `deadline=$(($(date +%s) + ${waitSeconds}))`,
     `until ${ask} >/dev/null 2>&1; do`,
     `  if [ "$(date +%s)" -ge "$deadline" ]; then ${ask}; exit 1; fi`,
     '  sleep 0.2',

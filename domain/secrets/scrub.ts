@@ -42,6 +42,9 @@ const NAMED_VALUE = new RegExp(
 
 /** Patterns of secrets to redact. Those for longer secrets come first, because a pattern for shorter ones would redact only a part. */
 const RULES: readonly Rule[] = [
+  // Colour codes go first, because they hide the start of a word from the other patterns.
+  // oxlint-disable-next-line no-control-regex -- they begin with ESC
+  { pattern: /\u001b\[[\d;]*[A-Za-z]/g, replacement: '' },
   // Base64 of "-----BEGIN" (a PEM block) and of '{"' (a JSON web token) always begins with these characters.
   { pattern: /LS0tLS1CRUdJT[A-Za-z0-9+/=]*/g, replacement: removed('base64 PEM') },
   { pattern: new RegExp(String.raw`${BEGIN}eyJ[\w-]{8,}\.[\w-]+(?:\.[\w-]*)?`, 'g'), replacement: removed('web token') },
@@ -59,7 +62,7 @@ function applyRules(text: string): string {
   return RULES.reduce((rest, rule) => rest.replace(rule.pattern, rule.replacement), text);
 }
 
-/** Returns the text without key material and tokens. Idempotent. */
+/** Returns the text without key material, tokens and colour codes. Idempotent. */
 export function scrub(text: string): string {
   return applyRules(removePrivateKeys(text));
 }

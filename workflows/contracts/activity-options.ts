@@ -110,6 +110,9 @@ export const making = profile('5 minutes', { maximumAttempts: 8 });
 /** Activity options for commands on a Machine that take minutes. A new attempt attaches to the running command. */
 export const remote = profile('10 minutes', { maximumAttempts: 10 });
 
+/** Activity options for kubeadm, which the Machine itself stops when it makes no progress. A new attempt attaches to the running command. */
+export const kubeadm = profile('1 day', { maximumAttempts: 10 });
+
 /**
  * Activity options for copying hundreds of megabytes to a Machine. Ten hosts may share one connection. The activity itself
  * notices a transfer that has stalled.

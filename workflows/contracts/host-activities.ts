@@ -11,7 +11,7 @@ import type { createHelmActivities } from '../../activities/helm-activities.ts';
 import type { createInfrastructureActivities } from '../../activities/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes-activities.ts';
 import type { createLoginActivities } from '../../activities/login-activities.ts';
-import { boot, brief, delivery, helm, making, draining, probing, quick, remote, wait } from './activity-options.ts';
+import { boot, brief, delivery, helm, kubeadm, making, draining, probing, quick, remote, wait } from './activity-options.ts';
 import type { createNetworkActivities } from '../../activities/network-activities.ts';
 import type { createPatchActivities } from '../../activities/patch-activities.ts';
 import type { createRemovalActivities } from '../../activities/removal-activities.ts';
@@ -68,6 +68,7 @@ export function onHost(host: string, name: ActivityName, toldAtOnce: readonly st
     boot: proxyActivities<HostActivities>({ ...boot, ...working }),
     making: proxyActivities<HostActivities>({ ...making, ...beingMade }),
     remote: proxyActivities<HostActivities>({ ...decided(remote), ...working }),
+    kubeadm: proxyActivities<HostActivities>({ ...decided(kubeadm), ...working }),
     delivery: proxyActivities<HostActivities>({ ...decided(delivery), ...working }),
     draining: proxyActivities<HostActivities>({ ...draining, ...waiting }),
     probing: proxyActivities<HostActivities>({ ...probing, ...waiting }),

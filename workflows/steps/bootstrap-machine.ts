@@ -103,7 +103,7 @@ async function runStage(input: StepInput, run: StepRun, { suffix, ...command }: 
   );
   return run.phase(
     `${stageNames[command.stage]}${suffix}`,
-    ({ remote }, retries) => remote.runKubeadm({ ...machineTask(input), ...command, retries, options, ...backupOf(input) }),
+    ({ kubeadm }, retries) => kubeadm.runKubeadm({ ...machineTask(input), ...command, retries, options, ...backupOf(input) }),
     beginning.includes(command.stage) ? 'whileItRuns' : 'full',
   );
 }

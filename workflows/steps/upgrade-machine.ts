@@ -42,8 +42,8 @@ async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgra
   const holdUps = task.machine.role === 'control-plane' ? await preflightAgain(input, run) : [];
   if (holdUps.length > 0) return holdUps;
   await repeatKubeadm(input, run, ({ generation, suffix }) =>
-    run.phase(`${upgradePartNames['node-preflight']}${suffix}`, ({ remote }, retries) =>
-      remote.upgradeNode({ ...task, part: 'node-preflight', desired, version, step, generation, retries }),
+    run.phase(`${upgradePartNames['node-preflight']}${suffix}`, ({ kubeadm }, retries) =>
+      kubeadm.upgradeNode({ ...task, part: 'node-preflight', desired, version, step, generation, retries }),
     ),
   );
   // Checks for a cancel explicitly, because an activity that ends while it is being cancelled returns its result instead of throwing.
@@ -70,8 +70,8 @@ async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgra
   const task = machineTask(input);
   const { desired, generation: step } = input;
   await repeatKubeadm(input, run, ({ generation, suffix }) =>
-    run.phase(`${upgradePartNames.node}${suffix}`, ({ remote }, retries) =>
-      remote.upgradeNode({ ...task, part: 'node', desired, version, step, generation, retries }),
+    run.phase(`${upgradePartNames.node}${suffix}`, ({ kubeadm }, retries) =>
+      kubeadm.upgradeNode({ ...task, part: 'node', desired, version, step, generation, retries }),
     ),
   );
   await run.skippable('Node ready', async ({ wait }) => {

@@ -135,6 +135,13 @@ describe('a durable command, which runs on a Machine independently of its SSH co
     expect((await machine.look('pgrep -fc "^sleep 30[01]$"; true')).trim()).toBe('0');
   });
 
+  it('a durable command goes on while it prints, and is stopped with its processes when it stays silent', async () => {
+    const result = await attempt({ script: 'for n in 1 2 3 4 5 6 7 8; do printf $n; sleep 1; done; sleep 302', silenceSeconds: 4 });
+    expect(result).toEqual({ exitCode: 124, stdout: '12345678', stderr: expect.stringContaining('after 4 s without output') });
+    expect((await machine.look('pgrep -fc "^sleep 302$"; true')).trim()).toBe('0');
+    await expect(attempt({ generation: 2001, silenceSeconds: 4 })).resolves.toEqual({ exitCode: 0, stdout: '', stderr: '' });
+  });
+
   it('a durable (reconnectable) SSH command fails if a person has stopped it', async () => {
     const stopped = attempt({ script: 'sleep 300' });
     await running(1001);

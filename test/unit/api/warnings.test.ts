@@ -11,12 +11,6 @@ const INFRA = 'name: full-infra\n  namespace: team-a\n';
 describe('values that have no effect or are unwise cause a warning', () => {
   test.for([
     [
-      'a timeoutForControlPlane of 20 minutes',
-      '      apiServer:\n',
-      '      apiServer:\n        timeoutForControlPlane: 20m\n',
-      /timeoutForControlPlane: Not used: "20m": Slipway stops kubeadm after 8 minutes/,
-    ],
-    [
       'useExperimentalRetryJoin',
       '  kubeadmConfigSpec:\n',
       '  kubeadmConfigSpec:\n    useExperimentalRetryJoin: true\n',

@@ -47,6 +47,7 @@ function stepThat(failures: readonly string[], reset: unknown) {
     quick: profile,
     wait: profile,
     remote: profile,
+    kubeadm: profile,
     records: profile,
     facts: profile,
   });

@@ -11,6 +11,8 @@ import { patchesFolder } from '../../../../domain/kubeadm/paths.ts';
 import { renderInitConfig, renderJoinConfig } from '../../../../domain/kubeadm/render-config.ts';
 import { kubeadmOptions } from '../../../../domain/kubeadm/kubeadm-options.ts';
 import { startupProbePatches } from '../../../../domain/kubeadm/static-pods.ts';
+import { kubeadmLimits } from '../../../../domain/kubeadm/time-limits.ts';
+import { clusterConfiguration } from '../../../../domain/kubeadm/cluster-configuration.ts';
 import { skipAllBut } from '../../../../domain/kubeadm/join-phases.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../../../domain/kubeadm/scripts.ts';
 import { renderAddonsConfig, renderUploadConfig } from '../../../../domain/kubeadm/render-upgrade.ts';
@@ -156,8 +158,13 @@ describe('kubeadm configuration', () => {
   });
 
   test("kubeadm's options come from the Machine's control plane or MachineDeployment", () => {
-    expect(kubeadmOptions(others.desired, otherControlPlane, 'join')).toEqual({ apiServerPort: 6443, skipPhases: [], verbosity: 2 });
-    expect(kubeadmOptions(others.desired, otherWorker, 'join')).toEqual({ apiServerPort: 6443, skipPhases: [] });
+    expect(kubeadmOptions(others.desired, otherControlPlane, 'join')).toEqual({
+      apiServerPort: 6443,
+      skipPhases: [],
+      verbosity: 2,
+      waitSeconds: 300,
+    });
+    expect(kubeadmOptions(others.desired, otherWorker, 'join')).toEqual({ apiServerPort: 6443, skipPhases: [], waitSeconds: 300 });
   });
 
   test("rendering kubeadm's configuration throws an error for a worker whose MachineDeployment does not exist", () => {
@@ -319,4 +326,26 @@ test("kubelets on hosts keep Kubernetes' defaults for disk and memory, also thro
     expect(config).toContain('KubeletConfiguration');
     expect(config).not.toMatch(/eviction|imageGC|oomScoreAdj/);
   }
+});
+
+test.for([
+  [60, 240],
+  [900, 900],
+] as const)(
+  'with a timeout of %d s in the manifest, all Machines wait %d s, and kubeadm may be silent twice as long',
+  ([given, seconds]) => {
+    const init = { timeouts: { controlPlaneComponentHealthCheck: given } };
+    const slow = { ...full.desired, controlPlane: { ...full.desired.controlPlane, init, join: {} } };
+    const options = kubeadmOptions(slow, controlPlane, 'join');
+    expect(kubeadmScript({ stage: 'serve', machine: controlPlane, options })).toContain(`deadline=$(($(date +%s) + ${seconds}))`);
+    expect(kubeadmLimits(kubeadmOptions(slow, worker, 'join').waitSeconds).silenceSeconds).toBe(2 * seconds);
+  },
+);
+
+test.for([
+  ['v1.35.0', true],
+  ['v1.36.0', false],
+] as const)("on hosts with %s, the controller manager's folder for FlexVolume drivers is moved out of /usr: %s", ([version, isMoved]) => {
+  const { controllerManager } = clusterConfiguration({ desired: readCluster('examples/hosts.yaml'), allocation, version });
+  expect(controllerManager.extraArgs?.some(({ name }) => name === 'flex-volume-plugin-dir')).toBe(isMoved);
 });
