@@ -1,5 +1,6 @@
 import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { getCACertificates } from 'node:tls';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
@@ -26,7 +27,8 @@ export type ChartSource = Pick<HelmRelease, 'repoURL' | 'chartName' | 'version' 
 
 /** Downloads a chart from an HTTP or OCI repository. The login reaches helm in a file, not in its arguments. @throws HelmFailedError */
 export async function pullChart(withHelm: WithHelm, source: ChartSource, cancelled: AbortSignal): Promise<PulledChart> {
-  const { repoURL, chartName, version, login, caCertificates, insecureSkipTLSVerify: insecure, variables, trusted } = source;
+  const { repoURL, chartName, version, login, insecureSkipTLSVerify: insecure, variables } = source;
+  const caCertificates = source.caCertificates ?? besideSystem(source.trusted);
   const isOci = repoURL.startsWith('oci:');
   const auths =
     login === undefined ? {} : { [registryOf(repoURL)]: { auth: Buffer.from(`${login.username}:${login.password}`).toString('base64') } };
@@ -34,7 +36,7 @@ export async function pullChart(withHelm: WithHelm, source: ChartSource, cancell
   const files = {
     'registry.json': JSON.stringify({ auths }),
     'repositories.json': JSON.stringify({ repositories: [repository] }),
-    ...defined({ 'ca.crt': caCertificates, 'trusted/ca.crt': trusted }),
+    ...defined({ 'ca.crt': caCertificates }),
   };
   const config = ['--registry-config=registry.json', '--repository-config=repositories.json'];
   const flags = [
@@ -56,9 +58,14 @@ export async function pullChart(withHelm: WithHelm, source: ChartSource, cancell
     const metadata = chartMetadata.parse(parse((await run(['show', 'chart', `./${name}`], signal)).stdout));
     return { version: metadata.version, ...defined({ kubeVersion: metadata.kubeVersion }), archive: await readFile(join(path, name)) };
   };
-  return withHelm(files, pull, { ...variables, ...defined({ SSL_CERT_DIR: trusted && 'trusted' }) }).catch((error: unknown) => {
+  return withHelm(files, pull, variables).catch((error: unknown) => {
     throw timeout.aborted ? new HelmFailedError(`the download has not ended within ${timeoutMs / 1000} s`) : error;
   });
+}
+
+/** Adds the system's authorities, because a CA file replaces them in helm. SSL_CERT_DIR would keep them, but helm ignores it on macOS. */
+function besideSystem(trusted: string | undefined): string | undefined {
+  return trusted && [...new Set([...getCACertificates('default'), ...getCACertificates('system'), trusted])].join('\n');
 }
 
 /** `helm repo update` prints why it has failed on standard output, in an indented line. */

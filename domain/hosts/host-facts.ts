@@ -12,6 +12,8 @@ export type HostFacts = {
   readonly packageManager?: string;
   /** Set if /usr is read-only, as on a host whose system is an image. */
   readonly isImmutable?: true;
+  /** Folders below /opt in which Slipway would install, but cannot write; undefined if there is none. */
+  readonly readOnlyFolders?: readonly string[];
   /** The ostree commit that the host has booted, and whether it can boot another one for a trial. */
   readonly image?: { readonly commit: string; readonly hasKexec: boolean };
   /** Architecture of the host's processor, for example "x86_64". */
@@ -97,6 +99,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     machineId: /^[0-9a-f]{32}$/.exec(text('machine-id'))?.[0] ?? '',
     ...defined({ nodeAddress, firewalld, packageManager: all('package-manager')[0], selinux: all('selinux')[0] }),
     ...(text('usr') === 'read-only' && { isImmutable: true }),
+    ...(all('read-only-folder').length > 0 && { readOnlyFolders: all('read-only-folder') }),
     ...(text('image') !== '' && { image: { commit: text('image'), hasKexec: text('kexec') === 'yes' } }),
     cluster: {
       files: all('cluster-file'),

@@ -56,7 +56,7 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
   ];
 }
 
-function* judgeSystem({ system, systemd, architecture, selinux }: HostFacts): Iterable<HostFinding> {
+function* judgeSystem({ system, systemd, architecture, selinux, readOnlyFolders }: HostFacts): Iterable<HostFinding> {
   if (system.id !== tested.id || !tested.versions.includes(system.version)) {
     yield warn(
       'system',
@@ -78,6 +78,13 @@ function* judgeSystem({ system, systemd, architecture, selinux }: HostFacts): It
       'architecture',
       `the host is ${architecture}, for which Slipway has no programs`,
       `Use a host that is ${machines.join(' or ')}.`,
+    );
+  }
+  if (readOnlyFolders !== undefined) {
+    yield fail(
+      'system',
+      `Slipway installs into ${readOnlyFolders.join(' and ')}, where the file system is read-only`,
+      "Make /opt a link to /var/opt in the host's image, or mount a writable folder there.",
     );
   }
   if (selinux !== undefined) {

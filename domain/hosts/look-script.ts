@@ -43,6 +43,11 @@ say kernel-name "$(uname -s)"
 for tool in ${[...hostTools, ...machineTools].join(' ')}; do has $tool || say missing-tool $tool; done
 say package-manager "$(${namePackageManager})"
 if ${isUsrReadOnly}; then say usr read-only; fi
+for folder in /opt/slipway /opt/cni; do
+  nearest=$folder
+  until [ -e "$nearest" ]; do nearest=$(dirname "$nearest"); done
+  [ -w "$nearest" ] || say read-only-folder $folder
+done
 ${sayImage}
 ! has kexec || say kexec yes
 [ ! -d /run/systemd/system ] || say systemd "$(systemctl --version | sed -n '1s/^systemd \\([0-9]*\\).*/\\1/p')"

@@ -21,6 +21,7 @@ spec:
   namespace: tigera-operator
   valuesTemplate: |
     installation:
+      flexVolumePath: None # the default is below /usr, which is read-only on some hosts
       calicoNetwork:
         bgp: Disabled # VXLAN needs no BGP, only UDP port 4789 between the Nodes
         ipPools:

@@ -28,7 +28,9 @@ test('a cluster runs on hosts with a read-only /usr, and host check names a tool
     await installation.run(['host', 'add', address, '--user', lent.user, '--key-file', keyFile, '--trust-on-first-use']);
   }
   expect((await installation.run(['host', 'check', '--all'])).stdout).toContain('it lacks curl, and its /usr is read-only');
-  await onAll('ln -s /var/curl /run/curl');
+  await onAll('ln -s /var/curl /run/curl; mount -o bind,ro /var/opt /var/opt');
+  expect((await installation.run(['host', 'check', '--all'])).stdout).toContain('/opt/cni, where the file system is read-only');
+  await onAll('umount /var/opt');
   await succeed(['host', 'check', '--all']);
 
   await writeFile(manifest, await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']));

@@ -3,6 +3,7 @@ import { MockActivityEnvironment } from '@temporalio/testing';
 import { beforeAll, expect, test } from 'vitest';
 import { fetchCharts } from '../../../activities/helm/fetch-charts.ts';
 import { hideValues } from '../../../activities/helm/hide-values.ts';
+import { pullChart } from '../../../activities/helm/pull-chart.ts';
 import { renderTemplate } from '../../../activities/helm/render-templates.ts';
 import { createHelmRunner } from '../../../activities/helm/run-helm.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
@@ -78,6 +79,12 @@ test.for(['url', 'ociUrl'] as const)('a repository with a login and a CA of its 
   expect(await fetchChart({ ...spec, tlsConfig }, secret(login.password))).toMatchObject({ version: '1.1.0' });
   await expect(fetchChart({ ...spec, tlsConfig }, secret('wrong'))).rejects.toThrow('401');
   await expect(fetchChart(spec, secret(login.password))).rejects.toThrow('unknown authority');
+});
+
+test.for(['url', 'ociUrl'] as const)("helm trusts the cluster's CA without variables, which it ignores on macOS (%s)", async (address) => {
+  const source = { repoURL: guarded[address], chartName: 'probe', login, trusted: guarded.certificate };
+  const pulled = await pullChart((files, work) => withHelm(files, work), source, new AbortController().signal);
+  expect(pulled.version).toBe('1.1.0');
 });
 
 test.for<[object, RegExp]>([
