@@ -11,6 +11,11 @@ export const variables = /** @type {const} */ ({
     meaning: "folder for process records, logs, Temporal's database and keys, and by default for the store and the backups",
   },
   SLIPWAY_CACHE: { for: 'this host', default: '~/.cache/slipway', meaning: 'folder for what set-up has built or downloaded' },
+  SLIPWAY_MIRROR: {
+    for: 'this host',
+    default: '',
+    meaning: 'URL of a mirror of the release sites: set-up downloads `https://SITE/PATH` from `MIRROR/SITE/PATH` instead',
+  },
   SLIPWAY_TEMPORAL_PORT: {
     for: 'this host',
     default: '7233',

@@ -26,12 +26,8 @@ export const versions = Object.freeze({
   haproxy: '2.6',
   /** Version of node-image/probe. Increment it when the program changes. */
   probe: '1',
-  go: Object.freeze({
-    /** Oldest Go version that builds all programs. containerd's go.mod requires it. */
-    minimum: '1.26.8',
-    /** Container image for builds if the host has no suitable Go and Docker can pull images. */
-    image: 'golang:1.26-bookworm',
-  }),
+  /** Oldest Go that builds all programs, as containerd's go.mod requires. Set-up downloads it if the host has none that is as new. */
+  go: '1.26.8',
 });
 
 /**

@@ -49,11 +49,14 @@ export function softwareDir(env = process.env) {
   return join(cacheDir(env), 'software');
 }
 
-/** @typedef {'kubectl' | 'temporal' | 'helm' | 'etcdctl' | 'etcdutl' | 'kubeadm'} ToolName */
+/** The programs that the CLI and the worker run on this host. */
+export const hostTools = /** @type {const} */ (['kubectl', 'temporal', 'helm', 'etcd', 'etcdctl', 'etcdutl']);
+
+/** @typedef {typeof hostTools[number] | 'kubeadm'} ToolName */
 
 /**
  * Returns the absolute path at which set-up installs a tool for this host. Does not check that the file exists.
- * kubeadm, etcdctl and etcdutl are only installed on Linux.
+ * kubeadm is for tests, and only installed on Linux.
  * @param {ToolName} name
  * @param {{kubernetesVersion?: string, env?: NodeJS.ProcessEnv}} [options]
  */

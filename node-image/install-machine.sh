@@ -3,14 +3,18 @@
 # these folders:
 #   /stage/rootfs                                files to copy to the same path in the Machine
 #   /stage/bin                                   programs for /usr/bin
-#   /stage/images/<n>/{name,config.json,root/}   container images; those with a file `tools` also get iptables and nft
+#   /stage/images/<n>/{name,config.json,root/}   container images; those with a file `tools` also get iptables and nft,
+#                                                and those with a file `authorities` the public certificate authorities
 set -o errexit -o nounset -o pipefail
 
 seed=/usr/lib/slipway/containerd
 root=$seed/state
 
 install_files() {
-  cp -a --no-preserve=ownership /stage/rootfs/. /
+  # The files arrive with the owner and the umask of the user who runs set-up, which /etc and /usr must not get.
+  chown -R root:root /stage
+  chmod -R u=rwX,go=rX /stage
+  cp -a /stage/rootfs/. /
   mv /stage/bin/* /usr/bin/
   dpkg --purge haproxy
   mkdir -p /opt/cni/bin /etc/cni/net.d /etc/kubernetes/manifests /usr/local/bin
@@ -67,6 +71,7 @@ make_image() {
   chmod 1777 "$from/root/tmp"
   echo 'root:x:0:0:root:/root:/bin/sh' >"$from/root/etc/passwd"
   [[ -e $from/tools ]] && cp -a /stage/tools/. "$from/root/"
+  [[ -e $from/authorities ]] && cp --parents /etc/ssl/certs/ca-certificates.crt "$from/root/"
   tar -C "$from/root" --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 -cf "$out/layer.tar" .
   sed -i "s/@DIFF_ID@/sha256:$(digest "$out/layer.tar")/" "$from/config.json"
   zstd -1 -T1 --quiet --rm "$out/layer.tar"

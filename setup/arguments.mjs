@@ -7,7 +7,7 @@ import { isCheckout } from '../config/checkout.mjs';
 import { platformOf } from '../config/tool-paths.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
-/** What set-up can install. The tools are Temporal and kubectl. The worker asks for helm when it first needs it, and only tests need the rest. */
+/** What set-up can install. The tools are Temporal, kubectl and etcd. The worker asks for helm when it first needs it, and only tests need the rest. */
 export const scopes = /** @type {const} */ ([
   'packages',
   'tools',
@@ -31,11 +31,11 @@ const usual = /** @type {const} */ (['packages', 'tools', 'docker', 'image', 'ho
  * @property {ReadonlySet<Scope>} only what to install or check
  * @property {boolean} forDemo true if a Machine image without node-problem-detector is enough
  * @property {string} kubernetesVersion
- * @property {readonly string[]} otherVersions further Kubernetes versions whose Machine images are needed
+ * @property {readonly string[]} otherVersions further Kubernetes versions whose Machine images or tools are needed
  * @property {readonly import('../api/versions.mjs').Software[]} software the software files for hosts that are needed
  */
 
-export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, the software for hosts, Temporal's CLI, kubectl.
+export const usage = `Prepares this host for Slipway: packages, Docker, the machine image, the software for hosts, Temporal's CLI, kubectl, etcd.
 
 usage: ${withFlags} [flags]
 
@@ -49,7 +49,8 @@ usage: ${withFlags} [flags]
                                 with SLIPWAY_TEST_FULL=1 machines of every minor version, and a browser for the Web UI
   -h, --help
 
-Builds are kept in SLIPWAY_CACHE (default ~/.cache/slipway), state in SLIPWAY_HOME (default ~/.slipway).`;
+Builds are kept in SLIPWAY_CACHE (default ~/.cache/slipway), state in SLIPWAY_HOME (default ~/.slipway).
+Downloads obey https_proxy, http_proxy and no_proxy, and come from SLIPWAY_MIRROR if that is set.`;
 
 /**
  * @param {readonly string[]} argv without the interpreter and the script
@@ -80,7 +81,9 @@ export function parseSetupArguments(argv, env = process.env) {
     if (forTests) only.add('postgresql').add('shellcheck');
     if (isFull) only.add('browser');
     const tested = isFull ? knownReleases : forTests ? [releaseBefore] : [];
-    const otherVersions = only.has('image') ? [...new Set([...others, ...tested])].filter((release) => release !== kubernetesVersion) : [];
+    const otherVersions = [...new Set([...others, ...(only.has('image') ? tested : [])])].filter(
+      (release) => release !== kubernetesVersion,
+    );
     // Writing a software file needs an npm package. Those of a running worker, which may have called set-up, must not be replaced.
     if (only.has('hosts') && isCheckout && !existsSync(new URL('../node_modules', import.meta.url))) only.add('packages');
     const forDemo = values['for-demo'];

@@ -10,11 +10,10 @@ import { removeManuals } from './debian-packages.mjs';
 import { cacheDir } from '../config/tool-paths.mjs';
 import { versions } from '../api/versions.mjs';
 import { installDebianPackages } from './apt.mjs';
-import { containerName, contentLabel, docker, findOrPull } from './docker-cli.mjs';
+import { containerName, contentLabel, docker, whyNotPulled } from './docker-cli.mjs';
 import { again, exitCodes, registryProblem, SetupProblem } from './problems.mjs';
+import { proxyForContainer, proxyVariables } from './proxy.mjs';
 import { CommandError, runCommand, tryCommand } from './run-command.mjs';
-
-const pullMs = 5 * 60_000;
 
 /**
  * @typedef {object} DebianImage
@@ -31,8 +30,9 @@ const pullMs = 5 * 60_000;
 export async function makeDebianImage(wanted) {
   const base = `debian:${versions.debian}-slim`;
   wanted.detail(`looking for ${base}`);
-  if (await findOrPull(base, { log: wanted.log, timeoutMs: pullMs })) return await installInto({ ...wanted, base });
-  if (process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get')) throw noWay(base);
+  const why = await whyNotPulled(base, { log: wanted.log });
+  if (why === undefined) return await installInto({ ...wanted, base });
+  if (process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get')) throw noWay(base, why);
   return await bootstrap(wanted);
 }
 
@@ -41,21 +41,23 @@ export async function makeDebianImage(wanted) {
  */
 async function installInto({ reference, content, packages, log, detail, base }) {
   detail(`installing ${packages.length} packages on ${base}`);
+  const proxy = proxyForContainer();
   const script = [
+    proxy.firstLine,
     'set -eu',
-    'apt-get update',
+    'apt-get --error-on=any update',
     `DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ${packages.join(' ')}`,
     'rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin',
     `cd / && ${removeManuals}`,
   ].join('\n');
-  const id = (await docker(['create', '--name', containerName('debian'), base, 'sh', '-c', script], { log })).trim();
+  const id = (await docker(['create', '--name', containerName('debian'), ...proxy.flags, base, 'sh', '-c', script], { log })).trim();
   try {
-    await docker(['start', '--attach', id], { log });
+    await docker(['start', '--attach', '--interactive', id], { log, input: proxy.input });
     await docker(['commit', ...labels(content), id, reference], { log });
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     throw registryProblem({
-      registry: 'the Debian package archive, asked from inside a container,',
+      registry: `the Debian package archive, asked from inside a container ${proxyVariables().http_proxy ? 'through' : 'without'} http_proxy,`,
       evidence: error.tail.slice(-3).join(' / ') || error.status,
     });
   } finally {
@@ -85,6 +87,7 @@ async function bootstrap({ reference, content, packages, log, detail }) {
     ];
     await runCommand('mmdebstrap', [...options, versions.debian, archive, ...(await sourcesOfHost())], {
       log,
+      env: proxyVariables(),
       onLine: (line) => detail(line.replace(/^I: /, '')),
     });
     detail('importing into Docker');
@@ -119,12 +122,19 @@ async function proxyOptions() {
     .map((line) => `--aptopt=${line}`);
 }
 
-/** @param {string} base */
-function noWay(base) {
+/**
+ * @param {string} base
+ * @param {string} why
+ */
+function noWay(base, why) {
   return new SetupProblem({
     code: exitCodes.registry,
-    what: `${base} cannot be pulled, and only root on Debian or Ubuntu can make such a file system without it`,
+    what: `${base} cannot be pulled, and only root on Debian or Ubuntu can make such a file system without it: ${why}`,
     unchanged: 'finished parts are kept; no image was made',
-    next: [`let Docker pull it (check: docker pull ${base}), or run set-up as root on Debian`, `then run: ${again}`],
+    next: [
+      `let Docker pull it (check: docker pull ${base}); the engine ignores your shell's proxy, and has "proxies" in its daemon.json, or`,
+      'load that image from elsewhere (docker load), or run set-up as root on Debian',
+      `then run: ${again}`,
+    ],
   });
 }

@@ -32,7 +32,7 @@ export function docker(args, options) {
 }
 
 /**
- * @typedef {{state: 'ready', version: string, os: string, arch: string, root: string}
+ * @typedef {{state: 'ready', version: string, os: string, arch: string, root: string, info: import('../api/engine-needs.mjs').EngineInfo}
  *   | {state: 'no-client'} | {state: 'no-rights' | 'unreachable', evidence: string}} EngineState
  */
 
@@ -40,17 +40,18 @@ export function docker(args, options) {
  * @returns {Promise<EngineState>}
  */
 export async function engineState() {
-  const format = '{{.ServerVersion}}|{{.OSType}}|{{.Architecture}}|{{.DockerRootDir}}|{{json .ServerErrors}}';
+  const fields = ['ServerVersion', 'OSType', 'Architecture', 'DockerRootDir', 'ServerErrors', 'MemTotal', 'MemoryLimit', 'SecurityOptions'];
   try {
-    const [version = '', os = '', arch = '', root = '', errors = ''] = (await docker(['info', '--format', format], { timeoutMs: 20_000 }))
-      .trim()
-      .split('|');
-    if (version !== '') return { state: 'ready', version, os, arch: goArch(arch), root };
-    return refusal(errors);
+    const answer = await docker(['info', '--format', fields.map((name) => `{{.${name}}}`).join('|')], { timeoutMs: 20_000 });
+    const [version = '', os = '', arch = '', root = '', errors = '', memory, hasLimit, security = ''] = answer.trim().split('|');
+    if (version === '') return refusal(errors);
+    const info = { MemTotal: Number(memory), MemoryLimit: hasLimit !== 'false', SecurityOptions: security.slice(1, -1).split(' ') };
+    return { state: 'ready', version, os, arch: goArch(arch), root, info };
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     if (error.cause !== undefined) return { state: 'no-client' };
-    return refusal(error.tail.join(' '));
+    // Newer clients print the empty fields before they fail.
+    return refusal(error.tail.filter((line) => !line.startsWith('|')).join(' '));
   }
 }
 
@@ -77,26 +78,24 @@ export async function imageContent(reference) {
 }
 
 /**
- * Pulls an image unless the engine has it. Returns false if it cannot be pulled.
+ * Pulls an image unless the engine has it.
  * @param {string} image
  * @param {import('./run-command.mjs').CommandOptions} options
+ * @returns {Promise<string | undefined>} the cause if it cannot be pulled
  */
-export async function findOrPull(image, options) {
-  const found =
-    (await tryCommand('docker', ['image', 'inspect', image])) ?? (await tryCommand('docker', ['pull', '--quiet', image], options));
-  return found !== undefined;
+export async function whyNotPulled(image, options) {
+  if ((await tryCommand('docker', ['image', 'inspect', image])) !== undefined) return undefined;
+  try {
+    await docker(['pull', '--quiet', image], { timeoutMs: 5 * 60_000, ...options });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return error.cause === undefined ? (error.tail.at(-1) ?? error.status) : 'the docker command is not installed';
+  }
 }
 
-/** @type {Promise<void> | undefined} */
-let removed;
-
-/** Removes containers that interrupted set-ups left behind. Runs only once, before this set-up creates its own. */
-export function removeLeftContainers() {
-  removed ??= removeContainers();
-  return removed;
-}
-
-async function removeContainers() {
+/** Removes containers that interrupted set-ups left behind. Must only run while holding the lock, and while no step runs. */
+export async function removeLeftContainers() {
   const left = await docker(['ps', '--all', '--quiet', '--filter', `name=^/${containerPrefix()}`]);
   const ids = left.split('\n').filter((id) => id !== '');
   if (ids.length > 0) await docker(['rm', '--force', '--volumes', ...ids]);

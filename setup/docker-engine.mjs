@@ -2,6 +2,7 @@
 /** Finds a Docker engine. Installs or starts one only if there is none and this user is allowed to. */
 import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { findEngineProblem } from '../api/engine-needs.mjs';
 import { installDebianPackages } from './apt.mjs';
 import { engineState } from './docker-cli.mjs';
 import { daemonPaths, findDaemon, lastLines, startDaemon } from './docker-daemon.mjs';
@@ -39,12 +40,14 @@ export function decideEngine({ engine, os, root, debian, elsewhere, daemon }) {
       const what = `Docker ${engine.version} is too old: ${oldestEngine}.10 or later is needed`;
       throw dockerProblem(what, ['upgrade Docker']);
     }
+    const problem = findEngineProblem(engine.info);
+    if (problem !== undefined) throw dockerProblem(problem.what, [problem.remedy]);
     return 'use';
   }
   if (engine.state === 'no-rights') {
     throw dockerProblem(`this user may not use Docker: ${engine.evidence}`, [
       'sudo usermod -aG docker "$USER", and log in again, or',
-      'use an engine of your own (rootless Docker, Docker Desktop, colima) and select its context',
+      'use an engine of your own (Docker Desktop, colima) and select its context',
     ]);
   }
   const evidence = engine.state === 'unreachable' ? engine.evidence : 'the docker command is not installed';
@@ -93,7 +96,8 @@ export async function engineFacts(engine) {
  * @param {{decision: 'start' | 'install', log: string, detail: (text: string) => void}} task
  */
 export async function provideEngine({ decision, log, detail }) {
-  if (decision === 'install') await installDebianPackages({ packages: ['docker.io'], log, detail });
+  // From Debian 13 on, the docker command has a package of its own. Without AppArmor's parser, a kernel with AppArmor starts no container.
+  if (decision === 'install') await installDebianPackages({ packages: ['docker.io', 'apparmor'], whereKnown: ['docker-cli'], log, detail });
   detail('starting');
   if (existsSync('/run/systemd/system')) {
     await runCommand('systemctl', ['enable', '--now', 'docker.service'], { log });

@@ -5,8 +5,9 @@ import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { versions } from '../api/versions.mjs';
 import { sourcesOfHost } from './debian-image.mjs';
-import { containerName, docker, findOrPull } from './docker-cli.mjs';
+import { containerName, docker, whyNotPulled } from './docker-cli.mjs';
 import { again, exitCodes, registryProblem, SetupProblem } from './problems.mjs';
+import { proxyForContainer, proxyVariables } from './proxy.mjs';
 import { CommandError, runCommand } from './run-command.mjs';
 
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
@@ -41,12 +42,13 @@ export async function downloadDebian({ packages, arch, work, log }) {
   await mkdir(sources, { recursive: true });
   const [own] = await sourcesOfHost();
   await (own === undefined ? writeFile(join(sources, 'debian.list'), usualSources) : copyFile(own, join(sources, basename(own))));
-  const args = ['-c', script, 'sh', arch, ...packages];
-  const hasApt = existsSync('/usr/bin/apt-get') && existsSync(keyring);
-  if (!hasApt && !(await findOrPull(image, { log, timeoutMs: 5 * 60_000 }))) throw noWay();
+  const proxy = proxyForContainer();
+  const inContainer = ['run', '--rm', '--name', containerName('apt'), ...proxy.flags, `--volume=${work}:/work`, '--workdir=/work', image];
   try {
-    const inContainer = ['run', '--rm', '--name', containerName('apt'), `--volume=${work}:/work`, '--workdir=/work', image];
-    await (hasApt ? runCommand('sh', args, { cwd: work, log }) : docker([...inContainer, 'sh', ...args], { log }));
+    const args = ['sh', arch, ...packages];
+    await ((await findApt()) === 'host'
+      ? runCommand('sh', ['-c', script, ...args], { cwd: work, env: proxyVariables(), log })
+      : docker([...inContainer, 'sh', '-c', `${proxy.firstLine}\n${script}`, ...args], { input: proxy.input, log }));
   } catch (error) {
     if (!(error instanceof CommandError) || !/Failed to fetch/.test(error.message)) throw error;
     throw registryProblem({ registry: 'the Debian package archive', evidence: error.tail.slice(-3).join(' / ') });
@@ -54,10 +56,18 @@ export async function downloadDebian({ packages, arch, work, log }) {
   return (await readdir(join(work, 'tars'))).toSorted().map((name) => join(work, 'tars', name));
 }
 
-function noWay() {
-  return new SetupProblem({
+/**
+ * Returns where an apt with Debian's keys can run.
+ * @returns {Promise<'host' | 'container'>}
+ * @throws {SetupProblem} if nowhere
+ */
+export async function findApt() {
+  if (existsSync('/usr/bin/apt-get') && existsSync(keyring)) return 'host';
+  const why = await whyNotPulled(image, {});
+  if (why === undefined) return 'container';
+  throw new SetupProblem({
     code: exitCodes.registry,
-    what: `the software for hosts needs Debian's packages, but this host has no apt with Debian's keys, and Docker cannot pull ${image}`,
+    what: `the software for hosts needs Debian's packages, but this host has no apt with Debian's keys, and Docker cannot pull ${image}: ${why}`,
     unchanged: 'finished parts are kept; no software file was written',
     next: [
       'on Ubuntu: sudo apt-get install debian-archive-keyring; elsewhere let Docker pull that image,',

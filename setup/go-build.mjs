@@ -113,7 +113,7 @@ export function renderGoMod({ part, build, libraries = [] }) {
   const tools = build.main === undefined ? Object.values(build.packages) : [];
   return [
     `module ${moduleName(part)}`,
-    `go ${versions.go.minimum}`,
+    `go ${versions.go}`,
     ...(behavesAs === undefined ? [] : [`godebug default=${behavesAs}`]),
     ...versioned.filter(([path]) => required.includes(path)).map(([path, version]) => `require ${path} ${version}`),
     ...tools.map((path) => `tool ${path}`),
@@ -206,7 +206,6 @@ async function provideC({ part: { platform }, cLibrary, work, log }) {
  * @returns {Promise<{Path: string, Version: string}[]>}
  */
 async function requirements(module, run) {
-  // Reads the module's go.mod through the go command, because Go may run in a container whose files set-up cannot access.
   const { GoMod } = JSON.parse(await run(['list', '-mod=mod', '-m', '-json', module]));
   return JSON.parse(await run(['mod', 'edit', '-json', String(GoMod)]))['Require'] ?? [];
 }

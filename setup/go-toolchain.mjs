@@ -1,8 +1,13 @@
 // @ts-check
-/** Runs the go command of this host, or one in a container. */
+/** Provides the go command: this host's if it is new enough, or else Go's official release in set-up's cache. */
 import { EventEmitter, once } from 'node:events';
-import { containerName } from './docker-cli.mjs';
-import { runCommand, tryCommand } from './run-command.mjs';
+import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { versions } from '../api/versions.mjs';
+import { cacheDir, partDir, platformOf } from '../config/tool-paths.mjs';
+import { goProblem } from './problems.mjs';
+import { downloadRelease, whyFailed } from './releases.mjs';
+import { isProgram, runCommand, tryCommand } from './run-command.mjs';
 
 /**
  * Runs the go command in a folder. `env` contains Go's own variables (GOOS, GOARCH, CGO_ENABLED …).
@@ -12,32 +17,62 @@ import { runCommand, tryCommand } from './run-command.mjs';
  */
 
 /**
- * Returns this host's Go toolchain if it is new enough, and its version.
- * @param {string} minimum such as 1.25.0
- * @returns {Promise<{go: Go | undefined, found: string | undefined}>}
+ * Go's own site redirects archives to this one, but not their checksums.
+ * @param {string} [platform]
+ * @returns {import('./parts.mjs').ReleasedFile}
  */
-export async function findGo(minimum) {
-  const found = /go(\d+\.\d+(?:\.\d+)?)/.exec((await tryCommand('go', ['version'])) ?? '')?.[1];
-  if (found === undefined || compareGoVersions(found, minimum) < 0) return { go: undefined, found };
-  return { go: (args, options) => runCommand('go', args, options), found };
+export function goRelease(platform = platformOf()) {
+  const url = `https://dl.google.com/go/go${versions.go}.${platform}.tar.gz`;
+  return { url, checksumUrl: `${url}.sha256`, programs: { go: 'go' } };
 }
 
-/** Shell command that runs go in a container and then chowns the output to the host's user, who could not move or delete it otherwise. */
-const goAndGiveBack = 'go "$@"; status=$?; chown -R --reference=/work /work; exit $status';
+const downloadedRoot = () => partDir({ part: 'go', version: versions.go });
 
 /**
- * Returns a Go toolchain in a container, for hosts with Docker but without Go. Its caches are Docker volumes.
- * @param {string} image
- * @returns {Go}
+ * Returns a Go that is new enough, unless it must be downloaded first; the version of the one on PATH; and the folder of its build cache.
+ * @returns {Promise<{go: Go | undefined, found: string | undefined, caches: string}>}
  */
-export function containerGo(image) {
-  return (args, { cwd, env, ...rest }) => {
-    const variables = Object.entries(env).flatMap(([name, value]) => ['--env', `${name}=${(value ?? '').replaceAll(cwd, '/work')}`]);
-    const mounts = [`${cwd}:/work`, 'slipway-go:/go', 'slipway-go-build:/root/.cache'];
-    const volumes = mounts.flatMap((mount) => ['--volume', mount]);
-    const options = ['--rm', '--name', containerName('go'), '--workdir', '/work', ...volumes, ...variables];
-    return runCommand('docker', ['run', ...options, image, 'sh', '-c', goAndGiveBack, 'go', ...args], rest);
-  };
+export async function findGo() {
+  const found = /go(\d+\.\d+(?:\.\d+)?)/.exec((await tryCommand('go', ['version'])) ?? '')?.[1];
+  if (found !== undefined && compareGoVersions(found, versions.go) >= 0) {
+    const caches = (await tryCommand('go', ['env', 'GOCACHE']))?.trim() || cacheDir();
+    return { go: (args, options) => runCommand('go', args, options), found, caches };
+  }
+  return { go: isProgram(join(downloadedRoot(), 'bin', 'go')) ? downloadedGo : undefined, found, caches: cacheDir() };
+}
+
+/**
+ * Returns a Go that is new enough, and downloads it if there is none.
+ * @param {(text: string) => void} [detail]
+ * @returns {Promise<Go>}
+ * @throws {import('./problems.mjs').SetupProblem}
+ */
+export async function provideGo(detail = () => undefined) {
+  const { go, found } = await findGo();
+  if (go !== undefined) return go;
+  await mkdir(cacheDir(), { recursive: true });
+  const work = await mkdtemp(join(cacheDir(), '.work-'));
+  try {
+    const why = await whyFailed(downloadRelease({ file: goRelease(), into: work, detail }));
+    if (why !== undefined) throw goProblem({ found, minimum: versions.go, why });
+    await rm(downloadedRoot(), { recursive: true, force: true });
+    await mkdir(dirname(downloadedRoot()), { recursive: true });
+    await rename(join(work, 'go'), downloadedRoot());
+    return downloadedGo;
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Overrides the settings of an older Go. Its caches are writable and inside set-up's, so that `rm -r` removes all of it.
+ * @type {Go}
+ */
+function downloadedGo(args, options) {
+  const folder = join(cacheDir(), 'go');
+  const caches = { GOPATH: folder, GOMODCACHE: join(folder, 'modules'), GOCACHE: join(folder, 'builds'), GOFLAGS: '-modcacherw' };
+  const env = { ...options.env, ...caches, GOROOT: downloadedRoot(), GOTOOLCHAIN: 'local' };
+  return runCommand(join(downloadedRoot(), 'bin', 'go'), args, { ...options, env });
 }
 
 /**

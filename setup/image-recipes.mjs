@@ -11,6 +11,7 @@ import { flannelImage, networkPoliciesImage, probeImage } from '../api/versions.
  * @property {readonly string[]} entrypoint empty if every Pod names its command, as kubeadm's static Pods do
  * @property {readonly string[]} command default arguments
  * @property {boolean} networkTools true if the image needs iptables, nft and their libraries
+ * @property {boolean} authorities true if the image needs the public certificate authorities, as CoreDNS does to forward over TLS
  */
 
 const controlPlane = /** @type {const} */ (['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']);
@@ -32,7 +33,7 @@ export function imageRecipes(release) {
     recipe(
       `${registry}/coredns/coredns:${release.coredns}`,
       { '/coredns': { part: 'coredns', binary: 'coredns' } },
-      { entrypoint: ['/coredns'] },
+      { entrypoint: ['/coredns'], authorities: true },
     ),
     recipe(`${registry}/pause:${release.pause}`, { '/pause': { part: 'pause', binary: 'pause' } }, { entrypoint: ['/pause'] }),
     recipe(
@@ -76,9 +77,9 @@ function programs(part, ...binaries) {
 /**
  * @param {string} name
  * @param {ImageRecipe['files']} files
- * @param {Partial<Pick<ImageRecipe, 'entrypoint' | 'command' | 'networkTools'>>} [more]
+ * @param {Partial<Pick<ImageRecipe, 'entrypoint' | 'command' | 'networkTools' | 'authorities'>>} [more]
  * @returns {ImageRecipe}
  */
-function recipe(name, files, { entrypoint = [], command = [], networkTools = false } = {}) {
-  return { name, files, entrypoint, command, networkTools };
+function recipe(name, files, { entrypoint = [], command = [], networkTools = false, authorities = false } = {}) {
+  return { name, files, entrypoint, command, networkTools, authorities };
 }

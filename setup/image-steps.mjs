@@ -1,9 +1,10 @@
 // @ts-check
 import { haproxyImage, nodeImage } from '../api/versions.mjs';
-import { removeLeftContainers, removeReplacedImages } from './docker-cli.mjs';
+import { removeReplacedImages } from './docker-cli.mjs';
 import { makeBaseImage } from './base-image.mjs';
 import { makeLoadBalancerImage } from './load-balancer-image.mjs';
 import { makeMachineImage } from './machine-image.mjs';
+import { stepName } from './part-steps.mjs';
 import { step } from './step.mjs';
 
 /**
@@ -14,19 +15,18 @@ export function planImages({ found, release }) {
   const arch = parts[0]?.platform.split('-')[1] ?? 'amd64';
   const base = step({
     name: 'base',
-    after: ['docker'],
     title: "Debian with a machine's packages",
     run: (log, detail) => makeBaseImage({ log, detail }),
   });
   const machine = step({
     name: 'machine-image',
-    after: ['base', ...parts.map(({ name }) => name)],
+    after: ['base', ...parts.map(stepName)],
     title: `machine image ${nodeImage(release.kubernetes)}`,
     run: (log, detail) => replaceImage(() => makeMachineImage({ release, arch, parts, log, detail })),
   });
   const loadBalancer = step({
     name: 'load-balancer-image',
-    after: ['docker', 'base'],
+    after: ['base'],
     title: `load balancer image ${haproxyImage}`,
     run: (log, detail) => replaceImage(() => makeLoadBalancerImage({ log, detail })),
   });
@@ -35,7 +35,6 @@ export function planImages({ found, release }) {
 
 /** @param {() => Promise<void>} make */
 async function replaceImage(make) {
-  await removeLeftContainers();
   await make();
   await removeReplacedImages();
 }

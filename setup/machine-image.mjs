@@ -119,5 +119,6 @@ async function stage({ folder, release, arch, parts }) {
     await writeFile(join(at, 'name'), image.name);
     await writeFile(join(at, 'config.json'), JSON.stringify(imageConfig(image, arch)));
     if (image.networkTools) await writeFile(join(at, 'tools'), '');
+    if (image.authorities) await writeFile(join(at, 'authorities'), '');
   }
 }

@@ -5,6 +5,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseSetupArguments, usage } from './arguments.mjs';
+import { removeLeftContainers } from './docker-cli.mjs';
 import { withLock } from './lock.mjs';
 import { checkSystem } from './preflight.mjs';
 import { exitCodes, SetupProblem } from './problems.mjs';
@@ -32,10 +33,11 @@ async function main(argv) {
   }
   checkSystem({ platform: process.platform, arch: process.arch, node: process.versions.node });
   const started = performance.now();
+  const ofEachVersion = new Set([...wanted.only].filter((scope) => scope === 'image' || scope === 'tools'));
   /** @type {readonly import('./survey.mjs').Target[]} */
   const targets = [
     wanted,
-    ...wanted.otherVersions.map((kubernetesVersion) => ({ ...wanted, only: new Set(/** @type {const} */ (['image'])), kubernetesVersion })),
+    ...wanted.otherVersions.map((kubernetesVersion) => ({ ...wanted, only: ofEachVersion, kubernetesVersion })),
     ...wanted.software.map(({ version, architecture }) => ({
       only: new Set(/** @type {const} */ ([])),
       forDemo: false,
@@ -62,7 +64,9 @@ async function main(argv) {
     for (const target of targets) {
       for (let looksAgain = true; looksAgain;) {
         // Checks again what is missing, because another set-up that held the lock may have installed everything.
-        const plan = await planSteps(await survey(target), target.kubernetesVersion);
+        const now = await survey(target);
+        const plan = await planSteps(now, target.kubernetesVersion);
+        if (now.engine?.state === 'ready') await removeLeftContainers();
         const progress = new Progress({ total: plan.steps.length });
         for (const line of plan.steps.length === 0 ? [] : plan.estimate) progress.line(`set-up: ${line}`);
         await runSteps(plan.steps, { run: ({ title, run }) => progress.step(title, run), endOthers: endAllCommands });

@@ -35,7 +35,7 @@ export function etcdPart(release, platform) {
     programs,
     released: [
       {
-        url: `${at}/${folder}.tar.gz`,
+        url: `${at}/${folder}.${platform.startsWith('darwin') ? 'zip' : 'tar.gz'}`,
         checksumUrl: `${at}/SHA256SUMS`,
         programs: Object.fromEntries(programs.map((program) => [program, `${folder}/${program}`])),
       },

@@ -1,23 +1,21 @@
 // @ts-check
 /** Plans the set-up steps that download or build missing programs. */
-import { chooseSource, obtainPart } from './part-sources.mjs';
+import { versions } from '../api/versions.mjs';
+import { buildInTurn, provideGo } from './go-toolchain.mjs';
+import { chooseSource, obtainPart, sourceNames } from './part-sources.mjs';
 import { step } from './step.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
-/** @typedef {import('./go-toolchain.mjs').Go} Go */
-/** @typedef {import('./part-sources.mjs').Source} Source */
-/** @typedef {ReadonlyMap<Part, Exclude<Source, 'cache'>>} Sources */
+/** @typedef {ReadonlyMap<Part, import('./part-sources.mjs').Choice>} Sources */
 
 /**
  * @param {readonly Part[]} missing
  * @returns {Promise<Sources>}
  */
 export async function chooseSources(missing) {
-  return new Map(
-    await Promise.all(
-      missing.map(async (part) => /** @type {const} */ ([part, comesWith(part, missing) ? 'host' : await chooseSource(part)])),
-    ),
-  );
+  /** @type {(part: Part) => Promise<[Part, import('./part-sources.mjs').Choice]>} */
+  const choose = async (part) => [part, comesWith(part, missing) ? { source: 'host' } : await chooseSource(part)];
+  return new Map(await Promise.all(missing.map(choose)));
 }
 
 /**
@@ -31,32 +29,34 @@ function comesWith({ alsoIn, version, platform }, others) {
 
 /**
  * Plans a set-up step for each missing component, such as etcd. The steps run in parallel, but only one compiles at a time.
- * @param {{sources: Sources, go: () => Promise<Go>}} wanted
+ * @param {Sources} sources
+ * @param {{needsGo: boolean}} host `needsGo` adds the download of Go as a step. Otherwise a build that replaces a failed download gets it
  */
-export function planParts({ sources, go }) {
-  return [...sources].map(([part, source]) => {
-    const { name, alsoIn } = part;
+export function planParts(sources, { needsGo }) {
+  /** @type {Promise<import('./go-toolchain.mjs').Go> | undefined} */
+  let toolchain;
+  const go = (/** @type {(text: string) => void} */ detail) => (toolchain ??= provideGo(detail).then(buildInTurn));
+  const goStep = step({ name: 'go', title: `Go ${versions.go}, ${sourceNames.release}`, run: (_, detail) => go(detail) });
+  const steps = [...sources].map(([part, choice]) => {
+    const { name, version, platform, alsoIn } = part;
     return step({
-      name,
-      after: ['compiler', ...(alsoIn !== undefined && comesWith(part, [...sources.keys()]) ? [alsoIn] : [])],
-      title: partTitle(part, source),
-      cost: `${name}/${source}`,
-      run: (log, detail) => obtainPart({ part, source, go, log, detail }),
+      name: stepName(part),
+      after: [
+        ...(choice.source === 'build' ? ['go', 'compiler'] : []),
+        ...(alsoIn !== undefined && comesWith(part, [...sources.keys()]) ? [stepName({ name: alsoIn, platform })] : []),
+      ],
+      title: `${version.startsWith('v') ? `${name} ${version}` : name}, ${sourceNames[choice.source]}`,
+      cost: `${name}/${choice.source}`,
+      run: (log, detail, warn) => obtainPart({ part, ...choice, go, log, detail, warn }),
     });
   });
+  return needsGo ? [goStep, ...steps] : steps;
 }
 
 /**
- * @param {Part} part
- * @param {Exclude<Source, 'cache'>} source
+ * The name has the platform, because macOS gets etcd both for itself and for Machines.
+ * @param {Pick<Part, 'name' | 'platform'>} part
  */
-function partTitle({ name, version }, source) {
-  const how = {
-    host: 'from this host',
-    release: 'from its release',
-    package: 'from the Python package index',
-    conda: 'from conda-forge',
-    build: 'built from its module',
-  }[source];
-  return `${name} ${version.startsWith('v') ? version : ''}`.trim() + `, ${how}`;
+export function stepName({ name, platform }) {
+  return `${name}-${platform}`;
 }

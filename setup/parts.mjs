@@ -22,7 +22,7 @@ import { versions } from '../api/versions.mjs';
 
 /**
  * @typedef {object} ReleasedFile
- * @property {string} url address of a program, or of a .tar.gz with programs
+ * @property {string} url address of a program, or of a .tar.gz or .zip with programs
  * @property {string} checksumUrl address of a file with a single sha256, or with lines of `<sha256>  <file name>`
  * @property {Readonly<Record<string, string>>} programs path in the archive by program name; '' if the file itself is the program
  */
@@ -100,5 +100,5 @@ export function softwareParts(wanted) {
  * @returns {Part[]}
  */
 export function hostParts({ release, platform }) {
-  return [temporalPart(platform), kubectlPart(release, platform), helmPart(platform)];
+  return [temporalPart(platform), kubectlPart(release, platform), etcdPart(release, platform), helmPart(platform)];
 }

@@ -1,21 +1,13 @@
 // @ts-check
 /** Checks the host before any step runs, so that impossible steps fail within seconds. */
 import { existsSync } from 'node:fs';
-import { statfs } from 'node:fs/promises';
-import { homedir } from 'node:os';
+import { stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { cacheDir } from '../config/tool-paths.mjs';
 import { diskProblem, exitCodes, SetupProblem } from './problems.mjs';
 
 const systems = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'];
 const oldestNode = 20;
-
-/** Disk space in bytes that set-up needs if it compiles programs: for Go's modules and caches, and for images. */
-export const buildBytes = 15e9;
-/** Disk space in bytes that set-up needs if it downloads programs and makes images, but compiles nothing. */
-export const imageBytes = 6e9;
-/** Disk space in bytes that set-up needs if it only downloads tools. */
-export const toolBytes = 1e9;
 
 /**
  * @param {{platform: string, arch: string, node: string}} host
@@ -33,39 +25,34 @@ export function checkSystem({ platform, arch, node }) {
   }
 }
 
-/**
- * Returns the disk space in bytes that set-up needs for the missing programs and images.
- * @param {{builds: boolean, images: boolean}} work
- */
-export function neededBytes({ builds, images }) {
-  if (builds) return buildBytes;
-  return images ? imageBytes : toolBytes;
-}
+/** @typedef {{where: string, device: number, freeBytes: number, neededBytes: number}} Folder */
 
 /**
- * @param {{disks: readonly {where: string, freeBytes: number}[], neededBytes: number, purpose: string}} facts
+ * Checks each disk against what all its folders need together.
+ * @param {readonly Folder[]} folders
  * @throws {SetupProblem}
  */
-export function checkDisks({ disks, neededBytes: needed, purpose }) {
-  for (const { where, freeBytes } of disks) {
-    if (freeBytes < needed) throw diskProblem({ where, freeBytes, neededBytes: needed, purpose });
+export function checkDisks(folders) {
+  for (const { where, device, freeBytes } of folders) {
+    const neededBytes = folders.reduce((sum, other) => sum + (other.device === device ? other.neededBytes : 0), 0);
+    if (freeBytes < neededBytes) throw diskProblem({ where, freeBytes, neededBytes });
   }
 }
 
 /**
- * Returns the free space where set-up writes: its cache, the home folder with Go's caches, and the engine's folder if
- * it is on this host.
- * @param {string | undefined} engineRoot
+ * Returns the free space where set-up writes: its cache, Go's caches, and the engine's folder if it is on this host.
+ * @param {import('./estimate.mjs').Space} bytes
+ * @param {{go: string, engine: string | undefined}} paths
+ * @returns {Promise<Folder[]>}
  */
-export async function measureDisks(engineRoot) {
-  const places = [cacheDir(), homedir(), ...(engineRoot === undefined ? [] : [engineRoot])];
-  const existing = places.filter((place) => place !== engineRoot || existsSync(place)).map(nearestExisting);
-  return await Promise.all(
-    [...new Set(existing)].map(async (where) => {
-      const { bavail, bsize } = await statfs(where);
-      return { where, freeBytes: bavail * bsize };
-    }),
-  );
+export function measureDisks(bytes, { go, engine }) {
+  const measure = async (/** @type {string} */ path, /** @type {number} */ neededBytes) => {
+    const where = nearestExisting(path);
+    const [{ dev }, { bavail, bsize }] = await Promise.all([stat(where), statfs(where)]);
+    return { where, device: dev, freeBytes: bavail * bsize, neededBytes };
+  };
+  const ofEngine = engine !== undefined && existsSync(engine) ? [measure(engine, bytes.engine)] : [];
+  return Promise.all([measure(cacheDir(), bytes.cache), measure(go, bytes.go), ...ofEngine]);
 }
 
 /**

@@ -1,5 +1,6 @@
 // @ts-check
 /** Errors that stop set-up. Each has an exit code and says what the user can do. */
+import { existsSync } from 'node:fs';
 import { isCheckout } from '../config/checkout.mjs';
 
 /** Exit codes of `node setup/main.mjs`. docs/setup.md explains them to users. */
@@ -65,31 +66,27 @@ export function dockerProblem(what, next) {
   });
 }
 
+const checkDownloads = 'check https_proxy and no_proxy, or name a mirror in SLIPWAY_MIRROR, or';
+
 /**
- * @param {{found: string | undefined, minimum: string, parts: readonly string[]}} facts
+ * @param {{found: string | undefined, minimum: string, why: string}} facts `why` has the URL and the cause of the failed download
  */
-export function goProblem({ found, minimum, parts }) {
+export function goProblem({ found, minimum, why }) {
   return new SetupProblem({
     code: exitCodes.go,
-    what:
-      `${found === undefined ? 'Go is not installed' : `Go ${found} is too old`}, and these must be built: ` +
-      `${parts.join(', ')} (Go ${minimum} or later)`,
-    unchanged: 'nothing was built or started',
-    next: [
-      `install Go ${minimum} or later and put it on PATH (check: go version), or`,
-      'let Docker pull images: then it is built in a container',
-      `then run: ${again}`,
-    ],
+    what: `some programs must be built, but Go ${found === undefined ? 'is not installed' : `${found} is too old`}, and its release cannot be downloaded: ${why}`,
+    unchanged: 'nothing was built',
+    next: [checkDownloads, `install Go ${minimum} or later and put it on PATH (check: go version)`, `then run: ${again}`],
   });
 }
 
 /**
- * @param {{where: string, freeBytes: number, neededBytes: number, purpose: string}} facts
+ * @param {{where: string, freeBytes: number, neededBytes: number}} facts
  */
-export function diskProblem({ where, freeBytes, neededBytes, purpose }) {
+export function diskProblem({ where, freeBytes, neededBytes }) {
   return new SetupProblem({
     code: exitCodes.disk,
-    what: `${where} has ${gigabytes(freeBytes)} free, and ${purpose} needs ${gigabytes(neededBytes)}`,
+    what: `${where} has ${gigabytes(freeBytes)} free, and set-up needs ${gigabytes(neededBytes)} on that disk`,
     unchanged: 'nothing was built or started',
     next: [
       'free some space (docker image prune, go clean -cache), or',
@@ -112,26 +109,26 @@ export function registryProblem({ registry, evidence }) {
 }
 
 /**
- * @param {{name: string, version: string, log: string, installer: 'pip' | 'micromamba'}} facts
+ * @param {{name: string, version: string, why: string | undefined, log: string, installer: 'pip' | 'micromamba'}} facts
  */
-export function packageProblem({ name, version, log, installer }) {
+export function packageProblem({ name, version, why, log, installer }) {
   return new SetupProblem({
     code: exitCodes.registry,
-    what: `${name} ${version} cannot be downloaded: the site of its releases does not answer, and ${installer} is missing or failed (see ${log})`,
+    what: `${name} ${version} cannot be downloaded: ${why}; and ${installer} ${existsSync(log) ? `is missing or failed (see ${log})` : 'is missing'}`,
     unchanged: 'what was built before is kept; nothing else was changed',
-    next: [`install ${installer} and check its mirror, or put ${name} ${version} on PATH`, `then run: ${again}`],
+    next: [checkDownloads, `install ${installer} and check its mirror, or put ${name} ${version} on PATH`, `then run: ${again}`],
   });
 }
 
 /**
- * @param {{step: string, evidence: string, log: string, cause?: unknown}} facts
+ * @param {{step: string, evidence: string, log: string | undefined, cause?: unknown}} facts
  */
 export function stepProblem({ step, evidence, log, cause }) {
   return new SetupProblem({
     code: exitCodes.step,
     what: `${step} failed: ${evidence}`,
     unchanged: 'finished parts are kept; the unfinished one leaves nothing behind',
-    next: [`the whole output: ${log}`, `to go on from here: ${again}`],
+    next: [...(log === undefined ? [] : [`the whole output: ${log}`]), `to go on from here: ${again}`],
     cause,
   });
 }

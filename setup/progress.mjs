@@ -35,7 +35,8 @@ export class Progress {
    * Runs a step and reports its progress. Several steps can run in parallel.
    * @template T
    * @param {string} title
-   * @param {(detail: (text: string) => void) => Promise<T>} work reports its progress with `detail`
+   * @param {(detail: (text: string) => void, warn: (text: string) => void) => Promise<T>} work reports its progress with `detail`, and
+   *   prints a line that stays with `warn`
    * @returns {Promise<T>}
    */
   async step(title, work) {
@@ -61,9 +62,12 @@ export class Progress {
       this.line(`${head}: ${how} ${seconds(this.#now() - started)}`);
     };
     try {
-      const result = await work((text) => {
-        detail = text;
-      });
+      const result = await work(
+        (text) => {
+          detail = text;
+        },
+        (text) => this.line(`${head}: ${text}`),
+      );
       end('done in');
       return result;
     } catch (error) {

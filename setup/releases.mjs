@@ -3,76 +3,88 @@
 import { createWriteStream } from 'node:fs';
 import { chmod, mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { readVariable } from '../api/environment.mjs';
 import { sha256File } from '../config/software-files.mjs';
+import { describeUrl, download, DownloadError } from './download.mjs';
 import { exitCodes, again, SetupProblem } from './problems.mjs';
-import { runCommand, stopping } from './run-command.mjs';
+import { runCommand } from './run-command.mjs';
 
 /** @typedef {import('./parts.mjs').ReleasedFile} ReleasedFile */
 
-const probeMs = 3000;
-const downloadMs = 15 * 60_000;
+/** Limits of each wait for data. The first is short, because a firewall may drop packets; the second long, because a mirror may fetch first. */
+const silenceMs = { checksum: 10_000, file: 120_000 };
 const longestChecksums = 1024 * 1024;
 
-/** @type {Map<string, Promise<boolean>>} */
-const reachable = new Map();
-
 /**
- * True if the sites of all files answer. Each site is only asked once per run.
- * @param {readonly ReleasedFile[]} files
+ * Returns where to download an official URL: with SLIPWAY_MIRROR, https://SITE/PATH becomes MIRROR/SITE/PATH.
+ * @param {string} official
+ * @throws {SetupProblem} if the variable is no URL
  */
-export async function releasesReachable(files) {
-  if (files.length === 0) return false;
-  const sites = new Set(files.flatMap(({ url, checksumUrl }) => [new URL(url).origin, new URL(checksumUrl).origin]));
-  const answers = await Promise.all([...sites].map((site) => siteReachable(site)));
-  return answers.every(Boolean);
+function locate(official) {
+  const mirror = readVariable('SLIPWAY_MIRROR')?.trim();
+  if (mirror === undefined) return new URL(official);
+  if (/^https?:\/\/[^?#]+$/.test(mirror) && URL.canParse(mirror)) {
+    return new URL(official.replace('https:/', () => mirror.replace(/\/+$/, '')));
+  }
+  throw new SetupProblem({
+    code: exitCodes.usage,
+    what: 'SLIPWAY_MIRROR must have the form https://[USER:PASSWORD@]HOST[/PATH]',
+    unchanged: 'nothing was downloaded or built',
+    next: ['correct it, or unset it', `then run: ${again}`],
+  });
 }
 
-/** @param {string} site */
-function siteReachable(site) {
-  const known = reachable.get(site);
-  if (known !== undefined) return known;
-  const asked = fetch(site, { method: 'HEAD', signal: AbortSignal.timeout(probeMs) }).then(
-    () => true,
-    () => false,
-  );
-  reachable.set(site, asked);
-  return asked;
+/**
+ * Returns why a file cannot be downloaded, or undefined if it can. Asks for its checksum, which takes the same redirects.
+ * @param {ReleasedFile} file
+ */
+export function whyUnavailable(file) {
+  return whyFailed(fetchChecksum(file));
+}
+
+/**
+ * Waits for a download, and returns its URL and the cause if it has failed.
+ * @param {Promise<unknown>} work
+ */
+export async function whyFailed(work) {
+  try {
+    await work;
+    return undefined;
+  } catch (error) {
+    if (error instanceof DownloadError) return error.message;
+    throw error;
+  }
 }
 
 /**
  * Downloads a release and extracts its programs into a folder.
  * @param {{file: ReleasedFile, into: string, detail: (text: string) => void}} wanted
- * @returns {Promise<boolean>} false if this file is not published; the caller then uses another source
+ * @throws {DownloadError} if the caller should use another source
  * @throws {SetupProblem} if the checksum differs
  */
 export async function downloadRelease({ file, into, detail }) {
-  const name = basename(new URL(file.url).pathname);
-  const checksums = await fetch(file.checksumUrl, { signal: AbortSignal.timeout(downloadMs) });
-  if (!checksums.ok) return false;
-  const expected = findChecksum(await readChecksums(checksums), name);
-  if (expected === undefined) return false;
-  const answer = await fetch(file.url, { signal: AbortSignal.any([stopping, AbortSignal.timeout(downloadMs)]) });
-  if (!answer.ok || answer.body === null) return false;
-
+  const [url, name] = [locate(file.url), basename(file.url)];
+  const expected = await fetchChecksum(file);
   await mkdir(into, { recursive: true });
   const partial = join(into, `.${name}.partial`);
-  const total = Number(answer.headers.get('content-length') ?? 0);
-  let received = 0;
-  const body = Readable.fromWeb(answer.body);
-  body.on('data', (/** @type {Buffer} */ chunk) => {
-    received += chunk.length;
-    detail(`${name} ${total > 0 ? `${Math.round((received / total) * 100)} %` : `${Math.round(received / 1e6)} MB`}`);
-  });
-  await pipeline(body, createWriteStream(partial));
-  const actual = await sha256File(partial);
-  if (actual !== expected) {
+  const read = (/** @type {import('node:http').IncomingMessage} */ body) => {
+    const total = Number(body.headers['content-length'] ?? 0);
+    let received = 0;
+    body.on('data', (/** @type {Buffer} */ chunk) => {
+      received += chunk.length;
+      detail(`${name} ${total > 0 ? `${Math.round((received / total) * 100)} %` : `${Math.round(received / 1e6)} MB`}`);
+    });
+    return pipeline(body, createWriteStream(partial));
+  };
+  try {
+    await download(url, { silenceMs: silenceMs.file, read });
+    const actual = await sha256File(partial);
+    if (actual !== expected) throw checksumProblem({ url: describeUrl(url), expected, actual });
+    await unpack({ file, partial, into });
+  } finally {
     await rm(partial, { force: true });
-    throw checksumProblem({ url: file.url, expected, actual });
   }
-  await unpack({ file, partial, into });
-  return true;
 }
 
 /**
@@ -80,24 +92,34 @@ export async function downloadRelease({ file, into, detail }) {
  */
 async function unpack({ file, partial, into }) {
   const members = Object.values(file.programs).filter((member) => member !== '');
-  if (members.length > 0) await runCommand('tar', ['-xzf', partial, '-C', into, ...members]);
+  if (file.url.endsWith('.zip')) await runCommand('unzip', ['-q', partial, ...members, '-d', into]);
+  else if (members.length > 0) await runCommand('tar', ['--no-same-owner', '-xzf', partial, '-C', into, ...members]);
   for (const [program, member] of Object.entries(file.programs)) {
     await rename(member === '' ? partial : join(into, member), join(into, program));
     await chmod(join(into, program), 0o755);
   }
-  await rm(partial, { force: true });
+}
+
+/**
+ * @param {ReleasedFile} file
+ * @throws {DownloadError}
+ */
+async function fetchChecksum(file) {
+  const [url, name] = [locate(file.checksumUrl), basename(file.url)];
+  const found = findChecksum(await download(url, { silenceMs: silenceMs.checksum, read: readChecksums }), name);
+  if (found === undefined) throw new DownloadError(`${describeUrl(url)}: it has no checksum of ${name}`);
+  return found;
 }
 
 /**
  * Reads a checksum file, up to a size limit, because a proxy may send an arbitrarily large page instead. Real files have at most about a
  * hundred lines.
- * @param {Response} answer
+ * @param {import('node:stream').Readable} body
  */
-async function readChecksums(answer) {
+async function readChecksums(body) {
   let text = '';
-  const decoder = new TextDecoder();
-  for await (const chunk of answer.body ?? []) {
-    text += decoder.decode(chunk, { stream: true });
+  for await (const chunk of body.setEncoding('utf8')) {
+    text += String(chunk);
     if (text.length > longestChecksums) break;
   }
   return text;

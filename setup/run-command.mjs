@@ -1,5 +1,6 @@
 // @ts-check
 import { spawn } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { accessSync, constants, createWriteStream, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { finished } from 'node:stream/promises';
@@ -37,6 +38,8 @@ const stop = new AbortController();
 
 /** Signal that aborts when set-up is stopping and no new program may start. */
 export const stopping = stop.signal;
+// Each download listens to it, and Node warns of more than ten listeners.
+setMaxListeners(100, stopping);
 
 /**
  * Runs a program and returns its standard output.
@@ -47,8 +50,9 @@ export const stopping = stop.signal;
  * @throws {CommandError}
  */
 export async function runCommand(command, args, { cwd, env, log, timeoutMs = 45 * 60_000, input, onLine, tidiesUp = false } = {}) {
-  if (stopping.aborted && !tidiesUp) throw new CommandError({ command, status: 'not started: set-up is stopping', tail: [] });
   if (log !== undefined) await mkdir(dirname(log), { recursive: true });
+  // Nothing may be awaited from here to the start, or endAllCommands could miss the program.
+  if (stopping.aborted && !tidiesUp) throw new CommandError({ command, status: 'not started: set-up is stopping', tail: [] });
   const sink = log === undefined ? undefined : createWriteStream(log, { flags: 'a' });
   sink?.write(`\n$ ${[command, ...args].join(' ')}\n`);
   /** @type {string[]} */

@@ -2,6 +2,7 @@
 /** Writes the container images of a software file. It runs no program of theirs, so it works for every architecture. */
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
 import { sha256File } from '../config/software-files.mjs';
 import { imageConfig, imageRecipes } from './image-recipes.mjs';
 import { downloadDebian } from './download-debian.mjs';
@@ -22,6 +23,8 @@ const everyImage = [
   { name: 'tmp', folder: 0o1777 },
   { name: 'etc/passwd', content: 'root:x:0:0:root:/root:/bin/sh\n' },
 ];
+/** Mozilla's list, which comes with Node.js. Debian's package has the same, but writes this file only when it is installed. */
+const authorities = { name: 'etc/ssl/certs/ca-certificates.crt', content: `${rootCertificates.join('\n')}\n` };
 
 /**
  * Writes all images of a Kubernetes version as one tar in the OCI image layout, and returns its path.
@@ -55,7 +58,8 @@ export async function writeImages({ release, arch, parts, work, log }) {
       name: path.slice(1),
       from: findProgram(parts, part, binary),
     }));
-    const layers = [...(image.networkTools ? [toolsLayer] : []), await addLayer(`${at}.tgz`, [...everyImage, ...programs])];
+    const own = [...everyImage, ...(image.authorities ? [authorities] : []), ...programs];
+    const layers = [...(image.networkTools ? [toolsLayer] : []), await addLayer(`${at}.tgz`, own)];
     const rootfs = { type: 'layers', diff_ids: layers.map(({ id }) => id) };
     const manifest = await addJson('manifest', `${at}.manifest`, {
       schemaVersion: 2,

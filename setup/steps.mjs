@@ -6,17 +6,18 @@ import { join } from 'node:path';
 import { cacheDir, platformOf, softwareDir } from '../config/tool-paths.mjs';
 import { releaseOf, versions } from '../api/versions.mjs';
 import { browserFacts, requireInstallable } from './browser.mjs';
-import { docker, findOrPull } from './docker-cli.mjs';
 import { decideEngine, engineFacts, provideEngine } from './docker-engine.mjs';
-import { describeEstimate, estimateSeconds } from './estimate.mjs';
-import { buildInTurn, containerGo, findGo } from './go-toolchain.mjs';
+import { findApt } from './download-debian.mjs';
+import { describeEstimate, estimateBytes, estimateSeconds } from './estimate.mjs';
+import { findGo, goRelease } from './go-toolchain.mjs';
 import { planImages } from './image-steps.mjs';
 import { installPackages } from './npm-packages.mjs';
-import { chooseSources, planParts } from './part-steps.mjs';
+import { chooseSources, planParts, stepName } from './part-steps.mjs';
 import { postgresqlFacts, requirePostgresqlInstallable } from './postgresql.mjs';
-import { checkDisks, measureDisks, neededBytes } from './preflight.mjs';
+import { checkDisks, measureDisks } from './preflight.mjs';
 import { measureSlowness } from './measure-speed.mjs';
 import { gnuTriplet } from './go-build.mjs';
+import { whyUnavailable } from './releases.mjs';
 import { foldersOnPath, isProgram } from './run-command.mjs';
 import { writeSoftwareFile } from './software-file.mjs';
 import { again, exitCodes, goProblem, SetupProblem } from './problems.mjs';
@@ -25,7 +26,6 @@ import { checkout } from './survey.mjs';
 import { installDebianPackages } from './apt.mjs';
 
 /** @typedef {import('./survey.mjs').Survey} Survey */
-/** @typedef {import('./go-toolchain.mjs').Go} Go */
 /** @typedef {import('./parts.mjs').Part} Part */
 /** @typedef {import('./step.mjs').Step} Step */
 
@@ -49,42 +49,37 @@ export async function planSteps(found, kubernetesVersion) {
   const release = releaseOf(kubernetesVersion);
   const { engine } = found;
   const decision = engine === undefined ? 'use' : decideEngine(await engineFacts(engine));
-  // Set-up cannot list images until Docker runs, so it only starts Docker now and plans the remaining steps afterwards.
-  if (decision === 'start') {
-    return { steps: [engineStep(decision)], estimate: [], looksAgain: true };
-  }
+  const npm = found.packages ? [] : [step({ name: 'npm', title: 'npm packages', run: (log) => installPackages({ checkout, log }) })];
+  // Set-up can neither judge the engine nor list its images until Docker runs, so it plans the remaining steps afterwards.
+  if (decision !== 'use') return { steps: [engineStep(decision), ...npm], estimate: [], looksAgain: true };
   if (!found.postgresql) requirePostgresqlInstallable(postgresqlFacts());
   if (!found.shellcheck) requireShellcheckInstallable(postgresqlFacts());
   if (!found.browser) requireInstallable(browserFacts());
-  const missing = [...found.missingMachineParts, ...found.missingTools];
+  if (found.missingSoftware !== undefined) await findApt();
+  // On Linux, the host's etcd is also that of Machines.
+  const missing = [...new Map([...found.missingMachineParts, ...found.missingTools].map((part) => [stepName(part), part])).values()];
   const sources = await chooseSources(missing);
-  const toBuild = missing.filter((part) => sources.get(part) === 'build');
-  const go = await planGo({ toBuild, engineReady: engine && engine.state === 'ready' });
-  const compiler = go.isInContainer ? [] : planCompiler(toBuild);
-  const images = !found.machineImage || !found.loadBalancerImage;
-  const purpose = toBuild.length > 0 ? `building ${toBuild.map(({ name }) => name).join(', ')}` : 'making the images';
-  if (missing.length > 0 || images) {
-    const disks = await measureDisks(engine?.state === 'ready' ? engine.root : '/var/lib/docker');
-    checkDisks({ disks, neededBytes: neededBytes({ builds: toBuild.length > 0, images }), purpose });
-  }
+  const toBuild = missing.filter((part) => sources.get(part)?.source === 'build');
+  const { needsGo, caches } = await planGo(toBuild);
 
   const steps = [
-    ...(found.packages ? [] : [step({ name: 'npm', title: 'npm packages', run: (log) => installPackages({ checkout, log }) })]),
-    ...(decision === 'install' ? [engineStep(decision)] : []),
-    ...compiler,
-    ...planParts({ sources, go: go.provide }),
+    ...npm,
+    ...planCompiler(toBuild),
+    ...planParts(sources, { needsGo }),
     ...planImages({ found, release }),
     ...(found.missingSoftware === undefined ? [] : [softwareStep(found.missingSoftware)]),
     ...(found.postgresql ? [] : [packageStep('postgresql', 'PostgreSQL for tests', 'postgresql')]),
     ...(found.shellcheck ? [] : [packageStep('shellcheck', 'ShellCheck for tests', 'shellcheck')]),
     ...(found.browser ? [] : [packageStep('browser', 'browser for tests', 'chromium')]),
   ];
+  checkDisks(await measureDisks(estimateBytes(steps), { go: caches, engine: engine?.state === 'ready' ? engine.root : undefined }));
   const cores = availableParallelism();
   const seconds = estimateSeconds(steps, cores);
   const slowness = seconds < worthMeasuring ? 1 : await measureSlowness(cores);
   const estimate = describeEstimate(seconds * slowness, {
     cores,
     load: loadavg()[0] ?? 0,
+    failures: [...sources.values()].flatMap(({ why }) => why ?? []),
     built: names(toBuild.filter(({ released }) => released.length > 0)),
     alwaysBuilt: names(toBuild.filter(({ released }) => released.length === 0)),
     fetched: names(missing.filter((part) => !toBuild.includes(part))),
@@ -131,7 +126,7 @@ function planCompiler(toBuild) {
 function softwareStep(wanted) {
   return step({
     name: 'software',
-    after: names(wanted.parts),
+    after: wanted.parts.map(stepName),
     title: `software for hosts, ${wanted.release.kubernetes} on ${wanted.arch}, in ${softwareDir()}`,
     run: (log, detail) => writeSoftwareFile({ ...wanted, log, detail }),
   });
@@ -150,7 +145,7 @@ function engineStep(decision) {
  */
 function packageStep(name, title, ...packages) {
   // Waits for the earlier steps that may run apt-get, because only one apt-get can run at a time.
-  const order = ['docker', 'base', 'load-balancer-image', 'compiler', 'postgresql', 'shellcheck', 'browser'];
+  const order = ['base', 'load-balancer-image', 'compiler', 'postgresql', 'shellcheck', 'browser'];
   const after = order.slice(0, order.indexOf(name));
   return step({ name, after, title, run: (log, detail) => installDebianPackages({ packages, log, detail }) });
 }
@@ -167,22 +162,14 @@ export async function removeLeftWork() {
 }
 
 /**
- * Chooses a Go toolchain before any set-up step runs, so that a missing toolchain is reported early.
- * @param {{toBuild: readonly Part[], engineReady: boolean | undefined}} facts `engineReady` is undefined if nobody has asked Docker
- * @returns {Promise<{provide: () => Promise<Go>, isInContainer: boolean}>}
+ * Finds out whether Go must be downloaded, and where its caches are.
+ * @param {readonly Part[]} toBuild
+ * @throws {SetupProblem} if Go is needed and cannot be downloaded
  */
-async function planGo({ toBuild, engineReady }) {
-  const { go, found } = await findGo(versions.go.minimum);
-  const { image } = versions.go;
-  const inTurn = buildInTurn(go ?? containerGo(image));
-  if (go !== undefined) return { provide: async () => inTurn, isInContainer: false };
-  const pullable = toBuild.length > 0 && engineReady !== false && (await findOrPull(image, { timeoutMs: 10 * 60_000 }));
-  const problem = goProblem({ found, minimum: versions.go.minimum, parts: names(toBuild) });
-  if (toBuild.length > 0 && !pullable) throw problem;
-  const provide = async () => {
-    // A download was unavailable, so the program must be built from source after all. Pulls the Go image for that build.
-    if (!pullable) await docker(['pull', '--quiet', image]).catch(() => Promise.reject(problem));
-    return inTurn;
-  };
-  return { provide, isInContainer: true };
+async function planGo(toBuild) {
+  const { go, found, caches } = await findGo();
+  const needsGo = toBuild.length > 0 && go === undefined;
+  const why = needsGo ? await whyUnavailable(goRelease()) : undefined;
+  if (why !== undefined) throw goProblem({ found, minimum: versions.go, why });
+  return { needsGo, caches };
 }

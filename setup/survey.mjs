@@ -55,9 +55,11 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch }) {
     only.has('packages') ? packagesPresent(checkout) : true,
     engineNeeded ? engineState() : undefined,
   ]);
+  // The worker asks for helm when it needs it, and the demo verifies no backup.
+  const later = forDemo ? ['helm', 'etcd'] : ['helm'];
   const tools = describeParts(
     hostParts({ release, platform: platformOf() }).filter(({ name }) =>
-      [...only].some((scope) => scope === name || (scope === 'tools' && name !== 'helm')),
+      [...only].some((scope) => scope === name || (scope === 'tools' && !later.includes(name))),
     ),
   );
   const postgresql = only.has('postgresql') ? findPostgresql() : undefined;

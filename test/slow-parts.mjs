@@ -24,6 +24,7 @@ export const slowParts = {
     'ssh/',
   ),
   docker: full('docker/', 'seams', 'two-engines'),
+  'first-run': full('first-run/'),
   clouds: full('alibaba-ecs', 'ec2', 'oss'),
   'openstack-oldest': full('openstack/oldest-client'),
   'openstack-ubuntu': full('openstack/ubuntu-client'),

@@ -1,4 +1,3 @@
-import { dirname, join } from 'node:path';
 import type { Client } from '@temporalio/client';
 import { createBackupCatalog } from '../activities/backup/backup-catalog.ts';
 import { createBackupKeys } from '../activities/backup/backup-keys.ts';
@@ -39,6 +38,6 @@ async function createDestination(config: DestinationConfig): Promise<BackupDesti
 
 /** Returns the etcd programs that `slipway setup` installed on this host for a Kubernetes version. */
 export function etcdTools(kubernetesVersion: string): EtcdTools {
-  const [etcdctl, etcdutl] = [toolPath('etcdctl', { kubernetesVersion }), toolPath('etcdutl', { kubernetesVersion })];
-  return { etcd: join(dirname(etcdutl), 'etcd'), etcdctl, etcdutl };
+  const path = (name: keyof EtcdTools): string => toolPath(name, { kubernetesVersion });
+  return { etcd: path('etcd'), etcdctl: path('etcdctl'), etcdutl: path('etcdutl') };
 }

@@ -49,7 +49,7 @@ export async function restoreThrowaway(request: RestoreRequest): Promise<Restore
   for (const tool of [tools.etcd, tools.etcdctl, tools.etcdutl]) {
     if (!existsSync(tool)) {
       throw new EtcdToolsMissingError(
-        `${tool} is not installed on this host, so the backup cannot be restored into etcd ${expected.version}. Nothing was changed. Run: slipway setup --kubernetes-version ${request.kubernetesVersion}`,
+        `${tool} is not installed on this host, so the backup cannot be restored into etcd ${expected.version}. Nothing was changed. Run: slipway setup --only tools --kubernetes-version ${request.kubernetesVersion}`,
       );
     }
   }

@@ -1,4 +1,5 @@
 import type Dockerode from 'dockerode';
+import { findEngineProblem } from '../../api/engine-needs.mjs';
 import { missingCapabilities, requiredCapabilities } from './capabilities.ts';
 import { kernelModulesMount, machineRights, type EngineLimits } from './container-spec.ts';
 import { raceAbort } from '../race-abort.ts';
@@ -14,6 +15,10 @@ const probeTimeoutMs = 60_000;
 /** Maximum number of probe containers. Each failed probe reveals one of three features that the Docker host may lack. */
 const maxAttempts = 5;
 
+const noBridgeFilter = 'br_netfilter=missing';
+/** Tries what a Machine's entrypoint does at each start, because nobody would see that fail. */
+const loadBridgeFilter = `[ -e /proc/sys/net/bridge ] || modprobe br_netfilter || echo ${noBridgeFilter}`;
+
 /**
  * Finds out once per Docker engine which privileges a container can get: starts a probe container and drops what the engine refuses.
  * Reading the worker's /proc would not do, because the engine may run on another host or in a VM. A probe usually takes 0.3 s.
@@ -22,6 +27,8 @@ export function createEngineLimits(docker: Dockerode): (request: LimitsRequest) 
   const known = new Map<string, Promise<EngineLimits>>();
   return async (request) => {
     const info = await callEngine('ask the Docker engine for its settings', request.signal, () => docker.info());
+    const problem = findEngineProblem(info);
+    if (problem !== undefined) throw new EngineNotSuitableError(`${problem.what}. No Machine was created. To go on, ${problem.remedy}`);
     const id = String(info.ID);
     const limits = known.get(id) ?? probe(docker, { ...request, signal: AbortSignal.timeout(probeTimeoutMs) }, usesUserNamespaces(info));
     known.set(id, limits);
@@ -37,8 +44,11 @@ async function probe(docker: Dockerode, request: LimitsRequest, remapsUsers: boo
   for (let attempt = 1; ; attempt += 1) {
     const hostConfig = { ...machineRights(limits), Mounts: kernelModulesMount(limits) };
     try {
-      await runThrowaway({ docker, ...request, command: ['/bin/true'], hostConfig });
-      return limits;
+      const output = await runThrowaway({ docker, ...request, command: ['/bin/sh', '-c', loadBridgeFilter], hostConfig });
+      if (!output.includes(noBridgeFilter)) return limits;
+      throw new EngineNotSuitableError(
+        "the Docker engine's host has not loaded the kernel module br_netfilter, which the Pod network needs, and a container cannot load it. No Machine was created. Run on that host: sudo modprobe br_netfilter && echo br_netfilter | sudo tee /etc/modules-load.d/slipway.conf",
+      );
     } catch (error) {
       const learned = attempt < maxAttempts ? await learn(docker, request, { limits, error }) : undefined;
       if (learned === undefined) throw error;

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { WorkflowNotFoundError } from '@temporalio/client';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
@@ -193,10 +194,12 @@ export async function startSimulatorFor(session: TemporalSession, ...clusters: r
 /** Prints the commands that a user typically needs after creating a cluster. */
 export function tellNextCommands({ name: cluster, controlPlane }: DesiredCluster, applied: Applied, { detach }: ApplyFlags): void {
   if (applied === undefined || applied.result === 'unchanged') return;
+  const installed = [toolPath('kubectl', { kubernetesVersion: controlPlane.version }), toolPath('kubectl')];
+  const kubectl = installed.find((path) => existsSync(path)) ?? 'kubectl';
   const access = abilitiesOf(controlPlane.infrastructure).hasApi
     ? [
         `slipway get kubeconfig ${cluster} -f ${cluster}.kubeconfig`,
-        `${shellWord(toolPath('kubectl'))} --kubeconfig ${cluster}.kubeconfig get nodes -o wide`,
+        `${shellWord(kubectl)} --kubeconfig ${cluster}.kubeconfig get nodes -o wide`,
       ]
     : [];
   const commands =

@@ -41,8 +41,14 @@ const others: readonly (readonly [readonly string[], string])[] = [
   ],
   [['AWS_REGION', 'AWS_DEFAULT_REGION'], 'the region of that bucket, where neither `SLIPWAY_BACKUPS` nor the bucket itself says it'],
   [['AWS_CA_BUNDLE'], "a file of certificate authorities, in PEM, that the worker trusts beside Node's for that bucket's server"],
-  [['NODE_EXTRA_CA_CERTS'], 'a file of certificate authorities, in PEM, that the worker also trusts for webhooks'],
-  [['http_proxy', 'https_proxy', 'grpc_proxy', 'no_proxy'], 'proxies for other hosts; connections to this host never use one'],
+  [
+    ['NODE_EXTRA_CA_CERTS'],
+    'a file of certificate authorities, in PEM, that set-up also trusts for downloads, and the worker for webhooks',
+  ],
+  [
+    ['http_proxy', 'https_proxy', 'grpc_proxy', 'no_proxy'],
+    'proxies for set-up, manifests at a URL, charts and Temporal, but not for webhooks and buckets; connections to this host never use one',
+  ],
   [['NO_COLOR', 'FORCE_COLOR'], 'turn colour off, or on; `NO_COLOR` wins'],
   [['CI', 'TERM=dumb'], 'print plain lines instead of a tree that is redrawn'],
 ];

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { kubernetesPart } from '../../setup/part-kubernetes.mjs';
 import { kubernetesModule } from '../../setup/part-modules.mjs';
 import { buildFromModules, compileFlags, forCompiler, goEnvironment } from '../../setup/go-build.mjs';
-import { findGo } from '../../setup/go-toolchain.mjs';
+import { provideGo } from '../../setup/go-toolchain.mjs';
 import { cacheDir, partDir, platformOf } from '../../config/tool-paths.mjs';
-import { releaseOf, versions } from '../../api/versions.mjs';
+import { releaseOf } from '../../api/versions.mjs';
 
 const packages = {
   ginkgo: 'github.com/onsi/ginkgo/v2/ginkgo',
@@ -23,8 +23,7 @@ export async function buildSuite(): Promise<string> {
   const release = releaseOf();
   const folder = partDir({ part: 'conformance', version: release.kubernetes });
   if (existsSync(folder)) return folder;
-  const { go } = await findGo(versions.go.minimum);
-  if (go === undefined) throw new Error(`the conformance suite needs Go ${versions.go.minimum} or later on PATH`);
+  const go = await provideGo();
   const part = kubernetesPart(release, platformOf());
   if (part.build === undefined) throw new TypeError('Kubernetes has no module to build from');
 

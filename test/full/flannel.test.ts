@@ -4,7 +4,7 @@ import { newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs'
 import { flannelImage, versions } from '../../api/versions.mjs';
 import { platformOf } from '../../config/tool-paths.mjs';
 import { docker } from '../../setup/docker-cli.mjs';
-import { findGo } from '../../setup/go-toolchain.mjs';
+import { provideGo } from '../../setup/go-toolchain.mjs';
 import { flannelPart } from '../../setup/part-companions.mjs';
 import { isPresent, obtainPart, programPath } from '../../setup/part-sources.mjs';
 import { askService } from '../e2e/harness/ask-service.ts';
@@ -48,9 +48,15 @@ async function runningVersions(name: string): Promise<readonly string[]> {
 async function makeOldImage(machine: string): Promise<void> {
   const part = flannelPart(platformOf('linux'), oldVersion);
   if (!isPresent(part)) {
-    const { go } = await findGo(versions.go.minimum);
-    if (go === undefined) throw new Error(`this test needs Go ${versions.go.minimum} to build flannel ${oldVersion}`);
-    await obtainPart({ part, source: 'build', go: async () => go, log: join(installed().home.root, 'go.log'), detail: () => {} });
+    const go = await provideGo();
+    await obtainPart({
+      part,
+      source: 'build',
+      go: async () => go,
+      log: join(installed().home.root, 'go.log'),
+      detail: () => {},
+      warn: () => {},
+    });
   }
   const archive = join(installed().home.root, 'flannel.tar');
   await readInside(machine, `mkdir /var/old && tar -C ${flanneld}/root --one-file-system -c . | tar -C /var/old -x`);

@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import { z } from 'zod';
 import { POOL_KEY } from '../../api/tenant.ts';
-import { probeImage, releaseOf, versions } from '../../api/versions.mjs';
+import { probeImage, releaseOf } from '../../api/versions.mjs';
 import { readInside } from '../e2e/harness/docker.ts';
 import { etcdctl } from '../e2e/harness/inside-machine.ts';
 import { getNodes, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
@@ -18,7 +18,7 @@ import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
 import { machineModules } from '../../setup/part-modules.mjs';
 import { buildFromModules } from '../../setup/go-build.mjs';
-import { findGo } from '../../setup/go-toolchain.mjs';
+import { provideGo } from '../../setup/go-toolchain.mjs';
 import { cacheDir, partDir, platformOf } from '../../config/tool-paths.mjs';
 
 const installed = useInstallation('safeguards');
@@ -36,8 +36,7 @@ async function buildKubeBench(): Promise<string> {
   const platform = platformOf('linux');
   const folder = partDir({ part: name, version, platform });
   if (existsSync(folder)) return folder;
-  const { go } = await findGo(versions.go.minimum);
-  if (go === undefined) throw new Error(`kube-bench needs Go ${versions.go.minimum} or later on PATH`);
+  const go = await provideGo();
   const kubernetes = machineModules(releaseOf());
   const build = {
     set: { ...kubernetes, modules: { ...kubernetes.modules, [module]: version } },

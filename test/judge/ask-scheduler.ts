@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { kubernetesPart } from '../../setup/part-kubernetes.mjs';
 import { buildFromModules } from '../../setup/go-build.mjs';
-import { containerGo, findGo } from '../../setup/go-toolchain.mjs';
+import { provideGo } from '../../setup/go-toolchain.mjs';
 import { runCommand } from '../../setup/run-command.mjs';
 import { cacheDir, platformOf } from '../../config/tool-paths.mjs';
-import { releaseOf, versions } from '../../api/versions.mjs';
+import { releaseOf } from '../../api/versions.mjs';
 import type { SchedulerAnswer } from './compare.ts';
 import type { Question } from './questions.ts';
 
@@ -24,7 +24,7 @@ export async function askScheduler(questions: readonly Question[]): Promise<read
       part,
       build: { ...part.build, packages: { scheduler: './scheduler' }, main: 'scheduler' },
       sources: fileURLToPath(new URL('.', import.meta.url)),
-      go: (await findGo(versions.go.minimum)).go ?? containerGo(versions.go.image),
+      go: await provideGo(),
       work: join(work, 'build'),
       log: join(cacheDir(), 'logs', 'scheduler.log'),
       detail: () => undefined,

@@ -59,7 +59,9 @@ test('a snapshot is valid if a temporary etcd can serve it', async () => {
 });
 
 test("if etcd is not installed, the error suggests running set-up for the backup's Kubernetes version, not for the default one", async () => {
-  await expect(restore({ tools: { etcd: '/absent/etcd' } })).rejects.toThrow(/Run: slipway setup --kubernetes-version v1\.34\.4$/);
+  await expect(restore({ tools: { etcd: '/absent/etcd' } })).rejects.toThrow(
+    /Run: slipway setup --only tools --kubernetes-version v1\.34\.4$/,
+  );
 });
 
 // Answers of etcdutl 3.6.5 for snapshots with overwritten pages.

@@ -56,6 +56,17 @@ test.each([
   );
 });
 
+test.for([
+  ['is rootless', { info: { SecurityOptions: ['name=rootless'] } }, /is rootless.*docker context use default/],
+  ['cannot load br_netfilter', { output: 'br_netfilter=missing\r\n' }, /Run on that host: sudo modprobe br_netfilter/],
+] as const)('a Docker engine that %s is refused with the remedy', async ([, engine, message]) => {
+  const { docker } = await startFakeEngine({ refuse: () => undefined, ...engine });
+  await expect(createEngineLimits(docker)(request())).rejects.toMatchObject({
+    name: 'EngineNotSuitableError',
+    message: expect.stringMatching(message),
+  });
+});
+
 test("probing a Docker engine's features fails on an unexpected error, and the next call probes again", async () => {
   let full = true;
   const { docker, containers } = await startFakeEngine({

@@ -29,17 +29,25 @@ describe('estimated duration of set-up', () => {
   test.each([
     [
       465,
-      { cores: 2, load: 0.5, built: ['kubernetes', 'etcd'], alwaysBuilt: ['flannel'], fetched: ['temporal'] },
+      {
+        cores: 2,
+        load: 0.5,
+        failures: ['https://a.test/b: 404'],
+        built: ['kubernetes', 'etcd'],
+        alwaysBuilt: ['flannel'],
+        fetched: ['temporal'],
+      },
       [
         "about 8 minutes on this host's 2 cores",
-        'built here, because the site of their releases does not answer: kubernetes, etcd',
+        'cannot download https://a.test/b: 404',
+        'built here, because their releases cannot be downloaded: kubernetes, etcd',
         'built here, as always: flannel',
         'downloaded or copied: temporal',
       ],
     ],
     [
       50,
-      { cores: 1, load: 3, built: [], alwaysBuilt: [], fetched: [] },
+      { cores: 1, load: 3, failures: [], built: [], alwaysBuilt: [], fetched: [] },
       ["about a minute or two on this host's 1 core, which other programs keep busy"],
     ],
   ])("set-up's estimate of %d seconds is printed in words, with the work that it includes", (seconds, here, lines) => {

@@ -1,32 +1,23 @@
 import { versions } from '../../../api/versions.mjs';
 import { describe, expect, test } from 'vitest';
 import { parseSetupArguments } from '../../../setup/arguments.mjs';
-import { buildBytes, checkDisks, checkSystem, imageBytes, neededBytes, toolBytes } from '../../../setup/preflight.mjs';
+import { estimateBytes } from '../../../setup/estimate.mjs';
+import { checkDisks, checkSystem } from '../../../setup/preflight.mjs';
 import { exitCodes, goProblem, registryProblem, stepProblem } from '../../../setup/problems.mjs';
 
 describe('disk space for set-up', () => {
-  test.each([
-    [{ builds: true, images: true }, buildBytes],
-    [{ builds: true, images: false }, buildBytes],
-    [{ builds: false, images: true }, imageBytes],
-    [{ builds: false, images: false }, toolBytes],
-  ])('a set-up with the tasks %o needs %d bytes', (work, bytes) => {
-    expect(neededBytes(work)).toBe(bytes);
+  test('only a build asks for space in the caches of Go, and only an image for space in the engine', () => {
+    expect(estimateBytes([{ cost: 'kubernetes/release' }, { cost: 'temporal/release' }])).toMatchObject({ go: 0, engine: 0 });
+    expect(estimateBytes([{ cost: 'kubernetes/build' }]).go).toBeGreaterThan(1e9);
+    expect(estimateBytes([{ cost: 'machine-image' }]).engine).toBeGreaterThan(1e9);
   });
 
-  test("one byte less than 15 GB of disk space is too little for set-up's builds, and the error names the folder", () => {
-    const disks = [
-      { where: '/roomy', freeBytes: 80e9 },
-      { where: '/full', freeBytes: 15e9 - 1 },
-    ];
-    expect(() => checkDisks({ disks, neededBytes: buildBytes, purpose: 'building kubernetes' })).toThrow(
-      expect.objectContaining({
-        code: exitCodes.disk,
-        message: '/full has 15.0 GB free, and building kubernetes needs 15.0 GB',
-      }),
+  test('the needs of folders add up only on the same disk, and the error names the folder', () => {
+    const cache = { where: '/cache', device: 1, freeBytes: 3e9, neededBytes: 2e9 };
+    expect(() => checkDisks([cache, { ...cache, where: '/engine' }])).toThrow(
+      expect.objectContaining({ code: exitCodes.disk, message: '/cache has 3.0 GB free, and set-up needs 4.0 GB on that disk' }),
     );
-    const enough = [{ where: '/', freeBytes: 15e9 }];
-    expect(() => checkDisks({ disks: enough, neededBytes: buildBytes, purpose: '' })).not.toThrow();
+    expect(() => checkDisks([cache, { ...cache, where: '/engine', device: 2 }])).not.toThrow();
   });
 });
 
@@ -51,8 +42,8 @@ describe('supported systems', () => {
 
 describe('error messages of set-up', () => {
   test.each([
-    ['no Go', goProblem({ found: undefined, minimum: '1.25.0', parts: ['flannel', 'kubectl'] })],
-    ['old Go', goProblem({ found: '1.19.8', minimum: '1.25.0', parts: ['kubernetes'] })],
+    ['no Go', goProblem({ found: undefined, minimum: '1.25.0', why: 'https://a.test/go: 404 Not Found' })],
+    ['old Go', goProblem({ found: '1.19.8', minimum: '1.25.0', why: 'https://a.test/go: 404 Not Found' })],
     ['registry', registryProblem({ registry: 'the npm registry', evidence: 'E403' })],
     ['step', stepProblem({ step: 'etcd v3.6.5', evidence: 'exit status 1', log: '/c/logs/etcd.log' })],
   ])("set-up's message for the problem %j matches its golden file", async (name, problem) => {

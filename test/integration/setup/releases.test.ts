@@ -5,13 +5,12 @@ import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../setup/problems.mjs';
-import { downloadRelease, findChecksum, releasesReachable } from '../../../setup/releases.mjs';
+import { downloadRelease, findChecksum } from '../../../setup/releases.mjs';
 import { listen } from '../../listen.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
 const digest = (content: Buffer | string) => createHash('sha256').update(content).digest('hex');
 const quiet = () => undefined;
-const publishedAt = (origin: string) => [{ url: `${origin}/a`, checksumUrl: `${origin}/b`, programs: { a: '' } }];
 
 describe('downloads of official releases', () => {
   let folder: string;
@@ -40,7 +39,7 @@ describe('downloads of official releases', () => {
   test('a downloaded program with the right checksum is made executable', async () => {
     served.set('/kubectl', 'program');
     served.set('/kubectl.sha256', digest('program'));
-    expect(await downloadKubectl()).toBe(true);
+    await downloadKubectl();
     expect(await readFile(join(folder, 'kubectl'), 'utf8')).toBe('program');
     expect((await stat(join(folder, 'kubectl'))).mode & 0o777).toBe(0o755);
   });
@@ -53,7 +52,7 @@ describe('downloads of official releases', () => {
     served.set('/SHA256SUMS', `${digest('other')}  b.tgz\n${digest(archive)}  a.tgz\n`);
     const file = { url: `${site}/a.tgz`, checksumUrl: `${site}/SHA256SUMS`, programs: { etcd: 'etcd-v1/etcd' } };
     const into = join(folder, 'out');
-    expect(await downloadRelease({ file, into, detail: quiet })).toBe(true);
+    await downloadRelease({ file, into, detail: quiet });
     expect(await readFile(join(into, 'etcd'), 'utf8')).toBe('yes\n');
     expect((await readdir(into, { recursive: true })).filter((name) => /README|partial/.test(name))).toEqual([]);
   });
@@ -74,14 +73,8 @@ describe('downloads of official releases', () => {
     ['its line among the checksums', { '/kubectl': 'program', '/kubectl.sha256': `${digest('x')}  other\n` }],
   ])('if %s is not published, set-up uses the next download source', async (_, files) => {
     for (const [path, content] of Object.entries(files)) served.set(path, content);
-    expect(await downloadKubectl()).toBe(false);
+    await expect(downloadKubectl()).rejects.toMatchObject({ name: 'DownloadError', message: expect.stringContaining(`${site}/kubectl`) });
     expect(await readdir(folder)).toEqual([]);
-  });
-
-  test('set-up considers release downloads available only if their download site answers', async () => {
-    expect(await releasesReachable(publishedAt(site))).toBe(true);
-    expect(await releasesReachable(publishedAt('http://127.0.0.1:1'))).toBe(false);
-    expect(await releasesReachable([])).toBe(false);
   });
 });
 

@@ -1,7 +1,10 @@
-// Loaded into a child process before its program, so that no download site answers in any environment.
+// Loaded into set-up's process before its program.
 import { parentPort } from 'node:worker_threads';
 
-globalThis.fetch = () => Promise.reject(new TypeError('fetch failed'));
+const [platform, arch] = process.env['PRETEND_SYSTEM']?.split('-') ?? [process.platform, process.arch];
+Object.defineProperties(process, { platform: { value: platform }, arch: { value: arch } });
+// Set-up would install packages for root.
+process.getuid = () => 1000;
 
 // Set-up starts threads only to benchmark the host. In tests each thread reports a fixed result at once, to save CPU time.
 if (parentPort !== null) {

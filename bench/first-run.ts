@@ -1,0 +1,23 @@
+/** Times `npm run demo` on a new computer, with downloads and with everything built, and reports the most disk that each used. Needs root. */
+import { statfsSync } from 'node:fs';
+import { allProjects, makeNewComputer } from '../test/full/first-run/new-computer.ts';
+
+async function measure(name: string, published: readonly string[]): Promise<number> {
+  await using computer = await makeNewComputer(published);
+  const freeBytes = (): number => {
+    const { bfree, bsize } = statfsSync(computer.home);
+    return bfree * bsize;
+  };
+  const [started, before] = [performance.now(), freeBytes()];
+  let least = before;
+  using _ = setInterval(() => (least = Math.min(least, freeBytes())), 500);
+  const output = await computer.sh('npm run demo');
+  const seconds = (performance.now() - started) / 1000;
+  console.log(`${name}: ${seconds.toFixed(0)} s, ${((before - least) / 1e9).toFixed(1)} GB (${/set-up: about.*/.exec(output)?.[0]})`);
+  return seconds;
+}
+
+const downloaded = await measure('with downloads', allProjects);
+// Neither Go nor Temporal's CLI can be built.
+const built = await measure('with everything built', ['go', 'temporal']);
+console.log(`ratio: ${(downloaded / built).toFixed(2)} (aim: at most 0.50)`);

@@ -1,0 +1,27 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { haproxyImage, nodeImage } from '../../../api/versions.mjs';
+import { allProjects, makeNewComputer } from './new-computer.ts';
+
+test('a user who is not root and has only Node.js and Docker gets a real cluster and the software for hosts through a proxy', async () => {
+  await using computer = await makeNewComputer(allProjects);
+  const { sh, home } = computer;
+
+  const demo = await sh('npm run demo');
+  expect(demo).toMatch(/Go \S+, from its release: done/);
+  expect(demo).toMatch(/cluster DNS: Pod .*\n.*Pod-to-Pod traffic across machines/);
+  expect(await sh(`docker inspect ${nodeImage()} ${haproxyImage}; docker history --no-trunc ${nodeImage()}`)).not.toContain('ada:');
+  const inImage = (script: string) => sh(`docker run --rm --entrypoint sh ${nodeImage()} -c '${script}'`);
+  expect(await inImage('stat -c %U:%a /etc /usr/bin/kubelet')).toBe('root:755\nroot:755\n');
+  const besideCoreDns = '$(dirname /usr/lib/slipway/containerd/layers/*/coredns)';
+  expect(await inImage(`head -n 1 ${besideCoreDns}/etc/ssl/certs/ca-certificates.crt`)).toContain('BEGIN CERTIFICATE');
+  await sh('npx slipway backup create cluster/demo; npx slipway backup verify cluster/demo --restore');
+  await sh('npx slipway delete cluster demo --yes');
+
+  expect(await sh('npm run setup -- --only hosts')).toMatch(/software for hosts.*: done/);
+  const cache = join(home, '.cache/slipway');
+  const built = globSync('*/*/*/source', { cwd: cache }).filter((path) => readFileSync(join(cache, path), 'utf8') === 'build\n');
+  const withoutRelease = ['flannel', 'kube-network-policies', 'node-problem-detector', 'pause', 'probe'];
+  expect(built.map((path) => path.replace(/\/.*/, '')).toSorted()).toEqual(withoutRelease);
+});
