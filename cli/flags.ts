@@ -4,6 +4,7 @@ import type { ApplyRequest } from '../domain/commands/apply.ts';
 import type { OnFailure } from '../domain/state/operation.ts';
 import { parseNameOf } from './arguments/resources.ts';
 import { UsageError } from './errors.ts';
+import { planOutputOption, type PlanOutputFlags } from './output.ts';
 import { parseDuration } from './render/age.ts';
 import { isLiveTerminal } from './terminal.ts';
 
@@ -41,7 +42,7 @@ export const onlyClusterFlag = ['--cluster <name>', 'take only this cluster of a
 export type FileFlags = { readonly filename: readonly string[]; readonly recursive?: true; readonly cluster?: string };
 
 export type FollowFlags = { readonly detach?: true; readonly timeout?: number };
-export type ApplyFlags = FollowFlags & { readonly onFailure?: OnFailure; readonly host?: string };
+export type ApplyFlags = FollowFlags & PlanOutputFlags & { readonly onFailure?: OnFailure; readonly host?: string };
 
 /** Flags of `slipway create`. --yes skips the confirmation that is needed if the cluster already exists. */
 export type CreateFlags = ApplyFlags & { readonly yes?: true };
@@ -59,6 +60,7 @@ export function addChangeFlags(command: Command): Command {
   return addFollowFlags(command)
     .option(...ownerClusterFlag)
     .option('--dry-run', 'show the steps, and do nothing')
+    .addOption(planOutputOption())
     .option('-y, --yes', 'do not ask before Machines are removed')
     .option(...dataLossFlag)
     .option(...reasonFlag);
@@ -72,6 +74,7 @@ export function addApplyFlags(command: Command): Command {
         'when all retries have failed: block waits for your decision, undo rolls back, retain keeps what was created (default: block on a terminal, undo without one)',
       ).choices(['block', 'undo', 'retain']),
     )
+    .addOption(planOutputOption())
     .option('--host <name>', 'provider host for a new cluster (default: the suitable host with the fewest clusters)')
     .option(...reasonFlag);
 }

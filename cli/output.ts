@@ -11,6 +11,17 @@ export function outputOption(formats: readonly OutputFormat[] = ['table', 'json'
   return new Option('-o, --output <format>', 'output format').choices(formats).default('table');
 }
 
+/** The `-o` flag of commands that show a plan. */
+export type PlanOutputFlags = { readonly output?: OutputFormat };
+
+export function planOutputOption(): Option {
+  return new Option('-o, --output <format>', 'format of the plan; wide neither summarizes nor wraps').choices(['table', 'wide']);
+}
+
+export function planWidth({ output }: PlanOutputFlags): number {
+  return output === 'wide' ? Infinity : 100;
+}
+
 /** Prints a command's result as JSON or YAML. Users' scripts rely on the keys, so do not rename them. */
 export async function writeValue(value: unknown, format: 'json' | 'yaml'): Promise<void> {
   if (format === 'json') return writeData(JSON.stringify(value, undefined, 2));

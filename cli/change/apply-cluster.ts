@@ -21,7 +21,7 @@ import { localHome, prepareHome } from '../local/home.ts';
 import { withHomeLock } from '../local/lock.ts';
 import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
 import { renderNext } from '../render/next.ts';
-import { renderPlan } from '../render/plan.ts';
+import { renderPlan, renderPlanNotes } from '../render/plan.ts';
 import { shellWord } from '../render/shell-word.ts';
 import { untilListed } from '../temporal/deliver-update.ts';
 import { translateFailure } from '../temporal/failures.ts';
@@ -49,14 +49,15 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
     const force = defined({ force: flags.force, outsideWindow: flags.outsideWindow });
-    const plan = await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force } });
+    const plan = await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed, ...force } }, flags);
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
       throw otherPlan(`cluster ${desired.name}`, { wanted: flags.plan, now: plan.order?.hash });
     }
     const agreement = agreeToLose(plan, flags);
     const changesCluster = hasChanges(plan) || agreement.mayLose !== undefined;
     if (changesCluster || inventory.changes.length > 0) {
-      writeStory([renderPlan(plan, colorsFor(process.stderr), flags), ...inventory.changes].join('\n'));
+      writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
+      for (const text of inventory.changes) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
       const confirmed = await confirmOrRefuse({
         yes: flags.yes,
         question: 'Apply these changes?',
@@ -75,7 +76,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
       drifted: hasDrifted(plan),
     });
     if (applied.result === 'unchanged' && hasDrifted(plan)) {
-      writeStory(renderPlan(plan, colorsFor(process.stderr)));
+      writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
       process.exitCode = exitCodeOf('differs');
     }
     return applied;
@@ -101,10 +102,10 @@ export async function createCluster(desired: DesiredCluster, flags: CreateFlags)
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
     const plan = (await isManaged(session, desired.name))
-      ? await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed } })
+      ? await requestPlan(session, { cluster: desired.name, command: 'apply', request: { desired: sealed } }, flags)
       : undefined;
     if (plan?.action !== 'change') return carryOut(session, { desired: sealed, flags, changeRequest: {} });
-    writeStory(`Cluster ${desired.name} already exists.\n${renderPlan(plan, colorsFor(process.stderr))}`);
+    writeStory(`Cluster ${desired.name} already exists.\n${renderPlan(plan, colorsFor(process.stderr), flags)}`);
     const loss = mayLoseMachines(plan) ? 'Machines' : uninstallsReleases(plan) ? 'Helm releases' : undefined;
     const agreed =
       (loss === undefined && !canAsk()) ||

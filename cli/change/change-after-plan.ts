@@ -7,14 +7,14 @@ import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import type { FollowFlags, DataLossFlags } from '../flags.ts';
-import { renderPlan } from '../render/plan.ts';
+import { renderPlan, renderPlanNotes, type ShownPlanFlags } from '../render/plan.ts';
 import { explainRefusedPlan } from '../temporal/cluster-failures.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { carryOut, type SentCommand } from './send-command.ts';
 
-export type ChangeFlags = FollowFlags & DataLossFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
+export type ChangeFlags = FollowFlags & ShownPlanFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 
 /**
  * Prints a command's plan, asks for confirmation if Machines or Helm releases would be removed or `alwaysAsks` is set, sends the command
@@ -34,7 +34,7 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   flags: ChangeFlags,
 ): Promise<void> {
   const { cluster, command, request, what, alwaysAsks, holdsToPlan } = change;
-  const plan = await requestPlan(session, { cluster, command, request });
+  const plan = await requestPlan(session, { cluster, command, request }, flags);
   const text = renderPlan(plan, colorsFor(flags.dryRun === true ? process.stdout : process.stderr), flags);
   if (flags.dryRun === true) return writeData(text);
   writeStory(text);
@@ -58,7 +58,7 @@ export function agreeToLose({ data = [] }: Pick<ClusterPlan, 'data'>, { allowDat
  * Asks the worker what a command would do, and prints warnings about the cluster.
  * @throws CliError with all reasons if the command would be refused
  */
-export async function requestPlan(session: TemporalSession, input: PlanInput): Promise<ClusterPlan> {
+export async function requestPlan(session: TemporalSession, input: PlanInput, flags: ShownPlanFlags = {}): Promise<ClusterPlan> {
   const plan = await runWorkflow(session, {
     type: 'planCluster',
     idPrefix: `${clusterWorkflowId(input.cluster)}/plan`,
@@ -68,7 +68,7 @@ export async function requestPlan(session: TemporalSession, input: PlanInput): P
     unchanged: 'nothing was changed',
   });
   const colors = colorsFor(process.stderr);
-  for (const warning of plan.warnings ?? []) writeStory(`${colors.yellow('Warning')}: ${warning}`);
+  for (const text of plan.warnings ?? []) writeStory(renderPlanNotes([{ lead: 'Warning: ', text, style: 'yellow' }], colors, flags));
   if (plan.action === 'refuse') throw explainRefusedPlan(plan);
   return plan;
 }

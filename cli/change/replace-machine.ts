@@ -1,8 +1,8 @@
 import { currentCaller } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import type { FollowFlags, DataLossFlags } from '../flags.ts';
+import type { FollowFlags } from '../flags.ts';
 import { findMachineCluster } from '../machine/machine-reference.ts';
-import { renderPlan } from '../render/plan.ts';
+import { renderPlan, type ShownPlanFlags } from '../render/plan.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
@@ -15,7 +15,7 @@ import { carryOut } from './send-command.ts';
  */
 export async function replaceMachine(
   machine: string,
-  flags: FollowFlags & DataLossFlags & { readonly yes?: true; readonly cluster?: string },
+  flags: FollowFlags & ShownPlanFlags & { readonly yes?: true; readonly cluster?: string },
   first?: (session: TemporalSession) => Promise<void>,
 ): Promise<boolean> {
   return withTemporal(async (session) => {
@@ -23,7 +23,7 @@ export async function replaceMachine(
     const cluster = state.identity.name;
     const replacement = { cluster, command: 'replace', request: { machine, ...currentCaller() } } as const;
     // Prints the whole plan, because replacing a Machine may also resume work that a cancelled operation left unfinished.
-    const whole = await requestPlan(session, replacement);
+    const whole = await requestPlan(session, replacement, flags);
     // The user has named one Machine, so --allow-data-loss gives up only its data.
     const plan = flags.allowDataLoss === true ? { ...whole, data: (whole.data ?? []).filter((held) => held.machine === machine) } : whole;
     writeStory(renderPlan(plan, colorsFor(process.stderr), flags));

@@ -18,9 +18,9 @@ export type PlanFlags = {
 export async function showPlan(desired: DesiredCluster, { force, output }: PlanFlags): Promise<void> {
   const plan = await withTemporal(async (session) => {
     const request = { desired: await sealSecrets(session, desired), ...defined({ force }) };
-    return requestPlan(session, { cluster: desired.name, command: 'apply', request });
+    return requestPlan(session, { cluster: desired.name, command: 'apply', request }, { output });
   });
   if (output === 'json' || output === 'yaml') await writeValue({ kind: 'ClusterPlan', ...plan }, output);
-  else writeData(renderPlan(plan, colorsFor(process.stdout), { wide: output === 'wide' }));
+  else writeData(renderPlan(plan, colorsFor(process.stdout), { output }));
   if (hasChanges(plan) || hasDrifted(plan)) process.exitCode = exitCodeOf('differs');
 }

@@ -12,13 +12,15 @@ import { observeCluster } from '../describe/observe-cluster.ts';
 import { CliError, UsageError, onlyFor } from '../errors.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags, type DataLossFlags, dataLossFlag } from '../flags.ts';
 import { forgetCluster } from '../kubeconfig/forget-cluster.ts';
+import { planOutputOption, type PlanOutputFlags } from '../output.ts';
 import { renderDeletion } from '../render/deletion.ts';
+import { renderPlanNotes } from '../render/plan.ts';
 import { counted } from '../render/text.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { canAsk, writeStory } from '../terminal.ts';
+import { canAsk, colorsFor, writeStory } from '../terminal.ts';
 
-type DeleteFlags = FollowFlags & DataLossFlags & { readonly yes?: true; readonly cluster?: string };
+type DeleteFlags = FollowFlags & DataLossFlags & PlanOutputFlags & { readonly yes?: true; readonly cluster?: string };
 
 export function register(command: Command): void {
   addFollowFlags(command)
@@ -28,6 +30,7 @@ export function register(command: Command): void {
     )
     .argument('<cluster...>', 'cluster NAME or cluster/NAME; machine NAME or machine/NAME')
     .option('-y, --yes', 'do not ask for confirmation')
+    .addOption(planOutputOption())
     .option(...dataLossFlag)
     .option(...reasonFlag)
     .option('--cluster <name>', 'the cluster of a machine')
@@ -39,7 +42,7 @@ export function register(command: Command): void {
         const state = await fetchCluster(session, name);
         // A protected cluster gets no question, because the cluster workflow refuses its deletion.
         const mustAsk = flags.yes !== true && refuseProtected(state) === undefined;
-        if (mustAsk && !(await confirmDeletion(session, state))) return writeStory(`cluster ${name} was not deleted`);
+        if (mustAsk && !(await confirmDeletion(session, state, flags))) return writeStory(`cluster ${name} was not deleted`);
         const answer = await sendCommand(session, { cluster: name, command: 'delete', request: currentCaller() });
         writeStory(answer.message);
         // Removes the cluster from the user's kubeconfig as soon as the deletion is accepted. A deletion cannot be undone, and with
@@ -50,13 +53,14 @@ export function register(command: Command): void {
     });
 }
 
-async function confirmDeletion(session: TemporalSession, state: ClusterState): Promise<boolean> {
+async function confirmDeletion(session: TemporalSession, state: ClusterState, flags: PlanOutputFlags): Promise<boolean> {
   const { name: cluster, uid } = state.identity;
   const [{ data }, backups] = await Promise.all([
     observeCluster(session, state, { data: true }),
     askBackups(session, 'observeBackups', { cluster, uid }).catch(onlyFor(CliError, ({ message }) => ({ problem: message }))),
   ]);
-  writeStory(renderDeletion({ data, backups, now: Date.now() }));
+  const text = renderDeletion({ data, backups, now: Date.now() }, flags);
+  writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
   return askToConfirm(`Delete cluster ${cluster} with its ${counted(existingMachines(state).length, 'Machine')}? It cannot be undone.`);
 }
 

@@ -13,6 +13,7 @@ import type { AddFlags, ImportFlags } from '../hosts/add-hosts.ts';
 import type { CheckFlags } from '../hosts/check-hosts.ts';
 import type { PatchFlags, PatchScheduleFlags } from '../hosts/patch-hosts.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';
+import { planOutputOption, type PlanOutputFlags } from '../output.ts';
 
 const host = ['<host>', 'name of the host, as slipway host list shows it'] as const;
 const trust = ['--trust-on-first-use', 'accept the host key without comparing it; use this only in a network that you trust'] as const;
@@ -138,9 +139,11 @@ function registerUse(command: Command): void {
     .argument(...host)
     .option('-y, --yes', 'do not ask for confirmation')
     .option(...dataLossFlag)
+    .addOption(planOutputOption())
     .option(...reasonFlag)
-    .action(async (name: string, flags: FollowFlags & DataLossFlags & { readonly yes?: true; readonly reason?: string }) =>
-      (await import('../hosts/change-host.ts')).drainHost(name, flags),
+    .action(
+      async (name: string, flags: FollowFlags & DataLossFlags & PlanOutputFlags & { readonly yes?: true; readonly reason?: string }) =>
+        (await import('../hosts/change-host.ts')).drainHost(name, flags),
     );
   command
     .command('remove')
@@ -164,6 +167,7 @@ function registerPatch(command: Command): void {
     .argument(...clusterArgument)
     .option('--machine <name>', 'only the host of this Machine; may be repeated', collectArgument)
     .option('--dry-run', 'show the steps, and do nothing')
+    .addOption(planOutputOption())
     .option('-y, --yes', 'do not ask for confirmation')
     .option(...outsideWindowFlag)
     .option(...reasonFlag)

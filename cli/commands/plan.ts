@@ -11,7 +11,7 @@ export function register(command: Command): void {
   command
     .description(
       'Shows what `slipway apply` of a manifest would do, step by step with reasons, and changes nothing.\n' +
-        'Similar steps, and each cluster of a fleet, are summarized in one line; -o wide shows all.\n' +
+        'Similar steps, and each cluster of a fleet, are summarized; -o wide shows all.\n' +
         'Exits as `kubectl diff`: 0 nothing to do, 1 changes, above 1 an error.',
     )
     .requiredOption('-f, --filename <file...>', 'the manifest: files, folders or URLs; - reads standard input')

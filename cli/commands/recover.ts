@@ -3,6 +3,7 @@ import { defined } from '../../api/defined.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import { UsageError } from '../errors.ts';
 import { addFollowFlags, reasonFlag } from '../flags.ts';
+import { planOutputOption } from '../output.ts';
 import { recoverCluster, type RecoverFlags } from '../recover/recover-cluster.ts';
 import { recoverOnto } from '../recover/recover-onto.ts';
 
@@ -27,6 +28,7 @@ export function register(command: Command): void {
     )
     .option('--key <file>', 'import the backup key from this file (written by slipway backup key export), if this installation lacks it')
     .option('-y, --yes', 'do not ask for confirmation')
+    .addOption(planOutputOption())
     .option(...reasonFlag)
     .action((name: string, { from, allowClone, ...flags }: RecoverFlags & { readonly from?: string; readonly allowClone?: true }) => {
       if (from !== undefined) return recoverOnto(name, { ...flags, from, ...defined({ allowClone }) });

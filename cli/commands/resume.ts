@@ -8,6 +8,7 @@ import { carryOut, sendCommand } from '../change/send-command.ts';
 import { findWaits } from '../describe/find-waits.ts';
 import { UsageError, adviseOnConflict } from '../errors.ts';
 import { addFollowFlags, reasonFlag, dataLossFlag, outsideWindowFlag, refuseFlags, type WindowFlags } from '../flags.ts';
+import { planOutputOption } from '../output.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 
@@ -29,6 +30,7 @@ export function register(command: Command): void {
     .option('--abort', "restore the cluster's specification from before the operation")
     .option('--dry-run', 'with --abort: show the steps, and do nothing')
     .option('-y, --yes', 'with --abort: do not ask before Machines are removed')
+    .addOption(planOutputOption())
     .option(...dataLossFlag)
     .option(...outsideWindowFlag)
     .option(...reasonFlag)

@@ -9,6 +9,7 @@ import { NotFoundError, onlyFor, UsageError } from '../errors.ts';
 import type { ConfirmedApplyFlags } from '../flags.ts';
 import { planInventory } from '../hosts/plan-inventory.ts';
 import { renderFleetPlan } from '../render/fleet.ts';
+import { renderPlanNotes } from '../render/plan.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
@@ -35,7 +36,8 @@ export async function applyFleet(read: FleetManifests, flags: ConfirmedApplyFlag
     if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
     if (hash !== undefined || inventory.changes.length > 0) {
       const shown = { ...fleet, plans: members.map((member) => member.plan), hash: hash ?? null };
-      writeStory([renderFleetPlan(shown, colorsFor(process.stderr), flags), ...inventory.changes].join('\n'));
+      writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
+      for (const text of inventory.changes) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
       const what = hash === undefined ? 'the inventory would change' : `${where} would change`;
       if (!(await confirmOrRefuse({ yes: flags.yes, question: 'Apply these changes?', what }))) return writeStory('nothing was changed');
     }

@@ -8,12 +8,13 @@ import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
 import { sealSecrets } from '../change/seal-secrets.ts';
 import type { PlanFlags } from '../change/show-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { writeValue } from '../output.ts';
+import { writeValue, type PlanOutputFlags } from '../output.ts';
 import { renderFleetPlan } from '../render/fleet.ts';
+import { renderPlanNotes } from '../render/plan.ts';
 import { explainRefusedPlan } from '../temporal/cluster-failures.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { colorsFor, writeData, writeWarning } from '../terminal.ts';
+import { colorsFor, writeData, writeStory } from '../terminal.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 
@@ -37,7 +38,7 @@ export const requestTimeoutMs = 10 * 60_000;
 export async function planFleet(
   session: TemporalSession,
   { fleet, manifests }: FleetManifests,
-  { force }: Pick<PlanFlags, 'force'>,
+  { force, ...flags }: Pick<PlanFlags, 'force'> & PlanOutputFlags,
 ): Promise<FleetPlan> {
   const sealed = await Promise.all(manifests.map(({ cluster }) => sealSecrets(session, cluster)));
   const members = await inParts(sealed, (part) =>
@@ -53,7 +54,8 @@ export async function planFleet(
   const plans = members.map(({ plan }) => plan);
   const warnings = plans.flatMap(({ cluster, warnings: own = [] }) => own.map((warning) => ({ cluster, warning })));
   for (const [warning, same] of Map.groupBy(warnings, (each) => each.warning)) {
-    writeWarning(`${same[0]?.cluster}${same.length === 1 ? '' : ` and ${same.length - 1} more`}: ${warning}`);
+    const text = `${same[0]?.cluster}${same.length === 1 ? '' : ` and ${same.length - 1} more`}: ${warning}`;
+    writeStory(renderPlanNotes([{ lead: '! ', text, style: 'yellow' }], colorsFor(process.stderr), flags));
   }
   const refused = plans.filter(({ action }) => action === 'refuse');
   if (refused[0] === undefined) return { members, sealed, hash: hashOfPlans(fleet, members) };
@@ -86,6 +88,6 @@ export async function showFleetPlan(read: FleetManifests, flags: PlanFlags): Pro
   const { output } = flags;
   const plans = members.map(({ plan }) => plan);
   if (output === 'json' || output === 'yaml') await writeValue({ kind: 'FleetPlan', ...read.fleet, hash, clusters: plans }, output);
-  else writeData(renderFleetPlan({ ...read.fleet, plans, hash }, colorsFor(process.stdout), { wide: output === 'wide' }));
+  else writeData(renderFleetPlan({ ...read.fleet, plans, hash }, colorsFor(process.stdout), { output }));
   if (hash !== null) process.exitCode = exitCodeOf('differs');
 }

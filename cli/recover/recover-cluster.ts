@@ -12,13 +12,16 @@ import { confirmOrRefuse } from '../confirm.ts';
 import { ConflictError, DeletedClusterError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
+import type { PlanOutputFlags } from '../output.ts';
 import { formatAge } from '../render/age.ts';
+import { renderPlanNotes, warning } from '../render/plan.ts';
 import { findCluster } from '../temporal/clusters.ts';
 import { runWorkflow } from '../temporal/run-workflow.ts';
 import { withTemporal, type TemporalSession } from '../temporal/session.ts';
-import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
+import { colorsFor, writeStory } from '../terminal.ts';
 
-export type RecoverFlags = FollowFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };
+export type RecoverFlags = FollowFlags &
+  PlanOutputFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };
 
 /** Milliseconds for checking a backup. It is long, because a large snapshot must be read completely. */
 export const CHECK_TIMEOUT_MS = 3_600_000;
@@ -75,7 +78,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
   const request = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
   const backup = await runWorkflow(session, { type: 'checkBackup', input, ...request });
   const changes = state === undefined ? lossesOfLost(backup) : decide(state, backup);
-  tellOfBackup(backup, changes);
+  tellOfBackup(backup, changes, flags);
   const question = `Recover cluster ${name} from backup ${backup.id}?`;
   if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
   const { etcdRevision: _revision, bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
@@ -120,15 +123,11 @@ function decide(state: ClusterState, backup: CheckedBackup): readonly string[] {
   });
 }
 
-export function tellOfBackup(backup: CheckedBackup, losses: readonly string[]): void {
-  const colors = colorsFor(process.stderr);
-  writeSuccess(
-    `backup ${backup.id} is intact: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, etcd snapshot of ${backup.bytes} bytes at revision ${backup.etcdRevision}`,
+export function tellOfBackup(backup: CheckedBackup, losses: readonly string[], flags: PlanOutputFlags): void {
+  const intact = `backup ${backup.id} is intact: ${backup.kubernetesVersion}, ${formatAge(Date.now() - backup.createdAt)} old, etcd snapshot of ${backup.bytes} bytes at revision ${backup.etcdRevision}`;
+  const skipped = (backup.passedOver ?? []).map(
+    (id) =>
+      `backup ${id} is newer, but was skipped because it is damaged or cannot be read: slipway backup list cluster/${backup.cluster.name}`,
   );
-  for (const id of backup.passedOver ?? []) {
-    writeStory(
-      `  ${colors.yellow('!')} backup ${id} is newer, but was skipped because it is damaged or cannot be read: slipway backup list cluster/${backup.cluster.name}`,
-    );
-  }
-  writeStory(losses.map((line) => `  ${colors.yellow('!')} ${line}`).join('\n'));
+  writeStory(renderPlanNotes([{ lead: '✓ ', text: intact }, ...[...skipped, ...losses].map(warning)], colorsFor(process.stderr), flags));
 }

@@ -94,7 +94,7 @@ async function begin(
     throw decision.refusal === 'Invalid' ? new UsageError(facts) : new ConflictError(facts);
   }
   const { backup } = checked;
-  tellOfBackup(backup, changes);
+  tellOfBackup(backup, changes, flags);
   const agreed = await confirmOrRefuse({
     yes: flags.yes,
     question: `Create cluster ${name} from backup ${backup.id} of cluster ${backup.cluster.name}?`,

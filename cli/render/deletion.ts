@@ -1,6 +1,7 @@
 import type { BackupFacts } from '../../domain/backup/backup-health.ts';
 import { claimsOf, describeClaims } from '../../domain/state/machine-data.ts';
 import type { ClusterObservation } from '../../domain/state/observation.ts';
+import type { PlanOutputFlags } from '../output.ts';
 import { formatAge } from './age.ts';
 import { printableLine } from './printable.ts';
 
@@ -11,16 +12,17 @@ type Deletion = {
 };
 
 /** Returns what the deletion of a cluster loses: the volumes on its Machines, and whatever is newer than its newest backup. */
-export function renderDeletion({ data, backups, now }: Deletion): string {
-  return [describeVolumes(data), describeBackups(backups, now)].map((line) => printableLine(line, 4000)).join('\n');
+export function renderDeletion({ data, backups, now }: Deletion, { output }: PlanOutputFlags = {}): string {
+  const [mostClaims, mostCharacters] = output === 'wide' ? [Infinity, Infinity] : [30, 4000];
+  return [describeVolumes(data, mostClaims), describeBackups(backups, now)].map((line) => printableLine(line, mostCharacters)).join('\n');
 }
 
-function describeVolumes(data: Deletion['data']): string {
+function describeVolumes(data: Deletion['data'], mostClaims: number): string {
   if (data?.known !== true) return `Its volumes could not be read${data === undefined ? '' : `: ${data.reason}`}`;
   const claims = claimsOf(data.value);
   return claims.length === 0
     ? 'Its Machines hold no volumes.'
-    : `Its Machines hold the data of ${describeClaims(claims, 30)}. Backups do not contain volumes.`;
+    : `Its Machines hold the data of ${describeClaims(claims, mostClaims)}. Backups do not contain volumes.`;
 }
 
 function describeBackups({ newest, problem }: Deletion['backups'], now: number): string {

@@ -1,40 +1,43 @@
 import type { DesiredFleet, Wave } from '../../api/fleet.ts';
 import type { FleetView } from '../../domain/fleet/view-fleet.ts';
 import { hasChanges, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import type { StepKind } from '../../domain/state/step.ts';
-import type { DataLossFlags } from '../flags.ts';
 import type { Colors } from '../terminal.ts';
 import { formatAge, formatTime } from './age.ts';
-import { renderPlan } from './plan.ts';
+import { countSteps, describeRisks, renderPlan, renderPlanNotes, type ShownPlanFlags } from './plan.ts';
 import { renderColumns } from './table.ts';
-import { counted, indent } from './text.ts';
+import { counted, indent, nameSome } from './text.ts';
+import type { Paragraph } from './wrap.ts';
 
 type ShownPlan = DesiredFleet & { readonly plans: readonly ClusterPlan[]; readonly hash: string | null };
 
-/** Formats the plan of a fleet: a line for each cluster, by wave. `wide` shows each cluster's steps instead. */
-export function renderFleetPlan(
-  { name, waves, plans, hash }: ShownPlan,
-  colors: Colors,
-  { wide = false, ...flags }: { readonly wide?: boolean } & DataLossFlags = {},
-): string {
+/** Formats the plan of a fleet: losses and warnings, then a summary of each cluster, by wave. -o wide shows each cluster's plan instead. */
+export function renderFleetPlan({ name, waves, plans, hash }: ShownPlan, colors: Colors, flags: ShownPlanFlags = {}): string {
   const byName = new Map(plans.map((plan) => [plan.cluster, plan]));
-  const width = Math.max(...plans.map(({ cluster }) => cluster.length));
-  const renderOne = (plan: ClusterPlan): string => {
-    // A person must see each claim that the apply would give up.
-    if (wide || (plan.data !== undefined && flags.allowDataLoss === true)) return renderPlan(plan, colors, flags);
-    const line = `${plan.cluster.padEnd(width)}  ${summarize(plan)}`;
-    if (!hasChanges(plan)) return colors.dim(`  ${line}`);
-    return `${plan.action === 'create' ? colors.green('+') : colors.yellow('~')} ${line}`;
-  };
-  const changing = plans.filter(hasChanges).length;
+  const wide = flags.output === 'wide';
+  const render = (...paragraphs: readonly Paragraph[]): string => renderPlanNotes(paragraphs, colors, flags);
+  const outcome =
+    hash === null
+      ? 'is up to date: nothing to do'
+      : `would change ${plans.filter(hasChanges).length} of ${counted(plans.length, 'cluster')}:`;
   return [
-    `${colors.bold(`Fleet/${name}`)}${hash === null ? colors.green(' is up to date: nothing to do') : ` would change ${changing} of ${counted(plans.length, 'cluster')}:`}`,
+    render({ lead: '', text: `Fleet/${name} ${outcome}`, style: 'bold' }, ...(wide ? [] : mergeRisks(plans, flags))),
     ...waves.flatMap((wave) => [
-      `  ${describeWave(wave)}`,
-      ...wave.clusters.flatMap((cluster) => byName.get(cluster) ?? []).map((plan) => indent(renderOne(plan), 4)),
+      render({ lead: '  ', text: describeWave(wave) }),
+      ...wave.clusters
+        .flatMap((cluster) => byName.get(cluster) ?? [])
+        .map((plan) => (wide ? indent(renderPlan(plan, colors, flags), 4) : render(...summarize(plan, flags)))),
     ]),
     ...(hash === null ? [] : [colors.dim(`  plan ${hash}`)]),
   ].join('\n');
+}
+
+/** Returns the losses and warnings of all clusters, and each only once. */
+function mergeRisks(plans: readonly ClusterPlan[], flags: ShownPlanFlags): readonly Paragraph[] {
+  const risks = plans.flatMap((plan) => describeRisks(plan, flags).map((risk) => ({ ...risk, cluster: plan.cluster })));
+  return [...Map.groupBy(risks, ({ text }) => text)].flatMap(([text, same]) => {
+    const clusters = same.map(({ cluster }) => cluster);
+    return same[0] === undefined ? [] : { ...same[0], text: `${nameSome(clusters)}: ${text}` };
+  });
 }
 
 function describeWave({ name, maxConcurrency, soakMs, approval }: Wave): string {
@@ -46,24 +49,15 @@ function describeWave({ name, maxConcurrency, soakMs, approval }: Wave): string 
   return `wave ${name}: ${parts.join(', ')}`;
 }
 
-/** Steps that a cluster's line counts, because they cost or lose something. */
-const notable: readonly (readonly [StepKind, noun: string, fate: string])[] = [
-  ['ProvisionMachine', 'Machine', 'made'],
-  ['RemoveMachine', 'Machine', 'removed'],
-  ['UpgradeMachine', 'Machine', 'upgraded in place'],
-  ['UninstallRelease', 'Helm release', 'uninstalled'],
-];
-
-function summarize(plan: ClusterPlan): string {
-  if (!hasChanges(plan)) return 'unchanged';
-  const { action, steps, changes, waiting, gates = [], holds = [], data = [] } = plan;
-  const counts = notable.flatMap(([wanted, noun, fate]) => {
-    const count = steps.filter(({ kind }) => kind === wanted).length;
-    return count === 0 ? [] : [`${counted(count, noun)} ${fate}`];
-  });
-  const [first = action, ...more] = changes;
-  const held = waiting.length + gates.length + holds.length + data.length > 0 ? ['will wait (see -o wide)'] : [];
-  return [`${first}${more.length === 0 ? '' : ` and ${more.length} more`}`, ...counts, ...held].join('; ');
+function summarize(plan: ClusterPlan, { allowDataLoss }: ShownPlanFlags): readonly Paragraph[] {
+  const { cluster, action, changes, waiting, gates = [], holds = [], data = [] } = plan;
+  if (!hasChanges(plan)) return [{ lead: '      ', text: `${cluster}: unchanged`, style: 'dim' }];
+  const held = waiting.length + gates.length + holds.length + (allowDataLoss ? 0 : data.length) > 0 ? ['will wait (see -o wide)'] : [];
+  const text = `${cluster}: ${[action, ...countSteps(plan), ...held].join(', ')}`;
+  return [
+    action === 'create' ? { lead: '    + ', text, style: 'green' } : { lead: '    ~ ', text, style: 'yellow' },
+    ...(changes.length === 0 ? [] : [{ lead: '        ', text: nameSome(changes, 1) }]),
+  ];
 }
 
 export function describeFleetState({ name, phase, reasons, soakEnd }: FleetView): string {

@@ -1,135 +1,157 @@
+import { stepWarnings, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { reportsGivenUpData } from '../../domain/plan/decide-disruption.ts';
 import { describeClaims } from '../../domain/state/machine-data.ts';
-import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import type { ProjectedStep } from '../../domain/plan/project-step.ts';
-import { describeMembership } from '../../domain/quorum/membership.ts';
 import type { StepKind } from '../../domain/state/step.ts';
+import { describeMinor, minorsBetween, readVersion } from '../../domain/version/minors.ts';
 import type { DataLossFlags } from '../flags.ts';
+import { planWidth, type PlanOutputFlags } from '../output.ts';
 import type { Colors } from '../terminal.ts';
-import { countEqualRows, type CountedRow } from './equal-rows.ts';
+import { versionsOf } from '../views/plan-stages.ts';
 import { asTyped } from './next.ts';
-import { counted, paintLines, segment, type Line, type Style } from './text.ts';
-import { renderTree, type TreeNode } from './tree.ts';
+import { listSteps, summarizeSteps } from './plan-steps.ts';
+import { counted, nameSome, paintLines } from './text.ts';
+import { wrap, type Paragraph } from './wrap.ts';
 
-/**
- * Formats a plan: the changes, then each step with its reason and any effect on etcd's quorum. Identical steps are shown as a count unless
- * `wide` is set.
- */
-export function renderPlan(
-  plan: ClusterPlan,
-  colors: Colors,
-  { wide = false, allowDataLoss }: { readonly wide?: boolean } & DataLossFlags = {},
-): string {
-  const blocks: readonly (readonly Line[])[] = [
-    [headline(plan)],
-    (plan.drift ?? []).flatMap(({ subject, reasons, next }) => [
-      [segment(`  ! ${subject}: ${reasons.join('; ')}`, 'yellow')],
-      ...next.map((command) => [segment(`      ${asTyped(command)}`)]),
-    ]),
-    plan.changes.map((change) => [segment('  ~ ', 'yellow'), segment(change)]),
-    stepLines(plan.steps, wide),
-    plan.order === undefined ? [] : [[segment(`  plan ${plan.order.hash}`, 'dim')]],
-    (plan.waits ?? []).map(({ subject, reasons }) => [segment(`  ○ ${subject} first waits: ${reasons.join('; ')}`, 'dim')]),
-    [...(plan.gates ?? []), ...(plan.holds ?? [])].map((gate) => [segment(`  ○ ${gate}`, 'yellow')]),
-    dataLines(plan, allowDataLoss === true),
-    plan.waiting.map(({ subject, reasons }) => [segment(`  ○ ${subject} waits: ${reasons.join('; ')}`, 'yellow')]),
+export type ShownPlanFlags = PlanOutputFlags & DataLossFlags;
+
+/** Formats a plan: losses, warnings and waits, then the changed fields, then the steps. Only -o wide lists each step. */
+export function renderPlan(plan: ClusterPlan, colors: Colors, flags: ShownPlanFlags = {}): string {
+  const width = planWidth(flags);
+  const changes = plan.changes.map((text) => ({ lead: '  ~ ', text }));
+  const totals = countSteps(plan);
+  const footer: readonly Paragraph[] = [
+    ...(totals.length === 0 ? [] : [{ lead: '  ', text: `In all: ${totals.join(', ')}` }]),
+    ...(plan.order === undefined ? [] : [{ lead: '  ', text: `plan ${plan.order.hash}`, style: 'dim' } as const]),
   ];
-  return paintLines(blocks.flat(), colors);
+  const blocks = [
+    wrap([...describeRisks(plan, flags), ...describeWaits(plan, flags)], width),
+    wrap(changes, width),
+    flags.output === 'wide' ? listSteps(plan.steps) : wrap(summarizeSteps(plan.steps), width),
+    wrap(footer, width),
+  ];
+  const body = blocks.flatMap((lines) => (lines.length === 0 ? [] : [[], ...lines])).slice(1);
+  return paintLines([...wrap([{ lead: '', text: `Cluster/${plan.cluster}${headline(plan)}`, style: 'bold' }], width), ...body], colors);
 }
 
-function dataLines({ data = [] }: ClusterPlan, isAgreed: boolean): readonly Line[] {
-  const lines = data.map(({ machine, claims, gone }): Line => {
-    const named = describeClaims(claims, claims.length);
-    if (isAgreed) return [segment(`  ! ${machine} is deleted with the data of ${named}`, 'red')];
-    const fate =
-      gone === true ? `is gone with the data of ${named}` : `holds the data of ${named}: its removal waits until that is moved or deleted`;
-    return [segment(`  ○ ${machine} ${fate}`, 'yellow')];
-  });
-  return lines.length === 0 || isAgreed
-    ? lines
-    : [...lines, [segment('    To give this data up and start with empty volumes: --allow-data-loss')]];
+/** Formats sentences that belong to a plan, in its width. */
+export function renderPlanNotes(notes: readonly Paragraph[], colors: Colors, flags: PlanOutputFlags): string {
+  return paintLines(wrap(notes, planWidth(flags)), colors);
 }
 
-function headline({ cluster, action, reasons, steps, waiting, drift = [] }: ClusterPlan): Line {
-  const name = segment(`Cluster/${cluster}`, 'bold');
+function headline({ action, reasons, steps, waiting, drift = [] }: ClusterPlan): string {
   const count = counted(steps.length, 'step');
   switch (action) {
     case 'create':
-      return [name, segment(` would be created in ${count}:`)];
+      return ` would be created in ${count}:`;
     case 'change':
-      if (steps.length > 0) return [name, segment(` would change in ${count}:`)];
-      return [name, segment(waiting.length > 0 ? ' would change, and wait:' : ' would change only in its stored specification:')];
+      if (steps.length > 0) return ` would change in ${count}:`;
+      return waiting.length > 0 ? ' would change, and wait:' : ' would change only in its stored specification:';
     case 'resume':
-      return [name, segment(` would continue (${reasons.join('; ')}) in ${count}:`)];
+      return ` would continue (${reasons.join('; ')}) in ${count}:`;
     case 'attach':
-      return [name, segment(`: ${reasons.join('; ')}`)];
+      return `: ${reasons.join('; ')}`;
     case 'unchanged':
-      return drift.length === 0
-        ? [name, segment(' is up to date: nothing to do', 'green')]
-        : [name, segment(' has an unchanged specification, but parts of it are missing:')];
+      return drift.length === 0 ? ' is up to date: nothing to do' : ' has an unchanged specification, but parts of it are missing:';
     case 'refuse':
-      return [name, segment(` would be refused:\n  ${reasons.join('\n  ')}`, 'red')];
+      return ` would be refused:\n  ${reasons.join('\n  ')}`;
   }
 }
 
-const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: Style; readonly verb: string }>> = {
-  EnsureInfrastructure: { mark: '+', style: 'green', verb: 'prepare network, endpoint and keys' },
-  ProvisionMachine: { mark: '+', style: 'green', verb: 'provision' },
-  InitControlPlane: { mark: '+', style: 'green', verb: 'kubeadm init' },
-  PrepareControlPlane: { mark: '+', style: 'green', verb: 'prepare to join the control plane' },
-  JoinControlPlane: { mark: '+', style: 'green', verb: 'join the control plane' },
-  JoinWorker: { mark: '+', style: 'green', verb: 'join' },
-  InstallAddons: { mark: '+', style: 'green', verb: 'apply the add-ons' },
-  AwaitResourceSets: { mark: '~', style: 'yellow', verb: 'wait for the workloads of ClusterResourceSets' },
-  InstallRelease: { mark: '+', style: 'green', verb: 'install or upgrade the Helm release' },
-  UninstallRelease: { mark: '-', style: 'red', verb: 'uninstall the Helm release, with its volumes' },
-  StopControlPlane: { mark: '-', style: 'red', verb: 'stop the remains of the old control plane' },
-  RestoreControlPlane: { mark: '+', style: 'green', verb: 'restore the control plane from the backup' },
-  TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },
-  UploadConfig: { mark: '~', style: 'yellow', verb: "upload kubeadm's configuration" },
-  UpgradeMachine: { mark: '~', style: 'yellow', verb: 'upgrade in place' },
-  UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS, kube-proxy and flannel' },
-  UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
-  ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
-  ConfigureEgress: { mark: '~', style: 'yellow', verb: 'set the proxy and registries on Machines, and restart containerd' },
-  ConfigureLogin: { mark: '~', style: 'yellow', verb: 'set the login by OIDC; API servers that had none restart, one at a time' },
-  RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'rotate the key that encrypts Secrets, and rewrite all Secrets' },
-  RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
-  UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
-  RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },
-  PatchMachine: { mark: '~', style: 'yellow', verb: 'if it has updates: drain, update, reboot if required, uncordon' },
-  UpdateImage: { mark: '~', style: 'yellow', verb: 'drain, boot the new image once, keep it if the Node is Ready' },
-  RenewCertificates: { mark: '~', style: 'yellow', verb: "renew the control plane's certificates" },
-  DefragmentEtcd: { mark: '~', style: 'yellow', verb: 'compact and defragment etcd' },
-  RemoveEtcdMember: { mark: '-', style: 'red', verb: 'remove an etcd member without a Machine' },
-  DeleteCluster: { mark: '-', style: 'red', verb: 'delete everything' },
-};
+/** Steps that a plan counts, because they cost or lose something. */
+const notable: readonly (readonly [StepKind, noun: string, fate: string])[] = [
+  ['ProvisionMachine', 'Machine', 'made'],
+  ['RemoveMachine', 'Machine', 'removed'],
+  ['UpgradeMachine', 'Machine', 'upgraded in place'],
+  ['UninstallRelease', 'Helm release', 'uninstalled'],
+];
 
-function stepLines(steps: readonly ProjectedStep[], wide: boolean): readonly Line[] {
-  const rows = wide ? steps.map((step) => stepRow(step)) : countEqualRows(steps.map(countedStep));
-  return renderTree(rows).map((line) => [segment('  '), ...line]);
+export function countSteps({ steps }: ClusterPlan): readonly string[] {
+  return notable.flatMap(([wanted, noun, fate]) => {
+    const { size } = new Set(steps.filter(({ kind }) => kind === wanted).map(({ machine, release }) => machine ?? release));
+    return size === 0 ? [] : [`${counted(size, noun)} ${fate}`];
+  });
 }
 
-function countedStep(step: ProjectedStep): CountedRow {
-  const same = JSON.stringify({ ...step, machine: undefined, round: undefined });
-  const ofMany = (count: number): TreeNode => stepRow({ ...step, machine: `${count} Machines of ${step.owner}` });
-  return { row: stepRow(step), ofMany, ...(step.machine === undefined ? {} : { equalBy: same }) };
+const loss = (text: string): Paragraph => ({ lead: '  ! ', text, style: 'red' });
+export const warning = (text: string): Paragraph => ({ lead: '  ! ', text, style: 'yellow' });
+const wait = (text: string): Paragraph => ({ lead: '  ○ ', text, style: 'yellow' });
+
+/** Returns what a plan loses, and then what it warns of. */
+export function describeRisks(plan: ClusterPlan, flags: DataLossFlags): readonly Paragraph[] {
+  const { steps } = plan;
+  return [
+    ...steps.flatMap(({ machine, reasons }) => reasons.filter(reportsGivenUpData).map((reason) => loss(`${machine}: ${reason}`))),
+    ...describeData(plan, flags),
+    ...steps.flatMap(({ kind, release }) =>
+      kind === 'UninstallRelease' ? loss(`Helm release ${release} is uninstalled, with its volumes`) : [],
+    ),
+    ...describeShrinking(plan),
+    ...describeNoReturn(plan),
+    ...Object.values(stepWarnings).flatMap((text) => {
+      const machines = new Set(steps.flatMap(({ machine = [], reasons }) => (reasons.includes(text) ? machine : [])));
+      return machines.size === 0 ? [] : warning(`${[...machines].join(', ')}: ${text}`);
+    }),
+  ];
 }
 
-function stepRow(step: ProjectedStep): TreeNode {
-  const { mark, style, verb } = marks[step.kind];
-  const { quorum } = step;
-  return {
-    cells: [
-      segment(`${mark} ${step.machine ?? step.release ?? 'cluster'}`, style),
-      segment(verb),
-      segment(quorum === undefined ? '' : describeChange(quorum)),
-      segment(step.reasons.join('; '), 'dim'),
-    ],
-    children: [],
-  };
+/** Names every claim, because --allow-data-loss gives up the claims that the user has seen. */
+function describeData({ data = [] }: ClusterPlan, { allowDataLoss }: DataLossFlags): readonly Paragraph[] {
+  const lines = data.map(({ machine, claims, gone }) => {
+    const named = `the data of ${describeClaims(claims, claims.length)}`;
+    return allowDataLoss ? loss(`${machine} is deleted with ${named}`) : warning(`${machine} ${gone ? 'is gone with' : 'holds'} ${named}`);
+  });
+  if (lines.length === 0 || allowDataLoss) return lines;
+  return [
+    ...lines,
+    ...(data.every(({ gone }) => gone) ? [] : [{ lead: '    ', text: "A Machine's removal waits until its data is moved or deleted." }]),
+    { lead: '    ', text: 'To give this data up and start with empty volumes: --allow-data-loss' },
+  ];
 }
 
-/** Formats etcd's membership before and after a planned step; only the membership after it if the step creates the first member. */
-function describeChange({ before, after }: NonNullable<ProjectedStep['quorum']>): string {
-  return before.voters === 0 ? describeMembership(after) : `${describeMembership(before)} → ${describeMembership(after)}`;
+function describeShrinking({ steps }: ClusterPlan): readonly Paragraph[] {
+  const shrinking = [...Map.groupBy(steps, ({ role, owner }) => `${role}/${owner}`).values()].flatMap((own) => {
+    const count = (wanted: StepKind): number => own.filter(({ kind }) => kind === wanted).length;
+    const lost = count('RemoveMachine') - count('ProvisionMachine');
+    return lost > 0 ? [{ owner: own[0]?.owner, lost }] : [];
+  });
+  return [...Map.groupBy(shrinking, ({ lost }) => lost)].map(([lost, same]) =>
+    loss(`${same.map(({ owner }) => owner).join(', ')} ${same.length === 1 ? 'shrinks' : 'each shrink'} by ${counted(lost, 'Machine')}`),
+  );
+}
+
+/** Warns if control planes are replaced by those of a newer minor version. For an upgrade in place, the planner marks the step. */
+function describeNoReturn({ steps }: ClusterPlan): readonly Paragraph[] {
+  const own = steps.filter(({ role, kind }) => role === 'control-plane' && kind !== 'UpgradeMachine');
+  const brought = versionsOf(own, 'to').map(readVersion);
+  const left = versionsOf(own, 'from')
+    .map(readVersion)
+    .filter((from) => brought.some((to) => minorsBetween(from, to) > 0));
+  return [...new Set(left.map(describeMinor))].map((minor) =>
+    warning(`point of no return: the removal of the last control plane of ${minor}`),
+  );
+}
+
+/** Returns drift, which waits for the user, and everything that will hold the steps. Subjects with the same reasons share a line. */
+function describeWaits(
+  { drift = [], waiting, waits = [], gates = [], holds = [] }: ClusterPlan,
+  { output }: PlanOutputFlags,
+): readonly Paragraph[] {
+  const merge = <Item extends ClusterPlan['waiting'][number]>(items: readonly Item[]) =>
+    [...Map.groupBy(items, ({ reasons }) => reasons.join('; '))].map(([why, same]) => {
+      const subjects = same.map(({ subject }) => subject);
+      return { who: nameSome(subjects, output === 'wide' ? Infinity : undefined), verb: same.length === 1 ? 'waits' : 'wait', why, same };
+    });
+  return [
+    ...merge(drift).flatMap(({ who, why, same }) => [
+      warning(`${who}: ${why}`),
+      ...[...new Set(same.flatMap(({ next }) => next))].map((command): Paragraph => ({
+        lead: '      ',
+        text: asTyped(command),
+        isCommand: true,
+      })),
+    ]),
+    ...merge(waits).map(({ who, verb, why }): Paragraph => ({ ...wait(`${who} first ${verb}: ${why}`), style: 'dim' })),
+    ...[...gates, ...holds].map(wait),
+    ...merge(waiting).map(({ who, verb, why }) => wait(`${who} ${verb}: ${why}`)),
+  ];
 }

@@ -47,6 +47,11 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
+/** Names the first `most` items and counts the others, for example "a, b and 7 more". */
+export function nameSome(names: readonly string[], most = 5): string {
+  return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+}
+
 /** Indents each line of a text, and drops its final line break. */
 export function indent(text: string, spaces: number): string {
   return text.trimEnd().replaceAll(/^/gm, ' '.repeat(spaces));

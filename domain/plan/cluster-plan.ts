@@ -44,6 +44,12 @@ export type ClusterPlan = {
   readonly refusal?: 'Conflict' | 'ChangeNotSupported' | 'NotFound' | 'Invalid';
 };
 
+/** Reasons of steps that a printed plan shows first, as warnings. */
+export const stepWarnings = {
+  noReturn: 'point of no return: once kubeadm upgrade starts on this Machine, the upgrade cannot be undone',
+  apiInterrupted: 'a reboot of the only control plane interrupts the API',
+} as const;
+
 /** True if `apply` would do something. */
 export function hasChanges({ action }: ClusterPlan): boolean {
   return action === 'create' || action === 'change' || action === 'resume';

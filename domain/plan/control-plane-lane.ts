@@ -30,6 +30,7 @@ import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
 import { hostUpdates, controlPlaneBootstraps } from '../state/step.ts';
 import type { Wait } from '../state/wait.ts';
+import { stepWarnings } from './cluster-plan.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { mapObserved } from '../state/observation.ts';
 
@@ -245,8 +246,6 @@ function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, up
   if (busy !== undefined) return { start: [], waiting: [{ subject: machine.name, reasons: [`${busy.id} ends first`] }] };
   const result = preflight(view, { kind: 'upgrade', machine });
   if (result.action !== 'go') return { start: [], waiting: [controlPlaneWait(state, result)] };
-  const warning = endsWayBack(state, machine.name, next.upgrade.version)
-    ? ['point of no return: once kubeadm upgrade starts on this Machine, the upgrade cannot be undone']
-    : [];
+  const warning = endsWayBack(state, machine.name, next.upgrade.version) ? [stepWarnings.noReturn] : [];
   return { start: [{ ...next, reasons: [...next.reasons, ...warning] }], waiting: [] };
 }

@@ -86,10 +86,17 @@ function withData(state: ClusterState, machine: Machine, step: PlannedStep, data
 
 export function describeData({ givenUp, kept, lost }: RemovalData): readonly string[] {
   return [
-    ...(givenUp === undefined ? [] : [`the data of ${describeClaims(givenUp)} is given up`]),
+    ...(givenUp === undefined ? [] : [`the data of ${describeClaims(givenUp)}${givenUpEnding}`]),
     ...(kept === undefined ? [] : [`the machine is kept, because it holds the data of ${describeClaims(kept)}`]),
     ...(lost === undefined ? [] : [`the data of ${describeClaims(lost)} was lost with the machine`]),
   ];
+}
+
+const givenUpEnding = ' is given up';
+
+/** True for the sentence of `describeData` about claims that are given up. Decides only where a printed plan shows it. */
+export function reportsGivenUpData(reason: string): boolean {
+  return reason.endsWith(givenUpEnding);
 }
 
 function forHooks(state: ClusterState, machine: Machine): Disruption | undefined {

@@ -8,6 +8,7 @@ import { beforePatch, machinesToPatch } from '../state/patch.ts';
 import { controlPlaneWait, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
 import { windowWaitOf } from '../state/windows.ts';
+import { stepWarnings } from './cluster-plan.ts';
 import { guardSteps } from './guard-steps.ts';
 import { viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { waitingPlan, finished, recheckEveryMs, waitForRunning, type StepPlan } from './step-plan.ts';
@@ -64,7 +65,7 @@ function planNextHost(
   if (update === undefined) return finished('no host is left to patch');
   const { machine: next, step } = update;
   const isOnly = next.role === 'control-plane' && joinedControlPlanes(state.machines).length === 1;
-  const reasons = [...step.reasons, 'one host at a time', ...(isOnly ? ['a reboot of the only control plane interrupts the API'] : [])];
+  const reasons = [...step.reasons, 'one host at a time', ...(isOnly ? [stepWarnings.apiInterrupted] : [])];
   const {
     start,
     lanes: [lane],

@@ -93,7 +93,7 @@ test('apply adds workers and scale removes them, and apply overrides the replica
   const installation = installed();
   const more = await changed('more', 'replicas: 3\n  selector', 'replicas: 4\n  selector');
   const plan = await installation.run(['plan', '-f', more]);
-  expect([plan.code, plan.stdout]).toEqual([1, expect.stringContaining('(new 1)')]);
+  expect([plan.code, plan.stdout]).toEqual([1, expect.stringMatching(/md-0: add \d+ Machine/)]);
   const unasked = await installation.run(['apply', '-f', more]);
   expect([unasked.code, unasked.stderr]).toEqual([2, expect.stringContaining('--yes')]);
   await installation.succeed(['apply', '-f', more, '--yes']);

@@ -97,7 +97,7 @@ test('the autoscaler removes the empty worker and keeps the one with a volume, a
 
   const plan = await slipway('scale', pool(), '--replicas', '0', '--yes', '--detach');
   note(plan);
-  expect(plan).toContain(`${holder} holds the data of claim ${claim}: its removal waits`);
+  expect(plan.replaceAll(/\s+/g, ' ')).toContain(`${holder} holds the data of claim ${claim} A Machine's removal waits`);
   await waitsForData();
   note(await slipway('describe', 'cluster', cluster));
   await expectUntouched();

@@ -71,7 +71,7 @@ test('after two of three control planes are lost for good, the cluster is recove
 
   await removeMachines(lost.slice(1));
   const recovered = await timeRecovery({ what: 'in place, 3 + 2', installation, cluster, kubectl, lost, members: 3 }, () =>
-    installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'two machines burnt']),
+    installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'two machines burnt', '-o', 'wide']),
   );
   expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
   const takenAt = createdAt.slice(0, 'YYYY-MM-DDTHH:MM:SS'.length).replace('T', ' ');

@@ -45,7 +45,8 @@ test('a cluster is recovered in a new installation from a backup, the exported b
   await after.succeed(['setup']);
   await after.up({ SLIPWAY_BACKUPS: backups });
   expect((await after.run(['describe', 'cluster', cluster])).code).toBe(11);
-  const recover = (...args: readonly string[]) => after.run(['recover', `cluster/${cluster}`, '--backup', 'newest', '--yes', ...args]);
+  const recover = (...args: readonly string[]) =>
+    after.run(['recover', `cluster/${cluster}`, '--backup', 'newest', '--yes', '-o', 'wide', ...args]);
 
   // Without a key, or with the key of other backups, `slipway recover` is refused and does not store the wrong key.
   const wrong = join(after.home.root, 'wrong.json');

@@ -165,7 +165,7 @@ test("the backup of a cluster that is still running can be restored only as a cl
   await expectGone(installation, clone);
 
   const startedAt = performance.now();
-  const made = await installation.run(['recover', `cluster/${clone}`, '--from', backup, '--allow-clone', '--yes']);
+  const made = await installation.run(['recover', `cluster/${clone}`, '--from', backup, '--allow-clone', '--yes', '-o', 'wide']);
   expect([made.code, made.stderr]).toEqual([0, expect.stringMatching(/certificate authorities and service-account keys are new/)]);
   note(`a clone of 1 + 1 beside its original: ${Math.round((performance.now() - startedAt) / 1000)} s`);
   const { of, ca } = await expectMade(clone);
@@ -209,7 +209,16 @@ test('a lost cluster is restored as a new cluster with the same data and certifi
   const name = installation.clusterName('new');
   const startedAt = performance.now();
   const reached = await walkKills(installation, kills, async () => {
-    const { stderr } = await installation.run(['recover', `cluster/${name}`, '--from', `cluster/${old}`, '--yes', '--detach']);
+    const { stderr } = await installation.run([
+      'recover',
+      `cluster/${name}`,
+      '--from',
+      `cluster/${old}`,
+      '--yes',
+      '--detach',
+      '-o',
+      'wide',
+    ]);
     expect(stderr).toMatch(new RegExp(`does not answer at .*${old} is still managed here.*operation ${name}-recover-1 started`, 's'));
     const isDone = async (): Promise<boolean> => {
       const { operation } = await getCluster(installation, name);

@@ -43,7 +43,7 @@ test('adding a worker to a cluster created without security safeguards, such as 
 
 test('the plan for a changed kubelet limit shows the changed field, and replaces only the Machines of that pool', async () => {
   const [controlPlane = '', worker = ''] = await names();
-  const { stdout } = await installed().run(['plan', '-f', await manifest({ spec: limited })]);
+  const { stdout } = await installed().run(['plan', '-f', await manifest({ spec: limited }), '-o', 'wide']);
   expect(stdout).toMatch(/podPidsLimit.*1024/);
   expect(stdout).toContain(worker);
   expect(stdout).not.toContain(controlPlane);

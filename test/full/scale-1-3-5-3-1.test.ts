@@ -95,7 +95,7 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write, even 
     const plan = await until(
       'all components to be healthy',
       async () => {
-        const planned = await installation.succeed(['scale', owner, '--replicas', String(replicas), '--dry-run']);
+        const planned = await installation.succeed(['scale', owner, '--replicas', String(replicas), '--dry-run', '-o', 'wide']);
         return planned.includes('not all its components are healthy') ? undefined : planned;
       },
       { everyMs: 2000 },
@@ -130,7 +130,8 @@ test('scaling the control planes 1 → 3 → 5 → 3 → 1 loses no write, even 
 
   // Repeats the dry run, because its plan ends early while static Pods are still starting.
   const quorums = '2 voters, quorum 2, tolerates no failure → 3 voters, quorum 2, tolerates 1 failure';
-  const isForeseen = async () => (await installation.succeed(['scale', owner, '--replicas', '3', '--dry-run'])).includes(quorums);
+  const isForeseen = async () =>
+    (await installation.succeed(['scale', owner, '--replicas', '3', '--dry-run', '-o', 'wide'])).includes(quorums);
   await untilTrue('a plan that shows the quorum', isForeseen, { everyMs: 1000 });
   expect(await controlPlane()).toHaveLength(1);
 

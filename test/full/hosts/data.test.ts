@@ -42,7 +42,7 @@ test('a host with a volume is upgraded in place although a host is free, and hos
   await applyObjects(installation, kubectl, [await makeLocalVolume(holder, hostAt(address)), ...database]);
   await untilPodRuns(kubectl, 'db', holder);
 
-  const { stdout: plan } = await installation.run(['plan', '-f', await manifest(newestRelease)]);
+  const { stdout: plan } = await installation.run(['plan', '-f', await manifest(newestRelease), '-o', 'wide']);
   note(plan);
   expect(plan).toMatch(new RegExp(`${holder} +upgrade in place .*keeps the data of claim default/data-db-0`));
   await installation.succeed(['apply', '-f', await manifest(newestRelease), '--yes']);

@@ -63,6 +63,8 @@ test("a new installation recovers a provisioner's cluster on the machines of its
     '--from',
     `cluster/${cluster}`,
     '--allow-clone',
+    '-o',
+    'wide',
     '--key',
     key,
     '--yes',
@@ -76,7 +78,7 @@ test("a new installation recovers a provisioner's cluster on the machines of its
   note('the clone has taken nothing');
 
   const requests = await readFile(join(lost.home.root, 'requests'), 'utf8');
-  const recover = ['recover', `cluster/${cluster}`, '--key', key, '--yes'];
+  const recover = ['recover', `cluster/${cluster}`, '--key', key, '--yes', '-o', 'wide'];
   const first = installation.start(recover);
   await untilTrue('the first restored host', async () => (await listHosts(installation)).length > 0, { timeoutMs: 60_000 });
   first.kill('SIGKILL');

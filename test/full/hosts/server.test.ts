@@ -120,7 +120,7 @@ test('AppArmor confines Pods, whether or not they ask for it', async () => {
 });
 
 test('an OS patch asks for confirmation first, and stops at a host on which apt fails', async () => {
-  expect(await slipway('host', 'patch', cluster, '--dry-run')).toMatch(
+  expect(await slipway('host', 'patch', cluster, '--dry-run', '-o', 'wide')).toMatch(
     new RegExp(`${worker} .*drain[^]*control-plane.*interrupts the API`),
   );
   await expect(slipway('host', 'patch', cluster)).rejects.toThrow('--yes');

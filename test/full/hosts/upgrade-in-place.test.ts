@@ -67,7 +67,7 @@ test('an in-place upgrade of one control plane and one worker Node can be aborte
   await untilPodRuns(kubectl, 'guarded', controlPlane);
   await untilPodRuns(kubectl, 'stateful', worker);
 
-  const { stdout: plan } = await installation.run(['plan', '-f', after]);
+  const { stdout: plan } = await installation.run(['plan', '-f', after, '-o', 'wide']);
   note(plan);
   expect(plan).toMatch(new RegExp(`${controlPlane} +upgrade in place .*its address is the cluster's endpoint; point of no return`));
   expect(plan).toMatch(new RegExp(`${worker} +upgrade in place .*no host is free`));

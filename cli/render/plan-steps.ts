@@ -1,0 +1,176 @@
+import { stepWarnings } from '../../domain/plan/cluster-plan.ts';
+import { reportsGivenUpData } from '../../domain/plan/decide-disruption.ts';
+import type { ProjectedStep } from '../../domain/plan/project-step.ts';
+import { describeMembership } from '../../domain/quorum/membership.ts';
+import type { StepKind } from '../../domain/state/step.ts';
+import { adding, findStages, mainSteps, versionsOf, type Task } from '../views/plan-stages.ts';
+import { counted, nameSome, segment, type Line, type Style } from './text.ts';
+import { renderTree, type TreeNode } from './tree.ts';
+import type { Paragraph } from './wrap.ts';
+
+const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: Style; readonly verb: string }>> = {
+  EnsureInfrastructure: { mark: '+', style: 'green', verb: 'prepare network, endpoint and keys' },
+  ProvisionMachine: { mark: '+', style: 'green', verb: 'provision' },
+  InitControlPlane: { mark: '+', style: 'green', verb: 'kubeadm init' },
+  PrepareControlPlane: { mark: '+', style: 'green', verb: 'prepare to join the control plane' },
+  JoinControlPlane: { mark: '+', style: 'green', verb: 'join the control plane' },
+  JoinWorker: { mark: '+', style: 'green', verb: 'join' },
+  InstallAddons: { mark: '+', style: 'green', verb: 'apply the add-ons' },
+  AwaitResourceSets: { mark: '~', style: 'yellow', verb: 'wait for the workloads of ClusterResourceSets' },
+  InstallRelease: { mark: '+', style: 'green', verb: 'install or upgrade the Helm release' },
+  UninstallRelease: { mark: '-', style: 'red', verb: 'uninstall the Helm release, with its volumes' },
+  StopControlPlane: { mark: '-', style: 'red', verb: 'stop the remains of the old control plane' },
+  RestoreControlPlane: { mark: '+', style: 'green', verb: 'restore the control plane from the backup' },
+  TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },
+  UploadConfig: { mark: '~', style: 'yellow', verb: "upload kubeadm's configuration" },
+  UpgradeMachine: { mark: '~', style: 'yellow', verb: 'upgrade in place' },
+  UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS, kube-proxy and flannel' },
+  UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
+  ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
+  ConfigureEgress: { mark: '~', style: 'yellow', verb: 'set the proxy and registries on Machines, and restart containerd' },
+  ConfigureLogin: { mark: '~', style: 'yellow', verb: 'set the login by OIDC; API servers that had none restart, one at a time' },
+  RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'rotate the key that encrypts Secrets, and rewrite all Secrets' },
+  RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
+  UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
+  RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },
+  PatchMachine: { mark: '~', style: 'yellow', verb: 'if it has updates: drain, update, reboot if required, uncordon' },
+  UpdateImage: { mark: '~', style: 'yellow', verb: 'drain, boot the new image once, keep it if the Node is Ready' },
+  RenewCertificates: { mark: '~', style: 'yellow', verb: "renew the control plane's certificates" },
+  DefragmentEtcd: { mark: '~', style: 'yellow', verb: 'compact and defragment etcd' },
+  RemoveEtcdMember: { mark: '-', style: 'red', verb: 'remove an etcd member without a Machine' },
+  DeleteCluster: { mark: '-', style: 'red', verb: 'delete everything' },
+};
+
+/** Steps whose reasons only explain the order, which the summary shows by itself. */
+const routine: ReadonlySet<StepKind> = new Set([...adding, 'EnsureInfrastructure', 'InstallAddons', 'UploadConfig', 'UpgradeAddons']);
+
+const warnings: ReadonlySet<string> = new Set(Object.values(stepWarnings));
+
+/** Summarizes steps as numbered stages. Pools that do the same in one stage share an entry. */
+export function summarizeSteps(steps: readonly ProjectedStep[]): readonly Paragraph[] {
+  const stages = findStages(steps);
+  return stages.flatMap((tasks, index) => {
+    const number = stages.length === 1 ? '  ' : `  ${String(index + 1).padStart(String(stages.length).length)}. `;
+    const alike = Map.groupBy(tasks, (task, place) => (task[0].role === 'worker' ? JSON.stringify(measureTask(task)) : place));
+    return [...alike.values()]
+      .flatMap((same) => (same[0] === undefined ? [] : describeTask(same[0], same.flat())))
+      .map((paragraph, line) => ({ ...paragraph, lead: `${line === 0 ? number : ' '.repeat(number.length)}${paragraph.lead}` }));
+  });
+}
+
+function measureTask(task: Task) {
+  const main = mainSteps(task);
+  return {
+    kinds: [...new Set(main.map(({ kind }) => kind))],
+    added: machinesOf(task.filter(({ kind }) => adding.has(kind))).length,
+    existing: machinesOf(task.filter(({ kind }) => !adding.has(kind))).length,
+    atOnce: Math.max(...[...Map.groupBy(main, ({ round }) => round).values()].map(({ length }) => length)),
+    from: versionsOf(task, 'from'),
+    to: versionsOf(task, 'to'),
+  };
+}
+
+/** Describes a task. `steps` has its steps and those of the pools that do the same. */
+function describeTask(task: Task, steps: readonly ProjectedStep[]): readonly Paragraph[] {
+  const [{ kind, owner, release }] = task;
+  const { mark, style, verb } = marks[kind];
+  if (owner === undefined) {
+    return [{ lead: `${mark} `, text: release === undefined ? verb : `${release}: ${verb}`, style }, ...describeReasons(task, '    ')];
+  }
+  const owners = [...new Set(steps.flatMap((step) => step.owner ?? []))];
+  const subject = owners.length === 1 ? owner : `each of ${owners.length} pools`;
+  const parts = [...new Set(mainSteps(task).map((step) => adding.has(step.kind)))].map((isNew) =>
+    steps.filter((step) => adding.has(step.kind) === isNew),
+  );
+  const heading = parts.length > 1 ? ({ lead: '± ', style: 'yellow' } as const) : { lead: `${mark} `, style };
+  return [
+    { ...heading, text: `${subject}: ${describeWork(task)}` },
+    ...(owners.length === 1 ? [] : [{ lead: '    ', text: nameSome(owners) }]),
+    ...parts.flatMap(describePart),
+    ...describeQuorum(task),
+  ];
+}
+
+function describeWork(task: Task): string {
+  const { kinds, added, existing, atOnce, from, to } = measureTask(task);
+  const count = Math.max(added, existing);
+  const amounts = [
+    ...(added === 0 ? [] : [`add ${counted(added, 'Machine')}`]),
+    ...(existing === 0 ? [] : [`${kinds.includes('RemoveMachine') ? 'remove' : 'change'} ${counted(existing, 'Machine')}`]),
+  ];
+  const pace = atOnce === 1 ? 'one at a time' : `up to ${Math.min(atOnce, count)} at a time`;
+  const versions = [...new Set([from.join(', '), to.join(', ')])].filter((text) => text !== '');
+  const work = added === existing ? `replace ${counted(count, 'Machine')}` : amounts.join(' and ');
+  return `${work}${count === 1 ? '' : `, ${pace}`}${versions.length === 0 ? '' : ` (${versions.join(' → ')})`}`;
+}
+
+/** Describes either the steps that add a task's Machines, or those that change or remove its existing ones. */
+function describePart(steps: readonly ProjectedStep[]): readonly Paragraph[] {
+  const kinds = [...new Set(steps.map(({ kind }) => kind))];
+  const [first] = kinds;
+  if (first === undefined) return [];
+  const verbs = kinds.map((kind) => (kind === 'PrepareControlPlane' ? 'prepare' : marks[kind].verb)).join(', ');
+  const text = adding.has(first) ? verbs : `${verbs}: ${nameSome(machinesOf(steps))}`;
+  return [{ lead: `    ${marks[first].mark} `, text }, ...describeReasons(steps, '      ')];
+}
+
+/** Gives each reason once, and names its Machines unless it holds for all. Leaves out the losses and warnings above. */
+function describeReasons(steps: readonly ProjectedStep[], lead: string): readonly Paragraph[] {
+  const given = steps
+    .filter(({ kind }) => !routine.has(kind))
+    .flatMap((step) =>
+      step.reasons.filter((reason) => !warnings.has(reason) && !reportsGivenUpData(reason)).map((reason) => ({ ...step, reason })),
+    );
+  const { length: all } = machinesOf(steps);
+  // The reasons of single etcd members are details of the quorum, which has its own line.
+  const onlyShared = steps.every(({ quorum }) => quorum !== undefined);
+  const reasons = [...Map.groupBy(given, ({ reason }) => reason)]
+    .map(([reason, own]) => ({ reason, machines: machinesOf(own) }))
+    .filter(({ machines }) => !onlyShared || machines.length === all)
+    .toSorted((a, b) => b.machines.length - a.machines.length);
+  return [...Map.groupBy(reasons, ({ machines }) => machines.join()).values()].map((same) => {
+    const machines = same[0]?.machines ?? [];
+    const subject = machines.length === all ? '' : `${nameSome(machines, 1)}: `;
+    return { lead, text: `${subject}${same.map(({ reason }) => reason).join('; ')}`, style: 'dim' };
+  });
+}
+
+/** Describes etcd's membership after a task, and the weakest one on the way if that tolerates fewer failures. */
+function describeQuorum(task: Task): readonly Paragraph[] {
+  const memberships = task.flatMap(({ quorum }) => quorum?.after ?? []);
+  const [last, weakest] = [memberships.at(-1), memberships.toSorted((a, b) => a.tolerance - b.tolerance)[0]];
+  if (last === undefined || weakest === undefined) return [];
+  const isNew = task.some(({ quorum }) => quorum?.before.voters === 0);
+  return [
+    ...(weakest.tolerance < last.tolerance && !isNew ? [{ lead: '    ', text: `etcd on the way: ${describeMembership(weakest)}` }] : []),
+    { lead: '    ', text: `etcd afterwards: ${describeMembership(last)}` },
+  ];
+}
+
+function machinesOf(steps: readonly ProjectedStep[]): readonly string[] {
+  return [...new Set(steps.flatMap(({ machine }) => machine ?? []))];
+}
+
+/** Returns a table with a row for each step. */
+export function listSteps(steps: readonly ProjectedStep[]): readonly Line[] {
+  return renderTree(steps.map(stepRow)).map((line) => [segment('  '), ...line]);
+}
+
+function stepRow(step: ProjectedStep): TreeNode {
+  const { mark, style, verb } = marks[step.kind];
+  const { quorum } = step;
+  return {
+    cells: [
+      segment(`${mark} ${step.machine ?? step.release ?? 'cluster'}`, style),
+      segment(verb),
+      segment(quorum === undefined ? '' : describeChange(quorum)),
+      segment(step.reasons.join('; '), 'dim'),
+    ],
+    children: [],
+  };
+}
+
+/** Formats etcd's membership before and after a planned step; only the membership after it if the step creates the first member. */
+function describeChange({ before, after }: NonNullable<ProjectedStep['quorum']>): string {
+  return before.voters === 0 ? describeMembership(after) : `${describeMembership(before)} → ${describeMembership(after)}`;
+}
