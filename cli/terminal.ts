@@ -31,12 +31,12 @@ export function writeData(text: string): void {
   process.stdout.write(text.endsWith('\n') ? text : `${text}\n`);
 }
 
-/** Amount of output on stderr: only errors (-q), messages, or also each request (-v). */
-export type Verbosity = 'quiet' | 'normal' | 'verbose';
+/** Amount of output on stderr: only errors (-q), messages without routine progress, all messages, or also each request (-v). */
+export type Verbosity = 'quiet' | 'brief' | 'normal' | 'verbose';
 
 let verbosity: Verbosity = 'normal';
 
-/** Sets the verbosity from the global flags, once for each process. */
+/** Sets the verbosity for the rest of the process. */
 export function setVerbosity(chosen: Verbosity): void {
   verbosity = chosen;
 }

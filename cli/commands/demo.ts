@@ -20,7 +20,7 @@ import { shellWord } from '../render/shell-word.ts';
 import { renderTimings } from '../render/timings.ts';
 import { fetchCluster } from '../temporal/clusters.ts';
 import { withTemporal } from '../temporal/session.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import { colorsFor, currentVerbosity, isLiveTerminal, setVerbosity, writeData, writeStory } from '../terminal.ts';
 import { bringUp } from './up.ts';
 
 const examples = fileURLToPath(new URL('../../examples/', import.meta.url));
@@ -56,6 +56,7 @@ async function showReal(flags: ApplyFlags): Promise<void> {
 }
 
 async function showSimulated(flags: ApplyFlags): Promise<void> {
+  if (currentVerbosity() === 'normal' && flags.output !== 'wide' && !isLiveTerminal(process.stderr)) setVerbosity('brief');
   const { webUi } = await bringUp({ simulator: true }, { usesDocker: false });
   await runSimulatedDemo(join(examples, 'in-memory.yaml'), flags);
   writeStory('');

@@ -52,7 +52,7 @@ async function stopWorker(session: TemporalSession): Promise<string> {
   const { identity, machines } = await fetchCluster(session, simulatedCluster);
   const machine = machines.find(({ role }) => role === 'worker')?.name ?? '';
   await switchOff(localHome(), { cluster: identity.uid, machine });
-  writeStory(`${machine} is off. Slipway has not been told, and finds out by its own health checks, within 40 s.`);
+  writeStory(`${machine} is off.\nSlipway has not been told, and finds out by its own health checks, within 40 s.`);
   for (const deadline = performance.now() + noticedWithinMs; performance.now() < deadline; await sleep(500)) {
     const [remediation] = (await fetchCluster(session, simulatedCluster)).remediations ?? [];
     if (remediation?.operation === undefined) continue;

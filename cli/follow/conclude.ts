@@ -5,7 +5,7 @@ import { nextForWaiting } from '../describe/waiting-next.ts';
 import { OperationBlockedError, OperationCancelledError, OperationFailedError } from '../errors.ts';
 import { formatDuration } from '../render/age.ts';
 import { renderTimings } from '../render/timings.ts';
-import { writeStory, writeSuccess, writeWarning } from '../terminal.ts';
+import { currentVerbosity, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import type { Closed, Followed } from './follow-operation.ts';
 import type { Progress } from './progress.ts';
 import { operationWarnings } from './shown-steps.ts';
@@ -22,8 +22,11 @@ export function concludeFollowed(followed: Followed, subject: Subject): void {
 }
 
 function tellTimingsAndWarnings(operation: Operation, progress: Progress): void {
-  writeStory('');
-  writeStory(renderTimings({ operation, steps: progress.state.steps, now: progress.at }));
+  const { steps } = progress.state;
+  const hadFailure = steps.some((step) => step.operation === operation.id && step.phases.some(({ failed }) => failed));
+  if (currentVerbosity() !== 'brief' || operation.phase !== 'Succeeded' || hadFailure) {
+    writeStory(`\n${renderTimings({ operation, steps, now: progress.at })}`);
+  }
   for (const warning of operationWarnings(progress, operation.id)) writeWarning(warning);
 }
 

@@ -10,15 +10,15 @@ import { shownSteps } from './shown-steps.ts';
 
 /**
  * Returns a log line for each change in an operation since the previous poll, for output that is not a terminal. After the first poll, it
- * describes only the current state.
+ * describes only the current state. `brief` leaves out the starts of steps and phases.
  */
-export function describeChanges(before: Progress | undefined, after: Progress): readonly string[] {
+export function describeChanges(before: Progress | undefined, after: Progress, { brief = false } = {}): readonly string[] {
   if (before === undefined) return [...describeStanding(after), ...describeOperationChange(before, after)];
   const earlier = new Map(before.state.steps.map((step) => [`${step.id}#${step.generation}`, step]));
   const lines = after.state.steps.flatMap((step) => {
     const was = earlier.get(`${step.id}#${step.generation}`);
     const previous = was === undefined ? undefined : { step: was, progress: before.steps[was.id] };
-    return describeStepChanges(previous, { step, progress: after.steps[step.id] });
+    return describeStepChanges(previous, { step, progress: after.steps[step.id] }, brief);
   });
   return [...lines, ...describeOperationChange(before, after)];
 }
@@ -33,17 +33,17 @@ function describeStanding({ state, steps, operation: id }: Progress): readonly s
 
 type Look = { readonly step: Step; readonly progress: StepProgress | undefined };
 
-function describeStepChanges(before: Look | undefined, after: Look): readonly string[] {
+function describeStepChanges(before: Look | undefined, after: Look, brief: boolean): readonly string[] {
   const { step } = after;
   const label = stepLabel(step);
   const lines: string[] = [];
-  if (before === undefined) {
+  if (before === undefined && !brief) {
     const why = step.reasons.length === 0 ? '' : ` (${step.reasons.join('; ')})`;
     lines.push(`${label}: started${why}`);
   }
   const known = new Set(before === undefined ? [] : phasesOf(before).map(({ name, startedAt }) => `${name}@${startedAt}`));
   for (const { name, startedAt } of phasesOf(after)) {
-    if (!known.has(`${name}@${startedAt}`)) lines.push(`${label}: ${name}`);
+    if (!brief && !known.has(`${name}@${startedAt}`)) lines.push(`${label}: ${name}`);
   }
   const givenUp = new Set(before === undefined ? [] : describeGaveUp(phasesOf(before)));
   for (const line of describeGaveUp(phasesOf(after))) {

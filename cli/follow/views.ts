@@ -60,11 +60,12 @@ function createLiveView(): ProgressView {
 function createLineView(): ProgressView {
   let last: Progress | undefined;
   const silences = new SilenceLines();
+  const brief = currentVerbosity() === 'brief';
   const waits = new WaitLines();
   return {
     show: (progress) => {
       if (silences.over()) tell('Temporal and the worker answer again');
-      for (const line of [...describeChanges(last, progress), ...waits.next(progress)]) tell(line);
+      for (const line of [...describeChanges(last, progress, { brief }), ...waits.next(progress)]) tell(line);
       last = progress;
     },
     silent: (silence) => {

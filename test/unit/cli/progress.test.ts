@@ -78,6 +78,20 @@ describe('progress lines of an operation', () => {
     expect(describeChanges(creating(), { ...creating(), at: at(20) })).toEqual([]);
   });
 
+  it('brief progress lines leave out starts, and keep retries and failures', () => {
+    const nothingYet = { ...creating(), state: { ...creating().state, steps: [] }, steps: {} };
+    const lines = [...describeChanges(nothingYet, creating(), { brief: true }), ...describeChanges(creating(), blocked(), { brief: true })];
+    expect(lines).toMatchInlineSnapshot(`
+      [
+        "infrastructure: done after 1.2s",
+        "demo-md-0-bbbbb provision: attempt 3: connect ECONNREFUSED",
+        "demo-control-plane-x2f9k init: Blocked after 46.0s",
+        "demo-md-0-bbbbb provision: done after 8.0s",
+        "demo-create-1: Blocked: kubeadm init ended with exit status 1",
+      ]
+    `);
+  });
+
   it('progress lines report a step as started again when it is retried after being Blocked', () => {
     const again: Progress = {
       at: at(70),
