@@ -17,6 +17,8 @@ import { findCounterexample } from '../domain/support/properties.ts';
 
 const plain = pc.createColors(false);
 const golden = (name: string): string => `../../golden/cli/plan-${name}.txt`;
+const readAsShell = (text: string): string => execFileSync('sh', ['-c', `printf '%s\\n' ${text}`], { encoding: 'utf8' });
+const word = (maxLength: number) => fc.string({ unit: fc.constantFrom('a', 'b', '-'), minLength: 1, maxLength, size: 'max' });
 
 function planOf(parts: Partial<ClusterPlan>): ClusterPlan {
   return { cluster: 'demo', action: 'change', reasons: [], changes: [], steps: [], waiting: [], ...parts };
@@ -77,17 +79,15 @@ test('-o wide lists every step with its reasons, also in a fleet', () => {
 
 test('a shell reads the lines of a long command as the same command', () => {
   const args = `annotate machine/${'m'.repeat(63)} --reason 'two  spaces ${'r'.repeat(40)}' ${'k'.repeat(120)}-`;
-  const read = (text: string): string => execFileSync('sh', ['-c', `printf '%s\\n' ${text}`], { encoding: 'utf8' });
   const drift = [{ subject: 'w-1', reasons: ['changed'], next: [`kubectl ${args}`] }];
   for (const parts of [{ holds: [`it waits: slipway ${args}`] }, { drift }]) {
     const text = renderPlan(planOf(parts), plain);
     expect(text).toContain('\\\n');
-    expect(read(text.slice(text.indexOf('annotate')))).toBe(read(args));
+    expect(readAsShell(text.slice(text.indexOf('annotate')))).toBe(readAsShell(args));
   }
 });
 
 test('every plan fits 100 columns, and loses no character of a change or a claim', () => {
-  const word = (maxLength: number) => fc.string({ unit: fc.constantFrom('a', 'b', '-'), minLength: 1, maxLength, size: 'max' });
   const name = word(63);
   const texts = fc.array(
     fc.array(fc.oneof(word(12), word(250))).map((words) => words.join(' ')),
