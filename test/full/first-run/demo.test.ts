@@ -16,6 +16,12 @@ test('a user who is not root and has only Node.js and Docker gets a real cluster
   expect(await inImage('stat -c %U:%a /etc /usr/bin/kubelet')).toBe('root:755\nroot:755\n');
   const besideCoreDns = '$(dirname /usr/lib/slipway/containerd/layers/*/coredns)';
   expect(await inImage(`head -n 1 ${besideCoreDns}/etc/ssl/certs/ca-certificates.crt`)).toContain('BEGIN CERTIFICATE');
+  await sh('docker tag debian:bookworm-slim own.test/tool:1; npx slipway image load own.test/tool:1 --cluster demo');
+  const kubectl = '~/.cache/slipway/kubectl/*/*/bin/kubectl --kubeconfig ~/.slipway/kubeconfig/demo';
+  // Only Docker's resolver knows the names of Machines.
+  const machine = await sh(`${kubectl} get nodes -o 'jsonpath={.items[0].metadata.name}'`);
+  await sh(`${kubectl} run tool --image=own.test/tool:1 --restart=Never -- getent -s dns ahostsv4 ${machine}.`);
+  await sh(`${kubectl} wait pod/tool --for='jsonpath={.status.phase}=Succeeded' --timeout=5m`);
   await sh('npx slipway backup create cluster/demo; npx slipway backup verify cluster/demo --restore');
   await sh('npx slipway delete cluster demo --yes');
 
