@@ -9,32 +9,34 @@ export const normalizePrivateKey = (text: string): string =>
     .split(/\s*[\r\n]+\s*/)
     .join('\n')}\n`;
 
-const KEY_FILE = /^-----BEGIN (OPENSSH|RSA|EC) PRIVATE KEY-----\n([\s\S]+)\n-----END \1 PRIVATE KEY-----\n$/;
+const KEY_FILE = /^-----BEGIN (OPENSSH |RSA |EC |ENCRYPTED |)PRIVATE KEY-----\n([\s\S]+)\n-----END \1PRIVATE KEY-----\n$/;
 const MAGIC = 'openssh-key-v1\0';
 
-/**
- * Checks a private SSH key. Refuses encrypted ones, because the worker cannot enter a passphrase. Messages never quote
- * the key.
- */
+/** Checks a private SSH key, which may have a passphrase. Messages never quote the key. */
 export const checkPrivateKey: Check<string> = (text) => {
   const file = normalizePrivateKey(text);
   if (/^(ssh|ecdsa)-\S+ AAAA/.test(file)) {
     return { message: 'is a public key', expected: 'use the private key: the text of the file without ".pub"' };
   }
-  const [, form, body = ''] = KEY_FILE.exec(file) ?? [];
-  const isEncrypted = form === 'OPENSSH' ? readCipher(body) !== 'none' : /^Proc-Type: .*ENCRYPTED/.test(body);
-  if (form === undefined || (form === 'OPENSSH' && readCipher(body) === undefined)) {
+  if (readKeyFormat(file) === undefined) {
     return {
       message: 'is not a private key of OpenSSH',
       expected: 'write the whole text of the key file, from BEGIN to END; "ssh-keygen -p -f FILE" converts a key of another format',
     };
   }
-  return isEncrypted
-    ? {
-        message: 'has a passphrase, which Slipway cannot enter',
-        expected: 'use a separate key without a passphrase for Slipway, or remove the passphrase: "ssh-keygen -p -f FILE"',
-      }
-    : undefined;
+  return undefined;
+};
+
+export type KeyFormat = { readonly name: 'OpenSSH' | 'PEM' | 'PKCS#8'; readonly hasPassphrase: boolean };
+
+/** Returns the format of a normalized key file; undefined if it is not a private key in a format that Slipway reads. */
+export const readKeyFormat = (file: string): KeyFormat | undefined => {
+  const [, label, body = ''] = KEY_FILE.exec(file) ?? [];
+  if (label === undefined) return undefined;
+  if (label === '' || label === 'ENCRYPTED ') return { name: 'PKCS#8', hasPassphrase: label !== '' };
+  if (label !== 'OPENSSH ') return { name: 'PEM', hasPassphrase: /^Proc-Type: .*ENCRYPTED/.test(body) };
+  const cipher = readCipher(body);
+  return cipher === undefined ? undefined : { name: 'OpenSSH', hasPassphrase: cipher !== 'none' };
 };
 
 /** Returns the cipher of a key in OpenSSH's own format, "none" if it is not encrypted; undefined if it has another format. */

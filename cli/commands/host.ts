@@ -42,7 +42,7 @@ function registerAdd(command: Command): void {
     )
     .argument('<address>', 'IP address or DNS name')
     .requiredOption('--user <user>', 'root, or a user who may run sudo without a password')
-    .requiredOption('--key-file <file>', 'private SSH key of that user; it is stored encrypted')
+    .requiredOption('--key-file <file>', 'private SSH key of that user; it is stored encrypted, so its passphrase is needed only now')
     .option('--port <port>', 'SSH port (default: 22)')
     .option('--name <name>', 'name of the host in Slipway (default: its address)')
     .option('--pool <pool>', 'group of hosts that clusters choose from (default: "default")')

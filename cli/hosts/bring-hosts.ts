@@ -9,7 +9,7 @@ import { HostUnfitError } from '../errors.ts';
 import { shellWord } from '../render/shell-word.ts';
 import type { TemporalSession } from '../temporal/session.ts';
 import { askInventory } from './ask-inventory.ts';
-import { describeWanted, writePlaced, type HostWithKey, type PlacedProblem } from './read-hosts.ts';
+import { describeWanted, unlockHosts, writePlaced, type HostWithKey, type PlacedProblem } from './read-hosts.ts';
 import { sendHosts } from './send-hosts.ts';
 
 export type HostsOfFile = { readonly hosts: readonly WantedHost[]; /** Name of the manifest in messages. */ readonly source: string };
@@ -65,7 +65,7 @@ export async function bringHosts(
   session: TemporalSession,
   { coming, source }: { readonly coming: readonly HostWithKey[]; readonly source: string },
 ): Promise<void> {
-  const { refusals } = await sendHosts(session, coming, { trustOnFirstUse: false });
+  const { refusals } = await sendHosts(session, await unlockHosts(coming), { trustOnFirstUse: false });
   if (refusals.length === 0) return;
   throw new HostUnfitError({
     what: `${refusals.length} of ${coming.length} hosts ${refusals.length === 1 ? 'was' : 'were'} not added`,

@@ -3,28 +3,34 @@ import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import { checkPrivateKey, normalizePrivateKey } from '../../api/validation/ssh-private-keys.ts';
-import { messageOf } from '../errors.ts';
+import { messageOf, UsageError } from '../errors.ts';
 import { shellWord } from '../render/shell-word.ts';
+import { unlockKey } from './unlock-key.ts';
 
 export type PrivateKey =
   | { readonly key: string; /** Warning about file permissions, as ssh prints it. */ readonly warning?: string }
   | { readonly problem: string; readonly next: string };
 
-/** Reads the private key for logging in to a host. Messages never quote the key. */
+/**
+ * Reads the private key for logging in to a host, and asks for its passphrase if it has one. Messages never quote the key.
+ * @throws UsageError if the key cannot be decrypted
+ */
 export async function readPrivateKey(written: string): Promise<PrivateKey> {
   const path = written.replace(/^~(?=\/)/, homedir());
   try {
     const { mode, uid } = await stat(path);
     const decoded = await decodeManifest(createReadStream(path), path);
-    const key = normalizePrivateKey('text' in decoded ? decoded.text : '');
-    const wrong = checkPrivateKey(key);
+    const file = normalizePrivateKey('text' in decoded ? decoded.text : '');
+    const wrong = checkPrivateKey(file);
     if (wrong !== undefined) return { problem: `${path} ${wrong.message}`, next: wrong.expected };
+    const key = await unlockKey(file, path);
     if (uid !== process.getuid?.() || (mode & 0o077) === 0) return { key };
     return {
       key,
       warning: `Permissions 0${(mode & 0o777).toString(8)} for '${path}' are too open. It is required that your private key files are NOT accessible by others: chmod 600 ${shellWord(path)}`,
     };
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     return {
       problem: `${path} cannot be read: ${messageOf(error)}`,
       next: 'name the file of the private key, such as ~/.ssh/id_ed25519',

@@ -11,6 +11,7 @@ import { InvalidManifestError } from '../errors.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';
+import { unlockKey } from './unlock-key.ts';
 
 /** A host to add to the inventory, with the private keys for it and its jump host. `place`: where the user listed the host, for messages. */
 export type HostWithKey = { readonly described: DescribedHost; readonly key: string; readonly jumpKey?: string; readonly place: string };
@@ -60,7 +61,21 @@ async function readPools(
     return [];
   });
   if (problems.length > 0) throw explainPlaced(source, problems);
-  return { hosts, pools: result.pools, probes: result.probes };
+  return { hosts: await unlockHosts(hosts), pools: result.pools, probes: result.probes };
+}
+
+/**
+ * Decrypts the keys that hosts have from the Secrets of a manifest.
+ * @throws UsageError
+ */
+export async function unlockHosts(hosts: readonly HostWithKey[]): Promise<readonly HostWithKey[]> {
+  const unlocked: HostWithKey[] = [];
+  for (const host of hosts) {
+    const key = await unlockKey(host.key, `the SSH key (${host.place})`);
+    const jumpKey = host.jumpKey && (await unlockKey(host.jumpKey, `the jump host's key (${host.place})`));
+    unlocked.push({ ...host, key, ...defined({ jumpKey }) });
+  }
+  return unlocked;
 }
 
 /** Converts a host of an SSHHostPool to the form that is sent to the inventory. `key`, `jumpKey`: private SSH keys that the pool names. */

@@ -12,6 +12,7 @@ import type { TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeProblem, writeStory, writeSuccess } from '../terminal.ts';
 import { askInventory } from './ask-inventory.ts';
 import type { HostWithKey } from './read-hosts.ts';
+import { unlockKey } from './unlock-key.ts';
 
 /** Number of hosts that are added in one request. Results are printed after each request. */
 const sideBySide = 25;
@@ -63,7 +64,12 @@ export async function savePools(
   { dryRun }: { readonly dryRun: boolean },
 ): Promise<readonly string[]> {
   if (pools.length === 0) return [];
-  const texts = pools.map((pool) => JSON.stringify(pool));
+  const texts: string[] = [];
+  for (const pool of pools) {
+    const { name, jumpHost: jump } = pool;
+    const jumpHost = jump && { ...jump, privateKey: await unlockKey(jump.privateKey, `the key of the jump host of pool ${name}`) };
+    texts.push(JSON.stringify({ ...pool, jumpHost }));
+  }
   return askInventory(session, 'savePools', { pools: await sealForInventory(session, texts, 'host-pool'), dryRun });
 }
 

@@ -34,6 +34,7 @@ const others: readonly (readonly [readonly string[], string])[] = [
     ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG'],
     'the Docker engine, by the rules of the `docker` command; one that is named and does not answer is never replaced by another',
   ],
+  [['SSH_ASKPASS'], 'a program that prints the passphrase of an SSH key; commands run it only if they have no terminal'],
   [['KUBECONFIG'], 'the files that `get kubeconfig --merge` and `delete cluster` change'],
   [
     ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_PROFILE'],

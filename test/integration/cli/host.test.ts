@@ -112,15 +112,15 @@ describe('slipway host add', () => {
 
 describe('a private key file', () => {
   const encrypted = ssh2.utils.generateKeyPairSync('ed25519', { passphrase: 'canary4711', cipher: 'aes256-cbc', rounds: 1 });
-  const pkcs8 = generateKeyPairSync('ed25519', {
+  const pkcs8 = generateKeyPairSync('ed448', {
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
     publicKeyEncoding: { type: 'spki', format: 'pem' },
   });
 
   test.each<readonly [string, string, string]>([
-    ['that is encrypted', encrypted.private, 'has a passphrase, which Slipway cannot enter'],
+    ['that is encrypted', encrypted.private, 'has a passphrase, and there is no terminal to ask for it'],
     ['that holds the public key', encrypted.public, 'is a public key'],
-    ['in an unsupported format', pkcs8.privateKey, 'is not a private key of OpenSSH'],
+    ['of an unsupported type', pkcs8.privateKey, 'is damaged, or has a type or cipher that Slipway cannot read'],
     ['that holds no key', 'canary4711\n', 'is not a private key of OpenSSH'],
   ])('a private key file %s is refused with instructions, and its content is not shown', async (_, content, message) => {
     const path = join(folder, 'key');

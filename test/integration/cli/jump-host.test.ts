@@ -1,8 +1,10 @@
+import { createPrivateKey } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import ssh2 from 'ssh2';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { lookAtUsedHosts } from '../../../activities/hosts/look-at-used-hosts.ts';
 import { createHostMachines } from '../../../activities/hosts/machines.ts';
@@ -248,4 +250,83 @@ test('the API server is reached through the jump host, by a proxy that serves no
 
   await gate.close();
   await expect(listNodes()).rejects.toThrow(`jump host ${nameOf(gate)}`);
+});
+
+const passphrase = 'canary 4711';
+
+function lock({ clientKey }: Pick<LentHost, 'clientKey'>): string {
+  const parsed = ssh2.utils.parseKey(clientKey.privateKey);
+  if (parsed instanceof Error) throw parsed;
+  return createPrivateKey(parsed.getPrivatePEM()).export({ format: 'pem', type: 'pkcs8', cipher: 'aes-256-cbc', passphrase }).toString();
+}
+
+/** Runs the CLI with a program in SSH_ASKPASS that prints `answer`, and counts how often that program runs. */
+async function answering(answer: string, ...args: readonly string[]): Promise<Ended & { readonly asked: number }> {
+  const [program, calls] = [join(folder, 'askpass'), await write('calls', '')];
+  await writeFile(program, `#!/bin/sh\necho >>'${calls}'; echo '${answer}'`, { mode: 0o700 });
+  const ended = await slipwayIn(join(folder, 'home'))(args, { env: { SSH_ASKPASS: program } });
+  return { ...ended, asked: (await readFile(calls)).length };
+}
+
+test('host import asks once for the passphrase of each key, stops at a wrong one, and sends no secret in plain text', async () => {
+  const first = await lendHost();
+  const second = await lendHost({ authorizedKey: first.clientKey.publicKey });
+  const lists = await Promise.all(
+    [first, second].map(({ port }) => write(`${port}.csv`, `name,address,port\nh${port},${inner},${port}\n`)),
+  );
+  const keys = ['--key-file', await write('key', lock(first)), '--jump-key-file', await write('jump-key', lock(gate))];
+  const command = ['host', 'import', '-f', lists.join(), '--user', 'admin', '--jump', nameOf(gate), ...keys, '--trust-on-first-use'];
+  expect(await answering('typo', ...command)).toMatchObject({ code: 2, asked: 1, stderr: expect.stringContaining('key is wrong') });
+  expect(session.payloads).toEqual([]);
+  expect(await answering(passphrase, ...command)).toMatchObject({ code: 0, asked: 2 });
+  expect(session.payloads.join()).not.toMatch(/canary|PRIVATE KEY/);
+  expect(await slipway('host', 'check', '--all')).toMatchObject({ code: 0 });
+});
+
+/** Returns a pool behind the jump host, with Secrets whose keys have a passphrase. Each call encrypts them anew. */
+function lockedPool(hosts: readonly LentHost[], ofPool: object = {}): string {
+  const { target, hostKey } = gate;
+  const jumpHost = { address: '127.0.0.1', port: target.port, user: 'hop', hostKey: hostKey.publicKey, sshKeySecretRef: { name: 'jump' } };
+  const written = hosts.map((host) => ({
+    name: 'web',
+    address: inner,
+    port: host.port,
+    hostKey: host.hostKey.publicKey,
+    sshKeySecretRef: { name: 'key' },
+  }));
+  const spec = { user: 'admin', jumpHost, ...(hosts.length > 0 && { hosts: written }), ...ofPool };
+  return [
+    { apiVersion: 'slipway.dev/v1alpha1', kind: 'SSHHostPool', metadata: { name: 'racks' }, spec },
+    ...[gate, ...hosts].map((each) => ({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: each === gate ? 'jump' : 'key' },
+      stringData: { 'ssh-privatekey': lock(each) },
+    })),
+  ]
+    .map((document) => JSON.stringify(document))
+    .join('\n---\n');
+}
+
+test("apply asks for the passphrases of a pool's Secrets only while it has hosts to add, and host import always", async () => {
+  const host = await lendHost();
+  const ofCluster = generateManifest({
+    name: 'demo',
+    kubernetesVersion: 'v1.34.4',
+    controlPlaneMachineCount: 1,
+    workerMachineCount: 0,
+    infrastructure: 'ssh',
+  });
+  temporal.session = inventorySession(open, { tell: async () => undefined });
+  const file = () => write('all.yaml', `${lockedPool([host])}\n---\n${ofCluster}`);
+  expect(await answering(passphrase, 'apply', '--yes', '-f', await file())).toMatchObject({ code: 0, asked: 2 });
+  expect(await answering(passphrase, 'apply', '--yes', '-f', await file())).toMatchObject({ code: 0, asked: 0 });
+  expect(await answering(passphrase, 'host', 'import', '-f', await file())).toMatchObject({ code: 0, asked: 2 });
+});
+
+test("a provisioner's pool is unchanged if the key of its jump host is decrypted a second time", async () => {
+  for (const outcome of ['is stored', 'is unchanged']) {
+    const file = await write('pool.yaml', lockedPool([], { provisioner: { command: '/bin/true' } }));
+    expect(await answering(passphrase, 'host', 'import', '-f', file)).toMatchObject({ asked: 1, stderr: expect.stringContaining(outcome) });
+  }
 });

@@ -11,7 +11,6 @@ import { generateManifest } from '../../../api/generate/manifest.ts';
 const HOST_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g';
 const FINGERPRINT = 'SHA256:EEkf6FxPnv7lcU3g0/76q+lXmrqKogpjNOvILs0u4iY';
 const KEY = ssh2.utils.generateKeyPairSync('ed25519').private;
-const LOCKED = ssh2.utils.generateKeyPairSync('ed25519', { passphrase: 'canary', cipher: 'aes256-ctr', rounds: 1 }).private;
 
 const pool = (hosts: readonly Fields[], rest: Fields = {}, name = 'rack-a'): Fields => ({
   apiVersion: 'slipway.dev/v1alpha1',
@@ -168,17 +167,6 @@ test.for<readonly [string, string, RegExp]>([
     'a Secret without a key',
     withKey([secret('all', { type: 'kubernetes.io/ssh-auth', stringData: { key: KEY } })]),
     /ssh-privatekey: Required value: is missing/,
-  ],
-  ['a key with a passphrase', withKey([keySecret('all', LOCKED)]), /ssh-privatekey: .*has a passphrase/],
-  [
-    'a key in the older format with a passphrase',
-    withKey([
-      keySecret(
-        'all',
-        '-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\ncanary\n-----END RSA PRIVATE KEY-----\n',
-      ),
-    ]),
-    /has a passphrase/,
   ],
   ['a public key in place of the private one', withKey([keySecret('all', `${HOST_KEY} canary`)]), /is a public key; use the private key/],
   ['a truncated private key', withKey([keySecret('all', KEY.slice(0, 200))]), /is not a private key of OpenSSH/],

@@ -13,7 +13,14 @@ export type RunFacts = { readonly stdin?: string; readonly env?: Readonly<Record
  */
 export function slipwayIn(home: string): (args: readonly string[], facts?: RunFacts) => Promise<Ended> {
   return async (args, { stdin = '', env = {} } = {}) => {
-    const variables = { TEMPORAL_ADDRESS: undefined, FORCE_COLOR: undefined, NO_COLOR: '1', SLIPWAY_HOME: home, ...env };
+    const variables = {
+      TEMPORAL_ADDRESS: undefined,
+      SSH_ASKPASS: undefined,
+      FORCE_COLOR: undefined,
+      NO_COLOR: '1',
+      SLIPWAY_HOME: home,
+      ...env,
+    };
     for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
     const [stdout, stderr] = [capture(process.stdout), capture(process.stderr)];
     const ownStdin = Object.getOwnPropertyDescriptor(process, 'stdin') ?? {};
