@@ -39,10 +39,10 @@ export async function withHomeLock<T>(home: LocalHome, work: () => Promise<T>): 
   }
 }
 
-/** Creates the lock file with link(2), so that the file is never visible without its content. */
+/** Creates the lock file with link(2), so that the file is never visible without its content, even after a power failure. */
 function tryLock(path: string): boolean {
   const temporary = `${path}.${process.pid}`;
-  writeFileSync(temporary, JSON.stringify({ pid: process.pid, identity: processIdentity(process.pid) }), { mode: 0o600 });
+  writeFileSync(temporary, JSON.stringify({ pid: process.pid, identity: processIdentity(process.pid) }), { mode: 0o600, flush: true });
   try {
     linkSync(temporary, path);
     return true;
