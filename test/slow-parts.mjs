@@ -20,6 +20,7 @@ export const slowParts = {
     'postgresql-versions',
     'program-options',
     'scheduler',
+    'service',
     'temporal-upgrade',
     'ssh/',
   ),

@@ -12,7 +12,8 @@ import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 export function register(command: Command): void {
   command
     .description(
-      'Shows whether Temporal and the worker run and answer: addresses, process ids, versions. Exits with 1 if one of them does not.\n' +
+      'Shows whether Temporal and the worker run and answer, and whether as a service: addresses, process ids, versions.\n' +
+        'Exits with 1 if one of them does not answer.\n' +
         'Or shows the waves and clusters of a fleet. Exits with 1 while it has waves left.',
     )
     .argument('[fleet...]', 'fleet NAME or fleet/NAME')
@@ -23,6 +24,9 @@ export function register(command: Command): void {
       if (flags.output === 'json' || flags.output === 'yaml') await writeValue(status, flags.output);
       else {
         writeData(renderStatus(status.components, Date.now(), colorsFor(process.stdout)));
+        if (status.service === 'none' && status.components.some(({ pid }) => pid !== undefined)) {
+          writeStory('Slipway is not a service, so it stays down after a reboot or a crash. To change that: slipway up --service');
+        }
         if (!status.healthy) writeStory(renderNext([nextStep(status)]));
       }
       if (!status.healthy) process.exitCode = exitCodeOf('differs');
@@ -41,6 +45,7 @@ function nextStep({ components }: LocalStatus): string {
     const chosen = process.env['DOCKER_HOST'];
     return chosen === undefined || chosen === '' ? 'slipway setup' : `start the Docker engine at ${chosen}   (the address in DOCKER_HOST)`;
   }
+  if (failing.includes('service') && !failing.includes('worker')) return 'slipway up --service';
   if (failing.every((name) => name.startsWith('host/'))) return `slipway up   (on ${failing.join(', ')})`;
   return failing.includes('simulator') ? 'slipway up --simulator' : 'slipway up';
 }

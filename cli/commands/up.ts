@@ -1,4 +1,5 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
+import { defined } from '../../api/defined.ts';
 import { readVariable, variables } from '../../api/environment.mjs';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { UsageError } from '../errors.ts';
@@ -12,12 +13,21 @@ import { defaultSimulatorSpeed, ensureSimulator, hasSavedClusters } from '../loc
 import { ensureTemporalServer } from '../local/temporal-server.ts';
 import { ensureWorker, type RunningWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
+import { installService, startService } from '../service/control-service.ts';
+import { isInstalled } from '../service/service-manager.ts';
+import { supervise } from '../service/supervise.ts';
 import { withTemporal } from '../temporal/session.ts';
 import { isConfigured } from '../temporal/target.ts';
 import { colorsFor, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
 import { cliVersion } from '../version.ts';
 
-type UpFlags = { readonly port?: string; readonly uiPort?: string; readonly simulator?: boolean; readonly simulatorSpeed?: string };
+type UpFlags = {
+  readonly port?: string;
+  readonly uiPort?: string;
+  readonly simulator?: boolean;
+  readonly simulatorSpeed?: string;
+  readonly service?: true;
+};
 
 export function register(command: Command): void {
   command
@@ -30,22 +40,49 @@ export function register(command: Command): void {
     .option('--ui-port <port>', `port of its Web UI (SLIPWAY_UI_PORT, default ${variables.SLIPWAY_UI_PORT.default})`)
     .option('--simulator', 'also start the simulator, for clusters with backend.inMemory; apply starts it when it is needed')
     .option('--simulator-speed <factor>', `how many times faster time passes in the simulator (default ${defaultSimulatorSpeed})`)
-    .action(async (flags: UpFlags) => {
-      const { webUi, installation } = await bringUp(flags);
-      writeStory(`\nWeb UI:   ${webUi ?? 'use the Web UI of your own Temporal server'}`);
-      writeStory(
-        renderNext([installation.kubernetesVersions.length === 0 ? 'slipway setup' : 'slipway create cluster NAME', 'slipway status']),
-      );
+    .option('--service', 'install or update a service of your user (systemd, launchd) that starts them at boot and after a crash')
+    // Installed services call these two flags, so later versions must keep them.
+    .addOption(new Option('--supervise <home>', 'be the main process of the service').hideHelp())
+    .addOption(new Option('--supervised', 'start the processes for the service').hideHelp())
+    .action(async (flags: UpFlags & { readonly supervise?: string; readonly supervised?: true }) => {
+      if (flags.supervise !== undefined) await supervise(localHome({ SLIPWAY_HOME: flags.supervise }));
+      else if (flags.supervised === true) await startProcesses(localHome(), flags, { usesDocker: true });
+      else tellNext(await bringUp(flags));
     });
 }
 
-export type RunningInstallation = { readonly installation: InstallationDescription; readonly webUi: string | undefined };
+function tellNext({ webUi, installation }: RunningInstallation): void {
+  writeStory(`\nWeb UI:   ${webUi ?? 'use the Web UI of your own Temporal server'}`);
+  const first = installation?.kubernetesVersions.length === 0 ? 'slipway setup' : 'slipway create cluster NAME';
+  writeStory(renderNext([...(installation === undefined ? [] : [first]), 'slipway status']));
+}
 
-/** Starts Temporal and a worker, waits until both answer, and prints to stderr what it started. */
+/** `installation` is missing if the service started the worker, because this shell may lack the service's credentials for Temporal. */
+export type RunningInstallation = { readonly installation?: InstallationDescription; readonly webUi: string | undefined };
+
+/** Starts Temporal and a worker, through the service if there is one. Waits until both answer, and prints to stderr what it started. */
 export async function bringUp(flags: UpFlags, { usesDocker = true } = {}): Promise<RunningInstallation> {
   const home = localHome();
   requireStoreAddress(home.store, 'SLIPWAY_STORE');
   prepareHome(home);
+  if (flags.service !== true && !isInstalled(home)) return startProcesses(home, flags, { usesDocker });
+  const { port, uiPort } = choosePorts(home, flags);
+  const speed = parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed);
+  const ports = defined({ SLIPWAY_TEMPORAL_PORT: flags.port && String(port), SLIPWAY_UI_PORT: flags.uiPort && String(uiPort) });
+  await (flags.service === true ? installService : startService)(home, { ...process.env, ...ports });
+  if (asksForSimulator(flags)) tell('simulator', await withHomeLock(home, () => ensureSimulator(home, speed)));
+  return { webUi: readRecord(home, 'temporal')?.webUi };
+}
+
+function asksForSimulator(flags: UpFlags): boolean {
+  return flags.simulator === true || flags.simulatorSpeed !== undefined;
+}
+
+async function startProcesses(
+  home: LocalHome,
+  flags: UpFlags,
+  { usesDocker }: { readonly usesDocker: boolean },
+): Promise<RunningInstallation> {
   const { port, uiPort } = choosePorts(home, flags);
   return withHomeLock(home, async () => {
     const server = isConfigured() ? undefined : await ensureTemporalServer({ home, port, uiPort });
@@ -55,7 +92,7 @@ export async function bringUp(flags: UpFlags, { usesDocker = true } = {}): Promi
       const worker = await ensureWorker(home, session);
       tell('worker', worker);
       tellTakenOver(worker);
-      if (flags.simulator === true || flags.simulatorSpeed !== undefined || hasSavedClusters(home)) {
+      if (asksForSimulator(flags) || hasSavedClusters(home)) {
         tell('simulator', await ensureSimulator(home, parseSpeed(flags.simulatorSpeed ?? defaultSimulatorSpeed)));
       }
       const { installation } = worker;

@@ -4,7 +4,7 @@ import type { LocalHome } from './home.ts';
 import { processIdentity } from './process-identity.ts';
 import { readJsonFields } from './read-files.ts';
 
-export type LocalProcessName = 'temporal' | 'worker' | 'simulator';
+export type LocalProcessName = 'temporal' | 'worker' | 'simulator' | 'service';
 
 /** Record of a process that `slipway up` started, stored in `$SLIPWAY_HOME/run/<name>.json`. */
 export type ProcessRecord = {
@@ -15,7 +15,7 @@ export type ProcessRecord = {
   /** When the process was started, in epoch milliseconds. */
   readonly startedAt: number;
   readonly log: string;
-  /** Address of Temporal in the records of the Temporal server and the worker; address of the simulator in the simulator's record. */
+  /** Address of Temporal in the records of its server and the worker. The simulator records its own address, and the service its name. */
   readonly address: string;
   readonly namespace?: string;
   /** Address of the Web UI, for example "http://127.0.0.1:8233". */

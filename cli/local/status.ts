@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
 import { messageOf, NoWorkerError } from '../errors.ts';
 import { counted } from '../render/text.ts';
+import { isInstalled, serviceManager, serviceName } from '../service/service-manager.ts';
 import { openSession, withDeadline, type TemporalSession } from '../temporal/session.ts';
 import { resolveTarget } from '../temporal/target.ts';
 import { findFullDisk } from './full-disk.ts';
@@ -32,6 +33,8 @@ export type LocalStatus = {
   readonly healthy: boolean;
   readonly home: string;
   readonly store: string;
+  /** The program that starts Slipway again after a reboot or a crash. */
+  readonly service: 'systemd' | 'launchd' | 'none';
   readonly components: readonly ComponentStatus[];
 };
 
@@ -62,10 +65,20 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   }
   const simulator = readRecord(home, 'simulator');
   if (simulator !== undefined) components.push(simulatorStatus(home, simulator));
+  const service = isInstalled(home) ? serviceManager.name : 'none';
+  if (service !== 'none') components.push(serviceStatus(home));
   const full = findFullDisk(home);
   if (full !== undefined) components.push({ name: 'disk', healthy: false, state: `no room is left at ${full.disk}`, address: full.folder });
   const store = runningRecord(home, 'worker')?.store ?? shownStore(home);
-  return { healthy: components.every(({ healthy }) => healthy), home: home.root, store, components };
+  return { healthy: components.every(({ healthy }) => healthy), home: home.root, store, service, components };
+}
+
+function serviceStatus(home: LocalHome): ComponentStatus {
+  const facts = processFacts(home, 'service');
+  const problem =
+    serviceManager.findProblem?.(serviceName(home)) ?? (facts.pid === undefined ? 'is installed, but not running' : undefined);
+  const state = problem ?? `${serviceManager.name} starts it ${serviceManager.starts} and after a crash`;
+  return { ...facts, name: 'service', healthy: problem === undefined, state, address: serviceName(home) };
 }
 
 async function webUiStatus(address: string): Promise<ComponentStatus> {

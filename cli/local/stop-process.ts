@@ -1,6 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { errnoOf } from '../errors.ts';
+import { writeSuccess, writeWarning } from '../terminal.ts';
 import type { LocalHome } from './home.ts';
+import { withHomeLock } from './lock.ts';
 import { isRunning, readRecord, removeRecord, type LocalProcessName } from './process-record.ts';
 
 const POLL_MS = 50;
@@ -9,7 +11,25 @@ const POLL_MS = 50;
 export const WORKER_GRACE_MS = 30_000;
 export const SERVER_GRACE_MS = 15_000;
 
-export type StopOutcome = 'stopped' | 'killed' | 'not running';
+/** Milliseconds that the simulator gets to save its clusters. */
+const SIMULATOR_GRACE_MS = 10_000;
+
+type StopOutcome = 'stopped' | 'killed' | 'not running';
+
+/** Stops the worker, the simulator and Temporal's server, in this order, and prints a line for each. */
+export async function stopProcesses(home: LocalHome): Promise<void> {
+  await withHomeLock(home, async () => {
+    tell('worker', await stopRecorded({ home, name: 'worker', graceMs: WORKER_GRACE_MS }));
+    const simulator = await stopRecorded({ home, name: 'simulator', graceMs: SIMULATOR_GRACE_MS });
+    if (simulator !== 'not running') tell('simulator', simulator);
+    tell("Temporal's server", await stopRecorded({ home, name: 'temporal', graceMs: SERVER_GRACE_MS }));
+  });
+}
+
+function tell(what: string, outcome: StopOutcome): void {
+  if (outcome === 'killed') writeWarning(`${what} killed, because it did not stop in time`);
+  else writeSuccess(`${what} ${outcome}`);
+}
 
 /** Stops a process that `slipway up` started: sends SIGTERM, kills its process group after `graceMs`, and then removes its record. */
 export async function stopRecorded(request: {

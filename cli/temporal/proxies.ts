@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 
-const loopback = ['localhost', '127.0.0.1', '::1'];
+export const loopback = ['localhost', '127.0.0.1', '::1'];
 
 /** Proxy variables of the environment, in the order in which the gRPC client reads them. */
 const proxyVariables = ['grpc_proxy', 'https_proxy', 'http_proxy'] as const;

@@ -41,10 +41,13 @@ export async function startTestHosts({
   count,
   label,
   image = `slipway/base:${versions.debian}`,
+  shared = {},
 }: {
   readonly count: number;
   readonly label: string;
   readonly image?: string;
+  /** Read-only mounts: for each path in a host, the path on this computer. */
+  readonly shared?: Readonly<Record<string, string>>;
 }): Promise<TestHosts> {
   const id = `${label}-${randomBytes(3).toString('hex')}`;
   const key = createSshKey('owner');
@@ -69,6 +72,7 @@ export async function startTestHosts({
       HostConfig: {
         ...machineRights(limits),
         Mounts: [{ Type: 'volume', Source: '', Target: '/var' }, ...kernelModulesMount(limits)],
+        Binds: Object.entries(shared).map(([target, source]) => `${source}:${target}:ro`),
         Tmpfs: { '/run': '', '/tmp': '' },
         NetworkMode: id,
         // Docker restarts the container when the simulated host reboots.

@@ -1,0 +1,83 @@
+import { execFile } from 'node:child_process';
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { prepareHome, type LocalHome } from '../local/home.ts';
+import { processIdentity } from '../local/process-identity.ts';
+import { isRunning, readRecord, removeRecord, runningRecord, writeRecord } from '../local/process-record.ts';
+import { stopProcesses } from '../local/stop-process.ts';
+import { withSignalHandler } from '../signals.ts';
+import { writeStory } from '../terminal.ts';
+import { cliVersion } from '../version.ts';
+import { serviceName } from './service-manager.ts';
+import { readSettings, type ServiceSettings } from './service-settings.ts';
+
+const POLL_MS = 1_000;
+const [FIRST_RETRY_MS, LONGEST_RETRY_MS] = [5_000, 60_000];
+
+/** Returns the file with `{ succeeded }` of the service's latest start. The CLI deletes it to request another start. */
+export const resultFile = (home: LocalHome): string => join(home.run, 'service-result.json');
+/** Returns the file with the output of the service's latest start. */
+export const serviceLog = (home: LocalHome): string => join(home.logs, 'service.log');
+
+/** Runs the main process of the service: starts Temporal and the worker whenever one is missing, and stops them at SIGTERM. */
+export async function supervise(home: LocalHome): Promise<void> {
+  const settings = readSettings(home);
+  prepareHome(home);
+  rmSync(resultFile(home), { force: true });
+  writeRecord(home, {
+    name: 'service',
+    pid: process.pid,
+    identity: processIdentity(process.pid) ?? '',
+    startedAt: Date.now(),
+    log: serviceLog(home),
+    address: serviceName(home),
+    version: cliVersion(),
+  });
+  const stopped = new AbortController();
+  await withSignalHandler(
+    () => stopped.abort(),
+    async () => {
+      await keepRunning(home, settings, stopped.signal);
+      await stopProcesses(home);
+    },
+  );
+  removeRecord(home, 'service');
+}
+
+/** Never gives up, because at boot the network, Docker or PostgreSQL may start later, and a user's service cannot depend on them. */
+async function keepRunning(home: LocalHome, settings: ServiceSettings, signal: AbortSignal): Promise<void> {
+  let [failures, retryAt] = [0, 0];
+  while (!signal.aborted) {
+    if (!existsSync(resultFile(home)) || (failures > 0 ? performance.now() >= retryAt : hasCrashed(home))) {
+      const { succeeded, output } = await runUp(home, settings, signal);
+      if (signal.aborted) return;
+      writeStory(output);
+      writePrivateFile(serviceLog(home), output);
+      writePrivateFile(resultFile(home), JSON.stringify({ succeeded }));
+      retryAt = performance.now() + Math.min(FIRST_RETRY_MS * 2 ** failures, LONGEST_RETRY_MS);
+      failures = succeeded ? 0 : failures + 1;
+    }
+    await delay(POLL_MS);
+  }
+}
+
+function hasCrashed(home: LocalHome): boolean {
+  const [worker, server] = [runningRecord(home, 'worker'), readRecord(home, 'temporal')];
+  return worker === undefined || (server?.address === worker.address && !isRunning(server));
+}
+
+/** Runs `slipway up` in a new process, because Slipway's code may have been upgraded since the service started. */
+function runUp(
+  home: LocalHome,
+  { node, program, variables }: ServiceSettings,
+  signal: AbortSignal,
+): Promise<{ readonly succeeded: boolean; readonly output: string }> {
+  const env = { ...process.env, ...variables, SLIPWAY_HOME: home.root };
+  return new Promise((resolve) => {
+    execFile(node, [program, 'up', '--supervised'], { env, signal }, (error, _stdout, stderr) =>
+      resolve({ succeeded: error === null, output: stderr || (error?.message ?? '') }),
+    );
+  });
+}
