@@ -94,8 +94,9 @@ test('without the service, status says that Slipway stays down after a reboot', 
 test('without systemd or lingering, up --service names the remedy and leaves the worker running', async () => {
   const before = await component('worker');
   await asRoot('mv /run/systemd/system /run/systemd/away');
-  expect(await slipway('up --service')).toMatchObject({ code: 22, stderr: expect.stringContaining('/etc/wsl.conf') });
+  const withoutSystemd = await slipway('up --service');
   await asRoot('mv /run/systemd/away /run/systemd/system');
+  expect(withoutSystemd).toMatchObject({ code: 22, stderr: expect.stringContaining('/etc/wsl.conf') });
   // Without polkit, only root may enable lingering.
   expect(await slipway('up --service')).toMatchObject({ code: 22, stderr: expect.stringContaining('sudo loginctl enable-linger lender') });
   expect(await status()).toMatchObject({ service: 'none', components: expect.arrayContaining([before]) });
