@@ -160,7 +160,7 @@ export const nothingUndone = {
 } as const;
 
 /**
- * Kills the containers of all Pods, and waits for their end. `kubeadm reset` gives each Pod two seconds and then only warns, so on a slow
+ * Kills the containers that `kubeadm reset` has left, and waits for their end. It gives each Pod two seconds and then only warns, so on a slow
  * Machine the API server would keep its port.
  */
 const killContainers = `running() { ctr --namespace k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }'; }
@@ -181,8 +181,8 @@ export function resetScript(): string {
     // The kubelet would start kube-vip again.
     'systemctl stop kubelet || true',
     stopKubeVip,
-    killContainers,
     'kubeadm reset --force --skip-phases=remove-etcd-member',
+    killContainers,
     'rm -rf /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/etcd/member',
     'rm -f /etc/kubernetes/*.conf',
     // Stops the Pod network, because the next Node may have another podCIDR.

@@ -24,7 +24,8 @@ export function waitForApiServer(
     `deadline=$(($(date +%s) + ${waitSeconds}))`,
     `until ${ask} >/dev/null 2>&1; do`,
     `  if [ "$(date +%s)" -ge "$deadline" ]; then ${ask}; exit 1; fi`,
-    '  sleep 0.2',
+    // Asks less often after half a minute, because on a slow Machine each curl takes processor time from the API server.
+    `  if [ $((deadline - $(date +%s))) -gt ${waitSeconds - 30} ]; then sleep 0.2; else sleep 3; fi`,
     'done',
   ].join('\n');
 }

@@ -14,12 +14,12 @@ for container in $(timeout 5 ctr --namespace k8s.io containers list --quiet 'ima
     for address in $(getent ahosts "$name" | awk '$2 == "STREAM" { print $1 }'); do ip address flush to "$address" || true; done
   done
 done
+kubeadm reset --force --skip-phases=remove-etcd-member
 running() { ctr --namespace k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }'; }
 while tasks=$(running); [ -n "$tasks" ]; do
   for task in $tasks; do ctr --namespace k8s.io tasks kill --all --signal SIGKILL "$task" 2>/dev/null || true; done
   sleep 0.2
 done
-kubeadm reset --force --skip-phases=remove-etcd-member
 rm -rf /etc/kubernetes/manifests /etc/kubernetes/pki /var/lib/etcd/member
 rm -f /etc/kubernetes/*.conf
 if systemctl is-active --quiet slipway-pod-network.service; then systemctl stop slipway-pod-network.service; fi

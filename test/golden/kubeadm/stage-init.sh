@@ -28,14 +28,14 @@ echo "[slipway] Waiting for the API server of this Machine"
 deadline=$(($(date +%s) + 240))
 until curl --silent --show-error --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz >/dev/null 2>&1; do
   if [ "$(date +%s)" -ge "$deadline" ]; then curl --silent --show-error --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz; exit 1; fi
-  sleep 0.2
+  if [ $((deadline - $(date +%s))) -gt 210 ]; then sleep 0.2; else sleep 3; fi
 done
 if [ -e /etc/kubernetes/super-admin.conf ] && [ -n "$(find /etc/kubernetes/manifests -mindepth 1 ! -name '.*' ! -name etcd.yaml ! -name kube-apiserver.yaml)" ]; then
 echo "[slipway] Waiting for the API server of this Machine"
 deadline=$(($(date +%s) + 240))
 until curl --silent --show-error --fail-with-body --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz >/dev/null 2>&1; do
   if [ "$(date +%s)" -ge "$deadline" ]; then curl --silent --show-error --fail-with-body --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz; exit 1; fi
-  sleep 0.2
+  if [ $((deadline - $(date +%s))) -gt 210 ]; then sleep 0.2; else sleep 3; fi
 done
 kubectl --kubeconfig /etc/kubernetes/super-admin.conf --server https://172.30.4.10:6443 --request-timeout=10s get clusterrolebinding kubeadm:cluster-admins >/dev/null 2>&1 ||
   kubectl --kubeconfig /etc/kubernetes/super-admin.conf --server https://172.30.4.10:6443 --request-timeout=10s create clusterrolebinding kubeadm:cluster-admins --clusterrole=cluster-admin --group=kubeadm:cluster-admins
@@ -49,7 +49,7 @@ echo "[slipway] Waiting for the API server of this Machine"
 deadline=$(($(date +%s) + 240))
 until curl --silent --show-error --fail-with-body --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz >/dev/null 2>&1; do
   if [ "$(date +%s)" -ge "$deadline" ]; then curl --silent --show-error --fail-with-body --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz; exit 1; fi
-  sleep 0.2
+  if [ $((deadline - $(date +%s))) -gt 210 ]; then sleep 0.2; else sleep 3; fi
 done
 systemctl restart kubelet
 fi
