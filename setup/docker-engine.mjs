@@ -6,7 +6,7 @@ import { findEngineProblem } from '../api/engine-needs.mjs';
 import { installDebianPackages } from './apt.mjs';
 import { engineState } from './docker-cli.mjs';
 import { daemonPaths, findDaemon, lastLines, startDaemon } from './docker-daemon.mjs';
-import { dockerProblem, stepProblem } from './problems.mjs';
+import { dockerProblem, stepProblem, withFlags } from './problems.mjs';
 import { runCommand, tryCommand } from './run-command.mjs';
 
 /** @typedef {import('./docker-cli.mjs').EngineState} EngineState */
@@ -41,7 +41,8 @@ export function decideEngine({ engine, os, root, debian, elsewhere, daemon }) {
       throw dockerProblem(what, ['upgrade Docker']);
     }
     const problem = findEngineProblem(engine.info);
-    if (problem !== undefined) throw dockerProblem(problem.what, [problem.remedy]);
+    if (problem !== undefined)
+      throw dockerProblem(problem.what, [problem.remedy, `(clusters on hosts need no engine: ${withFlags} --only tools --only hosts)`]);
     return 'use';
   }
   if (engine.state === 'no-rights') {

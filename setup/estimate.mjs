@@ -14,7 +14,7 @@
 
 /** @type {Readonly<Record<string, Cost>>} */
 export const costs = Object.freeze({
-  npm: { cpu: 40, alone: 25, megabytes: { cache: 1000 } },
+  npm: { cpu: 40, alone: 25, megabytes: { cache: 1100 } },
   go: { cpu: 5, alone: 10, megabytes: { cache: 350 } },
   'kubernetes/release': { cpu: 5, alone: 20, megabytes: { cache: 600 } },
   'temporal/release': { cpu: 2, alone: 5, megabytes: { cache: 250 } },
@@ -25,22 +25,22 @@ export const costs = Object.freeze({
   'coredns/build': { cpu: 55, alone: 10, megabytes: { cache: 100, go: 400 } },
   'containerd/build': { cpu: 55, alone: 5, megabytes: { cache: 100, go: 300 } },
   // flannel is always built, so it stands for the first build: Go's own library, and Kubernetes' client with its download.
-  'flannel/build': { cpu: 300, alone: 15, megabytes: { cache: 200, go: 1500 } },
-  'kube-network-policies/build': { cpu: 20, alone: 5, megabytes: { cache: 100, go: 200 } },
+  'flannel/build': { cpu: 300, alone: 15, megabytes: { cache: 100, go: 1400 } },
+  'kube-network-policies/build': { cpu: 20, alone: 5, megabytes: { cache: 50, go: 300 } },
   'node-problem-detector/build': { cpu: 100, alone: 5, megabytes: { go: 400 } },
   'temporal/package': { cpu: 5, alone: 10, megabytes: { cache: 250 } },
   'kubectl/build': { cpu: 180, alone: 20, megabytes: { cache: 100, go: 1500 } },
-  base: { cpu: 40, alone: 15, megabytes: { engine: 500 } },
+  base: { cpu: 40, alone: 15, megabytes: { engine: 700 } },
   'ctr/build': { cpu: 15, alone: 5, megabytes: { go: 200 } },
   'runc/build': { cpu: 30, alone: 10, megabytes: { go: 200 } },
   'cni-plugins/build': { cpu: 30, alone: 5, megabytes: { cache: 100, go: 200 } },
   software: { cpu: 30, alone: 10, megabytes: { cache: 1000 } },
-  'machine-image': { cpu: 35, alone: 15, megabytes: { engine: 2500 } },
+  'machine-image': { cpu: 35, alone: 15, megabytes: { engine: 2300 } },
   'load-balancer-image': { cpu: 1 },
 });
 
 /** Cost of set-up steps that were not measured: downloads, copies and small programs. @type {Cost} */
-const small = { cpu: 2, alone: 5, megabytes: { cache: 100 } };
+const small = { cpu: 2, alone: 5, megabytes: { cache: 60 } };
 
 /**
  * @param {readonly {cost: string}[]} steps
