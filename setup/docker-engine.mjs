@@ -41,8 +41,8 @@ export function decideEngine({ engine, os, root, debian, elsewhere, daemon }) {
       throw dockerProblem(what, ['upgrade Docker']);
     }
     const problem = findEngineProblem(engine.info);
-    if (problem !== undefined)
-      throw dockerProblem(problem.what, [problem.remedy, `(clusters on hosts need no engine: ${withFlags} --only tools --only hosts)`]);
+    const withoutEngine = `(clusters on hosts need no engine: ${withFlags} --only tools --only hosts)`;
+    if (problem !== undefined) throw dockerProblem(problem.what, [problem.remedy, withoutEngine]);
     return 'use';
   }
   if (engine.state === 'no-rights') {

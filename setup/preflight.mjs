@@ -46,13 +46,18 @@ export function checkDisks(folders) {
  * @returns {Promise<Folder[]>}
  */
 export function measureDisks(bytes, { go, engine }) {
-  const measure = async (/** @type {string} */ path, /** @type {number} */ neededBytes) => {
-    const where = nearestExisting(path);
-    const [{ dev }, { bavail, bsize }] = await Promise.all([stat(where), statfs(where)]);
-    return { where, device: dev, freeBytes: bavail * bsize, neededBytes };
-  };
   const ofEngine = engine !== undefined && existsSync(engine) ? [measure(engine, bytes.engine)] : [];
   return Promise.all([measure(cacheDir(), bytes.cache), measure(go, bytes.go), ...ofEngine]);
+}
+
+/**
+ * @param {string} path
+ * @param {number} neededBytes
+ */
+async function measure(path, neededBytes) {
+  const where = nearestExisting(path);
+  const [{ dev }, { bavail, bsize }] = await Promise.all([stat(where), statfs(where)]);
+  return { where, device: dev, freeBytes: bavail * bsize, neededBytes };
 }
 
 /**

@@ -40,7 +40,7 @@ const otherWorker = machine('w-1', 'Provisioned', { owner: 'every-option-md-0', 
 /** Adds settings that the example manifests lack: other image repositories, SANs for etcd, a scheduler variable and a taint. */
 function withRarer(cluster: DesiredCluster): DesiredCluster {
   const sans = { serverCertSANs: ['etcd.example.com'], peerCertSANs: ['peer.example.com'] };
-  const clusterConfiguration: DesiredCluster['controlPlane']['clusterConfiguration'] = {
+  const rarer: DesiredCluster['controlPlane']['clusterConfiguration'] = {
     ...cluster.controlPlane.clusterConfiguration,
     etcd: { ...cluster.controlPlane.clusterConfiguration.etcd, imageRepository: 'registry.example.com/etcd', ...sans },
     dns: { imageRepository: 'registry.example.com/dns', imageTag: 'v1.12.1' },
@@ -48,7 +48,7 @@ function withRarer(cluster: DesiredCluster): DesiredCluster {
     scheduler: { ...cluster.controlPlane.clusterConfiguration.scheduler, extraEnvs: [{ name: 'GOGC', value: '75' }] },
   };
   const taints = [{ key: 'example.com/own', value: 'yes', effect: 'NoExecute', propagation: 'Always' }] as const;
-  return { ...cluster, controlPlane: { ...cluster.controlPlane, clusterConfiguration, taints } };
+  return { ...cluster, controlPlane: { ...cluster.controlPlane, clusterConfiguration: rarer, taints } };
 }
 
 const addon = z.object({ disabled: z.boolean() }).optional();
