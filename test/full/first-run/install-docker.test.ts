@@ -12,8 +12,10 @@ test('for root on Debian 13, set-up installs Docker with its command, and starts
   for (const path of [process.execPath, ...['setup', 'config', 'api'].map((folder) => `${checkout}/${folder}`)]) {
     await docker(['cp', '--follow-link', path, `${name}:/root/`]);
   }
-  const setUpAfter = (script: string) => readInside(name, `${script}; /root/node /root/setup/main.mjs --only docker 2>&1 && docker ps`);
+  const setUpAfter = (script: string) =>
+    readInside(name, `${script}; /root/node /root/setup/main.mjs --only docker 2>&1 && docker ps || true`);
 
-  expect(await setUpAfter('true')).toMatch(/installing and starting: done.*CONTAINER ID/s);
+  // Test hosts have no resolver, and apt needs Docker's.
+  expect(await setUpAfter('echo nameserver 127.0.0.11 >/etc/resolv.conf')).toMatch(/installing and starting: done.*CONTAINER ID/s);
   expect(await setUpAfter('systemctl stop docker.socket docker; rm -r /run/systemd/system')).toMatch(/: starting: done.*CONTAINER ID/s);
 });
