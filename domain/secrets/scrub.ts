@@ -44,7 +44,7 @@ const NAMED_VALUE = new RegExp(
 const RULES: readonly Rule[] = [
   // Colour codes go first, because they hide the start of a word from the other patterns.
   // oxlint-disable-next-line no-control-regex -- they begin with ESC
-  { pattern: /\u001b\[[\d;]*[A-Za-z]/g, replacement: '' },
+  { pattern: /\u001b\[[\d;]*m/g, replacement: '' },
   // Base64 of "-----BEGIN" (a PEM block) and of '{"' (a JSON web token) always begins with these characters.
   { pattern: /LS0tLS1CRUdJT[A-Za-z0-9+/=]*/g, replacement: removed('base64 PEM') },
   { pattern: new RegExp(String.raw`${BEGIN}eyJ[\w-]{8,}\.[\w-]+(?:\.[\w-]*)?`, 'g'), replacement: removed('web token') },

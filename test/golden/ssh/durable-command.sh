@@ -1,6 +1,7 @@
 operation=kubeadm-init
 generation=2001
 timeout_seconds=600
+silence_seconds=0
 state='/var/lib/slipway/operations'
 script_text='kubeadm init --config '\''/etc/it'\'''\''s here.yaml'\'''
 undoes=''
@@ -93,7 +94,7 @@ if [ "$start" = yes ]; then
 
   # The unit's main process.
   cat >"$run/runner" <<'RUNNER' || refuse "cannot write to $run"
-dir=$1 generation=$2 run=$1/$2
+dir=$1 generation=$2 run=$1/$2 silence_seconds=$3
 exec </dev/null >>"$run/stdout" 2>>"$run/stderr"
 # Two guards beside systemd's own, for a start that was asked for twice: the lock of whichever runs,
 # which the kernel frees at its death, and the record of which one is meant.
@@ -101,6 +102,17 @@ exec 8>"$dir/running.lock"
 flock -n 8 || { echo "slipway: another generation of this operation is still running" >&2; exit 75; }
 [ "$(cat "$dir/started")" = "$generation" ] || { echo "slipway: a later generation was started" >&2; exit 75; }
 export PATH="$PATH:/opt/slipway/usr/bin"
+# Counts its sleeps instead of reading the clock, which jumps when a board without a battery gets the time.
+[ "$silence_seconds" -eq 0 ] || (
+  silent=0 before='0 0 '
+  while [ "$silent" -lt "$silence_seconds" ]; do
+    sleep 2
+    sizes=$(stat --printf '%s ' "$run/stdout" "$run/stderr")
+    if [ "$sizes" = "$before" ]; then silent=$((silent + 2)); else silent=0 before=$sizes; fi
+  done
+  touch "$run/silent"
+  kill $$
+) 8>&- 2>/dev/null &
 sh "$run/script" 8>&-
 RUNNER
 
@@ -110,6 +122,7 @@ RUNNER
 run=$1
 verdict=failed
 [ "$SERVICE_RESULT $EXIT_CODE $EXIT_STATUS" != "success exited 0" ] || verdict=succeeded
+[ ! -e "$run/silent" ] || SERVICE_RESULT=silent
 printf '%s\nresult=%s\ncode=%s\nstatus=%s\n' "$verdict" "$SERVICE_RESULT" "$EXIT_CODE" "$EXIT_STATUS" >"$run/status.new"
 sync "$run/status.new" && mv -f "$run/status.new" "$run/status"
 RECORD
@@ -131,7 +144,7 @@ RECORD
     --property=TimeoutStopSec=10 \
     --property=RuntimeMaxSec="$timeout_seconds" \
     --property=ExecStopPost="/bin/sh $run/record $run" \
-    /bin/sh "$run/runner" "$dir" "$generation" 2>&1) || refuse "start-failed $message"
+    /bin/sh "$run/runner" "$dir" "$generation" "$silence_seconds" 2>&1) || refuse "start-failed $message"
   started=$generation
 fi
 exec 9>&-
