@@ -41,8 +41,10 @@ export function docker(args, options) {
  */
 export async function engineState() {
   const fields = ['ServerVersion', 'OSType', 'Architecture', 'DockerRootDir', 'ServerErrors', 'MemTotal', 'MemoryLimit', 'SecurityOptions'];
+  // Docker 20.10's client fails on the engine's fields if it has no answer, and would not say why.
+  const format = `{{if .ServerErrors}}||||{{.ServerErrors}}{{else}}${fields.map((name) => `{{.${name}}}`).join('|')}{{end}}`;
   try {
-    const answer = await docker(['info', '--format', fields.map((name) => `{{.${name}}}`).join('|')], { timeoutMs: 20_000 });
+    const answer = await docker(['info', '--format', format], { timeoutMs: 20_000 });
     const [version = '', os = '', arch = '', root = '', errors = '', memory, hasLimit, security = ''] = answer.trim().split('|');
     if (version === '') return refusal(errors);
     const info = { MemTotal: Number(memory), MemoryLimit: hasLimit !== 'false', SecurityOptions: security.slice(1, -1).split(' ') };

@@ -79,6 +79,12 @@ describe('set-up with something missing or broken', () => {
     expect(code).toBe(11);
   });
 
+  test("set-up shows why the engine does not answer with Docker 20.10's client, which fails on the fields of a missing engine", async () => {
+    const guarded = `'{{if .ServerErrors}}'*) echo '||||[permission denied]'`;
+    await host.install('docker', `case $3 in ${guarded} ;; *) echo 'reflect: indirection through nil pointer' >&2; exit 1 ;; esac`);
+    expect((await host.run(['--only', 'docker'])).stderr).toContain('this user may not use Docker: [permission denied]');
+  });
+
   test('set-up says how to join the docker group if the user may not use Docker', async () => {
     await host.install('docker', 'echo "permission denied while trying to connect to the Docker daemon" >&2; exit 1');
     const { code, stderr } = await host.run(['--only', 'image']);
