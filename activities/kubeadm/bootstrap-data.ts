@@ -7,6 +7,7 @@ import { discoveryPath, encryptionConfigPath, kubeadmConfigPath } from '../../do
 import { renderInitConfig, renderJoinConfig } from '../../domain/kubeadm/render-config.ts';
 import type { BootstrapRole } from '../../domain/kubeadm/scripts.ts';
 import { startupProbePatches } from '../../domain/kubeadm/static-pods.ts';
+import { longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
 import type { MachineTask } from '../infrastructure-activities.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
@@ -46,7 +47,8 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
     if (role !== 'join-worker') {
       files.push(...certificateFiles(await secrets.loadPki(cluster.uid)));
       const { init, join } = desired.controlPlane;
-      const patches = role === 'init' ? [...startupProbePatches(init), dnsPatch] : startupProbePatches(join);
+      const patches =
+        role === 'init' ? [...startupProbePatches(init), dnsPatch] : startupProbePatches(join, longestWaitSeconds(desired, machine));
       files.push(...patches.map((patch) => ({ ...patch, mode: '0600' })));
     }
     files.push(...(await safeguardFiles(task, { bootstrapper, secrets })));

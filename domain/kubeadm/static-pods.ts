@@ -12,12 +12,15 @@ const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-s
  * s, so a Pod is Ready up to 20 s late, which delays the next control-plane change. The total start-up timeout stays the same.
  * @returns no patches if the manifest names its own patch folder, because kubeadm reads only one
  */
-export function startupProbePatches({ patches, timeouts }: KubeadmCommand = {}): readonly {
+export function startupProbePatches(
+  { patches, timeouts }: KubeadmCommand = {},
+  waitSeconds = defaultWaitSeconds,
+): readonly {
   readonly path: string;
   readonly content: string;
 }[] {
   if (patches !== undefined) return [];
-  const failureThreshold = timeouts?.controlPlaneComponentHealthCheck ?? defaultWaitSeconds;
+  const failureThreshold = timeouts?.controlPlaneComponentHealthCheck ?? waitSeconds;
   return staticPods.map((name) => ({
     path: `${patchesFolder}/${name}+strategic.json`,
     content: JSON.stringify({

@@ -339,6 +339,7 @@ test.for([
     const options = kubeadmOptions(slow, controlPlane, 'join');
     expect(kubeadmScript({ stage: 'serve', machine: controlPlane, options })).toContain(`deadline=$(($(date +%s) + ${seconds}))`);
     expect(kubeadmLimits(kubeadmOptions(slow, worker, 'join').waitSeconds).silenceSeconds).toBe(2 * seconds);
+    expect(startupProbePatches({}, options.waitSeconds)[0]?.content).toContain(`"failureThreshold":${seconds}`);
   },
 );
 
