@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApplicationFailure, CancelledFailure, type Context } from '@temporalio/activity';
 import type { ActivityExecuteInput, ActivityInboundCallsInterceptor, Next } from '@temporalio/worker';
-import { latestProgress } from '../activities/progress.ts';
+import { latestProgress } from '../activities/runtime/progress.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
 import type * as workflows from '../workflows/all.ts';
 import type { FailureDetails } from '../workflows/details/evidence.ts';

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { defined } from '../api/defined.ts';
 import { providerOf, type ProviderName } from '../api/provider-name.ts';
-import { ClusterCache } from '../activities/cluster-cache.ts';
+import { ClusterCache } from '../activities/runtime/cluster-cache.ts';
 import { createDockerInfrastructure } from '../activities/docker/infrastructure.ts';
 import { createEtcdctlMembers } from '../activities/etcd/etcdctl-members.ts';
 import { createEtcdctlSnapshots } from '../activities/etcd/etcdctl-snapshots.ts';

@@ -2,7 +2,7 @@ import { readObjects } from '../../api/delivered-objects.ts';
 import type { DeliveredResource } from '../../api/desired-cluster.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { workloadsOf, type WorkloadReference } from '../../domain/addons/workloads.ts';
-import { ClusterCache } from '../cluster-cache.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';
 
 /** Returns a function that lists the workloads among the resources of ClusterResourceSets. It caches them, because parsing is slow. */

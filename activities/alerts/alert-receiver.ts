@@ -2,7 +2,7 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { readToken } from '../read-token.ts';
+import { readToken } from '../runtime/read-token.ts';
 import { readAlertMessage } from './alert-message.ts';
 import type { AlertTaker } from './take-alerts.ts';
 

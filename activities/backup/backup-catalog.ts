@@ -5,7 +5,7 @@ import type { BackupHeader } from '../../domain/backup/backup-manifest.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { BackupDestination, StoredObject } from '../seams/backup-destination.ts';
-import { inBatches } from '../until-all-ended.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
 import { damageKeyOf, readDamage } from './damage-marks.ts';
 import {
   BackupCredentialsError,

@@ -1,5 +1,5 @@
-import { raceAbort } from '../race-abort.ts';
-import { withinTime } from '../within-time.ts';
+import { raceAbort } from '../runtime/race-abort.ts';
+import { withinTime } from '../runtime/within-time.ts';
 
 /**
  * Runs a short request to the backup destination with one timeout for all its retries. The timeout does not apply to reading a stream that

@@ -2,7 +2,7 @@ import type Dockerode from 'dockerode';
 import { findEngineProblem } from '../../api/engine-needs.mjs';
 import { missingCapabilities, requiredCapabilities } from './capabilities.ts';
 import { kernelModulesMount, machineRights, type EngineLimits } from './container-spec.ts';
-import { raceAbort } from '../race-abort.ts';
+import { raceAbort } from '../runtime/race-abort.ts';
 import { callEngine } from './engine.ts';
 import { DockerRequestError, EngineNotSuitableError } from './errors.ts';
 import type { Labels } from './labels.ts';

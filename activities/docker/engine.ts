@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { raceAbort } from '../race-abort.ts';
+import { raceAbort } from '../runtime/race-abort.ts';
 import { DockerPermissionError, DockerRequestError, DockerUnreachableError } from './errors.ts';
 
 /** Timeout of one Docker API request: longer than any takes on a busy laptop, shorter than an activity's attempt. */

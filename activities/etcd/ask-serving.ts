@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { hasJoined, type Machine } from '../../domain/state/machine.ts';
 import { lastLines } from '../ssh/last-lines.ts';
-import { reportProgress } from '../progress.ts';
+import { reportProgress } from '../runtime/progress.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 

@@ -4,7 +4,7 @@ import type { MemberProgress } from '../../domain/fleet/fleet-state.ts';
 import { judgeUnseen, progressAfter, type Verdict } from '../../domain/fleet/judge-member.ts';
 import type { MemberReport } from '../../domain/fleet/record-progress.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { inBatches } from '../until-all-ended.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
 
 export type WatchRequest = {
   /** Remediations that began earlier do not count. */

@@ -16,7 +16,7 @@ import type { RunOptions } from '../seams/command-runner.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
 import { SshError } from '../ssh/errors.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
-import { untilAllEnded } from '../until-all-ended.ts';
+import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
 import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';

@@ -11,7 +11,7 @@ import { renderKeepalivedConfig } from '../../domain/hosts/keepalived-config.ts'
 import { readSlots, renderHaproxyConfig, renderHaproxyServerState, type SlotAssignment } from '../../domain/network/haproxy-config.ts';
 import type { HostAndPort } from '../../domain/network/reach.ts';
 import { LoadBalancerError } from '../haproxy/errors.ts';
-import { untilAllEnded } from '../until-all-ended.ts';
+import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import type { RunOnHost } from './run-on-host.ts';
 
 const lookTimeoutMs = 10_000;

@@ -13,7 +13,7 @@ import type { NodeGroup } from '../../domain/recovery/adopt-kubeadm/worker-group
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Addresses } from '../seams/addresses.ts';
-import { untilAllEnded } from '../until-all-ended.ts';
+import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';
 import type { ClusterSecrets } from '../store/cluster-secrets.ts';

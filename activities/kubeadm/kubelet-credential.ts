@@ -1,7 +1,7 @@
 import { kubeletBootstrapPath } from '../../domain/kubeadm/paths.ts';
-import type { MachineTask } from '../infrastructure-activities.ts';
-import { cancellationSignal } from '../progress.ts';
-import type { Services } from '../services.ts';
+import type { MachineTask } from '../providers/infrastructure-activities.ts';
+import { cancellationSignal } from '../runtime/progress.ts';
+import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { credentialMinutes } from './bootstrap-data.ts';
 

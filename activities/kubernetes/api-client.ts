@@ -9,7 +9,7 @@ import {
   StorageV1Api,
   type Middleware,
 } from '@kubernetes/client-node';
-import { ClusterCache } from '../cluster-cache.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { ClusterCredentials } from '../pki/cluster-credentials.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import { boundAnswers } from './bounded-answers.ts';

@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 import { findApiHosts, onePerJumpHost } from '../../domain/hosts/jump-host.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { describeAddress, urlAddress, type HostAndPort } from '../../domain/network/reach.ts';
-import { ClusterCache } from '../cluster-cache.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { Inventory } from '../hosts/inventory.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import type { Jump } from '../ssh/connection.ts';

@@ -4,7 +4,7 @@ import { suspectNamespaces, warnOfBudgets, type Budget, type PlannedDrain } from
 import { needsNamespaces } from '../../domain/drain/drain-rules.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
-import { inBatches } from '../until-all-ended.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
 import type { ObjectApi } from './object-api.ts';
 
 const parallelLists = 8;

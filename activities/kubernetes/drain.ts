@@ -6,7 +6,7 @@ import type { EvictionAnswer } from '../../domain/drain/drain-pod.ts';
 import { needsNamespaces } from '../../domain/drain/drain-rules.ts';
 import { dnsNamespace, isDnsPod, keepDns } from '../../domain/drain/keep-dns.ts';
 import type { NodeStanding } from '../../domain/drain/node-standing.ts';
-import type { Progress } from '../progress.ts';
+import type { Progress } from '../runtime/progress.ts';
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import { DrainImpossibleError } from './errors.ts';

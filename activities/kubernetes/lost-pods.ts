@@ -1,6 +1,6 @@
 import type { NodeMaintenance } from '../seams/node-maintenance.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
-import { inBatches } from '../until-all-ended.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
 
 const parallelDeletes = 8;
 

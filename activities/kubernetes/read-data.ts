@@ -5,7 +5,7 @@ import { claimOnNodes, locateData } from '../../domain/data/locate-data.ts';
 import { splitClaim } from '../../domain/state/machine-data.ts';
 import type { BoundClaim } from '../../domain/data/orphaned-claim.ts';
 import type { HeldData } from '../../domain/state/observation.ts';
-import { raceAbort } from '../race-abort.ts';
+import { raceAbort } from '../runtime/race-abort.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
 
 type Reader = Pick<WorkloadCluster, 'readObjects' | 'readNodes'>;

@@ -4,7 +4,7 @@ import type { ClusterCheck, ObjectQuery } from '../../api/cluster-check.ts';
 import { valueIn } from '../../api/read/manifest-document.ts';
 import type { CheckResult } from '../../domain/plan/plan-facts.ts';
 import type { ApiAccess, WorkloadCluster } from '../seams/workload-cluster.ts';
-import { withinTime } from '../within-time.ts';
+import { withinTime } from '../runtime/within-time.ts';
 import { statusOf } from './errors.ts';
 
 /** Number of failing objects that a result names. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { decideWait, type WaitRules } from '../../domain/addons/decide-wait.ts';
 import { describeWorkload, type WorkloadReference, type WorkloadStatus } from '../../domain/addons/workloads.ts';
-import type { Progress } from '../progress.ts';
+import type { Progress } from '../runtime/progress.ts';
 import { readWorkloads, type WorkloadReading } from './read-workloads.ts';
 
 /** The pause between two polls grows by a quarter, from the first value to the second. Pods whose images are there start within a second. */

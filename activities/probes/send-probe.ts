@@ -11,7 +11,7 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
 import type { Jump } from '../ssh/connection.ts';
 import { JumpHostError } from '../ssh/errors.ts';
-import { withinTime } from '../within-time.ts';
+import { withinTime } from '../runtime/within-time.ts';
 
 type Target = Pick<Host, 'address'> & { readonly jump?: Jump | undefined };
 

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import { BackupDestinationMissingError } from '../backup/errors.ts';
-import { cancellationSignal } from '../progress.ts';
+import { cancellationSignal } from '../runtime/progress.ts';
 import type { BackupDestination } from '../seams/backup-destination.ts';
 import type { Store } from '../seams/store.ts';
 import { encodeJson, parseJson } from '../store/store-json.ts';

@@ -4,17 +4,17 @@ import { providerOf } from '../../api/provider-name.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
-import type { createAdoptActivities } from '../adopt-activities.ts';
+import type { createAdoptActivities } from '../adopt/adopt-activities.ts';
 import { readBackup } from '../backup/read-backup.ts';
-import type { createObserveActivities } from '../observe-activities.ts';
-import type { createPlanActivities } from '../plan-activities.ts';
-import { cancellationSignal } from '../progress.ts';
-import type { createRecoverOntoActivities } from '../recover-onto-activities.ts';
-import type { createRequestActivities } from '../request-activities.ts';
-import { AdmissionRefusedError } from '../request-errors.ts';
-import type { createSeedActivities } from '../seed-activities.ts';
-import type { Services } from '../services.ts';
-import type { createSupportActivities } from '../support-activities.ts';
+import type { createObserveActivities } from '../watch/observe-activities.ts';
+import type { createPlanActivities } from '../watch/plan-activities.ts';
+import { cancellationSignal } from '../runtime/progress.ts';
+import type { createRecoverOntoActivities } from '../recovery/recover-onto-activities.ts';
+import type { createRequestActivities } from '../requests/request-activities.ts';
+import { AdmissionRefusedError } from '../requests/request-errors.ts';
+import type { createSeedActivities } from '../recovery/seed-activities.ts';
+import type { Services } from '../runtime/services.ts';
+import type { createSupportActivities } from '../support/support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
 
 type Activities = Pick<

@@ -3,7 +3,7 @@ import { Agent, request as httpRequest } from 'node:http';
 import { z } from 'zod';
 import type { Operation, RequestOf, AnswerOf, Waited } from '../../simulator/protocol.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
-import { withinTime } from '../within-time.ts';
+import { withinTime } from '../runtime/within-time.ts';
 import { SimulatedRefusalError, SimulatorUnreachableError } from './errors.ts';
 
 /** Content of the file that tells clients how to reach the simulator. simulator/main.ts writes it. */

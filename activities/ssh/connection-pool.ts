@@ -1,7 +1,7 @@
 import type { HostAndPort } from '../../domain/network/reach.ts';
-import { raceAbort } from '../race-abort.ts';
+import { raceAbort } from '../runtime/race-abort.ts';
 import type { SshTarget } from '../seams/command-runner.ts';
-import { withinTime } from '../within-time.ts';
+import { withinTime } from '../runtime/within-time.ts';
 import { jumpCheckMs, openConnection, type ConnectionLimits, type Jump, type SshConnection } from './connection.ts';
 import {
   HostKeyChangedError,

@@ -3,7 +3,7 @@ import { defined } from '../../api/defined.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { ClusterIncarnation } from '../../domain/journal/journal-page.ts';
-import { ClusterCache } from '../cluster-cache.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { Store } from '../seams/store.ts';
 import { appendJournal, readJournal } from './cluster-journal.ts';
 import { listUids, reserveUid, takeName } from './cluster-names.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { StoreCopy } from '../../api/store-tool.ts';
 import type { StoreValues } from '../seams/store.ts';
-import { inBatches } from '../until-all-ended.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
 import { StoreCopyError } from './errors.ts';
 import { COPY_KEY, IDENTITY_KEY, readCopyMark, readIdentity } from './store-identity.ts';
 import { encodeJson } from './store-json.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import { KUBECONFIG_ID, type KubeconfigRecord } from '../../domain/access/issued-kubeconfig.ts';
 import type { Store } from '../seams/store.ts';
-import { inBatches } from '../until-all-ended.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
 import { encodeJson, readJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 

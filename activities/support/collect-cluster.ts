@@ -1,7 +1,7 @@
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterTables, KubernetesTable } from '../kubernetes/cluster-tables.ts';
-import type { createObserveActivities } from '../observe-activities.ts';
+import type { createObserveActivities } from '../watch/observe-activities.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';

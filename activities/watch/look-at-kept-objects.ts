@@ -1,7 +1,7 @@
 import { isKept, KEEP_LABEL, readObjects, type DeliveredObject } from '../../api/delivered-objects.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { seeKeptObjects, type SeenPart } from '../../domain/health/find-drift.ts';
-import { ClusterCache } from '../cluster-cache.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';

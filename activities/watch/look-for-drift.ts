@@ -8,7 +8,7 @@ import { kubeletsReturnMs } from '../../domain/state/control-plane-health.ts';
 import { isHeldBack } from '../../domain/state/machine-annotations.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import type { Observed } from '../../domain/state/observation.ts';
-import { ClusterCache } from '../cluster-cache.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { syncKubeconfigs, type KubeconfigSyncDeps } from '../kubernetes/sync-kubeconfigs.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';

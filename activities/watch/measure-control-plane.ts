@@ -5,7 +5,7 @@ import { measureSpace } from '../../domain/quorum/etcd-member.ts';
 import { quotaOf } from '../../domain/state/etcd-space.ts';
 import type { CertificateEnd } from '../../domain/state/expiring.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
-import { ClusterCache } from '../cluster-cache.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { askFirstServing } from '../etcd/ask-serving.ts';
 import { certificateExpiry } from '../pki/certificate-authority.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';

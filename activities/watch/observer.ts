@@ -1,7 +1,7 @@
 import type { Observed } from '../../domain/state/observation.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { cancellationSignal } from '../progress.ts';
-import { withinTime } from '../within-time.ts';
+import { cancellationSignal } from '../runtime/progress.ts';
+import { withinTime } from '../runtime/within-time.ts';
 
 /**
  * Returns a function that runs one read of a cluster, such as listing its Nodes, with a timeout. A failed read does not throw, but is

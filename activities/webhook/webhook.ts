@@ -1,6 +1,6 @@
 import { readFirst } from '../../api/read/read-up-to.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
-import { readToken } from '../read-token.ts';
+import { readToken } from '../runtime/read-token.ts';
 
 /** The webhook did not accept the notice. A retry may succeed. */
 class WebhookFailedError extends Error {

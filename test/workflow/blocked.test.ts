@@ -1,6 +1,6 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
-import { attemptGeneration, type CommandTask } from '../../activities/progress.ts';
+import { attemptGeneration, type CommandTask } from '../../activities/runtime/progress.ts';
 import { lateStarts } from '../../domain/remediation/late-starts.ts';
 import { countCalls, desiredCluster, everyPassToo, isBlocked, operationEnded, operationOf } from './cluster-fixture.ts';
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';

@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createAdoptActivities } from '../../activities/adopt-activities.ts';
+import type { createAdoptActivities } from '../../activities/adopt/adopt-activities.ts';
 import { adoptedState } from '../../domain/recovery/adopt.ts';
 import { quick } from '../contracts/activity-options.ts';
 import type { AdoptInput, AdoptResult } from '../contracts/request-contracts.ts';

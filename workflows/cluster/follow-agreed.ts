@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { blockOperation, bump, withOperation } from '../../domain/state/update-state.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { describePause, pauseThatHolds } from '../../domain/state/pause-cluster.ts';

@@ -26,7 +26,7 @@ import { type SkipSignaller, startSteps } from './start-steps.ts';
 import { sendNewNotices } from './tell-people.ts';
 import type { Failures } from './failures.ts';
 import { proxyActivities } from '@temporalio/workflow';
-import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { recordEtcdVersions } from '../../domain/rollout/etcd-versions.ts';
 import { recordUpgradeWays } from '../../domain/rollout/upgrade-way.ts';
 import { chore } from '../contracts/activity-options.ts';

@@ -1,6 +1,6 @@
 import { proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { createSeedActivities } from '../../activities/seed-activities.ts';
+import type { createSeedActivities } from '../../activities/recovery/seed-activities.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { acceptRecovery } from '../../domain/recovery/accept-recovery.ts';
 import { stateOfLostCluster } from '../../domain/recovery/lost-cluster.ts';

@@ -1,6 +1,6 @@
 import { CancellationScope, proxyActivities, uuid4 } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { createRecoverOntoActivities } from '../../activities/recover-onto-activities.ts';
+import type { createRecoverOntoActivities } from '../../activities/recovery/recover-onto-activities.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { decideRecoverOnto, keysFor } from '../../domain/recovery/decide-recover-onto.ts';
 import { recoveredCluster } from '../../domain/recovery/recovered-cluster.ts';

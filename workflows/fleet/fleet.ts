@@ -11,8 +11,8 @@ import {
   startChild,
   workflowInfo,
 } from '@temporalio/workflow';
-import type { createCommandActivities } from '../../activities/command-activities.ts';
-import type { createFleetActivities } from '../../activities/fleet-activities.ts';
+import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
+import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { decideFleet, type FleetStep } from '../../domain/fleet/decide-fleet.ts';
 import { currentWave, membersOf, toBeSaved, type FleetState, type Member } from '../../domain/fleet/fleet-state.ts';

@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { createCommandActivities } from '../../activities/command-activities.ts';
+import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { refusal } from '../cluster/cluster-inbox.ts';
 import { quick } from '../contracts/activity-options.ts';

@@ -1,5 +1,5 @@
 import { ActivityFailure, ApplicationFailure, proxyActivities } from '@temporalio/workflow';
-import type { createPlanActivities } from '../../activities/plan-activities.ts';
+import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { warnOfNoSchedule } from '../../domain/backup/wanted-schedule.ts';
 import { changesOwnEncryption } from '../../domain/commands/check-storage.ts';

@@ -1,5 +1,5 @@
 import { ActivityFailure, isCancellation, log, proxyActivities } from '@temporalio/workflow';
-import type { createTakeOverActivities } from '../../activities/take-over-activities.ts';
+import type { createTakeOverActivities } from '../../activities/temporal/take-over-activities.ts';
 import { chore } from '../contracts/activity-options.ts';
 import { workflowTypes } from '../contracts/contracts.ts';
 import type { TakeOverResult } from '../contracts/request-contracts.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byProvider } from '../../../activities/by-provider.ts';
+import { byProvider } from '../../../activities/providers/by-provider.ts';
 import type { Provider } from '../../../activities/seams/provider.ts';
 import { createSimulatorProvider } from '../../../activities/simulator/provider.ts';
 import { allocation } from '../../unit/domain/support/clusters.ts';

@@ -1,7 +1,7 @@
 import { Context } from '@temporalio/activity';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { expect, test } from 'vitest';
-import { latestProgress, reportOutput } from '../../../activities/progress.ts';
+import { latestProgress, reportOutput } from '../../../activities/runtime/progress.ts';
 
 test("a program's output is reported as its last line and not as a wait, and a blank line keeps the line before", async () => {
   const progress = await new MockActivityEnvironment().run(async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createTakeOverActivities } from '../../../activities/take-over-activities.ts';
+import { createTakeOverActivities } from '../../../activities/temporal/take-over-activities.ts';
 import type { OlderWorkflow, OlderWorkflows } from '../../../activities/temporal/older-workflows.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { newCluster } from '../../../domain/state/new-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { untilAllEnded } from '../../../activities/until-all-ended.ts';
+import { untilAllEnded } from '../../../activities/runtime/until-all-ended.ts';
 
 test('untilAllEnded reports a failure only after all of its promises have settled', async () => {
   const slow = Promise.withResolvers<void>();

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { KubeConfig } from '@kubernetes/client-node';
 import { describe, expect, it, vi } from 'vitest';
-import { createKubeconfigActivities } from '../../../activities/kubeconfig-activities.ts';
+import { createKubeconfigActivities } from '../../../activities/pki/kubeconfig-activities.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
-import { IdentityRefusedError } from '../../../activities/request-errors.ts';
+import { IdentityRefusedError } from '../../../activities/requests/request-errors.ts';
 import type { IssuedKubeconfigs } from '../../../activities/store/issued-kubeconfigs.ts';
 import { createSealingKeyPair, unseal } from '../../../api/secrets/sealed-box.ts';
 

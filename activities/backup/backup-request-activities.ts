@@ -1,0 +1,205 @@
+import { log } from '@temporalio/activity';
+import { defined } from '../../api/defined.ts';
+import { seal } from '../../api/secrets/sealed-box.ts';
+import type { BackupRetention } from '../../api/backup-schedule.ts';
+import type { BackupFacts } from '../../domain/backup/backup-health.ts';
+import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../../domain/backup/backup-view.ts';
+import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
+import { leavingMachines } from '../../domain/backup/choose-member.ts';
+import { backupsToRemove } from '../../domain/backup/retention.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import type { Machine } from '../../domain/state/machine.ts';
+import { damageKeyOf, writeDamage } from './damage-marks.ts';
+import { BackupDamagedError, BackupTruncatedError } from './errors.ts';
+import { unsealKeys } from './backup-key.ts';
+import { verifyBackup } from './verify-backup.ts';
+import type { EtcdTools } from './throwaway-etcd.ts';
+import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import { AdmissionRefusedError, ClusterNotFoundError } from '../requests/request-errors.ts';
+import type { Services } from '../runtime/services.ts';
+import { findManaged } from '../temporal/find-managed.ts';
+import { servingHost } from '../../domain/state/serving-host.ts';
+
+/** The cluster to back up, as its workflow describes it now. */
+export type BackupSource = {
+  readonly identity: ClusterIdentity;
+  readonly host: string;
+  readonly machines: readonly Machine[];
+  /** Names of the cluster's Machines that are being removed. */
+  readonly leaving: readonly string[];
+  /** Absolute paths to back up together with etcd's snapshot. */
+  readonly files: readonly string[];
+};
+
+/** Age after which an incomplete upload counts as abandoned, because the worker that wrote it must have died. */
+const abandonedMs = 24 * 3_600_000;
+
+/** Backup activities that need the destination, keys and schedules, but no Machine. */
+export function createBackupRequestActivities(
+  {
+    clusters,
+    catalog,
+    destination,
+    keys,
+    schedules,
+    box,
+    now,
+  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'box' | 'now'>,
+  etcdTools: (kubernetesVersion: string) => EtcdTools,
+) {
+  /**
+   * Marks a backup as damaged at its destination. If the mark cannot be written, for example on a read-only disk, only reports that as
+   * progress, so that the caller can still throw the error about the damage.
+   */
+  const markDamaged = async (backupKey: string, error: Error): Promise<void> => {
+    const damage = { at: now(), reason: error.message };
+    await writeDamage(destination, { backupKey, damage, signal: cancellationSignal() }).catch((problem: unknown) => {
+      reportProgress({ phase: `the backup could not be marked as damaged: ${String(problem)}` });
+    });
+  };
+  const removeBackup = async (key: string, signal: AbortSignal): Promise<void> => {
+    await destination.delete(key, signal);
+    await destination.delete(damageKeyOf(key), signal);
+  };
+
+  return {
+    async findBackupSource(request: { cluster: string; uid?: string }): Promise<BackupSource> {
+      const state = await findManaged(clusters, request.cluster);
+      const { identity, desired, machines, steps } = state;
+      // Refuses the backup if the cluster was deleted and recreated under the same name. The backup schedule stays, because it may now
+      // belong to the new cluster.
+      if (request.uid !== undefined && request.uid !== identity.uid) {
+        throw new ClusterNotFoundError(
+          `cluster ${request.cluster} was deleted and created again (UID ${identity.uid}, not ${request.uid}). No backup was taken. If this happens again, remove the old cluster's schedule: slipway backup schedule cluster/${request.cluster} --remove`,
+        );
+      }
+      const refusal = findBackupRefusal(state);
+      if (refusal !== undefined) throw new AdmissionRefusedError(`${refusal}. No backup was taken; earlier ones are unharmed.`);
+      const { files } = desired.controlPlane.bootstrap;
+      return {
+        identity,
+        host: servingHost(state),
+        machines: machines.filter(({ role }) => role === 'control-plane'),
+        leaving: leavingMachines(steps),
+        files: ['/etc/kubernetes', ...files.map(({ path }) => path).filter((path) => !path.startsWith('/etc/kubernetes/'))],
+      };
+    },
+
+    async listBackups(request: { cluster: string }): Promise<BackupList> {
+      return catalog.list({ name: request.cluster }, cancellationSignal());
+    },
+
+    /**
+     * Returns what `slipway describe` shows about a cluster's backups. If the destination does not answer, its error
+     * becomes a part of the answer.
+     */
+    async observeBackups(request: { cluster: string; uid: string }): Promise<BackupFacts> {
+      const { cluster, uid } = request;
+      const [[own], schedule, failure] = await Promise.all([keys.view(), schedules.find(cluster), schedules.findFailure(cluster)]);
+      const common = defined({
+        key: own && defined({ keyId: own.keyId, exportedAt: own.exported?.at }),
+        failure,
+        schedule: schedule && {
+          ...defined({ cron: schedule.cron, timeZone: schedule.timeZone }),
+          maxAgeMs: schedule.maxAgeMs,
+          paused: schedule.pausedNow,
+          since: schedule.createdAt,
+        },
+      });
+      try {
+        const { backups } = await catalog.list({ name: cluster, uid }, cancellationSignal());
+        const good = backups.filter(({ damaged }) => damaged === undefined);
+        const [newest] = good;
+        const damaged = backups.filter(({ damaged: damage }) => damage !== undefined).map(({ id }) => id);
+        return {
+          ...common,
+          count: good.length,
+          ...(damaged.length === 0 ? {} : { damaged }),
+          ...(newest === undefined ? {} : { newest: { id: newest.id, createdAt: newest.createdAt } }),
+        };
+      } catch (error) {
+        if (!(error instanceof Error)) throw error;
+        return { ...common, count: 0, problem: error.message };
+      }
+    },
+
+    async describeBackup(request: { cluster: string; id: string }): Promise<{ readonly backup: ListedBackup; readonly location: string }> {
+      const { backup } = await catalog.find(request.cluster, request.id, cancellationSignal());
+      return { backup, location: destination.location };
+    },
+
+    /**
+     * Verifies a backup, and sets or clears its damage mark. Decrypts it with the user's exported key file (`key`, encrypted by the CLI) if
+     * there is one, else with the keys in the store.
+     */
+    async verifyBackup(request: { cluster: string; id: string; restore: boolean; key?: string }): Promise<VerifiedBackup> {
+      const { cluster, id, restore } = request;
+      const signal = cancellationSignal();
+      const { key: backupKey, backup } = await catalog.find(cluster, id, signal);
+      const given = request.key === undefined ? await keys.list() : unsealKeys(box, request.key);
+      const verified = await verifyBackup({
+        ...(await catalog.open({ name: cluster, uid: backup.cluster.uid, id }, given, signal)),
+        bytes: backup.bytes,
+        restore: restore ? etcdTools : undefined,
+        signal,
+        onPhase: (phase) => reportProgress({ phase }),
+      }).catch(async (error: unknown) => {
+        if (error instanceof BackupDamagedError || error instanceof BackupTruncatedError) await markDamaged(backupKey, error);
+        throw error;
+      });
+      if (backup.damaged !== undefined) await destination.delete(damageKeyOf(backupKey), signal);
+      return verified;
+    },
+
+    async deleteBackup(request: { cluster: string; id: string }): Promise<void> {
+      const { key } = await catalog.find(request.cluster, request.id, cancellationSignal());
+      await removeBackup(key, cancellationSignal());
+    },
+
+    /** Returns a backup's file path or download URL, encrypted for the CLI because anyone with the URL can download the backup. */
+    async locateBackup(request: { cluster: string; id: string; recipient: string }): Promise<{ sealed: string }> {
+      const { key, backup } = await catalog.find(request.cluster, request.id, cancellationSignal());
+      return {
+        sealed: seal(request.recipient, JSON.stringify({ ...(await destination.locate(key)), bytes: backup.bytes }), 'backup-location'),
+      };
+    },
+
+    /**
+     * Deletes backups beyond the retention limits, oldest first, so that an interruption leaves the newer ones. Callers must wait until a
+     * new backup is complete.
+     */
+    async pruneBackups(request: { cluster: ClusterIdentity; keep: BackupRetention }): Promise<readonly string[]> {
+      const signal = cancellationSignal();
+      const { backups } = await catalog.list(request.cluster, signal);
+      const remove = backupsToRemove(backups, request.keep);
+      for (const { id } of remove) {
+        reportProgress({ phase: `removing backup ${id}` });
+        const { key } = await catalog.find(request.cluster.name, id, signal);
+        await removeBackup(key, signal);
+      }
+      // Removing incomplete uploads needs extra permissions and only frees space, so a failure is only logged.
+      await destination.removeAbandoned(now() - abandonedMs, signal).catch((error: unknown) => {
+        signal.throwIfAborted();
+        log.warn('unfinished uploads could not be removed from the backup destination', { error: String(error) });
+      });
+      return remove.map(({ id }) => id);
+    },
+
+    async listBackupKeys(): Promise<readonly BackupKeyView[]> {
+      return keys.view();
+    },
+
+    async exportBackupKeys(request: { recipient: string }): Promise<{ sealed: string }> {
+      return { sealed: seal(request.recipient, JSON.stringify(await keys.export()), 'backup-keys') };
+    },
+
+    async confirmBackupKeyExport(request: { keyIds: readonly string[]; actor: string }): Promise<void> {
+      await keys.markExported(request.keyIds, request.actor);
+    },
+
+    async rotateBackupKey(): Promise<readonly BackupKeyView[]> {
+      await keys.rotate();
+      return keys.view();
+    },
+  };
+}

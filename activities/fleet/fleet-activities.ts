@@ -1,0 +1,99 @@
+import { z } from 'zod';
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { compareManifest, type Comparison } from '../../domain/fleet/fleet-plan.ts';
+import type { FleetState } from '../../domain/fleet/fleet-state.ts';
+import { judgeHealth, judgeState, type Verdict } from '../../domain/fleet/judge-member.ts';
+import type { MemberReport } from '../../domain/fleet/record-progress.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { createMemberWatch, type WatchRequest } from './watch-members.ts';
+import type { createObserveActivities } from '../watch/observe-activities.ts';
+import type { createPlanActivities } from '../watch/plan-activities.ts';
+import { cancellationSignal } from '../runtime/progress.ts';
+import type { Store } from '../seams/store.ts';
+import type { Services } from '../runtime/services.ts';
+import { encodeJson, readJson } from '../store/store-json.ts';
+import type { RestingCluster } from '../temporal/lookups.ts';
+import { inBatches } from '../runtime/until-all-ended.ts';
+
+type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
+  readonly store: Store;
+  readonly findResting: (name: string) => Promise<RestingCluster | undefined>;
+  /** Activities that run on each cluster's provider host. */
+  readonly routed: Pick<ReturnType<typeof createPlanActivities>, 'previewManifest' | 'observePlanFacts'> &
+    ReturnType<typeof createObserveActivities>;
+};
+
+const PREFIX = 'fleets/';
+const keyOf = (fleet: string): string => `${PREFIX}${fleet}.json`;
+
+const envelope = z.looseObject({ schemaVersion: z.literal(1), version: z.int(), waves: z.array(z.unknown()) });
+const fleetSchema = z.custom<FleetState>((value) => envelope.safeParse(value).success);
+
+/** Activities of a fleet: they compare its manifests with the clusters, watch the clusters, and keep its state in the store. */
+export function createFleetActivities({ store, records, clusters, findResting, routed, now }: Deps) {
+  /** Reads a resting cluster from the store, because a query may make a worker replay the cluster's history. */
+  const readResting = async (name: string) => {
+    const resting = await findResting(name);
+    const record = resting && (await records.load(resting.summary.cluster.uid));
+    return resting !== undefined && record?.revision === resting.summary.cluster.revision ? { ...resting, record } : undefined;
+  };
+
+  const readSpecification = async (name: string): Promise<Pick<ClusterState, 'identity' | 'desired' | 'overrides'> | undefined> => {
+    const { record } = (await readResting(name)) ?? {};
+    return record === undefined ? clusters.find(name) : { ...record, ...record.standing };
+  };
+
+  const judge = async (name: string, since: number): Promise<Verdict> => {
+    const state = await clusters.find(name);
+    const verdict = judgeState(state, since);
+    if (verdict !== undefined || state?.allocation === undefined) return verdict ?? { action: 'changing', reasons: [] };
+    const { identity, allocation, machines, desired } = state;
+    const [observation, facts] = await Promise.all([
+      routed.observeCluster({ cluster: { identity, allocation } }),
+      desired.checks && routed.observePlanFacts({ cluster: identity, allocation, machines, checks: desired.checks }),
+    ]);
+    return judgeHealth(state, observation, facts?.checks ?? []);
+  };
+
+  const seemsHealthy = async (name: string, since: number): Promise<boolean> => {
+    const resting = await readResting(name);
+    if (resting?.isHealthy !== true || resting.record.desired.checks !== undefined) return false;
+    return resting.summary.operations.every(
+      ({ phase, verb, startedAt }) => phase !== 'Blocked' && (verb !== 'repair' || Date.parse(startedAt) < since),
+    );
+  };
+
+  const watch = createMemberWatch({ judge, seemsHealthy, now });
+
+  return {
+    /** Compares manifests with their clusters, without asking the clusters' API servers. */
+    async compareManifests({ manifests }: { readonly manifests: readonly DesiredCluster[] }): Promise<readonly Comparison[]> {
+      return inBatches(manifests, 10, async (desired) => {
+        const cluster = await readSpecification(desired.name);
+        const manifest = await routed.previewManifest({ desired, ...defined({ uid: cluster?.identity.uid }) }).catch((error: unknown) => {
+          throw error instanceof Error ? Object.assign(error, { message: `cluster ${desired.name}: ${error.message}` }) : error;
+        });
+        return compareManifest(manifest, cluster);
+      });
+    },
+
+    async watchMembers(request: WatchRequest): Promise<readonly MemberReport[]> {
+      return watch(request, cancellationSignal());
+    },
+
+    /** Returns the state of a fleet. If there is no such fleet, returns the names of those that exist. */
+    async loadFleet({ name }: { readonly name: string }): Promise<{ readonly state?: FleetState; readonly names?: readonly string[] }> {
+      const state = await readJson(store, keyOf(name), fleetSchema);
+      return state === undefined
+        ? { names: (await store.list(PREFIX)).map((key) => key.slice(PREFIX.length, -'.json'.length)) }
+        : { state };
+    },
+
+    /** Saves the state of a fleet, unless the store has a later one. */
+    async recordFleet(state: FleetState): Promise<void> {
+      const { version = 0 } = (await readJson(store, keyOf(state.name), fleetSchema)) ?? {};
+      if (version < state.version) await store.put(keyOf(state.name), encodeJson(state));
+    },
+  };
+}

@@ -1,0 +1,74 @@
+import { defined } from '../../api/defined.ts';
+import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
+import { isBackupId } from '../../domain/backup/backup-id.ts';
+import { backupIdOf } from '../backup/backup-catalog.ts';
+import { unsealKeys } from '../backup/backup-key.ts';
+import { BackupNotFoundError } from '../backup/errors.ts';
+import { readBackup, type ReadBackup } from '../backup/read-backup.ts';
+import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import type { Services } from '../runtime/services.ts';
+
+type BackupCheckDeps = Pick<Services, 'catalog' | 'keys' | 'box'>;
+
+/** Selects the backup to read. `key` is the user's exported backup key file, encrypted by the CLI. */
+export type BackupCheck = {
+  readonly cluster: string;
+  readonly uid?: string;
+  readonly id?: string;
+  readonly key?: string;
+  readonly actor?: string;
+};
+
+/**
+ * Reads a whole backup, so that damage is found before anything changes. Defaults to the newest backup that is not marked as damaged.
+ * Imports the user's key file only after a successful read, because future backups may be encrypted with an imported key.
+ * @throws the errors of openBackup, and BackupNotFoundError
+ */
+export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, request: BackupCheck): Promise<ReadBackup> {
+  const signal = cancellationSignal();
+  const { cluster, uid, key, actor = '' } = request;
+  const given = key === undefined ? [] : unsealKeys(box, key);
+  const owner = { name: cluster, ...defined({ uid }) };
+  const findNewest = async (): Promise<string> => {
+    const { backups, unreadable, location } = await catalog.list(owner, signal);
+    const newest = backups.find(({ damaged }) => damaged === undefined);
+    if (newest === undefined) throw new BackupNotFoundError(undefined, cluster, location, backups.length + unreadable.length);
+    return newest.id;
+  };
+  const id = request.id ?? (await findNewest());
+  reportProgress({ phase: `reading and checking backup ${id}` });
+  const read = await readBackup(await catalog.open({ ...owner, id }, [...(await keys.list()), ...given], signal));
+  await keys.import(given, actor);
+  return read;
+}
+
+export function checkedBackup({ manifest, secrets: { pools } }: ReadBackup): CheckedBackup {
+  const { id, createdAt, kubernetesVersion, desired, etcd, cluster, machines } = manifest;
+  const beforeAddons = machines.every(({ phase }) => phase !== 'Running');
+  return {
+    id,
+    createdAt,
+    kubernetesVersion,
+    desired,
+    ...(beforeAddons ? { beforeAddons } : {}),
+    cluster: { name: cluster.name, uid: cluster.uid },
+    ...defined({ pools: pools?.map(({ pool }) => pool.name) }),
+    etcdRevision: etcd.revision,
+    bytes: etcd.bytes,
+  };
+}
+
+/** Checks a backup before a recovery changes anything. */
+export function createRecoveryRequestActivities(deps: BackupCheckDeps) {
+  return {
+    async checkBackup(request: BackupCheck): Promise<CheckedBackup> {
+      const checked = checkedBackup(await readWholeBackup(deps, request));
+      if (request.id !== undefined) return checked;
+      const { backups, unreadable } = await deps.catalog.list({ name: request.cluster, uid: checked.cluster.uid }, cancellationSignal());
+      const damaged = backups.filter((backup) => backup.damaged !== undefined).map(({ id }) => id);
+      // Finds damaged or unreadable backups that are newer than the chosen one. Backup IDs begin with their time, so they compare by age.
+      const passedOver = [...damaged, ...unreadable.map(({ key }) => backupIdOf(key))].filter((id) => isBackupId(id) && id > checked.id);
+      return { ...checked, ...(passedOver.length === 0 ? {} : { passedOver }) };
+    },
+  };
+}

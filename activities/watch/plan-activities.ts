@@ -1,0 +1,107 @@
+import type { ClusterCheck } from '../../api/cluster-check.ts';
+import { defined } from '../../api/defined.ts';
+import { readSealedText } from '../../api/secrets/sealed-text.ts';
+import { mapSecretsAsync } from '../../api/secrets/map-secrets.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { SecretValue } from '../../api/secrets/secret-value.ts';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { PlannedDrain } from '../../domain/drain/blocking-budgets.ts';
+import type { Drift } from '../../domain/plan/find-drift.ts';
+import type { Machine } from '../../domain/state/machine.ts';
+import { findNodeDrift } from '../../domain/node/node-drift.ts';
+import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
+import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
+import type { FreeHosts } from '../../domain/rollout/upgrade-way.ts';
+import { createEncryptionCheck } from '../secrets-key/check-encryption.ts';
+import { askFirstServing } from '../etcd/ask-serving.ts';
+import { fetchCharts } from '../helm/fetch-charts.ts';
+import { apiAccess } from '../kubernetes/api-access.ts';
+import { dataPatienceMs, readData } from '../kubernetes/read-data.ts';
+import { findBlockingBudgets } from '../kubernetes/budgets.ts';
+import { runCheck } from '../kubernetes/run-check.ts';
+import { cancellationSignal } from '../runtime/progress.ts';
+import { checkImages } from '../requests/request-activities.ts';
+import type { Services } from '../runtime/services.ts';
+import { createObserver } from './observer.ts';
+import { AdmissionRefusedError } from '../requests/request-errors.ts';
+import type { ClusterScope } from '../seams/cluster-scope.ts';
+
+/** Timeout in milliseconds for each read of a cluster's state. After it the result counts as unknown, and the planner waits. */
+const patienceMs = 8000;
+
+/** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
+export function createPlanActivities(services: Services) {
+  const { clusters, provider, workload, maintenance, members, bootstrapper, secrets, box, now } = services;
+  const observe = createObserver({ now, patienceMs });
+  const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
+
+  const countFreeHosts = async (cluster: ClusterScope['cluster'], hosts: HostRequests, signal: AbortSignal): Promise<FreeHosts> => {
+    const counts = Object.entries(hosts).map(
+      async ([owner, host]) =>
+        [owner, (await provider.addresses.countFree?.({ cluster, host }, signal)) ?? Number.MAX_SAFE_INTEGER] as const,
+    );
+    return Object.fromEntries(await Promise.all(counts));
+  };
+
+  return {
+    async lookUpCluster(request: { readonly name: string }): Promise<{ readonly state?: ClusterState }> {
+      return defined({ state: await clusters.find(request.name) });
+    },
+
+    /** Observes Nodes, machines, etcd and control-plane components in parallel, and free hosts, data and checks if asked for. */
+    async observePlanFacts(
+      request: ClusterScope & {
+        readonly machines: readonly Machine[];
+        readonly data?: boolean;
+        readonly hosts?: HostRequests;
+        readonly checks?: readonly ClusterCheck[];
+      },
+    ): Promise<PlanFacts> {
+      const { cluster, machines, hosts } = request;
+      const access = apiAccess(request);
+      const [nodes, infrastructure, etcd, components, freeHosts, data, checks] = await Promise.all([
+        observe((signal) => workload.listNodes(access, signal)),
+        observe(async (signal) => (await provider.machines.list(cluster, signal)).map(({ machine, state }) => ({ name: machine, state }))),
+        observe((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
+        observe((signal) => workload.listComponents(access, signal)),
+        hosts === undefined ? undefined : observe((signal) => countFreeHosts(cluster, hosts, signal)),
+        request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
+        request.checks &&
+          Promise.all(request.checks.map((check) => runCheck({ workload, access, check, patienceMs, signal: cancellationSignal() }))),
+      ]);
+      return { nodes, infrastructure, etcd, components, ...defined({ freeHosts, data, checks }) };
+    },
+
+    /**
+     * Returns differences between the manifest and the Nodes' labels, annotations and taints. Empty if the API does not
+     * answer.
+     */
+    async findNodeDrift(
+      request: ClusterScope & { readonly desired: DesiredCluster; readonly machines: readonly Machine[] },
+    ): Promise<readonly Drift[]> {
+      const nodes = await observe((signal) => workload.readNodes(apiAccess(request), signal));
+      return nodes.known ? findNodeDrift(request.desired, request.machines, nodes.value) : [];
+    },
+
+    /** Returns warnings of PodDisruptionBudgets that would hold up these drains for ever. Empty if the API does not answer. */
+    async findBlockingBudgets(request: ClusterScope & { readonly drains: readonly PlannedDrain[] }): Promise<readonly string[]> {
+      const { drains } = request;
+      const found = await observe((signal) => findBlockingBudgets({ maintenance, workload, access: apiAccess(request), drains, signal }));
+      return found.known ? found.value : [];
+    },
+
+    checkEncryptionChange: createEncryptionCheck({ bootstrapper, members, secrets, box, now }),
+
+    /** Returns a manifest's specification with its secrets replaced by references, as a real apply would, but stores nothing. */
+    async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {
+      const { desired, uid = 'new' } = request;
+      await checkImages(provider, desired);
+      const withCharts = await fetchCharts(services, desired, { isPlan: true, keep: async (archive) => secrets.referenceTo(uid, archive) });
+      return mapSecretsAsync(withCharts, async (value): Promise<SecretValue> => {
+        if ('ref' in value) return value;
+        if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was changed');
+        return { ref: secrets.referenceTo(uid, readSealedText(box.unseal(value.sealed, 'manifest'))) };
+      });
+    },
+  };
+}
