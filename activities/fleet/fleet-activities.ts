@@ -6,6 +6,7 @@ import type { FleetState } from '../../domain/fleet/fleet-state.ts';
 import { judgeHealth, judgeState, type Verdict } from '../../domain/fleet/judge-member.ts';
 import type { MemberReport } from '../../domain/fleet/record-progress.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { operationKind } from '../../domain/state/operation-kinds.ts';
 import { createMemberWatch, type WatchRequest } from './watch-members.ts';
 import type { createObserveActivities } from '../watch/observe-activities.ts';
 import type { createPlanActivities } from '../watch/plan-activities.ts';
@@ -60,7 +61,7 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     const resting = await readResting(name);
     if (resting?.isHealthy !== true || resting.record.desired.checks !== undefined) return false;
     return resting.summary.operations.every(
-      ({ phase, verb, startedAt }) => phase !== 'Blocked' && (verb !== 'repair' || Date.parse(startedAt) < since),
+      ({ phase, verb, startedAt }) => phase !== 'Blocked' && (operationKind({ verb }).goal !== 'cure' || Date.parse(startedAt) < since),
     );
   };
 

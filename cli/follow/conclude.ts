@@ -1,4 +1,5 @@
 import { sortRemovals } from '../../domain/progress/take-back.ts';
+import { hasRank } from '../../domain/state/operation-kinds.ts';
 import type { Operation } from '../../domain/state/operation.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';
 import { nextForWaiting } from '../describe/waiting-next.ts';
@@ -88,7 +89,7 @@ function concludeRested(operation: Operation, progress: Progress, { cluster }: S
 /** Returns the delete operation that superseded `operation`, if any. The cluster still exists for a few seconds after that. */
 function removalAfter(operation: Operation, { state }: Progress): Operation | undefined {
   const newest = state.operations.at(-1);
-  return operation.phase === 'Superseded' && newest?.verb === 'delete' ? newest : undefined;
+  return operation.phase === 'Superseded' && hasRank(newest, 'deletion') ? newest : undefined;
 }
 
 function concludeClosed(followed: Closed, { cluster, operationId }: Subject): void {
@@ -97,7 +98,7 @@ function concludeClosed(followed: Closed, { cluster, operationId }: Subject): vo
   if (operation !== undefined && last !== undefined) tellTimingsAndWarnings(operation, last);
   switch (followed.outcome) {
     case 'deleted':
-      if (operation !== undefined && operation.verb !== 'delete') {
+      if (operation !== undefined && !hasRank(operation, 'deletion')) {
         throw new OperationCancelledError({ what: `cluster ${cluster} was deleted while ${operationId} was under way` });
       }
       writeSuccess(`cluster ${cluster} is deleted: no machine, network, volume or secret of it is left`);

@@ -1,4 +1,5 @@
-import type { Operation } from '../../domain/state/operation.ts';
+import { hasRank } from '../../domain/state/operation-kinds.ts';
+import { type Operation, mayBeCancelled } from '../../domain/state/operation.ts';
 import type { ClusterWorkflowResult } from '../../workflows/contracts/contracts.ts';
 import { NotFoundError, onlyFor } from '../errors.ts';
 import { poll, type Polling } from './poll.ts';
@@ -63,7 +64,7 @@ export async function followOperation(request: FollowRequest): Promise<Followed>
     timedOut: {
       what: `${operationId} has not ended within --timeout`,
       unchanged: 'the work continues',
-      next: [`slipway watch cluster ${cluster}`, `slipway cancel ${operationId}`],
+      next: [`slipway watch cluster ${cluster}`, ...(mayBeCancelled(operationId) ? [`slipway cancel ${operationId}`] : [])],
     },
   });
 }
@@ -74,5 +75,5 @@ export function isAtRest({ phase }: Operation): boolean {
 
 /** Returns whether the operation removed the cluster, so that the cluster workflow is about to close and free the cluster's name. */
 function endsCluster({ verb, phase }: Operation): boolean {
-  return phase === 'Undone' || (verb === 'delete' && phase === 'Succeeded');
+  return phase === 'Undone' || (hasRank({ verb }, 'deletion') && phase === 'Succeeded');
 }

@@ -1,6 +1,7 @@
 import { planSteps } from '../../domain/plan/plan-steps.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Machine } from '../../domain/state/machine.ts';
+import { hasStage } from '../../domain/state/operation-kinds.ts';
 import { isOpen, type Operation, type OperationPhase } from '../../domain/state/operation.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import { beforePatch, machinesToPatch } from '../../domain/state/patch.ts';
@@ -67,7 +68,8 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
   const operation = currentOperation(state, progress.operation);
   const shown = shownSteps(state, operation);
   const own = operation === undefined ? [] : holdUpRows(operation, progress);
-  if (operation?.verb === 'patch') return [...failureRows(progress), ...own, ...patchRows(operation, shown, progress)];
+  if (operation !== undefined && hasStage(operation, 'host patches'))
+    return [...failureRows(progress), ...own, ...patchRows(operation, shown, progress)];
   const steps = new Map(shown.filter((step) => step.state !== 'Done').map((step) => [step.machine, step]));
   // If the planner gives several reasons why a Machine waits, the progress tree shows only the first.
   const plan = planSteps(state);

@@ -1,3 +1,4 @@
+import { mayBeCancelled } from '../../domain/state/operation.ts';
 import { isMajorityLost } from '../../domain/status/lost-next.ts';
 import type { ClusterWorkflowResult } from '../../workflows/contracts/contracts.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
@@ -23,7 +24,10 @@ export async function runFollowed(session: TemporalSession, target: FollowTarget
   const detached = {
     what: `detached from ${operationId}`,
     unchanged: 'the operation continues in the background',
-    next: [`slipway watch cluster ${cluster}   (follows it again)`, `slipway cancel ${operationId}   (stops it)`],
+    next: [
+      `slipway watch cluster ${cluster}   (follows it again)`,
+      ...(mayBeCancelled(operationId) ? [`slipway cancel ${operationId}   (stops it)`] : []),
+    ],
   };
   const view = createProgressView();
   const followed = await untilDetached(detached, (signal) =>

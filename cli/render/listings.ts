@@ -1,4 +1,5 @@
 import { describeAddress, sshAddress } from '../../domain/network/reach.ts';
+import { followsSpecification, operationKind } from '../../domain/state/operation-kinds.ts';
 import type { ClusterView, MachineView, OperationView, ReplicaView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { formatAge, formatDuration } from './age.ts';
@@ -50,7 +51,8 @@ export function renderOperations(operations: readonly OperationView[], { wide, n
     ACTOR: ({ actor }) => actor,
     ...(wide && {
       'ON FAILURE': ({ onFailure }) => onFailure,
-      SCOPE: ({ verb, scope, cluster }) => withoutScope[verb] ?? scope?.join(', ') ?? `cluster/${cluster}`,
+      SCOPE: ({ verb, scope, cluster }) =>
+        followsSpecification({ verb }) ? (scope?.join(', ') ?? `cluster/${cluster}`) : operationKind({ verb }).scope,
       REASON: ({ reason }) => reason,
       EVIDENCE: ({ evidence }) => evidence && `${evidence.at}: ${firstLine(evidence.message)}`,
     }),
@@ -102,6 +104,3 @@ function ratio(owners: readonly ReplicaView[]): string {
 function age(time: string, now: number): string {
   return formatAge(now - Date.parse(time));
 }
-
-/** What the operations with an empty scope work on. */
-const withoutScope: Partial<Readonly<Record<string, string>>> = { patch: 'hosts', renew: 'certificates', defrag: 'etcd' };

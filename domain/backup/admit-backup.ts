@@ -1,4 +1,5 @@
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
+import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 
 /**
@@ -7,7 +8,7 @@ import { isOpen } from '../state/operation.ts';
  */
 export function findBackupRefusal(state: ClusterState): string | undefined {
   const { name } = state.identity;
-  const operation = state.operations.find((candidate) => candidate.verb === 'recover' && isOpen(candidate));
+  const operation = state.operations.find((candidate) => hasRank(candidate, 'recovery') && isOpen(candidate));
   if (operation !== undefined) {
     return `cluster ${name} is being recovered (operation ${operation.id}), so it cannot be backed up until the recovery has ended`;
   }

@@ -5,7 +5,8 @@ import { noWayBack, noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState, FieldOverride } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
-import { type Operation, type OperationDecision, followsSpecification } from '../state/operation.ts';
+import { hasRank, operationKind } from '../state/operation-kinds.ts';
+import type { Operation, OperationDecision } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf, ownersIn } from '../state/owner.ts';
 import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
@@ -21,19 +22,13 @@ import { isFieldOf } from './merge-apply.ts';
  * Machines that the operation created are removed.
  */
 export function abort(state: ClusterState, operation: Operation, decision: OperationDecision): Decision {
-  const { id, verb, phase, scope } = operation;
-  const { identity, recovery, previous } = state;
+  const { phase, scope } = operation;
+  const { previous } = state;
   if (phase !== 'Blocked' && phase !== 'Cancelled') return refuseNotBlocked(state, operation);
-  if (!followsSpecification(operation)) return endBlocked(state, operation, decision);
-  const remove = `delete it to abort (slipway delete cluster ${identity.name})`;
-  if (verb === 'create') return refuse('Conflict', `${id} makes a new cluster: ${remove}`);
-  if (verb === 'recover' && recovery?.from !== undefined) return refuse('Conflict', `${id} makes a new cluster from a backup: ${remove}`);
-  if (verb === 'recover') {
-    return refuse('Conflict', `${id} has already stopped the old control plane, which cannot be undone. Use --retry`);
-  }
-  if (verb === 'delete' || verb === 'adopt' || previous === undefined) {
-    return refuse('Conflict', `${id} has no earlier state to restore. Use --retry`);
-  }
+  const way = operationKind(operation).waysOut.abort;
+  if (way.action === 'end') return endBlocked(state, operation, decision, way.result);
+  if (way.action === 'refuse') return refuseAbort(state, operation, way.reason);
+  if (previous === undefined) return refuseAbort(state, operation, 'has no earlier state to restore');
   const desired = withScopeOf(state.desired, previous, scope);
   const against = whyTooLate(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
@@ -59,6 +54,17 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
 }
 
+function refuseAbort({ identity, recovery }: ClusterState, operation: Operation, reason: string): Refusal {
+  const { id, phase } = operation;
+  const remove = `delete it to abort (slipway delete cluster ${identity.name})`;
+  if (operationKind(operation).waysOut.undo) return refuse('Conflict', `${id} ${reason}: ${remove}`);
+  if (hasRank(operation, 'recovery') && recovery?.from !== undefined) {
+    return refuse('Conflict', `${id} makes a new cluster from a backup: ${remove}`);
+  }
+  const instead = phase === 'Blocked' ? 'Use --retry' : `slipway describe cluster ${identity.name} shows how to continue it`;
+  return refuse('Conflict', `${id} ${reason}. ${instead}`);
+}
+
 /** Returns why an abort cannot take the control plane back to the Kubernetes version in `desired`. Empty if it can. */
 function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly string[] {
   const inPlace = noWayBackInPlace(state, desired);
@@ -67,12 +73,11 @@ function whyTooLate(state: ClusterState, desired: DesiredCluster): readonly stri
 }
 
 /** Ends a Blocked patch or maintenance. What it has done stays, and the step of a patch has uncordoned the Node already. */
-function endBlocked(state: ClusterState, operation: Operation, decision: OperationDecision): Decision {
-  const { id, verb, phase } = operation;
+function endBlocked(state: ClusterState, operation: Operation, decision: OperationDecision, result: string): Decision {
+  const { id, phase } = operation;
   if (phase !== 'Blocked') return refuseNotBlocked(state, operation);
-  const message = verb === 'patch' ? `${id} has ended: installed updates stay, and no more hosts are patched` : `${id} has ended`;
   const ended = withOperation(state, { ...withDecision(operation, decision), phase: 'Cancelled', endedAt: decision.at });
-  return accept(ended, 'changed', { operation: id, message });
+  return accept(ended, 'changed', { operation: id, message: `${id} ${result}` });
 }
 
 export function refuseNotBlocked({ identity }: ClusterState, operation: Operation | undefined): Refusal {

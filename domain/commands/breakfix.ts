@@ -1,5 +1,6 @@
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { ownerOf } from '../state/owner.ts';
 import { bump } from '../state/update-state.ts';
@@ -22,7 +23,7 @@ export function breakfix(state: ClusterState, request: BreakfixRequest, now: num
   const { breakfix: tickets = [], ...others } = state;
   const machine = tickets.find((ticket) => ticket.machine.name === name)?.machine;
   if (machine === undefined) return refuse('NotFound', `cluster ${state.identity.name} has no Machine ${name} in breakfix`);
-  if (state.operations.some((operation) => operation.verb === 'delete' && isOpen(operation))) {
+  if (state.operations.some((operation) => hasRank(operation, 'deletion') && isOpen(operation))) {
     return refuse('Conflict', `cluster ${state.identity.name} is being deleted`);
   }
   if (how === 'return' && machine.role === 'control-plane') {

@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isOpen, type Operation } from '../state/operation.ts';
+import { isOpen, isCancellable } from '../state/operation.ts';
 import { withOperation } from '../state/update-state.ts';
 import { accept, refuse, type Caller, type Decision } from './command.ts';
 
@@ -11,7 +11,7 @@ export function cancel(state: ClusterState, { operationId, actor, reason }: Canc
   const operation = state.operations.find(({ id }) => id === operationId);
   if (operation === undefined) return refuse('NotFound', `cluster ${state.identity.name} has no operation ${operationId}`);
   if (!isOpen(operation)) return refuse('Conflict', `operation ${operationId} has ended: ${operation.phase}`);
-  if (isRemoval(operation)) return refuse('Conflict', `operation ${operationId} is deleting the cluster, which cannot be cancelled`);
+  if (!isCancellable(operation)) return refuse('Conflict', `operation ${operationId} is deleting the cluster, which cannot be cancelled`);
   const cancelled = { actor, at: now, ...defined({ reason }) };
   const message = `${operationId} is being cancelled`;
   return accept(withOperation(state, { ...operation, phase: 'Cancelling', cancelled }), 'started', { operation: operationId, message });
@@ -22,10 +22,6 @@ export function cancel(state: ClusterState, { operationId, actor, reason }: Canc
  */
 export function cancelAll(state: ClusterState): ClusterState {
   return state.operations
-    .filter((operation) => isOpen(operation) && !isRemoval(operation))
+    .filter(isCancellable)
     .reduce((before, operation) => withOperation(before, { ...operation, phase: 'Cancelling' }), state);
-}
-
-function isRemoval({ verb, phase }: Operation): boolean {
-  return verb === 'delete' || phase === 'Undoing';
 }

@@ -5,8 +5,9 @@ import { addonsHash, loginHash, publishedBefore } from '../rollout/published.ts'
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { continuesBeside, startOperation, type OperationStart } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { type OperationVerb, followsSpecification, hasRank, operationKind } from '../state/operation-kinds.ts';
 import { storedName } from './merge-apply.ts';
-import { type AgreedPlan, type OperationVerb, type Operation, followsSpecification } from '../state/operation.ts';
+import type { AgreedPlan, Operation } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOfControlPlane, findDesired, type Owner, kindOf } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
@@ -33,7 +34,7 @@ export function mayChange(state: ClusterState, owners: readonly Owner[]): Refusa
     if (phase === 'Cancelling' || phase === 'Undoing') {
       return refuse('Conflict', `operation ${id} is ${phase.toLowerCase()}; try again when it has ended`);
     }
-    if (phase === 'Running' && (verb === 'create' || verb === 'adopt')) {
+    if (phase === 'Running' && hasRank({ verb }, 'set-up')) {
       return refuse('Conflict', `operation ${id} is under way; try again when it has ended, or cancel it first`);
     }
   }
@@ -57,7 +58,7 @@ export function keepAgreed(state: ClusterState, change: Pick<AgreedPlan, 'scaled
  */
 export function setFields(
   state: ClusterState,
-  setting: { readonly verb: 'scale' | 'restart' | 'undo'; readonly desired: DesiredCluster; readonly fields: readonly string[] },
+  setting: { readonly verb: OperationVerb; readonly desired: DesiredCluster; readonly fields: readonly string[] },
   changeRequest: ChangeRequest,
 ): ClusterState {
   const { fields: shown, ...wanted } = setting;
@@ -75,8 +76,7 @@ export function changeDesired(
   changeRequest: ChangeRequest,
 ): ClusterState {
   const scope = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), state.desired, desired) : undefined;
-  // Only `scale` and `restart` inherit an earlier confirmed plan, because other commands may change Machine templates and so the steps.
-  const inherited = verb === 'scale' || verb === 'restart' ? agreedBefore(state, scope) : undefined;
+  const inherited = operationKind({ verb }).inheritsPlan ? agreedBefore(state, scope) : undefined;
   const isStillUsed = state.operations.some((other) => other.plan === inherited && continuesBeside(state, other, verb));
   const plan = changeRequest.plan ?? (isStillUsed ? undefined : inherited);
   return startOperation(withDesired(state, desired), { verb, ...changeRequest, ...defined({ scope, plan }) });

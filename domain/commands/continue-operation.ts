@@ -1,5 +1,6 @@
 import { planChangedError } from '../plan/agreed-plan.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation, OperationDecision } from '../state/operation.ts';
 import type { SkippedPhase } from '../state/step.ts';
 import { bump, withOperation } from '../state/update-state.ts';
@@ -15,7 +16,7 @@ export function continueOperation(
   // If the operation stopped because its plan had changed, the user accepts the new plan by resuming it.
   const agreed = plan === undefined || evidence?.error === planChangedError ? {} : { plan };
   // If a failed create was being rolled back, the rollback resumes, because the store has already marked the cluster as deleted.
-  const phase = operation.verb === 'create' && state.phase === 'Deleting' ? 'Undoing' : 'Running';
+  const phase = operationKind(operation).waysOut.undo && state.phase === 'Deleting' ? 'Undoing' : 'Running';
   const resumed = withOperation(state, { ...withDecision(rest, decision), ...agreed, phase });
   return skipped.length === 0 ? resumed : bump({ ...resumed, skipped: [...(state.skipped ?? []), ...skipped] });
 }

@@ -1,13 +1,14 @@
 import { isProtected, DELETION_PROTECTION_ANNOTATION } from '../../api/annotations.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
+import { hasRank } from '../state/operation-kinds.ts';
 import { type Decision, accept, operationFor, refuse, type Caller, type Refusal } from './command.ts';
 
 /** Deletes the cluster with everything that belongs to it. */
 export function deleteCluster(state: ClusterState, request: Caller, now: number): Decision {
   const operation = currentOperation(state);
   // A repeated delete also attaches to a delete that has just succeeded, because the cluster workflow is about to close.
-  const isUnderWay = operation?.verb === 'delete' && (operation.phase === 'Running' || operation.phase === 'Succeeded');
+  const isUnderWay = hasRank(operation, 'deletion') && (operation?.phase === 'Running' || operation?.phase === 'Succeeded');
   const cluster = state.identity.name;
   if (isUnderWay || operation?.phase === 'Undone') {
     const message = `cluster ${cluster}: operation ${operation.id} started`;

@@ -5,14 +5,16 @@ import { describeEnd } from '../state/expiring.ts';
 import { lostMachines } from '../state/lost-machines.ts';
 import { isStaying, joinedControlPlanes } from '../state/machine.ts';
 import { maintenanceVerbs, openMaintenance } from '../state/maintenance.ts';
-import type { MaintenanceVerb } from '../state/operation.ts';
+import type { MaintenanceVerb } from '../state/operation-kinds.ts';
 import { mayRoll } from './check-rollout.ts';
 import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 
-const work: Readonly<Record<MaintenanceVerb, string>> = {
-  renew: "renewal of the control plane's certificates",
-  defrag: 'compaction and defragmentation of etcd',
-};
+/** What each maintenance does, and the function that returns why it is due. */
+const maintenance: Readonly<Record<MaintenanceVerb, { readonly work: string; readonly why: (state: ClusterState) => readonly string[] }>> =
+  {
+    renew: { work: "renewal of the control plane's certificates", why: whyRenew },
+    defrag: { work: 'compaction and defragmentation of etcd', why: whyDefragment },
+  };
 
 /** Returns the command that starts this maintenance at once. The new operation takes the place of a Blocked one. */
 export function maintain(verb: MaintenanceVerb): (state: ClusterState, request: Caller, now: number) => Decision {
@@ -22,7 +24,7 @@ export function maintain(verb: MaintenanceVerb): (state: ClusterState, request: 
     const open = openMaintenance(state, verb);
     if (open?.phase === 'Running') return accept(state, 'attached', { operation: open.id });
     if (open?.phase === 'Cancelling') return refuse('Conflict', `operation ${open.id} is cancelling; try again when it has ended`);
-    const reasons = [work[verb]];
+    const reasons = [maintenance[verb].work];
     return accept(startOperation(state, { verb, scope: [], ...operationFor(request, reasons, now) }), 'started', { reasons });
   };
 }
@@ -36,7 +38,7 @@ export type MaintenanceDecision =
 
 /** Decides whether Slipway renews certificates or defragments etcd by itself, from the findings in `state.health`. */
 export function decideMaintenance(state: ClusterState, verb: MaintenanceVerb, now: number): MaintenanceDecision {
-  const reasons = verb === 'renew' ? whyRenew(state) : whyDefragment(state);
+  const reasons = maintenance[verb].why(state);
   if (reasons.length === 0) return { action: 'none', reasons: ['the health watch has found no need'] };
   if (state.paused !== undefined) return { action: 'none', reasons: ['the cluster is paused'] };
   const conflict = mayRoll(state, []);
@@ -69,7 +71,7 @@ export function beginMaintenance(state: ClusterState, now: number): ClusterState
   return maintenanceVerbs.reduce((before, verb) => {
     const { action, reasons } = decideMaintenance(before, verb, now);
     return action === 'start'
-      ? startAutomatic(before, { verb, scope: [], reason: reasons.join('; '), changes: [work[verb]], now })
+      ? startAutomatic(before, { verb, scope: [], reason: reasons.join('; '), changes: [maintenance[verb].work], now })
       : before;
   }, state);
 }

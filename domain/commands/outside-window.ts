@@ -1,7 +1,8 @@
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { withOperation } from '../state/update-state.ts';
-import { isWaitingForWindow, keepsToWindows } from '../state/windows.ts';
+import { isWaitingForWindow } from '../state/windows.ts';
 import { accept, refuse, type Accepted, type Caller, type Decision } from './command.ts';
 
 /** Frees the operation that a command has started or attached to from the maintenance windows, if the user has asked for that. */
@@ -30,7 +31,7 @@ export function resumeOutsideWindow(state: ClusterState, { operationId }: Outsid
   if (desired.maintenanceSchedule === undefined) return refuse('Conflict', `${cluster} has no maintenance windows`);
   if (paused !== undefined) return refuse('Conflict', `${cluster} is paused. To resume it first: slipway resume ${cluster}`);
   const waiting = named.filter((operation) => isWaitingForWindow(state, operation));
-  const candidates = waiting.length > 0 ? waiting : named.filter(({ phase, verb }) => phase === 'Running' && keepsToWindows(verb));
+  const candidates = waiting.length > 0 ? waiting : named.filter((each) => each.phase === 'Running' && operationKind(each).keepsToWindows);
   const [only, ...others] = candidates;
   if (only === undefined) {
     const which = operationId === undefined ? `${cluster} has no` : `${operationId} is no`;

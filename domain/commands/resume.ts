@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { passHost } from '../progress/record-patch.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation, OperationDecision, OperationPhase } from '../state/operation.ts';
 import { operationServedBy, plannedOperations } from '../state/operations-of.ts';
 import { drainPhases, isDrainPhase } from '../state/phase.ts';
@@ -48,9 +49,10 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
     return accept(passHost(continueOperation(state, operation, decision), { machine: host }), 'resumed', { operation: id, message });
   }
   if (how === 'skip' && skipped === undefined) {
+    const ways = abort(state, operation, decision).action === 'accept' ? '--retry or --abort' : '--retry';
     return refuse(
       'Conflict',
-      `${id} stopped at ${evidence?.at ?? 'an unknown place'}, which cannot be skipped; these can: ${listSkippable()}. Use --retry or --abort`,
+      `${id} stopped at ${evidence?.at ?? 'an unknown place'}, which cannot be skipped; these can: ${listSkippable()}. Use ${ways}`,
     );
   }
   const skips = how === 'skip' && skipped !== undefined ? [skipped] : [];
@@ -127,7 +129,7 @@ function skippedPhase({ evidence }: Operation): SkippedPhase | undefined {
  * because then only the drain is skipped.
  */
 export function hostToSkip({ steps }: ClusterState, operation: Operation): string | undefined {
-  if (operation.verb !== 'patch' || skippedPhase(operation) !== undefined) return undefined;
+  if (!operationKind(operation).waysOut.skipMachine || skippedPhase(operation) !== undefined) return undefined;
   return steps.find(({ id }) => id === operation.evidence?.step)?.machine;
 }
 

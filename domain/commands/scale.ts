@@ -4,6 +4,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { includesOwner } from '../state/scope.ts';
 import { replicasField } from './merge-apply.ts';
 import { type Operation, isStopped } from '../state/operation.ts';
@@ -59,9 +60,10 @@ function scaleToSame(state: ClusterState, request: ScaleRequest, now: number): D
  * plane or MachineDeployment, or left one of its Machines half removed.
  */
 function reasonsToResume(state: ClusterState, owner: Owner, { id, phase, verb, scope }: Operation): readonly string[] {
-  if (!isStopped({ phase }) || verb === 'create' || verb === 'adopt' || verb === 'recover') return [];
+  const kind = operationKind({ verb });
+  if (!isStopped({ phase }) || kind.scope === 'cluster') return [];
   const isScaled = state.overrides?.some(({ field }) => field === replicasField(owner)) === true;
-  const isOfOwner = verb === 'scale' && isScaled && includesOwner(scope, owner);
+  const isOfOwner = kind.goal === 'replicas' && isScaled && includesOwner(scope, owner);
   const halfRemoved = state.machines.filter(
     (machine) => machine.phase === 'Deleting' && findOwner(state.desired, machine) === findDesired(state.desired, owner),
   );

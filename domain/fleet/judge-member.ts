@@ -3,7 +3,8 @@ import type { CheckResult } from '../plan/plan-facts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
 import type { ClusterObservation } from '../state/observation.ts';
-import { autoscaler, followsSpecification, isStopped, type Operation } from '../state/operation.ts';
+import { followsSpecification, operationKind } from '../state/operation-kinds.ts';
+import { autoscaler, isStopped, type Operation } from '../state/operation.ts';
 import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { clusterConditions } from '../status/cluster-conditions.ts';
@@ -31,7 +32,7 @@ export function judgeState(state: ClusterState | undefined, since: number): Verd
   const { operations, remediations = [], health, paused, holdUps = [], windows } = state;
   const stopped = unfinishedOperations(state).filter(isStopped);
   if (stopped.length > 0) return { action: 'failed', reasons: stopped.map(describeStopped), hasStopped: true };
-  const appliedAt = operations.findLast(({ verb }) => verb === 'apply' || verb === 'create')?.startedAt ?? 0;
+  const appliedAt = operations.findLast((operation) => operationKind(operation).goal === 'manifest')?.startedAt ?? 0;
   const harms = [
     ...(health?.quorumLost === undefined ? [] : [health.quorumLost.message]),
     ...remediations

@@ -9,7 +9,7 @@ import { joinedControlPlanes } from '../state/machine.ts';
 import { describeEnd } from '../state/expiring.ts';
 import { isApiSilent, type ControlPlaneHealth, type HealthReport, type LostMachine } from '../state/control-plane-health.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
-import type { MaintenanceVerb } from '../state/operation.ts';
+import type { MaintenanceVerb } from '../state/operation-kinds.ts';
 
 /** Stores a report of the health watch. A report without changes leaves the state as it is, so the cluster workflow does not plan again. */
 export function recordHealth(

@@ -7,7 +7,7 @@ import { describeEnd } from '../state/expiring.ts';
 import { describeLost, lostMachines } from '../state/lost-machines.ts';
 import { openMaintenance } from '../state/maintenance.ts';
 import type { DeliveryReport, Notice, NoticeKind, ToldNotice } from '../state/notice.ts';
-import type { MaintenanceVerb } from '../state/operation.ts';
+import type { MaintenanceVerb } from '../state/operation-kinds.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { bump } from '../state/update-state.ts';
 import { causeOf } from '../state/wait.ts';

@@ -1,6 +1,7 @@
 import type { DesiredMachineDeployment, DesiredCluster } from '../../api/desired-cluster.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { withOperation } from '../state/update-state.ts';
-import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import type { Machine } from '../state/machine.ts';
 import type { Operation, PlanOrder, AgreedStep } from '../state/operation.ts';
@@ -88,12 +89,12 @@ function agreedFor(state: ClusterState, owner: Owner): Operation | undefined {
   );
 }
 
-/** Returns the error that tells the user how the plan has changed since they confirmed it, and how to continue or abort. */
+/** Returns the error that tells the user how the plan has changed since they confirmed it, and how to continue. */
 export function planChanged(cluster: string, reasons: readonly string[]): Evidence {
   const message = [
     `cluster ${cluster}: the plan has changed since you approved it.`,
     ...reasons,
-    `Finished steps stay. slipway resume cluster ${cluster} --retry continues with the new plan, and --abort goes back.`,
+    `Finished steps stay. slipway resume cluster ${cluster} --retry continues with the new plan.`,
   ].join('\n');
   return { at: `cluster/${cluster}: plan`, error: planChangedError, message, attempts: 1 };
 }
@@ -111,7 +112,8 @@ type Rule = 'free' | 'asked' | 'ordered';
 function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule {
   if (!ordered.includes(step.kind)) return 'free';
   // A repair corrects drift while the operation with the confirmed plan waits for a maintenance window.
-  const isRepair = step.kind === 'UpdateNodes' && currentOperation(state, operation)?.verb === 'repair';
+  const isRepair =
+    step.kind === 'UpdateNodes' && state.operations.some((each) => each.id === operation && operationKind(each).goal === 'cure');
   if (step.kind !== 'RemoveMachine') return isRepair || hasBegun(state, operation, step) ? 'free' : 'ordered';
   const machine = state.machines.find(({ name }) => name === step.machine);
   if (machine === undefined || machine.phase === 'Deleting') return 'free';

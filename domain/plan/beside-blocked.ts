@@ -1,7 +1,8 @@
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, isStaying, workersOf, hasJoined, isMade, type Machine, type MachinePhase } from '../state/machine.ts';
-import type { Operation, OperationVerb } from '../state/operation.ts';
+import { operationKind } from '../state/operation-kinds.ts';
+import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { ownerOfControlPlane, mapOwners, ownerOf, type Owner } from '../state/owner.ts';
 import { controlPlaneRollout, planUploadConfig } from '../rollout/control-plane-rollout.ts';
@@ -23,12 +24,6 @@ import { planUncordons } from '../progress/take-back.ts';
  * rollout without a Running new Machine, and any change to a control plane that has a Blocked step.
  */
 
-/**
- * Operations that allow replacements while they are Blocked. Create, adopt and recover do not, because they concern the
- * whole cluster.
- */
-const allowReplacements: readonly OperationVerb[] = ['apply', 'scale', 'replace', 'restart', 'undo'];
-
 /** Error name of an operation that is Blocked because the planner finds no safe next step. */
 export const noSafeStepError = 'NoSafeStep';
 
@@ -37,7 +32,7 @@ export const noSafeStepError = 'NoSafeStep';
  * are created or removed until a user resumes the operation.
  */
 function replicasToRestore(state: ClusterState, operation: Operation, { role, name }: Owner): number | undefined {
-  if (operation.phase !== 'Blocked' || !allowReplacements.includes(operation.verb)) return undefined;
+  if (operation.phase !== 'Blocked' || !operationKind(operation).replacesWhileBlocked) return undefined;
   if (!state.infrastructureReady || !isInitialized(state) || state.recovery !== undefined || state.health?.quorumLost !== undefined) {
     return undefined;
   }

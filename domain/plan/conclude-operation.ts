@@ -2,10 +2,11 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { settleAborted } from '../progress/take-back.ts';
+import { hasStage } from '../state/operation-kinds.ts';
 import { blockOperation, withOperation } from '../state/update-state.ts';
 import type { Evidence } from '../state/evidence.ts';
 import { forgetDrift } from '../state/forget-health.ts';
-import type { Operation, OperationPhase } from '../state/operation.ts';
+import { type Operation, type OperationPhase, onFailureOf } from '../state/operation.ts';
 import { operationOfOwner, ownerOfStep, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { findDesired, mapOwners, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
 import { touchesOwner, withScopeOf } from '../state/scope.ts';
@@ -39,20 +40,21 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   const end = (result: OperationPhase, before = state): ClusterState =>
     withOperation(before, { ...operation, phase: result, endedAt: now });
   const undo = (): ClusterState => ({ ...withOperation(state, { ...operation, phase: 'Undoing' }), phase: 'Deleting' });
-  const { phase, verb, onFailure, scope } = operation;
+  const { phase, scope } = operation;
+  const onFailure = onFailureOf(operation);
   if (phase === 'Blocked' && !stillRunning) {
     // If the removal of the cluster is blocked, a person has to decide. Starting it again automatically could repeat
     // for ever.
     if (state.steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked')) return state;
-    if (verb !== 'create' || onFailure === 'block') return state;
+    if (onFailure === 'block') return state;
     return onFailure === 'undo' ? undo() : { ...end('Failed'), phase: 'Failed' };
   }
-  if (phase === 'Cancelling' && !stillRunning) return verb === 'create' && onFailure === 'undo' ? undo() : end('Cancelled');
+  if (phase === 'Cancelling' && !stillRunning) return onFailure === 'undo' ? undo() : end('Cancelled');
   if (plan.action === 'stuck') return blockOperation(state, id, stuckEvidence(state, plan.reasons));
   if (plan.action !== 'finished') return state;
   if (phase === 'Undoing') return end('Undone');
   if (phase !== 'Running') return state;
-  if (verb === 'delete' || verb === 'patch') return end('Succeeded');
+  if (!hasStage(operation, 'specification')) return end('Succeeded');
   // An operation must not succeed while Machines are missing, which can happen if a command arrived after planning.
   if (ownersIn(state.desired).some((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner))) return state;
   return continueInWindow(succeed(end('Succeeded', forgetDrift(state)), operation, plan), operation, now);

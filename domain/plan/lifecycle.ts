@@ -1,5 +1,4 @@
 import { planReleases, isInstalled } from '../helm/plan-releases.ts';
-import { planAwaitSets } from '../rollout/await-sets.ts';
 import { planStopControlPlane, planFirstMachine } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planUncordons } from '../progress/take-back.ts';
@@ -21,13 +20,12 @@ import { planWorkerLanes } from './worker-lanes.ts';
 import { planLogin } from './plan-login.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
-import { planImageUpdate } from './plan-patch.ts';
 
 /**
- * A stage of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
+ * A part of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
  * that may start now; it gets no `facts` until Nodes and etcd have been read.
  */
-type Stage = {
+type Part = {
   readonly after?: (state: ClusterState) => boolean;
   readonly plan: (state: ClusterState, operation: Operation, facts: PlanFacts | undefined) => readonly LanePlan[];
 };
@@ -36,10 +34,10 @@ const infrastructure = ({ infrastructureReady }: ClusterState): boolean => infra
 const apiServer = isInitialized;
 
 /**
- * The stages of a cluster's life, in order; scaling, upgrades and remediations use the same ones. The planner evaluates every stage on each
- * pass, because different Machines are at different stages.
+ * The parts of a cluster's life, in order; scaling, upgrades and remediations use the same ones. The planner evaluates every part on each
+ * pass, because different Machines have got to different ones.
  */
-const life: readonly Stage[] = [
+const life: readonly Part[] = [
   { plan: createInfrastructure },
   { after: infrastructure, plan: stopOldControlPlane },
   { after: infrastructure, plan: createMachines },
@@ -60,12 +58,7 @@ export function planLife(state: ClusterState, operation: Operation, facts: PlanF
   const wanted = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
   const { start, lanes: held } = guardSteps(state, wanted, facts);
   const all = [...lanes, ...held];
-  const plan = toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
-  if (plan.action !== 'finished') return plan;
-  const image = planImageUpdate(state, operation, facts);
-  if (image !== undefined) return image;
-  const last = planAwaitSets(state, operation);
-  return last === undefined ? plan : toStepPlan(state, operation, { start: [last], waiting: plan.waiting });
+  return toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
 }
 
 /**

@@ -5,6 +5,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isToGoFirst, hooksOf } from '../state/machine-annotations.ts';
 import { controlPlanesOf, isMade, type Machine } from '../state/machine.ts';
 import type { Observed, ObservedNode, ObservedData } from '../state/observation.ts';
+import { hasRank } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
 import { machinesToRemediate } from '../remediation/signals.ts';
@@ -158,8 +159,8 @@ function changeInFlight(state: ClusterState, machine: Machine): readonly ChangeI
  * True if the planner must read the control plane's health before changing it. Not needed for `create` and `adopt`, whose joins check etcd
  * themselves.
  */
-export function mustLookFirst({ verb }: Pick<Operation, 'verb'>): boolean {
-  return verb !== 'create' && verb !== 'adopt';
+export function mustLookFirst(operation: Pick<Operation, 'verb'>): boolean {
+  return !hasRank(operation, 'set-up');
 }
 
 /** The observation of a cluster that does not exist yet: no Nodes, infrastructure, etcd members or static Pods. */

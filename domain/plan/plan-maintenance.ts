@@ -1,41 +1,46 @@
 import { decideDefragmentation } from '../quorum/decide-defragmentation.ts';
 import { hasNoSpace } from '../quorum/etcd-member.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { maintenanceOfStep, maintenanceSteps, openMaintenance, runningMaintenanceStep } from '../state/maintenance.ts';
-import type { MaintenanceVerb } from '../state/operation.ts';
+import { runningMaintenanceStep, isMaintenanceStep } from '../state/maintenance.ts';
+import type { Operation } from '../state/operation.ts';
 import { ownerOfStep } from '../state/operations-of.ts';
 import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
+import type { StepKind } from '../state/step.ts';
 import { windowWaitOf } from '../state/windows.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { recheckEveryMs, waitForRunning, waitingPlan, type StepPlan } from './step-plan.ts';
 
-/**
- * Plans the only step of a maintenance. It waits for running steps of the control plane, unless the cluster is out of order: those steps
- * may then be waiting for the maintenance.
- */
-export function planMaintenance(state: ClusterState, verb: MaintenanceVerb, facts: PlanFacts | undefined): StepPlan {
-  const waitForSteps = waitingPlan(waitForRunning(state), 'steps are under way');
-  if (runningMaintenanceStep(state) !== undefined) return waitForSteps;
-  const start = (reason: string): StepPlan => ({
-    ...noPlan,
-    action: 'start',
-    start: [{ kind: maintenanceSteps[verb], reasons: [reason] }],
-  });
-  const isBusy = runningSteps(state).some((step) => ownerOfStep(state, step).role === 'control-plane');
-  if (verb === 'renew') {
-    const renewal = openMaintenance(state, verb);
-    const window = renewal && windowWaitOf(state, renewal);
-    if (window !== undefined) return waitingPlan([window], 'the renewal waits for a maintenance window');
-    const isDown = state.health?.apiSilentSince !== undefined || state.health?.quorumLost !== undefined;
-    return isBusy && !isDown ? waitForSteps : start('one API server restarts at a time');
-  }
+/** Plans the renewal of certificates. It waits for the control plane's steps, unless the API is down: they may then be waiting for it. */
+export function planRenewal(state: ClusterState, operation: Operation): StepPlan {
+  if (runningMaintenanceStep(state) !== undefined) return waitForSteps(state);
+  const window = windowWaitOf(state, operation);
+  if (window !== undefined) return waitingPlan([window], 'the renewal waits for a maintenance window');
+  const isDown = state.health?.apiSilentSince !== undefined || state.health?.quorumLost !== undefined;
+  return isControlPlaneBusy(state) && !isDown ? waitForSteps(state) : startOnly('RenewCertificates', 'one API server restarts at a time');
+}
+
+/** Plans the defragmentation of etcd. It waits for the control plane's steps, unless etcd is full: they may then be waiting for it. */
+export function planDefragmentation(state: ClusterState, facts: PlanFacts | undefined): StepPlan {
+  if (runningMaintenanceStep(state) !== undefined) return waitForSteps(state);
   if (facts === undefined) return { ...noPlan, action: 'observe', reasons: ["etcd's health must be checked first"] };
   const { etcd } = facts;
   if (!etcd.known) return waitForEtcd(state, [etcd.reason]);
-  if (isBusy && !hasNoSpace(etcd.value)) return { ...waitForSteps, recheckMs: recheckEveryMs };
+  if (isControlPlaneBusy(state) && !hasNoSpace(etcd.value)) return { ...waitForSteps(state), recheckMs: recheckEveryMs };
   const { action, reasons } = decideDefragmentation(etcd.value, []);
   if (action === 'refuse') return { ...noPlan, action: 'stuck', reasons };
-  return action === 'wait' ? waitForEtcd(state, reasons) : start('one member at a time, the leader last');
+  return action === 'wait' ? waitForEtcd(state, reasons) : startOnly('DefragmentEtcd', 'one member at a time, the leader last');
+}
+
+function isControlPlaneBusy(state: ClusterState): boolean {
+  return runningSteps(state).some((step) => ownerOfStep(state, step).role === 'control-plane');
+}
+
+function waitForSteps(state: ClusterState): StepPlan {
+  return waitingPlan(waitForRunning(state), 'steps are under way');
+}
+
+function startOnly(kind: StepKind, reason: string): StepPlan {
+  return { ...noPlan, action: 'start', start: [{ kind, reasons: [reason] }] };
 }
 
 const noPlan = { start: [], waiting: [], reasons: [] };
@@ -49,7 +54,7 @@ function waitForEtcd(state: ClusterState, reasons: readonly string[]): StepPlan 
  * @param plans plans of the unfinished operations, by the operations' IDs
  */
 export function maintenanceFirst(state: ClusterState, plans: ReadonlyMap<string, StepPlan>): ReadonlyMap<string, StepPlan> {
-  const [starting] = [...plans].find(([, { start }]) => start.some(({ kind }) => maintenanceOfStep(kind) !== undefined)) ?? [];
+  const [starting] = [...plans].find(([, { start }]) => start.some(isMaintenanceStep)) ?? [];
   const first = runningMaintenanceStep(state)?.operation ?? starting;
   if (first === undefined) return plans;
   const reason = `${first} goes first`;

@@ -7,6 +7,7 @@ import { planUpgrade, recordUpgradeWays } from '../rollout/upgrade-way.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { findDesired, ownerOf, ownersIn } from '../state/owner.ts';
 import { includesOwner } from '../state/scope.ts';
 import { draining } from '../state/step.ts';
@@ -53,11 +54,13 @@ function describeWindows(state: ClusterState, id: string, now: number): readonly
 
 /** Returns the existing Machines that the operation removes, including those whose steps cannot be predicted yet. */
 function machinesToRemove(state: ClusterState, id: string, { steps, waiting }: Projected): readonly Machine[] {
-  const { scope, verb } = currentOperation(state, id) ?? {};
+  const operation = currentOperation(state, id);
+  const scope = operation?.scope;
+  const onlyScales = operation !== undefined && operationKind(operation).goal === 'replicas';
   const planned = new Set(steps.flatMap(({ kind, machine = [] }) => (kind === 'RemoveMachine' ? machine : [])));
   const outdated = new Set(
     ownersIn(state.desired).flatMap((owner) => {
-      const wanted = waiting.length > 0 && verb !== 'scale' && includesOwner(scope, owner) ? findDesired(state.desired, owner) : undefined;
+      const wanted = waiting.length > 0 && !onlyScales && includesOwner(scope, owner) ? findDesired(state.desired, owner) : undefined;
       return wanted === undefined ? [] : [...behindTemplate(state, wanted).keys()];
     }),
   );

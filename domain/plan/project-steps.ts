@@ -1,6 +1,7 @@
 import { nameMachine } from '../../api/machine-naming.ts';
 import { applyReport } from '../progress/apply-report.ts';
 import { recordStarted } from '../progress/record-started.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { addMachines, withOperation } from '../state/update-state.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
@@ -19,7 +20,6 @@ import { gatesAhead, withGatesOpen } from '../rollout/hold-rollout.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { recordUpgradeWays } from '../rollout/upgrade-way.ts';
 import { recordWindows } from '../rollout/decide-windows.ts';
-import { keepsToWindows } from '../state/windows.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 
@@ -75,7 +75,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
 /** Frees a rollout or patch from the maintenance windows, so that its preview also shows the steps of later windows. */
 function withLaterWindows(state: ClusterState, id: string): ClusterState {
   const operation = currentOperation(state, id);
-  if (state.desired.maintenanceSchedule === undefined || operation === undefined || !keepsToWindows(operation.verb)) return state;
+  if (state.desired.maintenanceSchedule === undefined || operation === undefined || !operationKind(operation).keepsToWindows) return state;
   return withOperation(state, { ...operation, outsideWindow: { actor: '', at: 0, reason: '' } });
 }
 

@@ -1,8 +1,9 @@
 import type { ClusterState } from '../state/cluster-state.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { runningSteps, plannedId, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import { isBeingUncordoned } from '../progress/take-back.ts';
 import { hostUpdates, type Step } from '../state/step.ts';
-import { rolloutVerbs, type Operation } from '../state/operation.ts';
+import type { Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { ownerOfControlPlane, describeOwner, ownerOf, type Owner } from '../state/owner.ts';
@@ -98,7 +99,10 @@ function isSeenTo(state: ClusterState, { id: current }: Operation, { subject: na
 
 /** True if the operation performs a rollout. A Machine replacement counts too if it has taken over a stopped rollout. */
 function isRollingOut({ verb, scope }: Operation): boolean {
-  return rolloutVerbs.includes(verb) || (verb === 'replace' && scope?.every(({ machine }) => machine !== undefined) !== true);
+  const { heldRollout } = operationKind({ verb });
+  return (
+    heldRollout === 'awaits' || (heldRollout === 'awaits if taken over' && scope?.every(({ machine }) => machine !== undefined) !== true)
+  );
 }
 
 /** Planned steps and waits of the whole cluster, before they are divided among its operations. */

@@ -2,8 +2,8 @@ import { defined } from '../../api/defined.ts';
 import { recordReleaseDone } from '../helm/record-releases.ts';
 import { recordAwaitedSets } from '../rollout/await-sets.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { maintenanceOfStep } from '../state/maintenance.ts';
-import type { Operation } from '../state/operation.ts';
+import { isMaintenanceStep } from '../state/maintenance.ts';
+import { type Operation, isDeleting } from '../state/operation.ts';
 import { operationServedBy } from '../state/operations-of.ts';
 import { advanceMachine } from './machine-phases.ts';
 import { addonsHash, recordPublished } from '../rollout/published.ts';
@@ -56,7 +56,7 @@ function applyOutcome(state: ClusterState, step: Step, report: StepReport, now: 
       const ticketed = step.kind === 'RemoveMachine' ? openTicket(measured, step.machine, { now, ...defined({ journal }) }) : measured;
       const done = { ...ended('Done'), reasons: did === undefined ? step.reasons : [did] };
       const recorded = withStep({ ...ticketed, machines: advanced(stepKinds[step.kind].done) }, done);
-      if (maintenanceOfStep(step.kind) !== undefined) return recordMaintenance(recorded, step, outcome, now);
+      if (isMaintenanceStep(step)) return recordMaintenance(recorded, step, outcome, now);
       if (step.release !== undefined) return recordReleaseDone(recorded, step, outcome.workloads);
       return recordBackup(recordFact(recordAwaitedSets(recorded, step, outcome.hasWorkloads === true), step), step, backup);
     }
@@ -94,12 +94,12 @@ function shorten(evidence: string): string {
  * True if a failed step blocks the operation. Failures do not matter while the cluster is being deleted, for Machines
  * that are to be removed, and for steps from before a recovery.
  */
-function mattersToOperation(state: ClusterState, { verb, phase }: Operation, step: Step): boolean {
+function mattersToOperation(state: ClusterState, operation: Operation, step: Step): boolean {
   if (isOfBefore(state, step)) return false;
   if (step.kind !== 'RemoveMachine' && state.machines.some(({ name, deletion }) => name === step.machine && deletion !== undefined)) {
     return false;
   }
-  return step.kind === 'DeleteCluster' || (verb !== 'delete' && phase !== 'Undoing');
+  return step.kind === 'DeleteCluster' || !isDeleting(operation);
 }
 
 /**

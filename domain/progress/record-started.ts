@@ -2,11 +2,10 @@ import { defined } from '../../api/defined.ts';
 import { recordReleaseStarted } from '../helm/record-releases.ts';
 import { keepForData } from '../remediation/breakfix.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { maintenanceOfStep, openMaintenance } from '../state/maintenance.ts';
+import { onlyOperationOf } from '../state/operation-kinds.ts';
 import { advanceMachine } from './machine-phases.ts';
-import type { Operation } from '../state/operation.ts';
+import { type Operation, isOpen } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
-import { openPatch } from '../state/patch.ts';
 import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
 import { hostUpdates, stepKinds, type Step } from '../state/step.ts';
 import { recordPatchStart } from './record-patch.ts';
@@ -59,9 +58,8 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
  */
 function servedBy(state: ClusterState, planned: PlannedStep): Operation | undefined {
   const { kind, machine } = planned;
-  if (kind === 'PatchMachine') return openPatch(state);
-  const maintenance = maintenanceOfStep(kind);
-  if (maintenance !== undefined) return openMaintenance(state, maintenance);
+  const only = onlyOperationOf(kind);
+  if (only !== undefined) return state.operations.find((operation) => operation.verb === only.verb && isOpen(operation));
   const replaced =
     kind === 'RemoveMachine' || kind === 'RestartMachine'
       ? unfinishedOperations(state).findLast(({ scope }) => scope?.some((part) => part.machine === machine))

@@ -5,7 +5,8 @@ import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
-import { maintenanceOfStep } from '../state/maintenance.ts';
+import { isMaintenanceStep } from '../state/maintenance.ts';
+import { isDeleting } from '../state/operation.ts';
 import { runningStepsOf, unfinishedOperations, operationServedBy } from '../state/operations-of.ts';
 import { machinesToPatch, openPatch } from '../state/patch.ts';
 import { runningSteps } from '../state/plan-parts.ts';
@@ -25,7 +26,7 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
     const running = runningStepsOf(state, operation).filter(({ kind }) => kind !== 'DeleteCluster');
     if (operation.phase === 'Cancelling' || operation.phase === 'Undoing') return running;
     if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step) || hasNewHook(state, step));
-    if (operation.verb === 'delete') return running;
+    if (isDeleting(operation)) return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
     return running.filter((step) =>
       [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, updatesInVain, awaitsOldSets, installsInVain].some(
@@ -36,9 +37,7 @@ export function stepsToStop(state: ClusterState): readonly Step[] {
   return [
     ...ofOwners,
     ...runningSteps(state).filter((step) => step.kind === 'PatchMachine' && (!isPatchWanted(state, step) || hasOldLimit(state, step))),
-    ...runningSteps(state).filter(
-      (step) => maintenanceOfStep(step.kind) !== undefined && operationServedBy(state, step)?.phase !== 'Running',
-    ),
+    ...runningSteps(state).filter((step) => isMaintenanceStep(step) && operationServedBy(state, step)?.phase !== 'Running'),
   ];
 }
 

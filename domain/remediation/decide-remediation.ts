@@ -3,6 +3,7 @@ import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediati
 import { isHeldBack } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOf } from '../state/owner.ts';
 import { isRecovering } from '../state/recovery.ts';
@@ -172,11 +173,8 @@ function holdEnds(state: ClusterState, now: number): readonly number[] {
  */
 export function mayRemediate(state: ClusterState): boolean {
   if (state.phase !== 'Provisioned' || state.paused !== undefined || isRecovering(state)) return false;
-  return !unfinishedOperations(state).some(({ phase, verb }) => phase === 'Running' && wholeCluster.includes(verb));
+  return !unfinishedOperations(state).some((operation) => operation.phase === 'Running' && operationKind(operation).scope === 'cluster');
 }
-
-/** Operations that concern the whole cluster. No remediations start while one of them is running. */
-const wholeCluster: readonly string[] = ['create', 'adopt', 'recover', 'delete'];
 
 /** True if Slipway will not remediate this unhealthy Machine until a person acts. */
 export function needsPerson(state: ClusterState, name: string, now: number): boolean {

@@ -1,6 +1,7 @@
+import { hasStage } from '../state/operation-kinds.ts';
 import { addonsHash } from './published.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Operation, OperationVerb } from '../state/operation.ts';
+import type { Operation } from '../state/operation.ts';
 import { operationOfOwner, operationServedBy } from '../state/operations-of.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
@@ -9,13 +10,10 @@ import type { Step } from '../state/step.ts';
 /** How long an operation waits for the workloads of ClusterResourceSets before it ends with a warning. */
 export const setsTimeoutMs = 2 * 60_000;
 
-/** Operations that bring new sets. A repair or an adoption only applies the old ones again, and must not be held up by them. */
-const waiting: readonly (OperationVerb | undefined)[] = ['create', 'apply', 'recover'];
-
 /** Plans the AwaitResourceSets step. Call it when the operation has nothing else to do, because Pods need the cluster's Machines. */
-export function planAwaitSets(state: ClusterState, { id, verb }: Operation): PlannedStep | undefined {
+export function planAwaitSets(state: ClusterState, { id }: Operation): PlannedStep | undefined {
   const isOwn = operationOfOwner(state, ownerOfControlPlane(state.desired))?.id === id;
-  if (state.awaitsSets !== true || !state.addonsReady || !waiting.includes(verb) || !isOwn) return undefined;
+  if (state.awaitsSets !== true || !state.addonsReady || !isOwn) return undefined;
   return { kind: 'AwaitResourceSets', brings: addonsHash(state.desired), reasons: ['ClusterResourceSets have delivered workloads'] };
 }
 
@@ -23,7 +21,7 @@ export function planAwaitSets(state: ClusterState, { id, verb }: Operation): Pla
 export function recordAwaitedSets(state: ClusterState, step: Step, hasWorkloads: boolean): ClusterState {
   if ((step.kind !== 'InstallAddons' && step.kind !== 'AwaitResourceSets') || awaitsOldSets(state, step)) return state;
   const { awaitsSets: _before, ...rest } = state;
-  return hasWorkloads && waiting.includes(operationServedBy(state, step)?.verb) ? { ...rest, awaitsSets: true } : rest;
+  return hasWorkloads && hasStage(operationServedBy(state, step), 'resource sets') ? { ...rest, awaitsSets: true } : rest;
 }
 
 /** True if the step waits for ClusterResourceSets that a later manifest has changed. */

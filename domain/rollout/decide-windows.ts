@@ -7,6 +7,7 @@ import { estimateSteps, type Estimate, type MeasuredStep } from '../state/durati
 import { describeEnd, renewAtLatest } from '../state/expiring.ts';
 import { isStaying } from '../state/machine.ts';
 import { openMaintenance } from '../state/maintenance.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import { automatic, type Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
 import { findDesired, machinesOf, ownerOf, ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
@@ -38,7 +39,9 @@ export function recordWindows(state: ClusterState, now: number): ClusterState {
 /** Returns the work that is left and that no override has freed from the windows. */
 export function findWork(state: ClusterState): readonly WindowWork[] {
   // A cluster that is being created or deleted has no workloads to protect. An adoption or recovery has the phase of a creation.
-  const isTakenOver = unfinishedOperations(state).some(({ verb }) => verb === 'adopt' || verb === 'recover');
+  const isTakenOver = unfinishedOperations(state)
+    .map(operationKind)
+    .some(({ scope, heldRollout }) => scope === 'cluster' && heldRollout !== 'none');
   if (state.phase !== 'Provisioned' && !isTakenOver) return [];
   const rollouts = ownersIn(state.desired).filter((owner) => isToRollOut(state, owner) && !isOutsideWindow(state, owner));
   const patch = openPatch(state);

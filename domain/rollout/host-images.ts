@@ -1,6 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
-import { rolloutVerbs, type Operation } from '../state/operation.ts';
+import { hasStage } from '../state/operation-kinds.ts';
+import type { Operation } from '../state/operation.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { findOwner, ownerOf } from '../state/owner.ts';
 import { touchesOwner } from '../state/scope.ts';
@@ -27,12 +28,12 @@ export function listImageUpdates({ desired, machines }: ClusterState): readonly 
 export function nextImageUpdate(state: ClusterState, operation: Operation): ImageUpdate | undefined {
   const updates = listImageUpdates(state);
   const failed = updates.filter(({ machine, commit }) => machine.failedImage === commit);
-  const isRollout = rolloutVerbs.includes(operation.verb) || operation.verb === 'adopt';
+  const updatesAll = hasStage(operation, 'images of all hosts');
   return updates.find((update) => {
     const { machine, commit } = update;
     const owner = ownerOf(machine);
     if (!touchesOwner(operation.scope, owner) || operationOfOwner(state, owner)?.id !== operation.id) return false;
-    if (!isRollout && !isMadeBy(operation, machine)) return false;
+    if (!updatesAll && !isMadeBy(operation, machine)) return false;
     return failed.includes(update) || failed.every((other) => other.commit !== commit);
   });
 }

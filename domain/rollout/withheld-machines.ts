@@ -1,5 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { joinedControlPlanes, isStaying, type Machine, type MachinePhase, workersOf } from '../state/machine.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { controlPlaneRollout } from './control-plane-rollout.ts';
 import { poolHeldUp } from './plan-pool.ts';
@@ -17,11 +18,11 @@ const failed: readonly MachinePhase[] = ['Bootstrapping', 'Joined'];
  */
 export function withheldMachines(
   state: ClusterState,
-  { verb }: Pick<Operation, 'verb'>,
+  operation: Pick<Operation, 'verb'>,
   { isBlind }: { readonly isBlind: boolean },
 ): ReadonlySet<string> {
   // A create holds back no Machines, because a new cluster has no outdated ones.
-  if (verb === 'create') return new Set();
+  if (operationKind(operation).heldRollout === 'none') return new Set();
   const { outdated } = controlPlaneRollout(state);
   const joined = joinedControlPlanes(state.machines);
   const isAnyAsked = !joined.every(isStaying);

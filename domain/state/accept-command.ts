@@ -1,15 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from './cluster-state.ts';
-import {
-  automatic,
-  isAutomatic,
-  isOpen,
-  isUnfinished,
-  type Operation,
-  type OperationVerb,
-  followsSpecification,
-  rolloutVerbs,
-} from './operation.ts';
+import { type OperationVerb, followsSpecification, hasRank, hasRankOfAtLeast, isRollout } from './operation-kinds.ts';
+import { automatic, isAutomatic, isOpen, isUnfinished, type Operation } from './operation.ts';
 import { includesScope } from './scope.ts';
 
 /**
@@ -32,7 +24,7 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
   const count = state.operationCount + 1;
   const id = `${state.identity.name}-${verb}-${count}`;
   const isCovered = (other: Operation): boolean =>
-    followsSpecification(other) ? includesScope(scope, other.scope) : ['delete', 'recover', other.verb].includes(verb);
+    followsSpecification(other) ? includesScope(scope, other.scope) : other.verb === verb || hasRankOfAtLeast(start, 'recovery');
   const superseded = state.operations.filter((other) => isUnfinished(other) && isCovered(other) && !continuesBeside(state, other, verb));
   const supersedes = superseded.length === 0 ? undefined : superseded.map((other) => other.id);
   const operation: Operation = {
@@ -58,9 +50,9 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
  * True if a rollout is not superseded by a new operation of this kind. In a cluster with maintenance windows a scale or repair ends without
  * waiting for a window, so the rollout needs its own operation afterwards.
  */
-export function continuesBeside({ desired }: ClusterState, { verb, phase }: Operation, next: OperationVerb): boolean {
+export function continuesBeside({ desired }: ClusterState, operation: Operation, next: OperationVerb): boolean {
   if (desired.maintenanceSchedule === undefined) return false;
-  return phase === 'Running' && rolloutVerbs.includes(verb) && (next === 'scale' || next === 'repair');
+  return operation.phase === 'Running' && isRollout(operation) && hasRank({ verb: next }, 'urgent');
 }
 
 /** Starts an operation that no person has asked for. Without `changes`, the operation lists its reason as its only change. */
@@ -91,6 +83,6 @@ function forgetOldest(operations: readonly Operation[]): readonly Operation[] {
 
 /** A new operation moves a cluster whose creation had failed back to Provisioning. */
 function phaseAtStart({ phase }: ClusterState, verb: OperationVerb): ClusterState['phase'] {
-  if (verb === 'delete') return 'Deleting';
+  if (hasRank({ verb }, 'deletion')) return 'Deleting';
   return phase === 'Failed' ? 'Provisioning' : phase;
 }

@@ -1,16 +1,13 @@
 import type { ClusterState } from './cluster-state.ts';
-import { isOpen, type MaintenanceVerb, type Operation } from './operation.ts';
+import { type MaintenanceVerb, hasRank, onlyOperationOf, operationVerbs } from './operation-kinds.ts';
+import { isOpen, type Operation } from './operation.ts';
 import { runningSteps } from './plan-parts.ts';
-import type { Step, StepKind } from './step.ts';
+import type { Step } from './step.ts';
 
-export const maintenanceVerbs: readonly MaintenanceVerb[] = ['renew', 'defrag'];
+export const maintenanceVerbs = operationVerbs.filter((verb): verb is MaintenanceVerb => hasRank({ verb }, 'maintenance'));
 
-/** The only step of each maintenance operation. */
-export const maintenanceSteps: Readonly<Record<MaintenanceVerb, StepKind>> = { renew: 'RenewCertificates', defrag: 'DefragmentEtcd' };
-
-/** Returns the verb of the maintenance that runs this kind of step. Undefined for all other steps. */
-export function maintenanceOfStep(kind: StepKind): MaintenanceVerb | undefined {
-  return maintenanceVerbs.find((verb) => maintenanceSteps[verb] === kind);
+export function isMaintenanceStep({ kind }: Pick<Step, 'kind'>): boolean {
+  return hasRank(onlyOperationOf(kind), 'maintenance');
 }
 
 /** Returns the operation of this kind that is Running, Blocked or Cancelling. A cluster has at most one. */
@@ -19,5 +16,5 @@ export function openMaintenance({ operations }: Pick<ClusterState, 'operations'>
 }
 
 export function runningMaintenanceStep(state: Pick<ClusterState, 'steps'>): Step | undefined {
-  return runningSteps(state).find(({ kind }) => maintenanceOfStep(kind) !== undefined);
+  return runningSteps(state).find(isMaintenanceStep);
 }

@@ -1,4 +1,5 @@
 import type { Evidence } from './evidence.ts';
+import { type OperationVerb, followsSpecification, hasRank, isOperationVerb, operationKind } from './operation-kinds.ts';
 import type { Scope } from './scope.ts';
 import type { StepKind } from './step.ts';
 
@@ -7,38 +8,6 @@ import type { StepKind } from './step.ts';
  * keep everything.
  */
 export type OnFailure = 'block' | 'undo' | 'retain';
-
-/**
- * create   creates a cluster
- * apply    applies a changed manifest
- * scale    changes the replicas of one owner
- * replace  removes one Machine, and its owner creates another
- * restart  replaces all Machines of one owner
- * undo     returns to an earlier revision
- * repair   corrects drift, or remediates a Machine beginning with a restart
- * patch    installs system updates on hosts, one at a time
- * renew    renews the control plane's certificates in place
- * defrag   compacts and defragments etcd, and disarms its alarm NOSPACE
- * adopt    takes over a cluster again from the store
- * recover  restores a cluster from a backup
- * delete   removes a cluster
- */
-export type OperationVerb =
-  | 'create'
-  | 'apply'
-  | 'scale'
-  | 'replace'
-  | 'restart'
-  | 'undo'
-  | 'repair'
-  | 'patch'
-  | MaintenanceVerb
-  | 'adopt'
-  | 'recover'
-  | 'delete';
-
-/** Operations that maintain the control plane in place (ADR 35). */
-export type MaintenanceVerb = 'renew' | 'defrag';
 
 /**
  * Running     the plan starts steps
@@ -152,9 +121,6 @@ export function isAutomatic({ actor }: Pick<Operation, 'actor'>): boolean {
   return actor === automatic || actor === autoscaler;
 }
 
-/** Operations that roll out Machines, and so must wait while a rollout is held. Other operations finish regardless. */
-export const rolloutVerbs: readonly OperationVerb[] = ['apply', 'restart', 'undo'];
-
 export const openPhases: readonly OperationPhase[] = ['Running', 'Blocked', 'Cancelling', 'Undoing'];
 
 export function isOpen(operation: Operation): boolean {
@@ -168,13 +134,24 @@ export function isStopped({ phase }: Pick<Operation, 'phase'>): boolean {
 
 const finishedPhases: readonly OperationPhase[] = ['Succeeded', 'Superseded', 'Undone'];
 
-export function isMaintenance(verb: OperationVerb): verb is MaintenanceVerb {
-  return verb === 'renew' || verb === 'defrag';
+/** True if the operation deletes the cluster: a delete, or a create that is being undone. */
+export function isDeleting(operation: Pick<Operation, 'verb' | 'phase'>): boolean {
+  return hasRank(operation, 'deletion') || operation.phase === 'Undoing';
 }
 
-/** False for host patches and maintenance. They work on Machines as these are, so they run beside all other operations. */
-export function followsSpecification({ verb }: Pick<Operation, 'verb'>): boolean {
-  return verb !== 'patch' && !isMaintenance(verb);
+export function isCancellable(operation: Operation): boolean {
+  return isOpen(operation) && operation.phase !== 'Undoing' && operationKind(operation).waysOut.cancel;
+}
+
+/** False if no operation of this ID's kind can be cancelled, such as "demo-delete-3". */
+export function mayBeCancelled(id: string): boolean {
+  const verb = id.split('-').at(-2) ?? '';
+  return !isOperationVerb(verb) || operationKind({ verb }).waysOut.cancel;
+}
+
+/** Returns what the operation does when a step has failed. --on-failure counts only for an operation that can be undone. */
+export function onFailureOf(operation: Operation): OnFailure {
+  return operationKind(operation).waysOut.undo ? operation.onFailure : 'block';
 }
 
 /**

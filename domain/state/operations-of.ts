@@ -1,7 +1,7 @@
 import type { ClusterState } from './cluster-state.ts';
-import { maintenanceOfStep } from './maintenance.ts';
 import { once } from './once.ts';
-import { isOpen, isUnfinished, type Operation, followsSpecification } from './operation.ts';
+import { followsSpecification, onlyOperationOf } from './operation-kinds.ts';
+import { isOpen, isUnfinished, type Operation } from './operation.ts';
 import { ownerOfControlPlane, ownerOf, type Owner } from './owner.ts';
 import { includesOwner, touchesOwner } from './scope.ts';
 import { plannedId, runningSteps, type PlannedStep } from './plan-parts.ts';
@@ -73,6 +73,6 @@ export function runningStepsOf(state: ClusterState, operation: Operation): reado
 }
 
 /** True for the steps of host patches and maintenance, which no other operation takes over. */
-function staysWithOperation({ kind }: Step): boolean {
-  return kind === 'PatchMachine' || maintenanceOfStep(kind) !== undefined;
+export function staysWithOperation({ kind }: Step): boolean {
+  return onlyOperationOf(kind) !== undefined;
 }

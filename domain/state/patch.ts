@@ -1,5 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from './machine.ts';
+import { hasStage } from './operation-kinds.ts';
 import { isOpen, type Operation } from './operation.ts';
 import { unfinishedOperations } from './operations-of.ts';
 import { isStepRunning } from './plan-parts.ts';
@@ -8,7 +9,7 @@ import { hostUpdates } from './step.ts';
 
 /** Returns the patch that is Running, Blocked or Cancelling. A cluster has at most one. */
 export function openPatch({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
-  return operations.find((operation) => operation.verb === 'patch' && isOpen(operation));
+  return operations.find((operation) => hasStage(operation, 'host patches') && isOpen(operation));
 }
 
 /** Returns the Machines that the patch has not updated yet, in order. Machines that leave the cluster need no update. */

@@ -1,5 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import { condition, type Condition } from './conditions.ts';
+import { hasRank } from './operation-kinds.ts';
 import type { Operation } from './operation.ts';
 
 type Pause = NonNullable<ClusterState['paused']>;
@@ -24,5 +25,7 @@ export function pausedConditions({ identity, paused }: ClusterState): readonly C
  * cluster back. A pause that begins after the recovery does apply.
  */
 export function pauseThatHolds({ paused }: ClusterState, operation: Operation | undefined): Pause | undefined {
-  return paused !== undefined && operation?.verb === 'recover' && paused.at <= operation.startedAt ? undefined : paused;
+  return paused !== undefined && operation !== undefined && hasRank(operation, 'recovery') && paused.at <= operation.startedAt
+    ? undefined
+    : paused;
 }

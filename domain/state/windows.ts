@@ -1,14 +1,10 @@
 import type { ClusterState } from './cluster-state.ts';
-import { rolloutVerbs, type Operation, type OperationVerb } from './operation.ts';
+import { isRollout } from './operation-kinds.ts';
+import type { Operation } from './operation.ts';
 import { operationOfOwner, runningStepsOf, unfinishedOperations } from './operations-of.ts';
 import { ownerOfControlPlane, ownersIn, type Owner } from './owner.ts';
 import { includesOwner } from './scope.ts';
 import { concerns, type Wait } from './wait.ts';
-
-/** True for the kinds of operations that wait for maintenance windows. Others end, and leave a rollout for later. */
-export function keepsToWindows(verb: OperationVerb | undefined): boolean {
-  return [...rolloutVerbs, 'patch', 'renew'].some((each) => each === verb);
-}
 
 /** Returns the wait of an owner whose rollout may begin no Machine now, also while it finishes those that it has begun. */
 export function closedWindow({ windows }: ClusterState, owner: Owner): Wait | undefined {
@@ -27,7 +23,7 @@ export function windowWaitOf({ windows }: ClusterState, { id }: Operation): Wait
 
 /** Returns the operation that an owner's rollout belongs to. A scale that runs beside the rollout does not count. */
 export function rolloutOperation(state: ClusterState, owner: Owner): Operation | undefined {
-  const rollout = unfinishedOperations(state).findLast(({ verb, scope }) => rolloutVerbs.includes(verb) && includesOwner(scope, owner));
+  const rollout = unfinishedOperations(state).findLast((operation) => isRollout(operation) && includesOwner(operation.scope, owner));
   return rollout ?? operationOfOwner(state, owner);
 }
 

@@ -5,6 +5,7 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Condition } from '../state/conditions.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { ClusterObservation } from '../state/observation.ts';
+import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { concerns } from '../state/wait.ts';
 import { machinesDown } from './machines-down.ts';
@@ -30,7 +31,7 @@ export function nextForLost(seen: Seen): readonly NextCommand[] {
   const owner = { role: 'control-plane', name: desired.controlPlane.name } as const;
   const operation = currentOperation(state, seen.operation);
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
-  if (phase === 'Deleting' || open?.verb === 'recover') return [];
+  if (phase === 'Deleting' || hasRank(open, 'recovery')) return [];
   if (isMajorityLost(seen)) return [{ subject: owner.name, command: nextForExpired(state) ?? nextWithoutMajority(seen) }];
   // Suggests replacing lost control-plane Machines only if no operation is open, or if the control plane's next change has to wait.
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];

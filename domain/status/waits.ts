@@ -7,7 +7,8 @@ import { needsPerson } from '../remediation/decide-remediation.ts';
 import { joinedControlPlanes } from '../state/machine.ts';
 import { lostMachines } from '../state/lost-machines.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { automatic, isUnfinished, type Operation } from '../state/operation.ts';
+import { hasStage } from '../state/operation-kinds.ts';
+import { automatic, isUnfinished, type Operation, onFailureOf } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { operationOfOwner, runningStepsOf } from '../state/operations-of.ts';
 import { describeOwner, type Owner } from '../state/owner.ts';
@@ -129,14 +130,14 @@ function blockedWait(state: ClusterState, operation: Operation): ExplainedWait {
 
 /** Returns a line that tells the user that a Blocked patch also stops the updates of all other hosts. Empty for other operations. */
 function stoppedHosts(state: ClusterState, operation: Operation): readonly string[] {
-  if (operation.verb !== 'patch') return [];
+  if (!hasStage(operation, 'host patches')) return [];
   const left = machinesToPatch(state, operation).length;
   return [`No other host is patched meanwhile, not even by the schedule. Hosts left in this patch: ${left}`];
 }
 
 /** True if a Blocked operation needs a person's decision. A create with --on-failure=undo or retain usually continues by itself. */
-function waitsForPerson({ steps }: ClusterState, { verb, onFailure }: Operation): boolean {
-  return verb !== 'create' || onFailure === 'block' || steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked');
+function waitsForPerson({ steps }: ClusterState, operation: Operation): boolean {
+  return onFailureOf(operation) === 'block' || steps.some((step) => step.kind === 'DeleteCluster' && step.state === 'Blocked');
 }
 
 /** Returns a Paused wait if the cluster is paused. No notice is sent for it, because a person paused the cluster on purpose. */

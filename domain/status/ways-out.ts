@@ -1,5 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { resultOf } from '../commands/command.ts';
+import { refuseProtected } from '../commands/delete.ts';
 import { replace } from '../commands/replace.ts';
 import { chooseOperation, hostToSkip, resume as decideResume } from '../commands/resume.ts';
 import { scale } from '../commands/scale.ts';
@@ -8,6 +9,7 @@ import { lacksHost } from '../hosts/wait-for-host.ts';
 import { machineDownError } from '../progress/outlast-failure.ts';
 import { sortRemovals, type Removals } from '../progress/take-back.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { describeOwner, findDesired, ownerOf } from '../state/owner.ts';
 import { touchesOwner } from '../state/scope.ts';
@@ -33,6 +35,7 @@ export function waysOutOf(state: ClusterState, operation: Operation): readonly s
     ...nextForBlocked(state.identity.name, operation, {
       removals: sortRemovals(state, operation),
       mayAbort: isAbortAccepted(state, operation),
+      mayDelete: refuseProtected(state) === undefined,
       ...defined({ host: hostToSkip(state, operation) }),
       ...(isOnly ? {} : { operation: operation.id }),
     }),
@@ -56,6 +59,8 @@ type Known = {
   readonly removals?: Removals;
   /** True if the cluster workflow would accept `--abort`. Undefined counts as true. */
   readonly mayAbort?: boolean;
+  /** False if the cluster is protected from deletion. */
+  readonly mayDelete?: boolean;
   /** Name of the Machine that `--skip` leaves out of a patch. */
   readonly host?: string;
   /** ID of the operation, if the command has to name it. */
@@ -65,7 +70,7 @@ type Known = {
 export function nextForBlocked(
   cluster: string,
   { verb, evidence }: Pick<Operation, 'verb' | 'evidence'>,
-  { removals, mayAbort = true, host, operation }: Known = {},
+  { removals, mayAbort = true, mayDelete = true, host, operation }: Known = {},
 ): readonly string[] {
   const resume = `slipway resume ${operation === undefined ? `cluster ${cluster}` : `operation ${operation}`}`;
   const { step, phase } = evidence ?? {};
@@ -74,32 +79,14 @@ export function nextForBlocked(
     `${resume} --retry   (tries again from where it stopped)`,
     ...(step !== undefined && phase !== undefined && isSkippable(phase) ? [`${resume} --skip   (skips the phase: ${phase})`] : []),
   ];
-  switch (verb) {
-    case 'delete':
-    case 'repair':
-    case 'adopt':
-    case 'recover':
-      return goOn;
-    case 'patch':
-      return [
-        ...goOn,
-        ...(host === undefined ? [] : [`${resume} --skip   (continues without Machine ${host})`]),
-        `${resume} --abort   (patches no more hosts)`,
-      ];
-    case 'renew':
-    case 'defrag':
-      return [...goOn, `${resume} --abort   (ends the operation)`];
-    case 'create':
-      return [...goOn, `slipway delete cluster ${cluster}   (removes everything)`];
-    case 'apply':
-    case 'scale':
-    case 'replace':
-    case 'restart':
-    case 'undo':
-      return mayAbort
-        ? [...goOn, `${resume} --abort   (${['restores the earlier specification', ...outlook(removals)].join('; ')})`]
-        : goOn;
-  }
+  const { abort, undo } = operationKind({ verb }).waysOut;
+  const advice = mayAbort && abort.action !== 'refuse' ? abort.advice : undefined;
+  return [
+    ...goOn,
+    ...(host === undefined ? [] : [`${resume} --skip   (continues without Machine ${host})`]),
+    ...(advice === undefined ? [] : [`${resume} --abort   (${[advice, ...outlook(removals)].join('; ')})`]),
+    ...(undo && mayDelete ? [`slipway delete cluster ${cluster}   (removes everything)`] : []),
+  ];
 }
 
 /** Returns the commands that resume a cancelled or failed operation, or return to the state before it. */
@@ -107,7 +94,8 @@ export function nextForCancelled(state: ClusterState, operation: Operation): rea
   const cluster = state.identity.name;
   const goOn = commandsToGoOn(state, operation);
   const apply = 'slipway apply -f FILE   (the same manifest again: continues the operation)';
-  if (operation.verb === 'create') return [apply, `slipway delete cluster ${cluster}   (removes everything)`];
+  if (operationKind(operation).waysOut.undo && refuseProtected(state) === undefined)
+    return [apply, `slipway delete cluster ${cluster}   (removes everything)`];
   const isMeant = chooseOperation(state, { how: 'abort', actor }) === operation;
   const abort = `slipway resume ${isMeant ? `cluster ${cluster}` : `operation ${operation.id}`} --abort   (restores the earlier specification)`;
   return [...(goOn.length > 0 ? goOn : [apply]), ...(isAbortAccepted(state, operation) ? [abort] : [])];
@@ -118,35 +106,21 @@ export function nextForCancelled(state: ClusterState, operation: Operation): rea
  * it.
  */
 function commandsToGoOn(state: ClusterState, { verb, scope = [] }: Operation): readonly string[] {
-  const cluster = state.identity.name;
-  switch (verb) {
+  const { again } = operationKind({ verb }).waysOut;
+  if (typeof again === 'object') return [`slipway ${again.begin} cluster/${state.identity.name}   (${again.advice})`];
+  switch (again) {
     case 'scale':
       return scope.flatMap((owner) => {
         const replicas = findDesired(state.desired, owner)?.replicas;
         if (replicas === undefined || resultOf(scale(state, { owner, replicas, actor }, 0)) !== 'resumed') return [];
         return [`slipway scale ${describeOwner(owner)} --replicas ${replicas}   (continues the operation)`];
       });
-    case 'replace':
+    case 'delete machine':
       return state.machines
         .filter((machine) => machine.deletion !== undefined && touchesOwner(scope, ownerOf(machine)))
         .filter(({ name }) => resultOf(replace(state, { machine: name, actor }, 0)) === 'started')
         .map(({ name }) => `slipway delete machine ${name}   (continues the operation)`);
-    case 'recover':
-      return [`slipway recover cluster/${cluster}   (begins again)`];
-    case 'patch':
-      return [`slipway host patch cluster/${cluster}   (begins again; hosts without updates are not drained)`];
-    case 'renew':
-      return [`slipway certs renew cluster/${cluster}   (begins again)`];
-    case 'defrag':
-      return [`slipway etcd defrag cluster/${cluster}   (begins again)`];
-    case 'delete':
-      return [`slipway delete cluster ${cluster}   (continues the operation)`];
-    case 'create':
     case 'apply':
-    case 'restart':
-    case 'undo':
-    case 'repair':
-    case 'adopt':
       return [];
   }
 }

@@ -5,6 +5,7 @@ import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
 import { nextAddresses } from '../../domain/network/allocation.ts';
 import type { MachinePlaces } from '../../domain/network/reach.ts';
 import { existingMachines } from '../../domain/state/breakfix.ts';
+import { isDeleting } from '../../domain/state/operation.ts';
 import { addMachines, bump } from '../../domain/state/update-state.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -27,7 +28,7 @@ import { servingHost } from '../../domain/state/serving-host.ts';
  */
 export async function ensureMachinesNamed(inbox: ClusterInbox, surge: readonly PlannedSurge[] = []): Promise<readonly Wait[]> {
   const state = inbox.current();
-  const running = state.operations.filter(({ phase, verb }) => phase === 'Running' && verb !== 'delete');
+  const running = state.operations.filter((operation) => operation.phase === 'Running' && !isDeleting(operation));
   if (running.length === 0) return [];
   try {
     await allocateFor(inbox, { surge });

@@ -1,4 +1,5 @@
 import { ActivityFailure, isCancellation, log } from '@temporalio/workflow';
+import { isDeleting } from '../../domain/state/operation.ts';
 import { endFailure, recordFailure, failurePauseMs } from '../../domain/status/record-failure.ts';
 import type { Chore } from '../../domain/state/failure.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
@@ -59,7 +60,8 @@ export function blockUnrecorded(
 ): ClusterState {
   // Operations that were accepted after the rejected save keep running.
   const refused = state.operations.filter(
-    ({ id, phase, verb }) => phase === 'Running' && verb !== 'delete' && unrecorded.operations.some((operation) => operation.id === id),
+    ({ id, phase, verb }) =>
+      phase === 'Running' && !isDeleting({ phase, verb }) && unrecorded.operations.some((operation) => operation.id === id),
   );
   return refused.reduce(
     (before, operation) => blockOperation(withOperation(before, { ...operation, onFailure: 'block' }), operation.id, evidence),

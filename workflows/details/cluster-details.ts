@@ -5,6 +5,7 @@ import type { Machine } from '../../domain/state/machine.ts';
 import type { Evidence } from '../../domain/state/evidence.ts';
 import type { Operation } from '../../domain/state/operation.ts';
 import type { Wait } from '../../domain/state/wait.ts';
+import { waysOutOf } from '../../domain/status/ways-out.ts';
 import { clusterWorkflowId } from '../contracts/messages.ts';
 import { moment, paragraphs, plain, table, verbatim, workflowLink } from './markdown.ts';
 
@@ -66,17 +67,8 @@ function describeEvidence(state: ClusterState, operation: Operation, evidence: E
   );
 }
 
-function howToGoOn({ identity, operations }: ClusterState, operation: Operation): string {
-  const { id } = operation;
-  const cluster = identity.name;
-  const isOnly = operations.filter(({ phase }) => phase === 'Blocked').length === 1;
-  const resume = `slipway resume ${isOnly ? `cluster/${cluster}` : `operation/${id}`}`;
-  const commands = [
-    `${resume} --retry   # retry the failed step`,
-    `${resume} --skip    # skip it, if it is a wait, a drain or an add-on`,
-    `${resume} --abort   # return the cluster to its state before the operation`,
-    `slipway describe cluster ${cluster}`,
-  ];
+function howToGoOn(state: ClusterState, operation: Operation): string {
+  const commands = [...waysOutOf(state, operation), `slipway describe cluster ${state.identity.name}`];
   return paragraphs(
     waitsForHost(operation)
       ? 'The operation continues by itself once a host is free. Until then a person may decide:'

@@ -5,10 +5,10 @@ import { currentOperation, type ClusterState } from '../../../../domain/state/cl
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { markToGo } from '../../../../domain/commands/replace.ts';
 import type { Machine, MachinePhase } from '../../../../domain/state/machine.ts';
-import type { OperationVerb } from '../../../../domain/state/operation.ts';
 import { nameMissingMachines } from '../../../../domain/plan/name-machines.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { replicasToName } from '../../../../domain/plan/beside-blocked.ts';
+import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
 import type { Step, StepKind } from '../../../../domain/state/step.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';

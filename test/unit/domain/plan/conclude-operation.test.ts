@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { concludeOperation, concludeOperations } from '../../../../domain/plan/conclude-operation.ts';
 import { currentOperation, type ClusterPhase, type ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { OnFailure, OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
+import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
+import type { OnFailure, OperationPhase } from '../../../../domain/state/operation.ts';
 import type { StepPlan } from '../../../../domain/plan/step-plan.ts';
 import type { Step } from '../../../../domain/state/step.ts';
 import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';

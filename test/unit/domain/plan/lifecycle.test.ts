@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { OperationVerb } from '../../../../domain/state/operation.ts';
 import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { createMachines } from '../../../../domain/plan/lifecycle.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { withOperations, clusterWith, machine } from '../support/clusters.ts';
 import { newestOperation } from '../support/newest-operation.ts';

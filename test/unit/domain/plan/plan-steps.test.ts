@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { remediate } from '../../../../domain/commands/remediate.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
+import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
+import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';

@@ -6,7 +6,8 @@ import { currentOperation, type ClusterState } from '../../../../domain/state/cl
 import { forgetJournaled } from '../../../../domain/journal/journal.ts';
 import type { MachinePhase } from '../../../../domain/state/machine.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';
-import type { OperationPhase, OperationVerb } from '../../../../domain/state/operation.ts';
+import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
+import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
 import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { blockNewest } from '../support/newest-operation.ts';
