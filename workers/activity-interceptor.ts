@@ -4,8 +4,10 @@ import type { ActivityExecuteInput, ActivityInboundCallsInterceptor, Next } from
 import { latestProgress } from '../activities/runtime/progress.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
 import type * as workflows from '../workflows/all.ts';
+import type { StepKind } from '../domain/state/step.ts';
+import type { StepInput } from '../domain/steps/step-input.ts';
+import { type WorkflowOf, allStepKinds, stepKinds } from '../domain/steps/step-kinds.ts';
 import type { FailureDetails } from '../workflows/details/evidence.ts';
-import { stepWorkflowTypes } from '../workflows/contracts/contracts.ts';
 import { retriedSignal } from '../workflows/contracts/messages.ts';
 import { HostsOrderedError } from '../activities/provisioner/errors.ts';
 
@@ -13,8 +15,13 @@ const heartbeatMs = 2000;
 const maxMessage = 4000;
 const tellMs = 2000;
 
-/** Workflow types of steps. `satisfies` checks at compile time that the workflow bundle exports each of them. */
-const steps: readonly string[] = Object.values(stepWorkflowTypes) satisfies (keyof typeof workflows)[];
+/** A kind of step if the bundle exports its workflow, and that takes its input. */
+type Served = {
+  [Kind in StepKind]: (typeof workflows)[WorkflowOf<Kind>] extends (input: StepInput<Kind>) => unknown ? Kind : never;
+}[StepKind];
+
+/** Workflow types of steps. */
+const steps: readonly string[] = (allStepKinds satisfies readonly Served[]).map((kind) => stepKinds[kind].workflow);
 
 /**
  * Intercepts every activity to send heartbeats, so that Temporal notices a killed worker within seconds. It also strips secrets, causes and

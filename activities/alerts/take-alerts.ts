@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { alertedMachines, readAlertLabels } from '../../domain/remediation/find-alerted.ts';
-import { actionFor } from '../../domain/remediation/rules.ts';
+import { actionFor } from '../../domain/signals/rules.ts';
 import { alertKey, type AlertReport, type MachineAlert } from '../../domain/state/alert.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import type { ClusterRecords } from '../store/cluster-records.ts';

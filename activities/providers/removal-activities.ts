@@ -15,7 +15,7 @@ import { shareReads, readBoundClaims } from '../kubernetes/read-data.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
-import type { HostFate } from '../../domain/remediation/host-fate.ts';
+import type { HostFate } from '../../domain/steps/host-fate.ts';
 
 const pollMs = 1000;
 

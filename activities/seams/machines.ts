@@ -5,7 +5,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { ClusterScope } from './cluster-scope.ts';
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
-import type { HostFate } from '../../domain/remediation/host-fate.ts';
+import type { HostFate } from '../../domain/steps/host-fate.ts';
 
 export type MachineReference = { readonly machine: string; readonly machineUid: string };
 

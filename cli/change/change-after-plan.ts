@@ -3,6 +3,7 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Caller } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
 import { type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
+import { destroys } from '../../domain/steps/step-kinds.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
@@ -39,7 +40,7 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   if (flags.dryRun === true) return writeData(text);
   writeStory(text);
   const agreement = agreeToLose(plan, flags);
-  const removes = plan.steps.some(({ kind }) => kind === 'RemoveMachine') || agreement.mayLose !== undefined;
+  const removes = plan.steps.some((step) => destroys(step, 'Machine')) || agreement.mayLose !== undefined;
   const uninstalls = { question: `Uninstall Helm releases of cluster ${cluster}?`, harm: 'uninstalls Helm releases' };
   const asks = alwaysAsks ?? (!removes && uninstallsReleases(plan) ? uninstalls : undefined);
   const { question = `Remove Machines of cluster ${cluster}?`, harm = 'removes Machines' } = asks ?? {};

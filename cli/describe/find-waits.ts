@@ -1,6 +1,7 @@
 import { mayLeaveOutBlocked, waitToCut } from '../../domain/commands/resume.ts';
 import { operationServedBy } from '../../domain/state/operations-of.ts';
-import { draining, type SkippedPhase, type Step } from '../../domain/state/step.ts';
+import type { SkippedPhase, Step } from '../../domain/state/step.ts';
+import { draining } from '../../domain/steps/step-kinds.ts';
 import { ConflictError } from '../errors.ts';
 import { fetchProgress, type Progress } from '../follow/progress.ts';
 import type { TemporalSession } from '../temporal/session.ts';

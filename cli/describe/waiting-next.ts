@@ -1,13 +1,14 @@
 import { defined } from '../../api/defined.ts';
 import { waitToCut } from '../../domain/commands/resume.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
-import { draining, type Step } from '../../domain/state/step.ts';
+import type { Step } from '../../domain/state/step.ts';
 import { causeOf } from '../../domain/state/wait.ts';
 import { nextForHeld } from '../../domain/status/held-machines.ts';
 import { nextForLost, type NextCommand } from '../../domain/status/lost-next.ts';
 import type { ExplainedWait } from '../../domain/status/waiting.ts';
 import { findWaits } from '../../domain/status/waits.ts';
 import { nextForRemoval } from '../../domain/status/ways-out.ts';
+import { draining, stepKinds } from '../../domain/steps/step-kinds.ts';
 import { describeWaits } from '../follow/activity-text.ts';
 import type { Progress } from '../follow/progress.ts';
 import { stepVerb } from '../render/step-label.ts';
@@ -64,7 +65,7 @@ function removalWaits(progress: Progress): readonly ExplainedWait[] {
       {
         kind: 'Draining',
         subject: step.machine,
-        what: `the ${step.kind === 'RemoveMachine' ? 'removal' : stepVerb(step)} of Machine ${step.machine}`,
+        what: `the ${stepKinds[step.kind].shown.noun ?? stepVerb(step)} of Machine ${step.machine}`,
         reasons: [reason],
         since,
         ...(limitMs > 0 ? { until: since + limitMs } : {}),

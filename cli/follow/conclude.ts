@@ -1,4 +1,4 @@
-import { sortRemovals } from '../../domain/progress/take-back.ts';
+import { sortRemovals } from '../../domain/steps/take-back.ts';
 import { hasRank } from '../../domain/state/operation-kinds.ts';
 import type { Operation } from '../../domain/state/operation.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';

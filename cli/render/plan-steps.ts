@@ -2,47 +2,13 @@ import { stepWarnings } from '../../domain/plan/cluster-plan.ts';
 import { reportsGivenUpData } from '../../domain/plan/decide-disruption.ts';
 import type { ProjectedStep } from '../../domain/plan/project-step.ts';
 import { describeMembership } from '../../domain/quorum/membership.ts';
-import type { StepKind } from '../../domain/state/step.ts';
-import { adding, findStages, mainSteps, versionsOf, type Task } from '../views/plan-stages.ts';
-import { counted, nameSome, segment, type Line, type Style } from './text.ts';
+import { destroys, stepKinds } from '../../domain/steps/step-kinds.ts';
+import { findStages, mainSteps, versionsOf, type Task, addsMachine } from '../views/plan-stages.ts';
+import { counted, nameSome, segment, type Line } from './text.ts';
 import { renderTree, type TreeNode } from './tree.ts';
 import type { Paragraph } from './wrap.ts';
 
-const marks: Readonly<Record<StepKind, { readonly mark: string; readonly style: Style; readonly verb: string }>> = {
-  EnsureInfrastructure: { mark: '+', style: 'green', verb: 'prepare network, endpoint and keys' },
-  ProvisionMachine: { mark: '+', style: 'green', verb: 'provision' },
-  InitControlPlane: { mark: '+', style: 'green', verb: 'kubeadm init' },
-  PrepareControlPlane: { mark: '+', style: 'green', verb: 'prepare to join the control plane' },
-  JoinControlPlane: { mark: '+', style: 'green', verb: 'join the control plane' },
-  JoinWorker: { mark: '+', style: 'green', verb: 'join' },
-  InstallAddons: { mark: '+', style: 'green', verb: 'apply the add-ons' },
-  AwaitResourceSets: { mark: '~', style: 'yellow', verb: 'wait for the workloads of ClusterResourceSets' },
-  InstallRelease: { mark: '+', style: 'green', verb: 'install or upgrade the Helm release' },
-  UninstallRelease: { mark: '-', style: 'red', verb: 'uninstall the Helm release, with its volumes' },
-  StopControlPlane: { mark: '-', style: 'red', verb: 'stop the remains of the old control plane' },
-  RestoreControlPlane: { mark: '+', style: 'green', verb: 'restore the control plane from the backup' },
-  TakeBackup: { mark: '+', style: 'green', verb: 'take a backup' },
-  UploadConfig: { mark: '~', style: 'yellow', verb: "upload kubeadm's configuration" },
-  UpgradeMachine: { mark: '~', style: 'yellow', verb: 'upgrade in place' },
-  UpgradeAddons: { mark: '~', style: 'yellow', verb: 'upgrade CoreDNS, kube-proxy and flannel' },
-  UpdateNodes: { mark: '~', style: 'yellow', verb: 'bring labels and taints of Nodes up to date' },
-  ConfigureDetector: { mark: '~', style: 'yellow', verb: 'install or remove node-problem-detector on Machines' },
-  ConfigureEgress: { mark: '~', style: 'yellow', verb: 'set the proxy and registries on Machines, and restart containerd' },
-  ConfigureLogin: { mark: '~', style: 'yellow', verb: 'set the login by OIDC; API servers that had none restart, one at a time' },
-  RotateSecretsKey: { mark: '~', style: 'yellow', verb: 'rotate the key that encrypts Secrets, and rewrite all Secrets' },
-  RemoveMachine: { mark: '-', style: 'red', verb: 'remove' },
-  UncordonNode: { mark: '~', style: 'yellow', verb: 'uncordon its Node' },
-  RestartMachine: { mark: '~', style: 'yellow', verb: 'restart' },
-  PatchMachine: { mark: '~', style: 'yellow', verb: 'if it has updates: drain, update, reboot if required, uncordon' },
-  UpdateImage: { mark: '~', style: 'yellow', verb: 'drain, boot the new image once, keep it if the Node is Ready' },
-  RenewCertificates: { mark: '~', style: 'yellow', verb: "renew the control plane's certificates" },
-  DefragmentEtcd: { mark: '~', style: 'yellow', verb: 'compact and defragment etcd' },
-  RemoveEtcdMember: { mark: '-', style: 'red', verb: 'remove an etcd member without a Machine' },
-  DeleteCluster: { mark: '-', style: 'red', verb: 'delete everything' },
-};
-
-/** Steps whose reasons only explain the order, which the summary shows by itself. */
-const routine: ReadonlySet<StepKind> = new Set([...adding, 'EnsureInfrastructure', 'InstallAddons', 'UploadConfig', 'UpgradeAddons']);
+const styles = { '+': 'green', '~': 'yellow', '-': 'red' } as const;
 
 const warnings: ReadonlySet<string> = new Set(Object.values(stepWarnings));
 
@@ -62,8 +28,8 @@ function measureTask(task: Task) {
   const main = mainSteps(task);
   return {
     kinds: [...new Set(main.map(({ kind }) => kind))],
-    added: machinesOf(task.filter(({ kind }) => adding.has(kind))).length,
-    existing: machinesOf(task.filter(({ kind }) => !adding.has(kind))).length,
+    added: machinesOf(task.filter(({ kind }) => addsMachine(kind))).length,
+    existing: machinesOf(task.filter(({ kind }) => !addsMachine(kind))).length,
     atOnce: Math.max(...[...Map.groupBy(main, ({ round }) => round).values()].map(({ length }) => length)),
     from: versionsOf(task, 'from'),
     to: versionsOf(task, 'to'),
@@ -73,14 +39,15 @@ function measureTask(task: Task) {
 /** Describes a task. `steps` has its steps and those of the pools that do the same. */
 function describeTask(task: Task, steps: readonly ProjectedStep[]): readonly Paragraph[] {
   const [{ kind, owner, release }] = task;
-  const { mark, style, verb } = marks[kind];
+  const { mark, plan: verb } = stepKinds[kind].shown;
+  const style = styles[mark];
   if (owner === undefined) {
     return [{ lead: `${mark} `, text: release === undefined ? verb : `${release}: ${verb}`, style }, ...describeReasons(task, '    ')];
   }
   const owners = [...new Set(steps.flatMap((step) => step.owner ?? []))];
   const subject = owners.length === 1 ? owner : `each of ${owners.length} pools`;
-  const parts = [...new Set(mainSteps(task).map((step) => adding.has(step.kind)))].map((isNew) =>
-    steps.filter((step) => adding.has(step.kind) === isNew),
+  const parts = [...new Set(mainSteps(task).map((step) => addsMachine(step.kind)))].map((isNew) =>
+    steps.filter((step) => addsMachine(step.kind) === isNew),
   );
   const heading = parts.length > 1 ? ({ lead: '± ', style: 'yellow' } as const) : { lead: `${mark} `, style };
   return [
@@ -96,7 +63,9 @@ function describeWork(task: Task): string {
   const count = Math.max(added, existing);
   const amounts = [
     ...(added === 0 ? [] : [`add ${counted(added, 'Machine')}`]),
-    ...(existing === 0 ? [] : [`${kinds.includes('RemoveMachine') ? 'remove' : 'change'} ${counted(existing, 'Machine')}`]),
+    ...(existing === 0
+      ? []
+      : [`${kinds.some((kind) => destroys({ kind }, 'Machine')) ? 'remove' : 'change'} ${counted(existing, 'Machine')}`]),
   ];
   const pace = atOnce === 1 ? 'one at a time' : `up to ${Math.min(atOnce, count)} at a time`;
   const versions = [...new Set([from.join(', '), to.join(', ')])].filter((text) => text !== '');
@@ -109,15 +78,15 @@ function describePart(steps: readonly ProjectedStep[]): readonly Paragraph[] {
   const kinds = [...new Set(steps.map(({ kind }) => kind))];
   const [first] = kinds;
   if (first === undefined) return [];
-  const verbs = kinds.map((kind) => (kind === 'PrepareControlPlane' ? 'prepare' : marks[kind].verb)).join(', ');
-  const text = adding.has(first) ? verbs : `${verbs}: ${nameSome(machinesOf(steps))}`;
-  return [{ lead: `    ${marks[first].mark} `, text }, ...describeReasons(steps, '      ')];
+  const verbs = kinds.map((kind) => stepKinds[kind].shown.short ?? stepKinds[kind].shown.plan).join(', ');
+  const text = addsMachine(first) ? verbs : `${verbs}: ${nameSome(machinesOf(steps))}`;
+  return [{ lead: `    ${stepKinds[first].shown.mark} `, text }, ...describeReasons(steps, '      ')];
 }
 
 /** Gives each reason once, and names its Machines unless it holds for all. Leaves out the losses and warnings above. */
 function describeReasons(steps: readonly ProjectedStep[], lead: string): readonly Paragraph[] {
   const given = steps
-    .filter(({ kind }) => !routine.has(kind))
+    .filter(({ kind }) => stepKinds[kind].shown.isRoutine !== true)
     .flatMap((step) =>
       step.reasons.filter((reason) => !warnings.has(reason) && !reportsGivenUpData(reason)).map((reason) => ({ ...step, reason })),
     );
@@ -157,11 +126,11 @@ export function listSteps(steps: readonly ProjectedStep[]): readonly Line[] {
 }
 
 function stepRow(step: ProjectedStep): TreeNode {
-  const { mark, style, verb } = marks[step.kind];
+  const { mark, plan: verb } = stepKinds[step.kind].shown;
   const { quorum } = step;
   return {
     cells: [
-      segment(`${mark} ${step.machine ?? step.release ?? 'cluster'}`, style),
+      segment(`${mark} ${step.machine ?? step.release ?? 'cluster'}`, styles[mark]),
       segment(verb),
       segment(quorum === undefined ? '' : describeChange(quorum)),
       segment(step.reasons.join('; '), 'dim'),

@@ -1,7 +1,7 @@
-import { stepWarnings, type ClusterPlan } from '../../domain/plan/cluster-plan.ts';
+import { stepWarnings, type ClusterPlan, countLostMachines } from '../../domain/plan/cluster-plan.ts';
 import { reportsGivenUpData } from '../../domain/plan/decide-disruption.ts';
 import { describeClaims } from '../../domain/state/machine-data.ts';
-import type { StepKind } from '../../domain/state/step.ts';
+import { allStepKinds, destroys, stepKinds } from '../../domain/steps/step-kinds.ts';
 import { describeMinor, minorsBetween, readVersion } from '../../domain/version/minors.ts';
 import type { DataLossFlags } from '../flags.ts';
 import { planWidth, type PlanOutputFlags } from '../output.ts';
@@ -57,18 +57,12 @@ function headline({ action, reasons, steps, waiting, drift = [] }: ClusterPlan):
   }
 }
 
-/** Steps that a plan counts, because they cost or lose something. */
-const notable: readonly (readonly [StepKind, noun: string, fate: string])[] = [
-  ['ProvisionMachine', 'Machine', 'made'],
-  ['RemoveMachine', 'Machine', 'removed'],
-  ['UpgradeMachine', 'Machine', 'upgraded in place'],
-  ['UninstallRelease', 'Helm release', 'uninstalled'],
-];
-
+/** Counts the subjects of the steps that cost or lose something. */
 export function countSteps({ steps }: ClusterPlan): readonly string[] {
-  return notable.flatMap(([wanted, noun, fate]) => {
+  return allStepKinds.flatMap((wanted) => {
+    const { total } = stepKinds[wanted].shown;
     const { size } = new Set(steps.filter(({ kind }) => kind === wanted).map(({ machine, release }) => machine ?? release));
-    return size === 0 ? [] : [`${counted(size, noun)} ${fate}`];
+    return total === undefined || size === 0 ? [] : [`${counted(size, total[0])} ${total[1]}`];
   });
 }
 
@@ -83,7 +77,7 @@ export function describeRisks(plan: ClusterPlan, flags: DataLossFlags): readonly
     ...steps.flatMap(({ machine, reasons }) => reasons.filter(reportsGivenUpData).map((reason) => loss(`${machine}: ${reason}`))),
     ...describeData(plan, flags),
     ...steps.flatMap(({ kind, release }) =>
-      kind === 'UninstallRelease' ? loss(`Helm release ${release} is uninstalled, with its volumes`) : [],
+      destroys({ kind }, 'Helm release') ? loss(`Helm release ${release} is uninstalled, with its volumes`) : [],
     ),
     ...describeShrinking(plan),
     ...describeNoReturn(plan),
@@ -110,8 +104,7 @@ function describeData({ data = [] }: ClusterPlan, { allowDataLoss }: DataLossFla
 
 function describeShrinking({ steps }: ClusterPlan): readonly Paragraph[] {
   const shrinking = [...Map.groupBy(steps, ({ role, owner }) => `${role}/${owner}`).values()].flatMap((own) => {
-    const count = (wanted: StepKind): number => own.filter(({ kind }) => kind === wanted).length;
-    const lost = count('RemoveMachine') - count('ProvisionMachine');
+    const lost = countLostMachines(own);
     return lost > 0 ? [{ owner: own[0]?.owner, lost }] : [];
   });
   return [...Map.groupBy(shrinking, ({ lost }) => lost)].map(([lost, same]) =>
@@ -121,7 +114,7 @@ function describeShrinking({ steps }: ClusterPlan): readonly Paragraph[] {
 
 /** Warns if control planes are replaced by those of a newer minor version. For an upgrade in place, the planner marks the step. */
 function describeNoReturn({ steps }: ClusterPlan): readonly Paragraph[] {
-  const own = steps.filter(({ role, kind }) => role === 'control-plane' && kind !== 'UpgradeMachine');
+  const own = steps.filter(({ role, kind }) => role === 'control-plane' && stepKinds[kind].onMachine !== 'upgrade');
   const brought = versionsOf(own, 'to').map(readVersion);
   const left = versionsOf(own, 'from')
     .map(readVersion)

@@ -1,13 +1,13 @@
 import type { ProjectedStep } from '../../domain/plan/project-step.ts';
 import type { StepKind } from '../../domain/state/step.ts';
+import { destroys, workOf } from '../../domain/steps/step-kinds.ts';
 
 /** Steps that a plan shows as one entry: the same work on the Machines of an owner, or one step without a Machine. */
 export type Task = readonly [ProjectedStep, ...ProjectedStep[]];
 
-/** Steps that run ahead of their turn, because they do not change the running cluster. */
-const preparing: ReadonlySet<StepKind> = new Set(['ProvisionMachine', 'PrepareControlPlane']);
-
-export const adding: ReadonlySet<StepKind> = new Set([...preparing, 'InitControlPlane', 'JoinControlPlane', 'JoinWorker']);
+export function addsMachine(kind: StepKind): boolean {
+  return workOf(kind).adds !== undefined;
+}
 
 /** Groups a plan's steps into stages that follow each other. The tasks of one stage overlap in time, and are sorted by their start. */
 export function findStages(steps: readonly ProjectedStep[]): readonly (readonly Task[])[] {
@@ -27,7 +27,7 @@ export function findStages(steps: readonly ProjectedStep[]): readonly (readonly 
 
 function findTasks(steps: readonly ProjectedStep[]): readonly Task[] {
   const related = Map.groupBy(steps, ({ kind, role, owner }, index) =>
-    owner === undefined ? index : `${role}/${owner}/${adding.has(kind) || kind === 'RemoveMachine' ? '' : kind}`,
+    owner === undefined ? index : `${role}/${owner}/${addsMachine(kind) || destroys({ kind }, 'Machine') ? '' : kind}`,
   );
   return [...related.values()].flatMap(splitByVersion);
 }
@@ -51,7 +51,7 @@ function beginsNextVersion(task: Task, { to, machine }: ProjectedStep): boolean 
 
 /** Returns the steps that decide a task's place in the plan and its pace. */
 export function mainSteps(task: Task): readonly ProjectedStep[] {
-  const main = task.filter(({ kind }) => !preparing.has(kind));
+  const main = task.filter(({ kind }) => workOf(kind).adds !== 'ahead');
   return main.length === 0 ? task : main;
 }
 

@@ -1,6 +1,7 @@
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { describeMember, isMemberOf, type EtcdMember } from '../quorum/etcd-member.ts';
-import { draining, type Step } from '../state/step.ts';
+import type { Step } from '../state/step.ts';
+import { draining } from '../steps/step-kinds.ts';
 
 export type SnapshotMachine = Pick<Machine, 'name' | 'address' | 'role' | 'phase' | 'deletion'>;
 

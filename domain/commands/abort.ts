@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { sortRemovals, takeBack } from '../progress/take-back.ts';
+import { sortRemovals, takeBack } from '../steps/take-back.ts';
 import { noWayBack, noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState, FieldOverride } from '../state/cluster-state.ts';

@@ -1,7 +1,7 @@
 import { compareDesired, type DesiredChange } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { addonsHash, loginHash, publishedBefore } from '../rollout/published.ts';
+import { addonsHash, publishedBefore } from '../rollout/published.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { continuesBeside, startOperation, type OperationStart } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
@@ -110,9 +110,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
   // Records that the encryption key of Secrets is changing. Otherwise, if the user reverted a rotation half-way, the planner would see no
   // change and would not re-encrypt the Secrets.
   const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);
-  // The same holds for a ClusterLogin that only some API servers have got.
-  const isOtherLogin = loginHash(desired.oidc) !== loginHash(state.desired.oidc);
-  const published = { ...before, ...(isOtherKey && { secretsKey: 'changing' }), ...(isOtherLogin && { login: 'changing' }) };
+  const published = { ...before, ...(isOtherKey && { secretsKey: 'changing' }) };
   const words = wordsThatCount({ ...state, desired });
   const { skipped = [], ...rest } = state;
   const leaving = new Set(state.machines.filter((machine) => machine.phase === 'Deleting').map(({ name }) => name));

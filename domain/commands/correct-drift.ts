@@ -1,12 +1,12 @@
+import { planInPlace } from '../plan/plan-in-place.ts';
+import { leftCordoned } from '../progress/cordons.ts';
 import { startAutomatic } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Drift } from '../state/control-plane-health.ts';
 import { forgetDrift } from '../state/forget-health.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { ownerOfControlPlane, ownerOf } from '../state/owner.ts';
-import { leftCordoned } from '../state/patch.ts';
 import type { StepKind } from '../state/step.ts';
-import { planInPlace } from '../rollout/control-plane-rollout.ts';
 import { publishedBefore } from '../rollout/published.ts';
 import { mayRemediate } from '../remediation/decide-remediation.ts';
 import { isWaitingForWindow } from '../state/windows.ts';

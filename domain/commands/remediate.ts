@@ -1,13 +1,13 @@
 import type { RemediationAction } from '../../api/remediation.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
-import { keepMachine } from '../progress/take-back.ts';
+import { keepMachine } from '../steps/take-back.ts';
 import { replacementsBefore } from '../remediation/attempts.ts';
 import { decideLateStart, decideRemediation, isRemediable, mayRemediate } from '../remediation/decide-remediation.ts';
-import { endRemediation, replaceRemediation } from '../remediation/record-remediation.ts';
+import { endRemediation, replaceRemediation } from '../state/record-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
-import { expireAlerts } from '../remediation/alerts.ts';
-import { machinesToRemediate, signalsOf, type SeenSignal } from '../remediation/signals.ts';
-import { isWellAgain } from '../remediation/well-again.ts';
+import { expireAlerts } from '../signals/alerts.ts';
+import { machinesToRemediate, signalsOf, type SeenSignal } from '../signals/signals.ts';
+import { isWellAgain } from '../signals/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';

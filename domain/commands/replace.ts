@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { isReplaceableBeside } from '../plan/beside-blocked.ts';
-import { confirmReplacement } from '../remediation/well-again.ts';
+import { confirmReplacement } from '../signals/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine, MachineDeletion } from '../state/machine.ts';

@@ -1,17 +1,17 @@
 import { defined } from '../../api/defined.ts';
-import { passHost } from '../progress/record-patch.ts';
+import { passHost } from '../steps/record-patch.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation, OperationDecision, OperationPhase } from '../state/operation.ts';
 import { operationServedBy, plannedOperations } from '../state/operations-of.ts';
 import { drainPhases, isDrainPhase } from '../state/phase.ts';
 import { runningSteps } from '../state/plan-parts.ts';
-import { draining, type PhaseRecord, type SkippedPhase } from '../state/step.ts';
+import type { PhaseRecord, SkippedPhase } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
+import { draining, skippablePhase } from '../steps/step-kinds.ts';
 import { abort, refuseNotBlocked } from './abort.ts';
 import { accept, refuse, type Caller, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
-import { isSkippable, listSkippable } from './skippable-phase.ts';
 
 /**
  * What `slipway resume` does with an operation:
@@ -42,7 +42,7 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   if (how === 'skip' && isAboutRemovals) return endWaits(state, operation, running, decision);
   if (operation.phase !== 'Blocked') return refuseNotBlocked(state, operation);
   const { id, evidence } = operation;
-  const skipped = skippedPhase(operation);
+  const skipped = skippablePhase(operation.evidence);
   const host = how === 'skip' ? hostToSkip(state, operation) : undefined;
   if (host !== undefined) {
     const message = `cluster ${state.identity.name}: operation ${id} continues without Machine ${host}`;
@@ -50,10 +50,7 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   }
   if (how === 'skip' && skipped === undefined) {
     const ways = abort(state, operation, decision).action === 'accept' ? '--retry or --abort' : '--retry';
-    return refuse(
-      'Conflict',
-      `${id} stopped at ${evidence?.at ?? 'an unknown place'}, which cannot be skipped; these can: ${listSkippable()}. Use ${ways}`,
-    );
+    return refuse('Conflict', `${id} stopped at ${evidence?.at ?? 'an unknown place'}, which cannot be skipped. Use ${ways}`);
   }
   const skips = how === 'skip' && skipped !== undefined ? [skipped] : [];
   return accept(continueOperation(state, operation, decision, skips), 'resumed', {
@@ -118,18 +115,12 @@ function endWaits(state: ClusterState, operation: Operation, running: readonly S
   return accept(next, isBlocked ? 'changed' : 'resumed', { operation: id, reasons, message: [...reasons, outcome].join('\n') });
 }
 
-/** Returns the phase in which an operation stopped, if a person may skip it. */
-function skippedPhase({ evidence }: Operation): SkippedPhase | undefined {
-  const { step, phase } = evidence ?? {};
-  return step !== undefined && phase !== undefined && isSkippable(phase) ? { step, phase } : undefined;
-}
-
 /**
  * Returns the Machine that `resume --skip` leaves unpatched when a host patch is Blocked. Undefined if the patch blocked at a drain,
  * because then only the drain is skipped.
  */
 export function hostToSkip({ steps }: ClusterState, operation: Operation): string | undefined {
-  if (!operationKind(operation).waysOut.skipMachine || skippedPhase(operation) !== undefined) return undefined;
+  if (!operationKind(operation).waysOut.skipMachine || skippablePhase(operation.evidence) !== undefined) return undefined;
   return steps.find(({ id }) => id === operation.evidence?.step)?.machine;
 }
 
@@ -143,6 +134,6 @@ export function waitToCut({ phases }: { readonly phases: readonly PhaseRecord[] 
  * of this Machine.
  */
 export function mayLeaveOutBlocked(state: ClusterState, operation: Operation, machine?: string): boolean {
-  if (operation.phase !== 'Blocked' || (skippedPhase(operation) ?? hostToSkip(state, operation)) === undefined) return false;
+  if (operation.phase !== 'Blocked' || (skippablePhase(operation.evidence) ?? hostToSkip(state, operation)) === undefined) return false;
   return machine === undefined || state.steps.some((step) => step.id === operation.evidence?.step && step.machine === machine);
 }

@@ -2,15 +2,11 @@ import { defined } from '../../api/defined.ts';
 import type { DrainRule } from '../../api/drain-rule.ts';
 import { selects, type LabelSelector } from '../../api/label-selector.ts';
 import type { Amount } from '../../api/rollout-settings.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
-import type { Machine } from '../state/machine.ts';
 import type { ObservedNode } from '../state/observation.ts';
-import { describeOwner, ownerOf } from '../state/owner.ts';
 import { amountOf } from '../state/resolve-amount.ts';
-import { draining, type StepKind } from '../state/step.ts';
-import { decidePod, drainsForUpgrade, nameOf } from './decide-drain.ts';
+import { decidePod, nameOf } from './decide-drain.ts';
 import type { DrainPod } from './drain-pod.ts';
-import { drainRulesOf, findTreatment, type DrainPolicy } from './drain-rules.ts';
+import { findTreatment, type DrainPolicy } from './drain-rules.ts';
 
 /** A PodDisruptionBudget. */
 export type Budget = {
@@ -29,21 +25,6 @@ export type PlannedDrain = { readonly machines: readonly string[]; readonly rule
 
 /** Number of warnings of one plan. Further ones are counted. */
 const shown = 10;
-
-/** Returns the existing Machines that these steps drain, grouped by owner. */
-export function plannedDrains(
-  state: Pick<ClusterState, 'desired' | 'previous'> & { readonly machines: readonly Pick<Machine, 'name' | 'role' | 'owner'>[] },
-  steps: readonly { readonly kind: StepKind; readonly machine?: string }[],
-): readonly PlannedDrain[] {
-  const drains = ({ kind }: (typeof steps)[number]): boolean =>
-    draining.includes(kind) && (kind !== 'UpgradeMachine' || drainsForUpgrade(state.desired));
-  const names = new Set(steps.filter(drains).map(({ machine }) => machine));
-  const drained = state.machines.filter(({ name }) => names.has(name));
-  return [...Map.groupBy(drained, (machine) => describeOwner(ownerOf(machine))).values()].map((own) => ({
-    machines: own.map(({ name }) => name),
-    rules: own[0] === undefined ? [] : drainRulesOf(state, own[0]),
-  }));
-}
 
 /**
  * Returns why a budget allows no eviction even if all its Pods are healthy; undefined if it allows one then. Kubernetes rounds both

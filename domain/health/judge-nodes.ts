@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { NamedNode } from '../node/node-drift.ts';
-import { actionFor, healthChecksOf, rulesOf } from '../remediation/rules.ts';
+import { actionFor, healthChecksOf, rulesOf } from '../signals/rules.ts';
 import { nodeRegistered, wellAgain, type NodeSignal } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import type { NodeCondition, Observed } from '../state/observation.ts';

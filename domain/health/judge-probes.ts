@@ -2,7 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { nameProbe, type Probe } from '../../api/probe.ts';
 import { PROBE_FAILED } from '../../api/remediation.ts';
-import { actionFor } from '../remediation/rules.ts';
+import { actionFor } from '../signals/rules.ts';
 import { probeNotTrusted, wellAgain, type NodeSignal } from '../state/control-plane-health.ts';
 import type { Machine } from '../state/machine.ts';
 import type { Remediation } from '../state/remediation.ts';

@@ -23,17 +23,22 @@ export function recordReleaseStarted(state: ClusterState, { release: key }: Pick
   );
 }
 
-export function recordReleaseDone(
+export function recordInstalled(
   state: ClusterState,
-  { kind, release: key, brings }: Step,
+  { release: key, brings }: Step,
   workloads: readonly WorkloadReference[] = [],
 ): ClusterState {
+  const { helmReleases = [] } = state;
   return withReleases(
     state,
-    (state.helmReleases ?? []).flatMap((release) => {
-      if (releaseKey(release) !== key) return release;
-      return kind === 'UninstallRelease' ? [] : { ...release, workloads, ...defined({ hash: brings }) };
-    }),
+    helmReleases.map((release) => (releaseKey(release) === key ? { ...release, workloads, ...defined({ hash: brings }) } : release)),
+  );
+}
+
+export function recordUninstalled(state: ClusterState, { release: key }: Step): ClusterState {
+  return withReleases(
+    state,
+    (state.helmReleases ?? []).filter((release) => releaseKey(release) !== key),
   );
 }
 

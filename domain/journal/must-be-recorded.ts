@@ -1,10 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { runningSteps } from '../state/plan-parts.ts';
 import { standingOf } from '../state/standing.ts';
-import { draining, type StepKind } from '../state/step.ts';
-
-/** Kinds of steps that may take days. While one of them runs, the cluster workflow saves every change of its state at once. */
-const longRunning: readonly StepKind[] = [...draining, 'TakeBackup', 'UpgradeAddons'];
+import { stepKinds } from '../steps/step-kinds.ts';
 
 /**
  * Decides whether the cluster workflow must save its state to the store at once. Machine names and the attempt numbers of steps must
@@ -13,7 +10,7 @@ const longRunning: readonly StepKind[] = [...draining, 'TakeBackup', 'UpgradeAdd
  */
 export function mustBeRecorded(state: ClusterState, recorded: ClusterState | undefined): boolean {
   const running = runningSteps(state);
-  if (recorded === undefined || running.length === 0 || running.some(({ kind }) => longRunning.includes(kind))) return true;
+  if (recorded === undefined || running.length === 0 || running.some(({ kind }) => stepKinds[kind].takes.orDays)) return true;
   const known = new Set(runningSteps(recorded).map(({ id, generation }) => `${id} ${generation}`));
   // A new step forces a save only if it runs as a child workflow, because only such steps send an attempt number to a Machine.
   const hasBegun = running.some(({ id, generation, runsIn }) => runsIn === undefined && !known.has(`${id} ${generation}`));

@@ -9,25 +9,14 @@ import { ownerOfStep, unfinishedOperations } from '../state/operations-of.ts';
 import { ownerOfControlPlane, describeOwner, type Owner } from '../state/owner.ts';
 import { includesOwner } from '../state/scope.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
+import { stepKinds } from '../steps/step-kinds.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
-import type { StepKind } from '../state/step.ts';
 import { controlPlaneRollout } from '../rollout/control-plane-rollout.ts';
 import { poolHeldUp } from '../rollout/plan-pool.ts';
 import { etcdReasons, outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
-
-/** Destructive or permanent steps, which must run in the order that the user confirmed. Joins and replacements may run between them. */
-const ordered: readonly StepKind[] = [
-  'UploadConfig',
-  'UpgradeAddons',
-  'UpdateNodes',
-  'ConfigureDetector',
-  'ConfigureEgress',
-  'RotateSecretsKey',
-  'RemoveMachine',
-];
 
 export type PlanFollowed =
   /** The next steps match the plan that the user confirmed. `state` keeps only the rest of that plan. */
@@ -49,7 +38,7 @@ export function followPlan(state: ClusterState, id: string, start: readonly Plan
     if (operation === undefined || plan === undefined) continue;
     const projected = projectStep(state, step);
     const lane = laneOf(state.desired, projected);
-    const left = (plan.lanes[lane] ?? []).filter(({ kind }) => ordered.includes(kind));
+    const left = (plan.lanes[lane] ?? []).filter(({ kind }) => stepKinds[kind].inPlan === 'ordered');
     const now = agreedStep(projected);
     const isSame = plan.scaled === true || rule === 'asked' ? isSameReplacement : isSameStep;
     // A removal that a user requested may run out of order, so it can match any remaining entry of the confirmed plan.
@@ -110,7 +99,7 @@ export const planChangedError = 'PlanChangedError';
 type Rule = 'free' | 'asked' | 'ordered';
 
 function ruleOf(state: ClusterState, operation: string, step: PlannedStep): Rule {
-  if (!ordered.includes(step.kind)) return 'free';
+  if (stepKinds[step.kind].inPlan !== 'ordered') return 'free';
   // A repair corrects drift while the operation with the confirmed plan waits for a maintenance window.
   const isRepair =
     step.kind === 'UpdateNodes' && state.operations.some((each) => each.id === operation && operationKind(each).goal === 'cure');
@@ -167,16 +156,13 @@ function hasBegun(state: ClusterState, operation: string, { kind, brings }: Plan
   return state.steps.some((step) => step.kind === kind && step.operation === operation && step.brings === brings && step.state !== 'Done');
 }
 
-/** Steps that do not affect running Machines. They may run at any time, so the plan that a user confirms leaves them out. */
-const unordered: readonly StepKind[] = ['ProvisionMachine', 'PrepareControlPlane', 'AwaitResourceSets'];
-
 /**
  * Returns the order of steps that the user confirms, for each control plane and MachineDeployment. Machine names, times and reasons are
  * left out, so that choosing a different but identical Machine does not change the plan.
  */
 export function orderOf(desired: DesiredCluster, steps: readonly ProjectedStep[]): PlanOrder {
   const lanes: Record<string, AgreedStep[]> = {};
-  for (const step of steps.filter(({ kind }) => !unordered.includes(kind))) {
+  for (const step of steps.filter(({ kind }) => stepKinds[kind].inPlan !== 'unlisted')) {
     (lanes[laneOf(desired, step)] ??= []).push(agreedStep(step));
   }
   return { hash: canonicalHash({ desired, lanes }), lanes };

@@ -1,4 +1,5 @@
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
+import { planUncordons } from '../progress/cordons.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, isStaying, workersOf, hasJoined, isMade, type Machine, type MachinePhase } from '../state/machine.ts';
 import { operationKind } from '../state/operation-kinds.ts';
@@ -8,16 +9,16 @@ import { ownerOfControlPlane, mapOwners, ownerOf, type Owner } from '../state/ow
 import { controlPlaneRollout, planUploadConfig } from '../rollout/control-plane-rollout.ts';
 import { outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { withoutSurgeIfNoHosts } from '../rollout/spare-hosts.ts';
-import { hostUpdates, type Step, type StepKind } from '../state/step.ts';
+import type { Step, StepKind } from '../state/step.ts';
 import { defined } from '../../api/defined.ts';
 import type { LanePlan, PlannedStep } from '../state/plan-parts.ts';
+import { hostUpdates } from '../steps/step-kinds.ts';
 import { planControlPlaneLane } from './control-plane-lane.ts';
 import { guardSteps } from './guard-steps.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { isBusyJoining, reasonToGo } from './worker-lanes.ts';
 import { waitingPlan, toStepPlan, type StepPlan } from './step-plan.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
-import { planUncordons } from '../progress/take-back.ts';
 
 /**
  * Decides where Machines are still replaced while an operation is Blocked. Scale-ups wait until a user resumes the operation. So does a

@@ -1,3 +1,4 @@
+import { destroys, stepKinds } from '../steps/step-kinds.ts';
 import type { Drift } from './find-drift.ts';
 import type { ProjectedStep } from './project-step.ts';
 import type { PlanOrder } from '../state/operation.ts';
@@ -60,10 +61,13 @@ export function hasChanges({ action }: ClusterPlan): boolean {
  * do so.
  */
 export function mayLoseMachines({ steps, waiting }: Pick<ClusterPlan, 'steps' | 'waiting'>): boolean {
-  const count = (wanted: ProjectedStep['kind'], owner: string | undefined): number =>
-    steps.filter((step) => step.kind === wanted && step.owner === owner).length;
-  const owners = new Set(steps.map(({ owner }) => owner));
-  return waiting.length > 0 || [...owners].some((owner) => count('RemoveMachine', owner) > count('ProvisionMachine', owner));
+  return waiting.length > 0 || [...Map.groupBy(steps, ({ owner }) => owner).values()].some((own) => countLostMachines(own) > 0);
+}
+
+/** Returns how many more Machines these steps destroy than they make. */
+export function countLostMachines(steps: readonly ProjectedStep[]): number {
+  const made = steps.filter(({ kind }) => stepKinds[kind].onMachine === 'provision');
+  return steps.filter((step) => destroys(step, 'Machine')).length - made.length;
 }
 
 /** True if the plan found Machines that were stopped or removed outside of Slipway. It looks for them only if the manifest is unchanged. */
@@ -72,5 +76,5 @@ export function hasDrifted({ drift = [] }: ClusterPlan): boolean {
 }
 
 export function uninstallsReleases({ steps }: Pick<ClusterPlan, 'steps'>): boolean {
-  return steps.some(({ kind }) => kind === 'UninstallRelease');
+  return steps.some((step) => destroys(step, 'Helm release'));
 }

@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { settleAborted } from '../progress/take-back.ts';
+import { settleAborted } from '../steps/take-back.ts';
 import { hasStage } from '../state/operation-kinds.ts';
 import { blockOperation, withOperation } from '../state/update-state.ts';
 import type { Evidence } from '../state/evidence.ts';
@@ -14,7 +14,7 @@ import { lacksMachines } from './name-machines.ts';
 import type { ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
 import { noSafeStepError } from './beside-blocked.ts';
-import { continueInWindow } from '../rollout/decide-windows.ts';
+import { continueInWindow } from './decide-windows.ts';
 
 /** Updates the phase of each operation according to the planner's result for it. Returns the same cluster state if nothing changes. */
 export function concludeOperations(

@@ -28,8 +28,8 @@ import { controlPlaneDomains } from '../scale/failure-domains.ts';
 import { planLostMachines } from '../recovery/plan-recovery.ts';
 import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
-import { hostUpdates, controlPlaneBootstraps } from '../state/step.ts';
 import type { Wait } from '../state/wait.ts';
+import { allStepKinds, bootstraps, workOf } from '../steps/step-kinds.ts';
 import { stepWarnings } from './cluster-plan.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { mapObserved } from '../state/observation.ts';
@@ -181,11 +181,13 @@ function join(machine: string): PlannedStep {
   return { kind: 'JoinControlPlane', machine, reasons: ["no other change of etcd's membership is running"] };
 }
 
+const outOfService = allStepKinds.filter((kind) => workOf(kind).outOfService !== undefined);
+
 /** True while a step on this Machine may change etcd's membership. Only one Machine may do this at a time. */
 function isChangingMembership(state: ClusterState, operation: Operation, machine: Machine): boolean {
-  if (isStepRunning(state, machine, ['RemoveMachine', 'RestartMachine', 'UpgradeMachine', ...hostUpdates])) return true;
-  if (mustLookFirst(operation)) return machine.phase === 'Bootstrapping' && isStepRunning(state, machine, controlPlaneBootstraps);
-  return machine.phase === 'Bootstrapping' || (machine.phase === 'Provisioned' && isStepRunning(state, machine, controlPlaneBootstraps));
+  if (isStepRunning(state, machine, outOfService)) return true;
+  if (mustLookFirst(operation)) return machine.phase === 'Bootstrapping' && isStepRunning(state, machine, bootstraps);
+  return machine.phase === 'Bootstrapping' || (machine.phase === 'Provisioned' && isStepRunning(state, machine, bootstraps));
 }
 
 /**
@@ -208,7 +210,7 @@ function takeStep(state: ClusterState, next: QuorumStep, facts: PlanFacts): Lane
       return { start: [{ kind: 'JoinControlPlane', machine: next.machine, reasons: next.reasons }], waiting: [] };
     case 'removeMachine':
       // Waits for a running join before removing its Machine. The join may still be waiting for the Node after the etcd member votes.
-      if (isStepRunning(state, { name: next.machine }, ['InitControlPlane', 'JoinControlPlane'])) {
+      if (isStepRunning(state, { name: next.machine }, bootstraps)) {
         return { start: [], waiting: [{ subject: next.machine, reasons: ['the Machine will be removed once its join has ended'] }] };
       }
       return { start: [{ kind: 'RemoveMachine', machine: next.machine, expectedMembers, reasons: next.reasons }], waiting: [] };

@@ -8,6 +8,7 @@ import { isMade, isStaying, isUntouched, type Machine } from '../state/machine.t
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { remediationOf } from '../state/remediation.ts';
 import type { RemovalData } from '../state/step.ts';
+import { destroys } from '../steps/step-kinds.ts';
 import { isGone, type PlanFacts, type CheckResult } from './plan-facts.ts';
 
 /**
@@ -35,7 +36,7 @@ export type DisruptionFacts = {
  */
 export function decideDisruption(state: ClusterState, step: PlannedStep, seen: DisruptionFacts): Disruption {
   const { machine, facts } = seen;
-  const isRemoval = step.kind === 'RemoveMachine';
+  const isRemoval = destroys(step, 'Machine');
   if (isRemoval && isUntouched(machine)) return (isMade(machine) ? forHooks(state, machine) : undefined) ?? go(step);
   if (facts === undefined) return { action: 'observe', reasons: ["the cluster's volumes and checks must be read first"] };
   if (!isRemoval) return forChecks(state, seen) ?? go(step);

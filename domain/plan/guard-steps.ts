@@ -6,8 +6,8 @@ import type { Machine } from '../state/machine.ts';
 import { operationOfStep } from '../state/operations-of.ts';
 import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
 import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
-import { draining } from '../state/step.ts';
 import { concerns, heldMachines, type Wait } from '../state/wait.ts';
+import { destroys, draining } from '../steps/step-kinds.ts';
 import { decideData, decideDisruption, failingChecks, type Disruption, type DisruptionFacts, describeData } from './decide-disruption.ts';
 import type { PlanFacts } from './plan-facts.ts';
 
@@ -25,13 +25,13 @@ export function guardSteps(
   planned: readonly PlannedStep[],
   facts: PlanFacts | undefined,
 ): { readonly start: readonly PlannedStep[]; readonly lanes: readonly LanePlan[] } {
-  if (!planned.some(({ kind }) => draining.includes(kind))) return { start: planned, lanes: [] };
+  if (!planned.some(isGuarded)) return { start: planned, lanes: [] };
   const machines = new Map(state.machines.map((machine) => [machine.name, machine]));
   const running = new Set(runningSteps(state).flatMap(({ kind, machine = [] }) => (draining.includes(kind) ? machine : [])));
   const disrupted = new Set(running);
   const held: Held[] = [];
   const start = planned.flatMap((step) => {
-    const machine = draining.includes(step.kind) ? machines.get(step.machine ?? '') : undefined;
+    const machine = isGuarded(step) ? machines.get(step.machine ?? '') : undefined;
     if (machine === undefined || running.has(machine.name)) return [step];
     const decision =
       facts?.isPreview === true
@@ -49,9 +49,13 @@ export function guardSteps(
   };
 }
 
+function isGuarded(step: PlannedStep): boolean {
+  return draining.includes(step.kind) || destroys(step, 'Machine');
+}
+
 /** Lets a step of a preview pass. Its reasons say what happens to the data on its Machine. */
 function preview(state: ClusterState, step: PlannedStep, seen: DisruptionFacts & { readonly facts: PlanFacts }): Disruption {
-  const reasons = [...step.reasons, ...(step.kind === 'RemoveMachine' ? describeRemoval(state, seen) : describeStaying(state, seen))];
+  const reasons = [...step.reasons, ...(destroys(step, 'Machine') ? describeRemoval(state, seen) : describeStaying(state, seen))];
   return { action: 'go', step: { ...step, reasons }, reasons };
 }
 

@@ -1,9 +1,9 @@
 import { planReleases, isInstalled } from '../helm/plan-releases.ts';
+import { planUncordons } from '../progress/cordons.ts';
 import { planStopControlPlane, planFirstMachine } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
-import { planUncordons } from '../progress/take-back.ts';
 import { etcdHasQuorum, etcdMembersKnown, etcdNoAlarms } from '../quorum/checks.ts';
-import { planInPlace, planUpgradeAddons } from '../rollout/control-plane-rollout.ts';
+import { planUpgradeAddons } from '../rollout/control-plane-rollout.ts';
 import { withheldMachines } from '../rollout/withheld-machines.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { failingReasons } from '../state/conditions.ts';
@@ -11,10 +11,12 @@ import { joinedControlPlanes, isMade, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { controlPlaneWait, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { controlPlaneBootstraps, type StepKind } from '../state/step.ts';
+import type { StepKind } from '../state/step.ts';
+import { bootstraps } from '../steps/step-kinds.ts';
 import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-lane.ts';
 import { guardSteps } from './guard-steps.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
+import { planInPlace } from './plan-in-place.ts';
 import { toStepPlan, type StepPlan } from './step-plan.ts';
 import { planWorkerLanes } from './worker-lanes.ts';
 import { planLogin } from './plan-login.ts';
@@ -136,7 +138,7 @@ function finishNodes(state: ClusterState): readonly LanePlan[] {
  */
 function bootstrapKind(state: ClusterState, machine: Machine): StepKind {
   if (machine.role === 'worker') return 'JoinWorker';
-  const own = state.steps.findLast(({ kind, machine: name }) => name === machine.name && controlPlaneBootstraps.includes(kind));
+  const own = state.steps.findLast(({ kind, machine: name }) => name === machine.name && bootstraps.includes(kind));
   if (own !== undefined) return own.kind;
   const initializer = state.steps.find((step) => step.kind === 'InitControlPlane');
   if (initializer !== undefined) return initializer.machine === machine.name ? 'InitControlPlane' : 'JoinControlPlane';
@@ -158,8 +160,8 @@ function installAddons(state: ClusterState): readonly LanePlan[] {
   if ((desired.helmReleases ?? []).every((release) => isInstalled(helmReleases, release))) {
     return [startAll([{ ...step, reasons: ['the Helm releases are installed'] }])];
   }
-  const brings = `${step.brings} before the charts`;
-  return steps.some((each) => each.brings === brings && each.state === 'Done') ? [] : [startAll([{ ...step, brings, beforeCharts: true }])];
+  const isDone = steps.some((each) => each.beforeCharts === true && each.brings === step.brings && each.state === 'Done');
+  return isDone ? [] : [startAll([{ ...step, beforeCharts: true }])];
 }
 
 /** Plans the changes that need no new Machine: uncordons, the upgrade of the add-ons, and labels and taints of Nodes. */

@@ -1,7 +1,8 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { addonImageSources } from '../rollout/control-plane-rollout.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
+import type { PlannedStep } from '../state/plan-parts.ts';
+import { plannedId } from '../steps/step-kinds.ts';
 
 /**
  * True if the step is a single short activity. The cluster workflow runs such a step itself, because a child workflow costs several times

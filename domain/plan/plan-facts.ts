@@ -8,7 +8,7 @@ import type { Observed, ObservedNode, ObservedData } from '../state/observation.
 import { hasRank } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
-import { machinesToRemediate } from '../remediation/signals.ts';
+import { machinesToRemediate } from '../signals/signals.ts';
 import { controlPlaneRollout } from '../rollout/control-plane-rollout.ts';
 import { waysBack } from '../rollout/point-of-no-return.ts';
 import {
@@ -20,8 +20,8 @@ import {
 } from '../quorum/control-plane-view.ts';
 import type { EtcdMember } from '../quorum/etcd-member.ts';
 import { joiningEtcd } from '../rollout/etcd-versions.ts';
-import { controlPlaneBootstraps } from '../state/step.ts';
 import type { FreeHosts } from '../rollout/upgrade-way.ts';
+import { bootstraps } from '../steps/step-kinds.ts';
 
 /** Health of a static Pod on a control-plane Machine. */
 export type ObservedComponent = {
@@ -150,7 +150,7 @@ function changeInFlight(state: ClusterState, machine: Machine): readonly ChangeI
     .filter((step) => step.machine === machine.name)
     .map(({ kind }) => kind);
   if (kinds.includes('RemoveMachine')) return [{ machine: machine.name, change: 'remove' }];
-  const isJoining = kinds.some((kind) => controlPlaneBootstraps.includes(kind));
+  const isJoining = kinds.some((kind) => bootstraps.includes(kind));
   // A join counts as a membership change only in phase Bootstrapping. From phase Joined on, the Machine's etcd member already votes.
   return isJoining && machine.phase === 'Bootstrapping' ? [{ machine: machine.name, change: 'add' }] : [];
 }

@@ -2,7 +2,8 @@ import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { writeSeconds } from '../../api/validation/durations.ts';
 import { claimsOn } from '../state/machine-data.ts';
 import { behindTemplate } from '../rollout/rollout-turn.ts';
-import { findWork, waitForWindow } from '../rollout/decide-windows.ts';
+import { destroys, draining } from '../steps/step-kinds.ts';
+import { findWork, waitForWindow } from './decide-windows.ts';
 import { planUpgrade, recordUpgradeWays } from '../rollout/upgrade-way.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
@@ -10,7 +11,6 @@ import { isStaying, type Machine } from '../state/machine.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import { findDesired, ownerOf, ownersIn } from '../state/owner.ts';
 import { includesOwner } from '../state/scope.ts';
-import { draining } from '../state/step.ts';
 import { rolloutOperation } from '../state/windows.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { failingChecks } from './decide-disruption.ts';
@@ -57,7 +57,7 @@ function machinesToRemove(state: ClusterState, id: string, { steps, waiting }: P
   const operation = currentOperation(state, id);
   const scope = operation?.scope;
   const onlyScales = operation !== undefined && operationKind(operation).goal === 'replicas';
-  const planned = new Set(steps.flatMap(({ kind, machine = [] }) => (kind === 'RemoveMachine' ? machine : [])));
+  const planned = new Set(steps.flatMap(({ kind, machine = [] }) => (destroys({ kind }, 'Machine') ? machine : [])));
   const outdated = new Set(
     ownersIn(state.desired).flatMap((owner) => {
       const wanted = waiting.length > 0 && !onlyScales && includesOwner(scope, owner) ? findDesired(state.desired, owner) : undefined;

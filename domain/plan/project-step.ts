@@ -3,10 +3,11 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, mayHaveJoined, type Machine, type MachineRole } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { measure, type Membership } from '../quorum/membership.ts';
-import { controlPlaneBootstraps, type StepKind } from '../state/step.ts';
+import type { StepKind } from '../state/step.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { decideUpgradeWay, choiceOf } from '../rollout/upgrade-way.ts';
 import { findOwner } from '../state/owner.ts';
+import { bootstraps } from '../steps/step-kinds.ts';
 
 /** Describes what a step would do, for the output of `plan` and for the order that a person confirms. */
 export function projectStep(state: ClusterState, planned: PlannedStep): Omit<ProjectedStep, 'round'> {
@@ -38,7 +39,7 @@ function healthy(voters: number): Membership {
 function membershipChange(state: ClusterState, { kind }: PlannedStep, machine: Machine | undefined): number {
   if (machine?.role !== 'control-plane') return 0;
   if (kind === 'RemoveMachine') return isVoter(state, machine) ? -1 : 0;
-  return controlPlaneBootstraps.includes(kind) && !isVoter(state, machine) ? 1 : 0;
+  return bootstraps.includes(kind) && !isVoter(state, machine) ? 1 : 0;
 }
 
 /** True if the Machine has an etcd member that votes. Machines that a recovery has put out of service have none. */

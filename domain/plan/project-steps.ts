@@ -19,7 +19,7 @@ import { recordEtcdVersions } from '../rollout/etcd-versions.ts';
 import { gatesAhead, withGatesOpen } from '../rollout/hold-rollout.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { recordUpgradeWays } from '../rollout/upgrade-way.ts';
-import { recordWindows } from '../rollout/decide-windows.ts';
+import { recordWindows } from './decide-windows.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 

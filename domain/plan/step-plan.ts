@@ -1,13 +1,14 @@
+import { isBeingUncordoned } from '../progress/cordons.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationKind } from '../state/operation-kinds.ts';
-import { runningSteps, plannedId, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
-import { isBeingUncordoned } from '../progress/take-back.ts';
-import { hostUpdates, type Step } from '../state/step.ts';
+import { runningSteps, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
+import type { Step } from '../state/step.ts';
 import type { Operation } from '../state/operation.ts';
 import { operationOfOwner, unfinishedOperations, operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { touchesOwner } from '../state/scope.ts';
 import { ownerOfControlPlane, describeOwner, ownerOf, type Owner } from '../state/owner.ts';
 import type { Wait } from '../state/wait.ts';
+import { hostUpdates, plannedId } from '../steps/step-kinds.ts';
 
 /**
  * Milliseconds between two checks of a condition that holds up a step. Cluster API waits 15 s (preflight.go), but most conditions pass

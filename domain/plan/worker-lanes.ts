@@ -6,7 +6,7 @@ import type { PlanFacts } from './plan-facts.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { planPool, poolHeldUp, poolToComeLater } from '../rollout/plan-pool.ts';
-import { machinesToRemediate } from '../remediation/signals.ts';
+import { machinesToRemediate } from '../signals/signals.ts';
 import { strandedWorkers } from '../recovery/plan-recovery.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';

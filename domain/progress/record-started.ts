@@ -1,27 +1,20 @@
 import { defined } from '../../api/defined.ts';
-import { recordReleaseStarted } from '../helm/record-releases.ts';
-import { keepForData } from '../remediation/breakfix.ts';
+import { recordChanging } from '../rollout/published.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { onlyOperationOf } from '../state/operation-kinds.ts';
+import { plannedId, stepKinds, workOf } from '../steps/step-kinds.ts';
 import { advanceMachine } from './machine-phases.ts';
 import { type Operation, isOpen } from '../state/operation.ts';
 import { operationOfStep, unfinishedOperations } from '../state/operations-of.ts';
-import { plannedId, type PlannedStep } from '../state/plan-parts.ts';
-import { hostUpdates, stepKinds, type Step } from '../state/step.ts';
-import { recordPatchStart } from './record-patch.ts';
-import { rememberWhereFrom } from './take-back.ts';
+import type { PlannedStep } from '../state/plan-parts.ts';
+import type { Step } from '../state/step.ts';
 import { bump } from '../state/update-state.ts';
-import { recordUpgradeStarted } from './record-upgrade.ts';
 
 /** Records that a step has started. The step gets a generation that its Machine has not seen yet. */
 export function recordStarted(state: ClusterState, planned: PlannedStep, now: number): ClusterState {
   const operation = servedBy(state, planned);
   if (operation === undefined) return state;
   const id = plannedId(state.identity.name, planned);
-  const machines =
-    planned.kind === 'RemoveMachine'
-      ? rememberWhereFrom(keepForData(state.machines, planned, now), planned.machine)
-      : recordUpgradeStarted(state.machines, planned);
   const earlier = state.steps.filter((step) => step.id === id || isPreparationOf(step, planned));
   const step: Step = {
     id,
@@ -33,7 +26,7 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
       brings: planned.brings,
       runsIn: planned.runsIn,
     }),
-    ...defined({ data: planned.data, endsAfterDrain: planned.endsAfterDrain }),
+    ...defined({ data: planned.data, endsAfterDrain: planned.endsAfterDrain, beforeCharts: planned.beforeCharts }),
     operation: operation.id,
     // Machines reject commands with an outdated generation number, so it must always increase. Records of earlier steps may be gone, so
     // later operations use at least the cluster state's version, which grows with every step.
@@ -43,13 +36,16 @@ export function recordStarted(state: ClusterState, planned: PlannedStep, now: nu
     startedAt: now,
     phases: [],
   };
-  const started = bump({
-    ...state,
+  const { onMachine, record } = stepKinds[planned.kind];
+  const { start: phase, adds } = workOf(planned.kind);
+  // A Machine that is set up or upgraded gets the manifest's settings ahead of the others.
+  const before = adds !== undefined || onMachine === 'upgrade' ? recordChanging(state) : state;
+  const started = record.started?.(before, planned, now) ?? before;
+  return bump({
+    ...started,
     steps: [...state.steps.filter((other) => other.id !== id), step],
-    machines: advanceMachine(machines, { name: planned.machine, phase: stepKinds[planned.kind].start, now }),
+    machines: advanceMachine(started.machines, { name: planned.machine, phase, now }),
   });
-  if (planned.release !== undefined) return recordReleaseStarted(started, planned);
-  return hostUpdates.includes(planned.kind) ? recordPatchStart(started, planned) : started;
 }
 
 /**

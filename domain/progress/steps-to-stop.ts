@@ -1,50 +1,31 @@
-import { findRelease, releaseHash } from '../helm/plan-releases.ts';
-import { awaitsOldSets } from '../rollout/await-sets.ts';
-import { hooksOf } from '../state/machine-annotations.ts';
 import { drainRulesOf, hashRules } from '../drain/drain-rules.ts';
 import { deletionPolicy, limitOfPhase } from '../state/deletion-policy.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isStaying } from '../state/machine.ts';
-import { isMaintenanceStep } from '../state/maintenance.ts';
 import { isDeleting } from '../state/operation.ts';
-import { runningStepsOf, unfinishedOperations, operationServedBy } from '../state/operations-of.ts';
-import { machinesToPatch, openPatch } from '../state/patch.ts';
+import { runningStepsOf, unfinishedOperations, operationServedBy, staysWithOperation } from '../state/operations-of.ts';
 import { runningSteps } from '../state/plan-parts.ts';
-import { isGivenUp } from '../remediation/late-starts.ts';
-import { isWellAgain } from '../remediation/well-again.ts';
-import type { Step, StepKind } from '../state/step.ts';
-import { planUpgrade } from '../rollout/upgrade-way.ts';
+import type { Step } from '../state/step.ts';
 import { causeOf } from '../state/wait.ts';
-import { findOwner } from '../state/owner.ts';
+import { destroys, stepKinds } from '../steps/step-kinds.ts';
 
 /**
  * Returns the running steps that must be stopped before their operation can continue, because they are no longer wanted
  * or cannot succeed.
  */
 export function stepsToStop(state: ClusterState): readonly Step[] {
+  const isObsolete = (step: Step): boolean => stepKinds[step.kind].isObsolete(state, step);
+  const isOutdated = (step: Step): boolean => isObsolete(step) || hasOldLimit(state, step);
   const ofOwners = unfinishedOperations(state).flatMap((operation) => {
-    const running = runningStepsOf(state, operation).filter(({ kind }) => kind !== 'DeleteCluster');
+    const running = runningStepsOf(state, operation).filter((step) => !destroys(step, 'cluster'));
     if (operation.phase === 'Cancelling' || operation.phase === 'Undoing') return running;
-    if (operation.phase !== 'Running') return running.filter((step) => removesRecovered(state, step) || hasNewHook(state, step));
+    // A stopped operation would start no step again, so its steps go on unless they would destroy something in vain.
+    if (operation.phase !== 'Running') return running.filter((step) => !destroys(step, 'nothing') && isObsolete(step));
     if (isDeleting(operation)) return running;
     // Steps that were running when the quorum was lost would wait for an API server that never returns.
-    return running.filter((step) =>
-      [isOfBefore, isInVain, removesRecovered, hasOldLimit, hasNewHook, upgradesInVain, updatesInVain, awaitsOldSets, installsInVain].some(
-        (holds) => holds(state, step),
-      ),
-    );
+    return running.filter((step) => isOfBefore(state, step) || isOutdated(step));
   });
-  return [
-    ...ofOwners,
-    ...runningSteps(state).filter((step) => step.kind === 'PatchMachine' && (!isPatchWanted(state, step) || hasOldLimit(state, step))),
-    ...runningSteps(state).filter((step) => isMaintenanceStep(step) && operationServedBy(state, step)?.phase !== 'Running'),
-  ];
-}
-
-/** True if a PatchMachine step may continue: its patch is still Running, and its Machine is not about to be removed. */
-function isPatchWanted(state: ClusterState, { machine }: Step): boolean {
-  const patch = openPatch(state);
-  return patch?.phase === 'Running' && machinesToPatch(state, patch).some(({ name }) => name === machine);
+  const others = runningSteps(state).filter(staysWithOperation);
+  return [...ofOwners, ...others.filter((step) => operationServedBy(state, step)?.phase !== 'Running' || isOutdated(step))];
 }
 
 /**
@@ -59,46 +40,6 @@ function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): bo
   return (
     drain.limitMs !== limitOfPhase(deletionPolicy(state, machine), drain.phase) || drain.rules !== hashRules(drainRulesOf(state, machine))
   );
-}
-
-/** True if a Machine has got a pre-terminate hook since its removal started. The planner then restarts the removal, to end after the drain. */
-function hasNewHook(state: ClusterState, { kind, machine: name, endsAfterDrain }: Step): boolean {
-  const machine = kind === 'RemoveMachine' && endsAfterDrain !== true ? state.machines.find((each) => each.name === name) : undefined;
-  return machine !== undefined && machine.deletion?.keep !== true && hooksOf(state, machine, 'pre-terminate').length > 0;
-}
-
-function removesRecovered(state: ClusterState, { kind, machine = '' }: Step): boolean {
-  return kind === 'RemoveMachine' && isWellAgain(state, machine);
-}
-
-/** True if the step upgrades a Machine that is now to be removed, or to get another version. */
-function upgradesInVain(state: ClusterState, { kind, machine: name }: Step): boolean {
-  const machine = kind === 'UpgradeMachine' ? state.machines.find((each) => each.name === name) : undefined;
-  return machine !== undefined && (!isStaying(machine) || planUpgrade(state, machine)?.upgrade?.template !== machine.upgrading?.template);
-}
-
-/** True if the step updates the image of a Machine that is now to be removed, or to get another image. */
-function updatesInVain({ desired, machines }: ClusterState, { kind, machine: name, brings }: Step): boolean {
-  const machine = kind === 'UpdateImage' ? machines.find((each) => each.name === name) : undefined;
-  return machine !== undefined && (!isStaying(machine) || findOwner(desired, machine)?.hostImage?.commit !== brings);
-}
-
-/** True if the manifest no longer wants what the step installs. The step may be waiting for Pods that never start. */
-function installsInVain({ desired }: ClusterState, { kind, release, brings }: Step): boolean {
-  if (kind !== 'InstallRelease') return false;
-  const wanted = findRelease(desired.helmReleases, release);
-  return wanted === undefined || releaseHash(wanted) !== brings;
-}
-
-const toBecomeNode: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'PrepareControlPlane', 'JoinControlPlane'];
-
-/**
- * True if the step is pointless because its Machine is to be removed: a restart, or a join that a remediation has given up on. Other joins
- * may finish.
- */
-function isInVain(state: ClusterState, { kind, machine = '' }: Step): boolean {
-  const isStopped = kind === 'RestartMachine' || (toBecomeNode.includes(kind) && isGivenUp(state, machine));
-  return isStopped && !state.machines.some((each) => each.name === machine && isStaying(each));
 }
 
 /**

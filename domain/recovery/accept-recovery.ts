@@ -7,7 +7,7 @@ import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { wantedPublished } from '../rollout/published.ts';
-import { withoutReturn } from '../progress/take-back.ts';
+import { withoutReturn } from '../steps/take-back.ts';
 import type { Recovery } from '../state/recovery.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };

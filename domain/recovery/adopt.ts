@@ -6,7 +6,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import { mayHaveJoined, type Machine, type MachinePhase } from '../state/machine.ts';
 import type { Standing } from '../state/standing.ts';
-import { withoutReturn } from '../progress/take-back.ts';
+import { withoutReturn } from '../steps/take-back.ts';
 import { upgradeStanding } from './upgrade-state.ts';
 
 /** A cluster that Temporal no longer knows, as found in the store and in its infrastructure. */

@@ -5,7 +5,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { UserSettings } from '../state/standing.ts';
 import { hasJoined, type Machine, type MachineRole } from '../state/machine.ts';
-import { withoutReturn } from '../progress/take-back.ts';
+import { withoutReturn } from '../steps/take-back.ts';
 
 /** A Machine as its provider lists it, without the help of the store. */
 export type FoundMachine = SshReach &

@@ -8,8 +8,8 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { RolloutPause, RolloutControl } from '../state/rollout-control.ts';
 import { lastAction, phaseDuring, type Remediation, type RemediationOutcome } from '../state/remediation.ts';
 import type { Standing } from '../state/standing.ts';
-import { isStepKind } from '../state/step.ts';
 import type { DatedWait } from '../state/wait.ts';
+import { isStepKind } from '../steps/step-kinds.ts';
 
 /** A rollout pause as older versions of Slipway stored it: it names a control plane or MachineDeployment, but not which of the two. */
 type StoredPause = Omit<RolloutPause, 'role'> & Partial<Pick<RolloutPause, 'role'>>;

@@ -2,8 +2,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { ownerOf } from '../state/owner.ts';
 import { bump } from '../state/update-state.ts';
-import { rulesOf } from './rules.ts';
-import { signalsOf } from './signals.ts';
+import { rulesOf } from '../signals/rules.ts';
+import { signalsOf } from '../signals/signals.ts';
 
 /**
  * Sets the taints that a RemediationPolicy names for a Machine's health signals, and removes them when the signals end.

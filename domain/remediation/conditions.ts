@@ -5,8 +5,8 @@ import type { Machine } from '../state/machine.ts';
 import { describeTimeLeft } from '../state/time-left.ts';
 import { lastAction, runningRemediation } from '../state/remediation.ts';
 import { decideRemediation, isRemediable, mayRemediate } from './decide-remediation.ts';
-import { isUnconfirmed } from './alerts.ts';
-import { signalsOf } from './signals.ts';
+import { isUnconfirmed } from '../signals/alerts.ts';
+import { signalsOf } from '../signals/signals.ts';
 
 /**
  * Returns Cluster API's conditions for an unhealthy Machine: what is wrong, and what Slipway does about it. If the Machine has no health

@@ -10,10 +10,10 @@ import { isRecovering } from '../state/recovery.ts';
 import { remediationOf, runningRemediation, type Remediation } from '../state/remediation.ts';
 import { findHold, type Hold } from './find-hold.ts';
 import { lateStarts } from './late-starts.ts';
-import { alertExpiries } from './alerts.ts';
-import { isOfNode, rulesOf } from './rules.ts';
-import { machinesToRemediate, signalsOf, type SeenSignal } from './signals.ts';
-import { isJustReinstalled } from './host-fate.ts';
+import { alertExpiries } from '../signals/alerts.ts';
+import { isOfNode, rulesOf } from '../signals/rules.ts';
+import { machinesToRemediate, signalsOf, type SeenSignal } from '../signals/signals.ts';
+import { isJustReinstalled } from '../steps/host-fate.ts';
 
 export type RemediationDecision =
   /** The Machine has no health signals, or none that a rule acts on. */

@@ -5,13 +5,12 @@ import { amountOf } from '../state/resolve-amount.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, findDesired, isSameOwner, ownerOf } from '../state/owner.ts';
-import { isBeingPatched } from '../state/patch.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
 import type { Wait } from '../state/wait.ts';
+import { destroys, draining, isBeingPatched } from '../steps/step-kinds.ts';
 import { lastReplacement, replacementsBefore } from './attempts.ts';
 import { limitsFor, coolDownEndsAt, type UnhealthyLimit } from './pool-health.ts';
 import { isStepRunning } from '../state/plan-parts.ts';
-import { hostUpdates } from '../state/step.ts';
 
 type Wanted = { readonly machine: Machine; readonly signal: Signal; readonly rung: RemediationAction; readonly asked: boolean };
 
@@ -62,9 +61,7 @@ function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
   const { machine, asked, signal } = wanted;
   const isNeeded = machine.role === 'control-plane' && !isStart(wanted) && !isGone(signal);
   const upgraded = state.machines.find(
-    (other) =>
-      (other.name === machine.name || (isNeeded && other.role === 'control-plane')) &&
-      isStepRunning(state, other, ['UpgradeMachine', ...hostUpdates]),
+    (other) => (other.name === machine.name || (isNeeded && other.role === 'control-plane')) && isStepRunning(state, other, updatesInPlace),
   );
   if (upgraded !== undefined) {
     const [work, done] = isBeingPatched(state, upgraded) ? ['patch', 'patched'] : ['upgrade', 'upgraded'];
@@ -259,3 +256,5 @@ function forRetries(state: ClusterState, { machine, rung }: Wanted, now: number)
     until,
   };
 }
+
+const updatesInPlace = draining.filter((kind) => destroys({ kind }, 'nothing'));

@@ -2,11 +2,11 @@ import { DEFAULT_REMEDIATION } from '../../api/defaults.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
-import { remediationOf } from '../state/remediation.ts';
-import type { Step, StepKind } from '../state/step.ts';
-import type { SeenSignal } from './signals.ts';
-import { healthChecksOf } from './rules.ts';
+import type { Step } from '../state/step.ts';
+import type { SeenSignal } from '../signals/signals.ts';
+import { healthChecksOf } from '../signals/rules.ts';
 import { ownerOf } from '../state/owner.ts';
+import { bootstraps } from '../steps/step-kinds.ts';
 
 /**
  * Returns the Machines that have no Node yet, each with the deadline from its MachineHealthCheck's nodeStartupTimeout. The timeout runs
@@ -25,10 +25,8 @@ export function lateStarts({ machines, desired, steps, health }: ClusterState): 
   });
 }
 
-const joins: readonly StepKind[] = ['InitControlPlane', 'JoinControlPlane', 'JoinWorker'];
-
 function isJoin({ kind, state, provisioning }: Step): boolean {
-  return state === 'Running' && joins.includes(kind) && provisioning !== true;
+  return state === 'Running' && bootstraps.includes(kind) && provisioning !== true;
 }
 
 /**
@@ -40,9 +38,4 @@ function startupSeconds(desired: DesiredCluster, machine: Machine): number | und
     .map(({ nodeStartupTimeoutSeconds = DEFAULT_REMEDIATION.nodeStartupTimeoutSeconds }) => nodeStartupTimeoutSeconds)
     .filter((seconds) => seconds > 0);
   return limits.length === 0 ? undefined : Math.min(...limits);
-}
-
-/** True if a remediation is replacing the Machine. Its join then does not have to be finished. */
-export function isGivenUp(state: Pick<ClusterState, 'remediations'>, machine: string): boolean {
-  return remediationOf(state, machine)?.phase === 'Replacing';
 }

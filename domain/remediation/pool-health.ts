@@ -4,9 +4,9 @@ import { isHeldBack } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { describeOwner, isSameOwner, machinesOf, ownerOf, type Owner } from '../state/owner.ts';
-import { machinesToRemediate } from './signals.ts';
+import { machinesToRemediate } from '../signals/signals.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
-import { healthChecksOf } from './rules.ts';
+import { healthChecksOf } from '../signals/rules.ts';
 
 /**
  * Share of a pool that may be unhealthy at once. If there are more, they have a common cause, which remediating a Machine

@@ -19,12 +19,11 @@ export function planAwaitSets(state: ClusterState, { id }: Operation): PlannedSt
 
 /** Updates `awaitsSets` after a step has succeeded. `hasWorkloads` is from the result of an InstallAddons step. */
 export function recordAwaitedSets(state: ClusterState, step: Step, hasWorkloads: boolean): ClusterState {
-  if ((step.kind !== 'InstallAddons' && step.kind !== 'AwaitResourceSets') || awaitsOldSets(state, step)) return state;
   const { awaitsSets: _before, ...rest } = state;
   return hasWorkloads && hasStage(operationServedBy(state, step), 'resource sets') ? { ...rest, awaitsSets: true } : rest;
 }
 
 /** True if the step waits for ClusterResourceSets that a later manifest has changed. */
-export function awaitsOldSets({ desired }: ClusterState, { kind, brings }: Step): boolean {
-  return kind === 'AwaitResourceSets' && brings !== addonsHash(desired);
+export function awaitsOldSets({ desired }: ClusterState, { brings }: Step): boolean {
+  return brings !== addonsHash(desired);
 }

@@ -2,13 +2,12 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import { isStepRunning, runningSteps, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
-import type { StepKind } from '../state/step.ts';
+import { isStepRunning, runningSteps, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
 import { windowWait } from '../state/windows.ts';
 import { pauseReasons, gateWait } from './hold-rollout.ts';
 import { etcdStuckReasons, etcdToBeSeen } from './etcd-versions.ts';
-import { noDetector, publishedBefore, wantedPublished, noEgress } from './published.ts';
+import { publishedBefore, wantedPublished } from './published.ts';
 import { outdatedControlPlanes, type Outdated } from './rollout-turn.ts';
 import { nextVersion, wantedTemplates } from './wanted-templates.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
@@ -120,35 +119,6 @@ export function addonImageSources(state: ClusterState, machine: string | undefin
   return joinedControlPlanes(state.machines)
     .filter(({ name, version }) => name !== own.name && (areOutdated || version !== own.version))
     .map(({ name }) => name);
-}
-
-const joins: readonly StepKind[] = ['InitControlPlane', 'JoinControlPlane', 'JoinWorker'];
-
-/**
- * Plans changes that need no new Machines: labels and taints of Nodes, node-problem-detector, and the ClusterEgress.
- * @param operation operation that the steps would belong to
- */
-export function planInPlace(state: ClusterState, operation: Operation | undefined): LanePlan {
-  if (state.published === undefined) return { start: [], waiting: [] };
-  const { nodes, detector = noDetector, egress = noEgress, secretsKey = '0' } = wantedPublished(state.desired, state.desired.controlPlane);
-  const before = publishedBefore(state);
-  const steps: PlannedStep[] = [];
-  if (before.nodes !== nodes) steps.push({ kind: 'UpdateNodes', brings: nodes, reasons: ['labels and taints need no new Machine'] });
-  if ((before.detector ?? noDetector) !== detector) {
-    steps.push({ kind: 'ConfigureDetector', brings: detector, reasons: ['a change of node-problem-detector needs no new Machine'] });
-  }
-  if ((before.egress ?? noEgress) !== egress) {
-    steps.push({ kind: 'ConfigureEgress', brings: egress, reasons: ['a proxy and registries need no new Machine'] });
-  }
-  if ((before.secretsKey ?? '0') !== secretsKey) {
-    steps.push({ kind: 'RotateSecretsKey', brings: secretsKey, reasons: ['a new encryption key needs no new Machine'] });
-  }
-  // Waits for other operations' joins before updating Nodes, because a running join would still apply the old labels and taints.
-  const joining = runningSteps(state).filter((step) => joins.includes(step.kind) && step.operation !== operation?.id);
-  if (steps.length === 0 || joining.length === 0) return { start: steps, waiting: [] };
-  const machines = joining.map(({ machine }) => machine).join(', ');
-  const reasons = [`Nodes get the new settings once ${machines} ${joining.length === 1 ? 'has' : 'have'} joined`];
-  return { start: [], waiting: [{ subject: state.desired.controlPlane.name, role: 'control-plane', reasons }] };
 }
 
 /**

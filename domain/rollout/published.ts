@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { StepKind } from '../state/step.ts';
+import type { Step } from '../state/step.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import type { MachineTemplate } from './machine-template.ts';
 import type { Published } from '../state/published-hashes.ts';
@@ -62,19 +62,21 @@ export function publishedBefore(state: ClusterState): Published {
   return state.published ?? wantedPublished(state.desired, state.desired.controlPlane);
 }
 
-const published: Partial<Readonly<Record<StepKind, keyof Published>>> = {
-  UploadConfig: 'config',
-  UpgradeAddons: 'addons',
-  UpdateNodes: 'nodes',
-  ConfigureDetector: 'detector',
-  ConfigureEgress: 'egress',
-  ConfigureLogin: 'login',
-  RotateSecretsKey: 'secretsKey',
-};
+/** Returns a function that stores the hash of what a finished step has written into the cluster. */
+export function recordPublished(part: keyof Published): (state: ClusterState, step: Pick<Step, 'brings'>) => ClusterState {
+  return (state, { brings }) => (brings === undefined ? state : { ...state, published: { ...publishedBefore(state), [part]: brings } });
+}
 
-/** Stores the hash of the configuration, add-ons or Node settings that a finished step has written into the cluster. */
-export function recordPublished(state: ClusterState, step: { readonly kind: StepKind; readonly brings?: string }): ClusterState {
-  const part = published[step.kind];
-  if (part === undefined || step.brings === undefined) return state;
-  return { ...state, published: { ...publishedBefore(state), [part]: step.brings } };
+/**
+ * Records that some Machines may now get the manifest's new ClusterLogin or ClusterEgress. Otherwise, if the user reverted the change
+ * half-way, the planner would see nothing to take back.
+ */
+export function recordChanging(state: ClusterState): ClusterState {
+  const { published, desired } = state;
+  if (published === undefined) return state;
+  const isOtherEgress = (published.egress ?? noEgress) !== (wantedPublished(desired, desired.controlPlane).egress ?? noEgress);
+  return {
+    ...state,
+    published: { ...published, ...(isLoginOutdated(state) && { login: 'changing' }), ...(isOtherEgress && { egress: 'changing' }) },
+  };
 }

@@ -251,9 +251,8 @@ export function isRollout(operation: HasVerb): boolean {
   return operationKind(operation).heldRollout === 'awaits';
 }
 
-const byOwnStep = new Map(operationVerbs.map((verb) => [operationKind({ verb }).ownStep, { verb }]));
-
 /** Returns the kind of operation that alone runs this kind of step. Undefined: any operation may run it or take it over. */
 export function onlyOperationOf(kind: StepKind): HasVerb | undefined {
-  return byOwnStep.get(kind);
+  const verb = operationVerbs.find((each) => kinds[each].ownStep === kind);
+  return verb && { verb };
 }

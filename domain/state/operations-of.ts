@@ -4,7 +4,7 @@ import { followsSpecification, onlyOperationOf } from './operation-kinds.ts';
 import { isOpen, isUnfinished, type Operation } from './operation.ts';
 import { ownerOfControlPlane, ownerOf, type Owner } from './owner.ts';
 import { includesOwner, touchesOwner } from './scope.ts';
-import { plannedId, runningSteps, type PlannedStep } from './plan-parts.ts';
+import { runningSteps, type PlannedStep, isSameWork } from './plan-parts.ts';
 import type { Step } from './step.ts';
 
 /** Returns the operations whose goal is not reached yet. Leaves out host patches and maintenance. */
@@ -53,8 +53,7 @@ export function ownerOfStep(
  * waits for a person's decision.
  */
 export function operationOfStep(state: ClusterState, planned: PlannedStep): Operation | undefined {
-  const id = plannedId(state.identity.name, planned);
-  const before = blockedSteps(state.steps).find((step) => step.id === id);
+  const before = blockedSteps(state.steps).find((step) => isSameWork(step, planned));
   const blocked = unfinishedOperations(state).find((operation) => operation.id === before?.operation && operation.phase === 'Blocked');
   return blocked ?? operationOfOwner(state, ownerOfStep(state, planned));
 }

@@ -1,11 +1,9 @@
 import type { ClusterState } from './cluster-state.ts';
-import { hasJoined, isStaying, type Machine } from './machine.ts';
+import { isStaying, type Machine } from './machine.ts';
 import { hasStage } from './operation-kinds.ts';
 import { isOpen, type Operation } from './operation.ts';
 import { unfinishedOperations } from './operations-of.ts';
-import { isStepRunning } from './plan-parts.ts';
 import { isWaitingForWindow } from './windows.ts';
-import { hostUpdates } from './step.ts';
 
 /** Returns the patch that is Running, Blocked or Cancelling. A cluster has at most one. */
 export function openPatch({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
@@ -26,20 +24,5 @@ export function beforePatch(state: ClusterState): Operation | undefined {
   const isHalfUpgraded = state.machines.some(({ upgrading }) => upgrading !== undefined);
   return unfinishedOperations(state).find(
     (other) => isHalfUpgraded || other.phase === 'Cancelling' || (other.phase === 'Running' && !isWaitingForWindow(state, other)),
-  );
-}
-
-export function isBeingPatched(state: ClusterState, machine: Machine): boolean {
-  return isStepRunning(state, machine, hostUpdates);
-}
-
-/**
- * Returns the Machines whose host patch left the Node cordoned, because the API server was unreachable or the step was terminated. Empty
- * while the API server is still unreachable.
- */
-export function leftCordoned(state: ClusterState): readonly Machine[] {
-  if (state.health?.unseen !== undefined || state.health?.quorumLost !== undefined) return [];
-  return state.machines.filter(
-    (machine) => machine.cordonedForPatch === true && hasJoined(machine) && isStaying(machine) && !isBeingPatched(state, machine),
   );
 }

@@ -2,7 +2,7 @@ import type { ClusterState } from './cluster-state.ts';
 import type { Machine, MachineRole, MachineUpgrade } from './machine.ts';
 import type { Owner } from './owner.ts';
 import { once } from './once.ts';
-import { stepId, type Step, type StepKind, type RemovalData } from './step.ts';
+import type { Step, StepKind, RemovalData } from './step.ts';
 import type { Wait } from './wait.ts';
 
 /** A step that can start now, with the reasons for it. */
@@ -40,8 +40,9 @@ export type PlannedSurge = {
   readonly ahead?: true;
 };
 
-export function plannedId(cluster: string, { kind, machine, member, release }: PlannedStep): string {
-  return stepId(cluster, kind, member ?? release ?? machine);
+/** True if both steps have the same kind and subject, and so the same workflow ID. */
+export function isSameWork(a: PlannedStep, b: PlannedStep): boolean {
+  return a.kind === b.kind && a.machine === b.machine && a.member === b.member && a.release === b.release;
 }
 
 /** Returns a wait of the control plane for checks of the running cluster, which the cluster workflow has to repeat. */

@@ -80,3 +80,8 @@ export function lastAction({ tried }: Pick<Remediation, 'tried'>): RemediationAc
 export function phaseDuring(action: RemediationAction): RemediationPhase {
   return action === 'restart' ? 'Restarting' : 'Replacing';
 }
+
+/** True if a remediation is replacing the Machine. Its join then does not have to be finished. */
+export function isGivenUp(state: { readonly remediations?: readonly Remediation[] }, machine: string): boolean {
+  return remediationOf(state, machine)?.phase === 'Replacing';
+}

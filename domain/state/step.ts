@@ -1,67 +1,42 @@
-import type { WorkloadReference } from '../addons/workloads.ts';
 import type { Evidence } from './evidence.ts';
-import type { MachinePhase } from './machine.ts';
 import type { PhaseName } from './phase.ts';
 import type { DatedWait } from './wait.ts';
 
 /**
- * Defines each kind of step. `id`: its workflow ID after "cluster/NAME/", with "*" for the Machine's name, etcd member's ID or Helm
- * release. `start` and `done`: the Machine's phase when the step starts and when it succeeds.
+ * Kind of a step. A step is one Machine-sized piece of work: a child workflow of the cluster workflow, or one activity of it. Each kind has
+ * its definition in `domain/steps/`.
  */
-const kinds = {
-  EnsureInfrastructure: { id: 'infrastructure' },
-  ProvisionMachine: { id: 'machine/*/provision', start: 'Provisioning', done: 'Provisioned' },
-  InitControlPlane: { id: 'machine/*/init', start: 'Bootstrapping', done: 'Running' },
-  PrepareControlPlane: { id: 'machine/*/prepare' },
-  JoinControlPlane: { id: 'machine/*/join', start: 'Bootstrapping', done: 'Running' },
-  JoinWorker: { id: 'machine/*/join', start: 'Bootstrapping', done: 'Running' },
-  InstallAddons: { id: 'addons' },
-  AwaitResourceSets: { id: 'resource-sets' },
-  InstallRelease: { id: 'helm/*/install' },
-  UninstallRelease: { id: 'helm/*/uninstall' },
-  TakeBackup: { id: 'backup-before-rollout' },
-  UploadConfig: { id: 'upload-config' },
-  UpgradeMachine: { id: 'machine/*/upgrade' },
-  UpgradeAddons: { id: 'upgrade-addons' },
-  UpdateNodes: { id: 'update-nodes' },
-  ConfigureDetector: { id: 'node-problem-detector' },
-  ConfigureEgress: { id: 'egress' },
-  ConfigureLogin: { id: 'login' },
-  RotateSecretsKey: { id: 'secrets-key' },
-  RemoveMachine: { id: 'machine/*/remove', start: 'Deleting' },
-  UncordonNode: { id: 'machine/*/uncordon' },
-  RestartMachine: { id: 'machine/*/repair' },
-  PatchMachine: { id: 'machine/*/patch' },
-  UpdateImage: { id: 'machine/*/image' },
-  RenewCertificates: { id: 'renew-certificates' },
-  DefragmentEtcd: { id: 'defragment-etcd' },
-  RemoveEtcdMember: { id: 'etcd-member/*/remove' },
-  StopControlPlane: { id: 'stop-control-plane' },
-  RestoreControlPlane: { id: 'machine/*/restore', start: 'Bootstrapping', done: 'Running' },
-  DeleteCluster: { id: 'delete' },
-} as const;
-
-/**
- * Kind of a step. A step is one Machine-sized piece of work: a child workflow of the cluster workflow, or one activity
- * of it.
- */
-export type StepKind = keyof typeof kinds;
-
-export const stepKinds: Readonly<Record<StepKind, { readonly id: string; readonly start?: MachinePhase; readonly done?: MachinePhase }>> =
-  kinds;
-
-/** Steps that make a control-plane Machine a member of etcd. */
-export const controlPlaneBootstraps: readonly StepKind[] = ['InitControlPlane', 'RestoreControlPlane', 'JoinControlPlane'];
-
-/** Steps that update the system of a Machine's host. They may reboot it, and uncordon its Node however they end. */
-export const hostUpdates: readonly StepKind[] = ['PatchMachine', 'UpdateImage'];
-
-/** Steps that drain a Node. A person may end their waits for Pods and volumes. */
-export const draining: readonly StepKind[] = ['RemoveMachine', 'UpgradeMachine', ...hostUpdates];
-
-export function isStepKind(text: string): text is StepKind {
-  return Object.hasOwn(kinds, text);
-}
+export type StepKind =
+  | 'EnsureInfrastructure'
+  | 'ProvisionMachine'
+  | 'InitControlPlane'
+  | 'PrepareControlPlane'
+  | 'JoinControlPlane'
+  | 'JoinWorker'
+  | 'InstallAddons'
+  | 'AwaitResourceSets'
+  | 'InstallRelease'
+  | 'UninstallRelease'
+  | 'TakeBackup'
+  | 'UploadConfig'
+  | 'UpgradeMachine'
+  | 'UpgradeAddons'
+  | 'UpdateNodes'
+  | 'ConfigureDetector'
+  | 'ConfigureEgress'
+  | 'ConfigureLogin'
+  | 'RotateSecretsKey'
+  | 'RemoveMachine'
+  | 'UncordonNode'
+  | 'RestartMachine'
+  | 'PatchMachine'
+  | 'UpdateImage'
+  | 'RenewCertificates'
+  | 'DefragmentEtcd'
+  | 'RemoveEtcdMember'
+  | 'StopControlPlane'
+  | 'RestoreControlPlane'
+  | 'DeleteCluster';
 
 /** Timing and result of one phase of a step, for example "kubeadm init" or "Node ready". */
 export type PhaseRecord<Name extends string = PhaseName> = {
@@ -109,20 +84,15 @@ export type SkippedPhase = { /** Workflow ID of the step. */ readonly step: stri
  * this step waits for its Node. `provisioning`, `provisioned`: a join begins and finishes recreating its Machine. `waiting`: a removal has
  * waited long for Pods or volumes, or that wait has ended.
  */
-export type StepOutcome =
-  | { readonly kind: 'joined' }
-  | Milestone
-  | {
-      readonly kind: 'done';
-      /** ID of the backup, for TakeBackup only. */ readonly backup?: string;
-      /** Why the Machine is still unhealthy, for RestartMachine only. */ readonly notHelped?: string;
-      /** What the step has changed, for the history, for example "updated runc; rebooted". */ readonly did?: string;
-      /** Names of the Machines that got new certificates, for RenewCertificates only. */ readonly renewed?: readonly string[];
-      /** Size of the largest database afterwards, for DefragmentEtcd only. */ readonly etcdBytes?: number;
-      /** True if the ClusterResourceSets contain workloads, for InstallAddons only. */ readonly hasWorkloads?: true;
-      /** The release's workloads, for InstallRelease only. */ readonly workloads?: readonly WorkloadReference[];
-      /** Last lines of the system journal of a Machine that is kept unchanged. */ readonly journal?: readonly string[];
-    }
+export type StepOutcome<Result = object> = { readonly kind: 'joined' } | Milestone | DoneOutcome | (DoneOutcome & Result) | StoppedOutcome;
+
+export type DoneOutcome = {
+  readonly kind: 'done';
+  /** What the step has changed, for the history, for example "updated runc; rebooted". */
+  readonly did?: string;
+};
+
+export type StoppedOutcome =
   | { readonly kind: 'blocked'; readonly evidence: Evidence }
   | {
       readonly kind: 'cancelled';
@@ -154,6 +124,8 @@ export type Step = {
   readonly data?: RemovalData;
   /** True if a RemoveMachine step ends after the drain, because a pre-terminate hook holds the rest. */
   readonly endsAfterDrain?: true;
+  /** True if an InstallAddons step leaves out the ClusterResourceSets that follow the Helm releases. */
+  readonly beforeCharts?: true;
   /** ID of the operation that the step belongs to. */
   readonly operation: string;
   /**
@@ -178,10 +150,10 @@ export type Step = {
   readonly evidence?: string;
 };
 
-export type StepReport = {
+export type StepReport<Result = object> = {
   readonly stepId: string;
   readonly generation: number;
-  readonly outcome: StepOutcome;
+  readonly outcome: StepOutcome<Result>;
   readonly phases: readonly PhaseRecord[];
   /** True if the Machine had joined the cluster at the time of this report, even if the step failed afterwards. */
   readonly joined?: true;
@@ -199,8 +171,3 @@ export type StepView = {
   /** Highest number of attempts that any activity of this step, or kubeadm, has needed so far. */
   readonly attempts?: number;
 };
-
-/** @param subject the step's Machine, etcd member or Helm release */
-export function stepId(cluster: string, kind: StepKind, subject = ''): string {
-  return `cluster/${cluster}/${kinds[kind].id.replace('*', subject)}`;
-}

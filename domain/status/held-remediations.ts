@@ -10,16 +10,16 @@ import {
   type RemediationDecision,
 } from '../remediation/decide-remediation.ts';
 import { lateStarts } from '../remediation/late-starts.ts';
-import { machinesToRemediate, signalsOf } from '../remediation/signals.ts';
+import { machinesToRemediate, signalsOf } from '../signals/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { kubeletsReturnMs } from '../state/control-plane-health.ts';
 import { isStaying, type Machine } from '../state/machine.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
-import { isBeingPatched } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { lastAction, runningRemediation } from '../state/remediation.ts';
 import type { Wait } from '../state/wait.ts';
+import { isBeingPatched } from '../steps/step-kinds.ts';
 import { patienceMs, type ExplainedWait } from './waiting.ts';
 import { waysOutOf } from './ways-out.ts';
 

@@ -4,10 +4,10 @@ import { refuseProtected } from '../commands/delete.ts';
 import { replace } from '../commands/replace.ts';
 import { chooseOperation, hostToSkip, resume as decideResume } from '../commands/resume.ts';
 import { scale } from '../commands/scale.ts';
-import { isSkippable } from '../commands/skippable-phase.ts';
 import { lacksHost } from '../hosts/wait-for-host.ts';
 import { machineDownError } from '../progress/outlast-failure.ts';
-import { sortRemovals, type Removals } from '../progress/take-back.ts';
+import { skippablePhase } from '../steps/step-kinds.ts';
+import { sortRemovals, type Removals } from '../steps/take-back.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
@@ -73,11 +73,11 @@ export function nextForBlocked(
   { removals, mayAbort = true, mayDelete = true, host, operation }: Known = {},
 ): readonly string[] {
   const resume = `slipway resume ${operation === undefined ? `cluster ${cluster}` : `operation ${operation}`}`;
-  const { step, phase } = evidence ?? {};
+  const phase = skippablePhase(evidence)?.phase;
   const goOn = [
     ...(lacksHost(evidence) ? ['slipway host list   (the operation continues by itself once a host is free)'] : []),
     `${resume} --retry   (tries again from where it stopped)`,
-    ...(step !== undefined && phase !== undefined && isSkippable(phase) ? [`${resume} --skip   (skips the phase: ${phase})`] : []),
+    ...(phase === undefined ? [] : [`${resume} --skip   (skips the phase: ${phase})`]),
   ];
   const { abort, undo } = operationKind({ verb }).waysOut;
   const advice = mayAbort && abort.action !== 'refuse' ? abort.advice : undefined;

@@ -15,7 +15,7 @@ import { autoscale } from '../../domain/commands/autoscale.ts';
 import { maintenanceRetries } from '../../domain/commands/maintain.ts';
 import { beginScheduledPatch } from '../../domain/commands/patch.ts';
 import { recordHealth } from '../../domain/health/record-health.ts';
-import { recordAlerts } from '../../domain/remediation/alerts.ts';
+import { recordAlerts } from '../../domain/signals/alerts.ts';
 import { askForHostAfterMs } from '../../domain/hosts/wait-for-host.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Chore } from '../../domain/state/failure.ts';

@@ -12,7 +12,7 @@ import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import { correctDrift } from '../../domain/commands/correct-drift.ts';
 import { beginRemediations } from '../../domain/commands/remediate.ts';
 import { beginDue } from '../../domain/rollout/decide-due.ts';
-import { recordWindows } from '../../domain/rollout/decide-windows.ts';
+import { recordWindows } from '../../domain/plan/decide-windows.ts';
 import { stepsToStop } from '../../domain/progress/steps-to-stop.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { ensureMachinesNamed } from './allocate-machines.ts';

@@ -1,18 +1,18 @@
 import { CancellationScope } from '@temporalio/workflow';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { StepKind, StepReport } from '../../domain/state/step.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import type { ClusterSignals } from './signals.ts';
-import type { StepInput } from '../contracts/contracts.ts';
-import { performStep, StepProgress, type StepBody, type StepRun } from '../steps/perform-step.ts';
+import { performStep, StepProgress, type StepBody, type RunOf } from '../steps/perform-step.ts';
 import { SkippedPhases } from '../steps/skipped-phases.ts';
 import { makeInfrastructure } from '../steps/ensure-infrastructure.ts';
 import { applyAddons } from '../steps/install-addons.ts';
 import { provision } from '../steps/provision-machine.ts';
 
-type Work = (input: StepInput, run: StepRun) => ReturnType<StepBody>;
+type Work<Kind extends StepKind> = (input: StepInput<Kind>, run: RunOf<Kind>) => ReturnType<StepBody<Kind>>;
 
 /** The function of each kind of step that runs inside the cluster workflow instead of as a child workflow; see `isOneActivity`. */
-export const shortWork: Partial<Readonly<Record<StepKind, Work>>> = {
+const shortWork: { readonly [Kind in StepKind]?: Work<Kind> } = {
   EnsureInfrastructure: makeInfrastructure,
   ProvisionMachine: provision,
   InstallAddons: applyAddons,
@@ -33,8 +33,16 @@ export class ShortSteps {
     this.#signals = signals;
   }
 
+  /** Starts a step. Returns false if its kind needs a child workflow. */
+  start<Kind extends StepKind>(input: StepInput<Kind>): boolean {
+    const kind: Kind = input.kind;
+    const work = shortWork[kind];
+    if (work !== undefined) void this.#run(input, work);
+    return work !== undefined;
+  }
+
   /** Runs a step. Never rejects, because a failure is reported like any other result. */
-  async run(input: StepInput, work: Work): Promise<void> {
+  async #run<Kind extends StepKind>(input: StepInput<Kind>, work: Work<Kind>): Promise<void> {
     const { stepId } = input;
     const progress = new StepProgress();
     const scope = new CancellationScope();
@@ -52,7 +60,7 @@ export class ShortSteps {
       activityId: stepId,
       ended,
     };
-    const report = await scope.run(() => performStep(input, (run) => work(input, run), surroundings));
+    const report = await scope.run(() => performStep<Kind>(input, (run) => work(input, run), surroundings));
     this.#running.delete(stepId);
     tell(report);
   }

@@ -11,12 +11,14 @@ import {
 } from '@temporalio/workflow';
 import { WorkflowExecutionAlreadyStartedError } from '@temporalio/common';
 import type { StepKind, StepReport } from '../../domain/state/step.ts';
-import { hostTaskQueue, stepWorkflowTypes, type StepInput } from '../contracts/contracts.ts';
+import type { StepContext } from '../../domain/steps/step-input.ts';
+import { stepKinds } from '../../domain/steps/step-kinds.ts';
+import { hostTaskQueue } from '../contracts/contracts.ts';
 import type { StaticMetadata } from '../details/static-details.ts';
 import { followSignal } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
 
-type StepWorkflow = (input: StepInput) => Promise<StepReport>;
+type StepWorkflow = (input: StepContext) => Promise<StepReport>;
 export type StepHandle = ChildWorkflowHandle<StepWorkflow>;
 
 const startAttempts = 15;
@@ -28,12 +30,12 @@ const startAttempts = 15;
  */
 export async function startWhenFree(
   kind: StepKind,
-  start: { readonly input: StepInput; readonly metadata: StaticMetadata },
+  start: { readonly input: StepContext; readonly metadata: StaticMetadata },
 ): Promise<StepHandle | undefined> {
   const { input, metadata } = start;
   for (let attempt = 1; attempt <= startAttempts; attempt += 1) {
     try {
-      return await startChild<StepWorkflow>(stepWorkflowTypes[kind], {
+      return await startChild<StepWorkflow>(stepKinds[kind].workflow, {
         workflowId: input.stepId,
         args: [input],
         // The step runs on the task queue of its activities, so that Temporal can dispatch them eagerly to the same worker.

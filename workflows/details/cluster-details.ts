@@ -68,7 +68,9 @@ function describeEvidence(state: ClusterState, operation: Operation, evidence: E
 }
 
 function howToGoOn(state: ClusterState, operation: Operation): string {
-  const commands = [...waysOutOf(state, operation), `slipway describe cluster ${state.identity.name}`];
+  // Makes each explanation a shell comment, so that the line can be pasted.
+  const ways = waysOutOf(state, operation).map((way) => way.replace(/ {3}\((.*)\)$/, '   # $1'));
+  const commands = [...ways, `slipway describe cluster ${state.identity.name}`];
   return paragraphs(
     waitsForHost(operation)
       ? 'The operation continues by itself once a host is free. Until then a person may decide:'

@@ -1,13 +1,13 @@
 import { defined } from '../../api/defined.ts';
 import { hasJoined, type Machine } from '../../domain/state/machine.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepContext } from '../../domain/steps/step-input.ts';
 import { clusterScope } from './step-context.ts';
 
 /**
  * Returns the API servers for HAProxy while a Machine joins: those of all joined Machines and of the joining one. Control planes join one
  * at a time, so no other step changes the list meanwhile.
  */
-export function apiServerBackends(input: StepInput, joining: Machine) {
+export function apiServerBackends(input: StepContext, joining: Machine) {
   return backends(input, (machine) => machine.name === joining.name || hasJoined(machine));
 }
 
@@ -15,17 +15,17 @@ export function apiServerBackends(input: StepInput, joining: Machine) {
  * Returns the API servers for HAProxy while a Machine is removed. HAProxy sends it no new connections and closes the
  * existing ones.
  */
-export function remainingBackends(input: StepInput, leaving: Machine) {
+export function remainingBackends(input: StepContext, leaving: Machine) {
   return backends(input, (machine) => machine.name !== leaving.name && hasJoined(machine));
 }
 
 /** Returns the input of the activity that creates a cluster's network, load balancer and keys. Joined control planes are the backends. */
-export function infrastructureOf(input: StepInput) {
+export function infrastructureOf(input: StepContext) {
   const { network, pki, egress } = input.desired;
   return { ...backends(input, hasJoined), apiServerPort: network.apiServerPort, ...defined({ pki, egress }) };
 }
 
-function backends(input: StepInput, serves: (machine: Machine) => boolean) {
+function backends(input: StepContext, serves: (machine: Machine) => boolean) {
   const port = input.desired.network.apiServerPort;
   const serving = input.machines.filter((machine) => machine.role === 'control-plane' && serves(machine));
   return {

@@ -1,12 +1,12 @@
+import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { kubeadmOptions } from '../../domain/kubeadm/kubeadm-options.ts';
 import { stageNames, type BootstrapRole, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
-import type { StepInput } from '../contracts/contracts.ts';
 import type { StepRun } from './perform-step.ts';
 import { apiServerBackends } from './api-server-backends.ts';
 import { provisionAgain } from './provision-machine.ts';
 import { repeatKubeadm, type Attempt, type FailedAttempt } from './repeat-kubeadm.ts';
-import { machineTask } from './step-context.ts';
+import { machineTask, type OnMachine, type OnNewMachine } from './step-context.ts';
 
 /**
  * What kubeadm does on the Machine. `prepare-control-plane` is the part of a join that does not change etcd's
@@ -14,12 +14,24 @@ import { machineTask } from './step-context.ts';
  */
 type Bootstrap = BootstrapRole | 'prepare-control-plane' | 'restore';
 
+type BootstrapOptions = {
+  /** True if the step PrepareControlPlane has run. */
+  readonly prepared?: boolean;
+  /** ID of the backup to restore. */
+  readonly backup?: string;
+};
+
 /**
  * Runs kubeadm on a Machine until it succeeds. After a lost connection or a restart of the worker, it attaches to the
  * running command. After a failed command, it cleans up etcd's member list and the Machine first, because a learner
  * that never started would make every later join fail.
  */
-export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap: Bootstrap): Promise<void> {
+export async function bootstrapMachine(
+  input: OnNewMachine,
+  run: StepRun<'add-on images'>,
+  bootstrap: Bootstrap,
+  { prepared = false, backup }: BootstrapOptions = {},
+): Promise<void> {
   const task = machineTask(input);
   const { desired, machines } = input;
   const cleanUp = async ({ attempt, generation, down }: FailedAttempt): Promise<void> => {
@@ -57,7 +69,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
     run,
     async ({ attempt, generation, suffix }) => {
       const kubeadm = async (stage: KubeadmStage, role: BootstrapRole): Promise<void> => {
-        await runStage(input, run, { stage, generation, suffix, data: { role, desired } });
+        await runStage(input, run, { stage, generation, suffix, data: { role, desired }, ...defined({ backup }) });
       };
       switch (bootstrap) {
         case 'init':
@@ -70,7 +82,7 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
           return kubeadm('prepare', 'join-control-plane');
         case 'join-control-plane':
           // Repeats the preparation for the join on a retry, because the reset after the failed attempt has undone it.
-          if (input.prepared !== true || attempt > 1) await kubeadm('prepare', 'join-control-plane');
+          if (!prepared || attempt > 1) await kubeadm('prepare', 'join-control-plane');
           await run.phase(`etcd members healthy${suffix}`, ({ wait }) => wait.waitForHealthyMembers({ ...task, machines }));
           // Adds the Machine's API server to the load balancer now, while no other step changes the control plane. HAProxy uses it only
           // once its /readyz answers.
@@ -86,16 +98,17 @@ export async function bootstrapMachine(input: StepInput, run: StepRun, bootstrap
  * Starts the API server of a joining Machine after its etcd member has become a voter. A failure does not undo the join, because that
  * would change etcd's membership while another Machine may be changing it.
  */
-export async function startApiServer(input: StepInput, run: StepRun): Promise<void> {
+export async function startApiServer(input: OnMachine, run: StepRun): Promise<void> {
   await repeatKubeadm(input, run, ({ generation, suffix }) => runStage(input, run, { stage: 'serve', generation, suffix }));
 }
 
 type Stage = Omit<Attempt, 'attempt'> & {
   readonly stage: KubeadmStage;
+  readonly backup?: string;
   readonly data?: { readonly role: BootstrapRole; readonly desired: DesiredCluster };
 };
 
-async function runStage(input: StepInput, run: StepRun, { suffix, ...command }: Stage): Promise<void> {
+async function runStage(input: OnMachine, run: StepRun, { suffix, ...command }: Stage): Promise<void> {
   const options = kubeadmOptions(
     input.desired,
     machineTask(input).machine,
@@ -103,14 +116,10 @@ async function runStage(input: StepInput, run: StepRun, { suffix, ...command }: 
   );
   return run.phase(
     `${stageNames[command.stage]}${suffix}`,
-    ({ kubeadm }, retries) => kubeadm.runKubeadm({ ...machineTask(input), ...command, retries, options, ...backupOf(input) }),
+    ({ kubeadm }, retries) => kubeadm.runKubeadm({ ...machineTask(input), ...command, retries, options }),
     beginning.includes(command.stage) ? 'whileItRuns' : 'full',
   );
 }
 
 /** kubeadm stages that begin on an empty Machine. If the Machine is stopped or gone during one of them, the step creates it again. */
 const beginning: readonly KubeadmStage[] = ['init', 'join', 'prepare'];
-
-function backupOf({ recovery }: StepInput): { readonly backup?: string } {
-  return recovery === undefined ? {} : { backup: recovery.backup.id };
-}

@@ -2,12 +2,12 @@ import { defined } from '../../api/defined.ts';
 import { isMemberOf } from '../../domain/quorum/etcd-member.ts';
 import { describeMebibytes, quotaOf } from '../../domain/state/etcd-space.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
 /** Compacts and defragments etcd's members one at a time, then disarms the alarm NOSPACE. It asks for health and leader before each. */
-export async function defragmentEtcd(input: StepInput): Promise<StepReport> {
+export async function defragmentEtcd(input: StepInput<'DefragmentEtcd'>): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {
     const { machines, desired } = input;
     const task = { ...clusterScope(input), machines };

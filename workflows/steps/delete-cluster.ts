@@ -2,8 +2,8 @@ import { isCancellation } from '@temporalio/workflow';
 import { usesCloudProvider } from '../../api/cloud-controller.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
-import type { StepRun } from './perform-step.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
+import type { RunOf } from './perform-step.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
@@ -14,7 +14,7 @@ const balancersTimeoutMs = 4 * 60_000;
  * Deletes a whole cluster. Before it removes Machines, writes a tombstone for the cluster's UID, so that any late work of a worker for this
  * cluster is refused or undone.
  */
-export async function deleteCluster(input: StepInput): Promise<StepReport> {
+export async function deleteCluster(input: StepInput<'DeleteCluster'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     const { phase } = run;
     if (mayHaveCloudBalancers(input)) await deleteLoadBalancers(input, run);
@@ -25,14 +25,14 @@ export async function deleteCluster(input: StepInput): Promise<StepReport> {
 }
 
 /** False during a recovery, because the Services in its backup name the balancers of the cluster that was backed up. */
-function mayHaveCloudBalancers({ desired, machines, recovery, again }: StepInput): boolean {
+function mayHaveCloudBalancers({ desired, machines, isRecovery, again }: StepInput<'DeleteCluster'>): boolean {
   const controlPlanes = joinedControlPlanes(machines);
-  if (controlPlanes.length === 0 || recovery !== undefined || again === true) return false;
+  if (controlPlanes.length === 0 || isRecovery || again) return false;
   return usesCloudProvider(desired) || controlPlanes.some(({ ordered }) => ordered !== undefined);
 }
 
 /** Lets the cloud controller remove its balancers while it still runs. Only warns, because a broken cluster must be deletable too. */
-async function deleteLoadBalancers(input: StepInput, run: StepRun): Promise<void> {
+async function deleteLoadBalancers(input: StepInput<'DeleteCluster'>, run: RunOf<'DeleteCluster'>): Promise<void> {
   const request = { ...clusterScope(input), timeoutMs: balancersTimeoutMs };
   try {
     const { left } = await run.phase('Services of type LoadBalancer', ({ wait }) => wait.deleteLoadBalancers(request), 'none');

@@ -1,16 +1,15 @@
 import { isCancellation } from '@temporalio/workflow';
 import { nodeMetadata } from '../../domain/node/node-labels.ts';
-import type { StepInput } from '../contracts/contracts.ts';
 import type { StepRun } from './perform-step.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { configureDetectorOn } from './configure-detector.ts';
-import { machineTask } from './step-context.ts';
+import { machineTask, type OnMachine } from './step-context.ts';
 
 /**
  * Finishes a Machine that has joined: waits until its Node is Ready, and sets the labels and annotations that Cluster
  * API writes.
  */
-export async function finishNode(input: StepInput, run: StepRun): Promise<void> {
+export async function finishNode(input: OnMachine, run: StepRun<'Node ready'>): Promise<void> {
   const task = machineTask(input);
   const serving = input.desired.controlPlane.safeguards?.kubeletServingCertificates === true ? { servingCertificate: true as const } : {};
   await run.skippable('Node ready', ({ wait }) => wait.waitForNode({ ...task, ...nodeMetadata(input.desired, task.machine), ...serving }));

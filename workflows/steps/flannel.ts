@@ -1,10 +1,10 @@
 import { hasJoined, isStaying, joinedControlPlanes, type Machine } from '../../domain/state/machine.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepContext } from '../../domain/steps/step-input.ts';
 import type { StepRun } from './perform-step.ts';
-import { clusterScope, machineTask } from './step-context.ts';
+import { clusterScope, machineTask, type OnMachine } from './step-context.ts';
 
 /** Copies the images that flannel runs to a joining Machine, because its Machine image may have other versions. */
-export async function fetchFlannelImages(input: StepInput, { skippable }: StepRun): Promise<void> {
+export async function fetchFlannelImages(input: OnMachine, { skippable }: StepRun<'flannel images'>): Promise<void> {
   if (input.desired.networkAddon !== undefined) return;
   const task = machineTask(input);
   const from = joinedControlPlanes(input.machines).filter(({ name }) => name !== task.machine.name);
@@ -16,9 +16,9 @@ export async function fetchFlannelImages(input: StepInput, { skippable }: StepRu
  * `machine` lacks its images. It does not wait for Machines that are down, because the control plane needs a network first.
  */
 export async function updateFlannel(
-  input: StepInput,
-  { skippable, warn }: StepRun,
-  { machine, isRestore }: { readonly machine: Machine; readonly isRestore: boolean },
+  input: StepContext,
+  { skippable, warn }: StepRun<'flannel version' | 'flannel images' | 'flannel'>,
+  { machine, isRestore, lost = [] }: { readonly machine: Machine; readonly isRestore: boolean; readonly lost?: readonly string[] },
 ): Promise<void> {
   const { networkAddon, network } = input.desired;
   if (networkAddon !== undefined) return;
@@ -29,7 +29,7 @@ export async function updateFlannel(
     warn(change.reasons.map((reason) => `${machine.name}: ${reason}. ${next}`));
   }
   if (change?.action !== 'change') return;
-  const excluded = [machine.name, ...(input.recovery?.lost ?? [])];
+  const excluded = [machine.name, ...lost];
   const to = input.machines.filter((other) => hasJoined(other) && isStaying(other) && !excluded.includes(other.name));
   const copied = await skippable('flannel images', ({ delivery }) =>
     delivery.spreadFlannelImages({ ...scope, machine, to, images: change.needed, needsAll: !isRestore }),

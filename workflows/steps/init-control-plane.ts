@@ -1,14 +1,16 @@
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { bootstrapMachine } from './bootstrap-machine.ts';
 import { apiServerBackends } from './api-server-backends.ts';
 import { finishNode } from './finish-node.ts';
-import { runBootstrap } from './provision-machine.ts';
+import { beginBootstrap } from './provision-machine.ts';
 import { machineTask } from './step-context.ts';
+import { runStep } from './step-run.ts';
 
 /** Creates the first control-plane Machine with `kubeadm init` and the cluster's own certificates. */
-export async function initControlPlane(input: StepInput): Promise<StepReport> {
-  return runBootstrap(input, async (run) => {
+export async function initControlPlane(input: StepInput<'InitControlPlane'>): Promise<StepReport> {
+  return runStep(input, async (run) => {
+    await beginBootstrap(input, run);
     const task = machineTask(input);
     // Skips `kubeadm init` if an earlier run of this step has completed it.
     if (task.machine.phase !== 'Joined') {

@@ -1,20 +1,20 @@
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { runStep } from './step-run.ts';
 import { clusterScope, malformed } from './step-context.ts';
-import type { StepResult, StepRun } from './perform-step.ts';
+import type { StepResult, RunOf } from './perform-step.ts';
 import { warnUnlessAvailable } from './await-resource-sets.ts';
 
 /**
  * Installs the network add-on as soon as the API server answers, because without it Pods reach only their own Machine.
  * It is left out if the manifest brings its own. Then applies the manifest's ClusterResourceSets.
  */
-export async function installAddons(input: StepInput): Promise<StepReport> {
+export async function installAddons(input: StepInput<'InstallAddons'>): Promise<StepReport> {
   return runStep(input, (run) => applyAddons(input, run));
 }
 
-export async function applyAddons(input: StepInput, run: StepRun): Promise<StepResult> {
+export async function applyAddons(input: StepInput<'InstallAddons'>, run: RunOf<'InstallAddons'>): Promise<StepResult<'InstallAddons'>> {
   const { skippable } = run;
   const scope = clusterScope(input);
   const { network, networkAddon, controlPlane, resourceSets = [] } = input.desired;

@@ -1,24 +1,25 @@
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
-import type { StepRun } from './perform-step.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { bootstrapMachine, startApiServer } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
 import { fetchFlannelImages } from './flannel.ts';
-import { fetchAddonImages, runBootstrap } from './provision-machine.ts';
-import { machineTask } from './step-context.ts';
+import type { RunOf } from './perform-step.ts';
+import { fetchAddonImages, beginBootstrap } from './provision-machine.ts';
+import { machineTask, type OnMachine } from './step-context.ts';
+import { runStep } from './step-run.ts';
 
 /** Runs `kubeadm join` for a worker or an additional control-plane Machine. */
-export async function joinMachine(input: StepInput): Promise<StepReport> {
-  return runBootstrap(input, async (run) => {
-    const { role } = machineTask(input).machine;
-    await (role === 'worker' ? joinWorker(input, run) : joinControlPlane(input, run));
-    if (role === 'worker') await fetchFlannelImages(input, run);
+export async function joinMachine(input: StepInput<'JoinWorker'> | StepInput<'JoinControlPlane'>): Promise<StepReport> {
+  return runStep(input, async (run) => {
+    await beginBootstrap(input, run);
+    await (input.kind === 'JoinWorker' ? joinWorker(input, run) : joinControlPlane(input, run));
+    if (input.kind === 'JoinWorker') await fetchFlannelImages(input, run);
     await finishNode(input, run);
   });
 }
 
-async function joinWorker(input: StepInput, run: StepRun): Promise<void> {
+async function joinWorker(input: StepInput<'JoinWorker'>, run: RunOf<'JoinWorker'>): Promise<void> {
   // Skips `kubeadm join` if an earlier run of this step has completed it.
   if (machineTask(input).machine.phase === 'Joined') return;
   await bootstrapMachine(input, run, 'join-worker');
@@ -31,13 +32,13 @@ async function joinWorker(input: StepInput, run: StepRun): Promise<void> {
  * Joins a control-plane Machine. It reports the join as soon as its etcd member votes, so that the next Machine can
  * join while this API server starts.
  */
-async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
+async function joinControlPlane(input: StepInput<'JoinControlPlane'>, run: RunOf<'JoinControlPlane'>): Promise<void> {
   const task = machineTask(input);
   if (task.machine.phase === 'Joined') {
     const { apiServerPort } = input.desired.network;
     await run.phase('kubelet credential', ({ quick }) => quick.renewKubeletCredential({ ...task, apiServerPort }));
   } else {
-    await bootstrapMachine(input, run, 'join-control-plane');
+    await bootstrapMachine(input, run, 'join-control-plane', { prepared: input.prepared });
     if (joinsOthers(input)) {
       await run.phase('etcd member lists', ({ quick }) => quick.checkMemberLists({ ...task, machines: input.machines }));
     }
@@ -55,7 +56,7 @@ async function joinControlPlane(input: StepInput, run: StepRun): Promise<void> {
  * True if the Machine has another Kubernetes version than the control planes, and therefore possibly another etcd
  * version.
  */
-function joinsOthers(input: StepInput): boolean {
+function joinsOthers(input: OnMachine): boolean {
   const { machine } = machineTask(input);
   return joinedControlPlanes(input.machines).some((other) => other.version !== machine.version);
 }
@@ -64,6 +65,9 @@ function joinsOthers(input: StepInput): boolean {
  * Prepares an additional control-plane Machine with certificates, kubeconfigs and kubelet, up to the point where its
  * join changes etcd's membership.
  */
-export async function prepareControlPlane(input: StepInput): Promise<StepReport> {
-  return runBootstrap(input, (run) => bootstrapMachine(input, run, 'prepare-control-plane'));
+export async function prepareControlPlane(input: StepInput<'PrepareControlPlane'>): Promise<StepReport> {
+  return runStep(input, async (run) => {
+    await beginBootstrap(input, run);
+    await bootstrapMachine(input, run, 'prepare-control-plane');
+  });
 }

@@ -1,6 +1,5 @@
 import { isCancellation, proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { SkippablePhase } from '../../domain/commands/skippable-phase.ts';
 import { jumpHostErrors, type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
 import type { PhaseName } from '../../domain/state/phase.ts';
 import {
@@ -10,8 +9,13 @@ import {
   type StepOutcome,
   type StepReport,
   type StepView,
+  type DoneOutcome,
+  type StepKind,
 } from '../../domain/state/step.ts';
-import { type StepInput, controlTaskQueue } from '../contracts/contracts.ts';
+import type { MachineInput } from '../../domain/steps/machine-inputs.ts';
+import type { StepContext } from '../../domain/steps/step-input.ts';
+import type { ResultOf, SkippableOf } from '../../domain/steps/step-kinds.ts';
+import { controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { findMachine, retryTransientFailures } from './retry-transient-failures.ts';
@@ -25,7 +29,7 @@ import { onHost, type ActivityName } from '../contracts/host-activities.ts';
 type PhaseWork<T> = (activities: StepActivities, retries: number) => Promise<T>;
 
 /** Functions that a step's body uses to run its phases and to report to the cluster workflow. */
-export type StepRun = {
+export type StepRun<Skippable = never> = {
   /** True if the cluster workflow runs the step itself, which allows only one activity (ADR 13). */
   readonly isOneActivity: boolean;
   /**
@@ -34,7 +38,7 @@ export type StepRun = {
    */
   readonly phase: <T>(name: PhaseName, work: PhaseWork<T>, patience?: Patience) => Promise<T>;
   /** Runs a phase that a person may skip before or during its run. Returns undefined if it was skipped. */
-  readonly skippable: <T>(name: SkippablePhase, work: PhaseWork<T>) => Promise<T | undefined>;
+  readonly skippable: <T>(name: Skippable, work: PhaseWork<T>) => Promise<T | undefined>;
   /** Records what the step's latest phase was still waiting for when it timed out, such as Pods. An empty list records nothing. */
   readonly gaveUp: (left: readonly string[]) => void;
   /** Adds warnings to the step's latest phase. The CLI prints them and the history keeps them; the step still succeeds. */
@@ -50,15 +54,18 @@ export type StepRun = {
   readonly reached: (milestone: Milestone) => Promise<void>;
 };
 
+/** The `StepRun` of a kind of step. It can skip only the phases that its definition lists. */
+export type RunOf<Kind extends StepKind> = StepRun<SkippableOf<Kind> & PhaseName>;
+
 /** The fields that a successful step adds to its report to the cluster workflow. */
-export type StepResult = Omit<Extract<StepOutcome, { kind: 'done' }>, 'kind'>;
+export type StepResult<Kind extends StepKind> = Pick<DoneOutcome, 'did'> & ResultOf<Kind>;
 
 /**
  * Returned by a step that found that it must not run yet and has changed nothing. The cluster workflow plans it again.
  */
 export type PutOff = { readonly putOff: readonly string[]; readonly recovered?: true; readonly drained?: true };
 
-export type StepBody = (run: StepRun) => Promise<StepResult | PutOff | void>;
+export type StepBody<Kind extends StepKind> = (run: RunOf<Kind>) => Promise<StepResult<Kind> | PutOff | void>;
 
 /** Progress of a step: its phases, and the highest number of attempts. */
 export class StepProgress {
@@ -90,9 +97,9 @@ type Surroundings = {
  * Runs a step's body and converts its result or error into the step's outcome. A step's workflow never fails, because a blocked step gives
  * users more information than a failed child workflow.
  */
-export async function performStep(
-  input: StepInput,
-  body: StepBody,
+export async function performStep<Kind extends StepKind>(
+  input: StepContext & Partial<MachineInput>,
+  body: StepBody<Kind>,
   { progress, skips, show, tell, activityId, ended }: Surroundings,
 ): Promise<StepReport> {
   let hasJoined = false;
@@ -109,7 +116,7 @@ export async function performStep(
     return stepActivities(input.host, { summary, ...defined({ activityId }) });
   };
 
-  const run: StepRun = {
+  const run: StepRun<PhaseName> = {
     isOneActivity: activityId !== undefined,
     phase: async <T>(name: PhaseName, work: PhaseWork<T>, patience: Patience = 'full') => {
       const started: PhaseRecord = { name, startedAt: Date.now() };
@@ -141,7 +148,7 @@ export async function performStep(
           : retryTransientFailures(attempt, {
               patience,
               machine: input.machine,
-              lookAtMachine: () => findMachine(input, activities(`${name}: look at the machine`)),
+              lookAtMachine: (machine) => findMachine({ ...input, machine }, activities(`${name}: look at the machine`)),
               onPause,
             }));
         ended?.();
@@ -181,7 +188,11 @@ export async function performStep(
   return report(outcome);
 }
 
-async function conclude(input: StepInput, body: () => ReturnType<StepBody>, progress: StepProgress): Promise<StepOutcome> {
+async function conclude(
+  input: StepContext,
+  body: () => Promise<Pick<DoneOutcome, 'did'> | PutOff | void>,
+  progress: StepProgress,
+): Promise<StepOutcome> {
   try {
     const result = await body();
     return result !== undefined && 'putOff' in result

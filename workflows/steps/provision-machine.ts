@@ -1,34 +1,31 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { findOwner } from '../../domain/state/owner.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { configureOwnEgress } from './configure-egress.ts';
 import type { StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
-import { clusterScope, machineTask } from './step-context.ts';
+import { clusterScope, machineTask, type OnMachine, type OnNewMachine } from './step-context.ts';
 
 /** Creates a Machine and waits until it answers over SSH with its pinned host key. */
-export async function provisionMachine(input: StepInput): Promise<StepReport> {
+export async function provisionMachine(input: StepInput<'ProvisionMachine'>): Promise<StepReport> {
   return runStep(input, (run) => provision(input, run));
 }
 
-/** Runs a step that turns a Machine into a Node. If an earlier run of the step has failed, first recreates any missing infrastructure. */
-export async function runBootstrap(input: StepInput, body: (run: StepRun) => Promise<void>): Promise<StepReport> {
-  return runStep(input, async (run) => {
-    if (input.again === true && machineTask(input).machine.phase !== 'Joined') await provisionAgain(input, run);
-    await configureOwnEgress(input, run);
-    await body(run);
-  });
+/** Begins a step that turns a Machine into a Node. If an earlier run of the step has failed, recreates any missing infrastructure. */
+export async function beginBootstrap(input: OnNewMachine, run: StepRun<'add-on images'>): Promise<void> {
+  if (input.again && machineTask(input).machine.phase !== 'Joined') await provisionAgain(input, run);
+  await configureOwnEgress(input, run);
 }
 
 /** Recreates a Machine's infrastructure during its join. The cluster workflow does not count this time towards nodeStartupTimeout. */
-export async function provisionAgain(input: StepInput, run: StepRun): Promise<void> {
+export async function provisionAgain(input: OnNewMachine, run: StepRun<'add-on images'>): Promise<void> {
   await run.reached({ kind: 'provisioning' });
   await provision(input, run);
   await run.reached({ kind: 'provisioned' });
 }
 
-export async function provision(input: StepInput, run: StepRun): Promise<void> {
+export async function provision(input: OnNewMachine, run: StepRun<'add-on images'>): Promise<void> {
   const { phase, isOneActivity } = run;
   const task = machineTask(input);
   const wanted = { ...task, serviceSubnets: [input.desired.network.serviceCIDR] };
@@ -47,7 +44,7 @@ export async function provision(input: StepInput, run: StepRun): Promise<void> {
 }
 
 /** Runs before the software is installed, because a mount may become containerd's store. */
-async function setUpServer(input: StepInput, { phase, warn }: StepRun): Promise<void> {
+async function setUpServer(input: OnMachine, { phase, warn }: StepRun): Promise<void> {
   const task = machineTask(input);
   const { ntp, bootstrap } = findOwner(input.desired, task.machine) ?? {};
   if (ntp !== undefined) warn(await phase('NTP', ({ remote }) => remote.setUpNtp({ ...task, ...ntp })));
@@ -60,8 +57,8 @@ async function setUpServer(input: StepInput, { phase, warn }: StepRun): Promise<
  * Copies the images of kube-proxy and CoreDNS to a new Machine, because it runs the cluster's old versions of both until the add-ons are
  * upgraded.
  */
-export async function fetchAddonImages(input: StepInput, { skippable }: StepRun): Promise<void> {
-  const from = input.machines.filter(({ name }) => input.imagesFrom?.includes(name) === true);
+export async function fetchAddonImages(input: OnNewMachine, { skippable }: StepRun<'add-on images'>): Promise<void> {
+  const from = input.machines.filter(({ name }) => input.imagesFrom.includes(name));
   if (from.length === 0) return;
   const to = [machineTask(input).machine];
   await skippable('add-on images', ({ remote }) => remote.carryAddonImages({ ...clusterScope(input), from, to }));

@@ -7,11 +7,11 @@ import { viewMachines } from '../../domain/plan/plan-facts.ts';
 import { planRemoval } from '../../domain/scale/plan-removal.ts';
 import type { DrainPhase } from '../../domain/state/phase.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import type { StepActivities, StepRun } from './perform-step.ts';
 import { runStep } from './step-run.ts';
 import { remainingBackends } from './api-server-backends.ts';
-import { clusterScope, machineTask } from './step-context.ts';
+import { clusterScope, machineTask, type OnDrainedMachine, type OnMachine } from './step-context.ts';
 import { startReinstall } from '../hosts/reinstall-host.ts';
 
 /**
@@ -19,7 +19,7 @@ import { startReinstall } from '../hosts/reinstall-host.ts';
  * stopped. The etcd member of a control plane is removed before its infrastructure, because it would otherwise count as
  * a dead voter. A Machine that a person wants to examine is drained and kept.
  */
-export async function removeMachine(input: StepInput): Promise<StepReport> {
+export async function removeMachine(input: StepInput<'RemoveMachine'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     const task = machineTask(input);
     const isKept = task.machine.deletion?.keep === true;
@@ -56,9 +56,9 @@ export async function removeMachine(input: StepInput): Promise<StepReport> {
 }
 
 /** As in Cluster API, nodeDeletionTimeout counts from the start of the removal, and the Node gets up to ten seconds after a long drain. */
-async function deleteNode(input: StepInput, run: StepRun): Promise<void> {
+async function deleteNode(input: StepInput<'RemoveMachine'>, run: StepRun): Promise<void> {
   const task = machineTask(input);
-  const limitMs = input.limits?.nodeDeletionTimeoutMs;
+  const limitMs = input.limits.nodeDeletionTimeoutMs;
   if (limitMs === undefined) return run.phase('Node', ({ quick }) => quick.deleteNode(task));
   const timeoutMs = Math.max(Math.min(limitMs, 10_000), task.machine.phaseSince + limitMs - Date.now());
   const { left } = await run.phase('Node', ({ draining }) => draining.tryToDeleteNode({ ...task, timeoutMs }));
@@ -66,7 +66,7 @@ async function deleteNode(input: StepInput, run: StepRun): Promise<void> {
 }
 
 /** Returns the claims whose loss the planner has accepted. Any other claim on the Machine was bound since, and stops the removal. */
-function mayLose({ data: { givenUp = [], lost = [] } = {} }: StepInput): readonly string[] {
+function mayLose({ data: { givenUp = [], lost = [] } = {} }: StepInput<'RemoveMachine'>): readonly string[] {
   return [...givenUp, ...lost];
 }
 
@@ -75,7 +75,7 @@ function describeNewData(claims: readonly string[]): readonly string[] {
 }
 
 /** Replaces the claims whose data was given up by empty ones, because their Pods would otherwise wait for ever for the deleted Node. */
-async function renewClaims(input: StepInput, run: StepRun): Promise<void> {
+async function renewClaims(input: StepInput<'RemoveMachine'>, run: StepRun): Promise<void> {
   const { givenUp } = input.data ?? {};
   if (givenUp === undefined) return;
   const task = machineTask(input);
@@ -88,8 +88,8 @@ async function renewClaims(input: StepInput, run: StepRun): Promise<void> {
  * True if the Machine is being removed because its Node was not Ready, and the Node is Ready now. The health check may not have
  * seen that yet.
  */
-async function hasRecovered(input: StepInput, run: StepRun): Promise<boolean> {
-  if (input.staysIfReady !== true) return false;
+async function hasRecovered(input: StepInput<'RemoveMachine'>, run: StepRun): Promise<boolean> {
+  if (!input.staysIfReady) return false;
   const { cluster, allocation, machine } = machineTask(input);
   const { nodes, infrastructure } = await run.phase('still not Ready', ({ facts }) =>
     facts.observePlanFacts({ cluster, allocation, machines: [] }),
@@ -103,7 +103,7 @@ async function hasRecovered(input: StepInput, run: StepRun): Promise<boolean> {
  * Drains the Machine's Node. Does not wait for a Node that does not answer.
  * @returns true if no Pods or volumes are left on the Node
  */
-export async function emptyNode(input: StepInput, run: StepRun): Promise<boolean> {
+export async function emptyNode(input: OnDrainedMachine, run: StepRun<DrainPhase>): Promise<boolean> {
   const task = machineTask(input);
   const { exists } = await run.phase('cordon', ({ quick }) => quick.cordonNode(task));
   if (!exists) return true;
@@ -131,8 +131,8 @@ const reportAfterMs = [60_000, 10 * 60_000] as const;
  * @returns undefined if a person has skipped the phase
  */
 async function waitAndReport<Result extends { readonly outcome?: string; readonly left: readonly string[] }>(
-  run: StepRun,
-  { phase, input: { limits = {}, drainRules, machine: subject = '' } }: { readonly phase: DrainPhase; readonly input: StepInput },
+  run: StepRun<DrainPhase>,
+  { phase, input: { limits, drainRules, machine: subject } }: { readonly phase: DrainPhase; readonly input: OnDrainedMachine },
   wait: (activities: StepActivities, timeoutMs: number) => Promise<Result>,
 ): Promise<Result | undefined> {
   const [since, limitMs] = [Date.now(), limitOfPhase(limits, phase)];
@@ -158,7 +158,7 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
  * Checks again whether the control plane can spare this Machine and its disk, because the drain may have taken hours. Returns the reasons against the
  * removal; empty if there are none. If there are reasons, the cluster workflow replaces lost Machines first.
  */
-async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
+async function preflightAgain(input: StepInput<'RemoveMachine'>, run: StepRun): Promise<readonly string[]> {
   const own = machineTask(input).machine;
   const { view, machine, data } = await lookAtControlPlane(input, run, { data: own.deletion?.keep !== true });
   const next = machine === undefined ? undefined : planRemoval(view, machine);
@@ -168,7 +168,7 @@ async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly 
 }
 
 /** Observes the current health of all control-plane Machines, and picks out the one that this step works on. */
-export async function lookAtControlPlane(input: StepInput, run: StepRun, also: { readonly data?: boolean } = {}) {
+export async function lookAtControlPlane(input: OnMachine, run: StepRun, also: { readonly data?: boolean } = {}) {
   const { cluster, allocation, machine: own } = machineTask(input);
   const machines = input.machines.filter(({ role }) => role === 'control-plane');
   const observed = await run.phase('preflight', ({ facts }) => facts.observePlanFacts({ cluster, allocation, machines, ...also }));
@@ -176,7 +176,7 @@ export async function lookAtControlPlane(input: StepInput, run: StepRun, also: {
   return { view, machine: view.machines.find(({ name }) => name === own.name), data: observed.data };
 }
 
-async function leaveControlPlane(input: StepInput, run: StepRun): Promise<void> {
+async function leaveControlPlane(input: StepInput<'RemoveMachine'>, run: StepRun): Promise<void> {
   const task = machineTask(input);
   const { machines, expectedMembers: expected = [] } = input;
   await run.phase('load balancer backend', ({ quick }) => quick.setBackends(remainingBackends(input, task.machine)));
@@ -188,16 +188,16 @@ async function leaveControlPlane(input: StepInput, run: StepRun): Promise<void> 
 }
 
 /** Makes a Node schedulable again after its Machine's removal was taken back. A cordon that a person has set stays. */
-export async function uncordonNode(input: StepInput): Promise<StepReport> {
+export async function uncordonNode(input: StepInput<'UncordonNode'>): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {
     await phase('uncordon', ({ quick }) => quick.uncordonNode(machineTask(input)));
   });
 }
 
 /** Removes an etcd member that belongs to no Machine, such as one left by a failed join or added by hand. */
-export async function removeEtcdMember(input: StepInput): Promise<StepReport> {
+export async function removeEtcdMember(input: StepInput<'RemoveEtcdMember'>): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {
-    const { member: memberId = '', machines, expectedMembers: expected = [] } = input;
+    const { member: memberId, machines, expectedMembers: expected } = input;
     await phase('etcd member', ({ quick }) => quick.removeStrayMember({ ...clusterScope(input), machines, memberId, expected }));
   });
 }

@@ -2,7 +2,7 @@ import { ApplicationFailure, isCancellation } from '@temporalio/workflow';
 import { machineDownError } from '../../domain/progress/outlast-failure.ts';
 import { hasJoined, isStaying, joinedControlPlanes, type Machine } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepContext, StepInput } from '../../domain/steps/step-input.ts';
 import type { StepRun } from './perform-step.ts';
 import { clusterScope } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -14,7 +14,7 @@ const workersAtOnce = 20;
  * Renews the certificates of all running control planes in place, also after they have expired. Every etcd member gets its new certificates
  * before the first API server restarts, because members with expired ones may have no quorum, and no API server gets ready without it.
  */
-export async function renewCertificates(input: StepInput): Promise<StepReport> {
+export async function renewCertificates(input: StepInput<'RenewCertificates'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     const { desired, generation } = input;
     const task = { ...clusterScope(input), generation };
@@ -42,7 +42,7 @@ export async function renewCertificates(input: StepInput): Promise<StepReport> {
  * Returns the control planes that run. The health watch starts another renewal for a stopped one when it is back.
  * @throws ApplicationFailure if none runs
  */
-async function findRunning(input: StepInput, run: StepRun): Promise<readonly Machine[]> {
+async function findRunning(input: StepContext, run: StepRun): Promise<readonly Machine[]> {
   const all = joinedControlPlanes(input.machines);
   return run.phase('find control planes', async ({ quick }) => {
     const found = await Promise.all(all.map((machine) => quick.lookAtMachine({ ...clusterScope(input), machine })));
@@ -56,7 +56,7 @@ async function findRunning(input: StepInput, run: StepRun): Promise<readonly Mac
 }
 
 /** Renews the expired certificates of the workers' kubelets. Returns a line for each worker on which that failed. Remediation sees to those. */
-async function renewWorkers(input: StepInput, run: StepRun): Promise<readonly string[]> {
+async function renewWorkers(input: StepContext, run: StepRun): Promise<readonly string[]> {
   const workers = input.machines.filter((machine) => machine.role === 'worker' && hasJoined(machine) && isStaying(machine));
   const task = { ...clusterScope(input), generation: input.generation, retries: 0, apiServerPort: input.desired.network.apiServerPort };
   return run.phase('certificates of kubelets', async ({ brief }) => {

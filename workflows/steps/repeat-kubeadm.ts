@@ -1,6 +1,6 @@
 import { ActivityFailure, ApplicationFailure } from '@temporalio/workflow';
 import type { AttemptSuffix } from '../../domain/state/phase.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepContext } from '../../domain/steps/step-input.ts';
 import { isMachineDown } from './retry-transient-failures.ts';
 import type { StepRun } from './perform-step.ts';
 
@@ -18,7 +18,7 @@ export type FailedAttempt = Omit<Attempt, 'suffix'> & { readonly down?: unknown 
  * attaches to the running command. Without `cleanUp`, a Machine that is stopped or gone ends the step.
  */
 export async function repeatKubeadm(
-  input: StepInput,
+  input: StepContext,
   run: Pick<StepRun, 'tried'>,
   body: (attempt: Attempt) => Promise<void>,
   cleanUp?: (failed: FailedAttempt) => Promise<void>,

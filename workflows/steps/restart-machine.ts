@@ -4,11 +4,11 @@ import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { whyNoPowerCycle } from '../../domain/remediation/restart-safety.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { toEvidence } from '../details/evidence.ts';
-import type { StepResult, StepRun } from './perform-step.ts';
+import type { StepResult, StepRun, RunOf } from './perform-step.ts';
 import { runStep } from './step-run.ts';
-import { machineTask } from './step-context.ts';
+import { machineTask, type OnMachine } from './step-context.ts';
 import { infrastructureOf } from './api-server-backends.ts';
 
 /** How long to wait for the kubelet after its service was restarted. It usually reports within seconds. */
@@ -23,7 +23,7 @@ const afterBootMs = 150_000;
  * Remediates a Machine by restarting its services and, if needed, the whole machine. The step succeeds even if the Machine stays unhealthy;
  * the cluster workflow then tries the next remediation action.
  */
-export async function restartMachine(input: StepInput): Promise<StepReport> {
+export async function restartMachine(input: StepInput<'RestartMachine'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     try {
       return await restart(input, run);
@@ -34,7 +34,7 @@ export async function restartMachine(input: StepInput): Promise<StepReport> {
   });
 }
 
-async function restart(input: StepInput, run: StepRun): Promise<StepResult> {
+async function restart(input: StepInput<'RestartMachine'>, run: RunOf<'RestartMachine'>): Promise<StepResult<'RestartMachine'>> {
   const task = machineTask(input);
   const { state } = await run.phase('look', ({ quick }) => quick.lookAtMachine(task));
   if (state === 'absent') return { notHelped: 'its container or host no longer exists' };
@@ -53,9 +53,14 @@ async function restart(input: StepInput, run: StepRun): Promise<StepResult> {
 }
 
 /** Waits for the liveness probes that had failed, because a Ready Node says nothing about them. Undefined: they succeed, or none had. */
-async function whyProbesFail(input: StepInput, run: StepRun, what: string, patienceMs: number): Promise<string | undefined> {
+async function whyProbesFail(
+  input: StepInput<'RestartMachine'>,
+  run: RunOf<'RestartMachine'>,
+  what: string,
+  patienceMs: number,
+): Promise<string | undefined> {
   const { probes } = input;
-  if (probes === undefined) return undefined;
+  if (probes.length === 0) return undefined;
   const { failure } = await run.phase('liveness probes', ({ probing }) =>
     probing.waitForProbes({ ...machineTask(input), probes, patienceMs }),
   );
@@ -66,7 +71,7 @@ async function whyProbesFail(input: StepInput, run: StepRun, what: string, patie
  * Starts the load balancer, because whatever stopped the machine may have stopped it too, and Slipway reads Nodes through it. If the start
  * fails, the step's next phase reports the problem.
  */
-async function startEndpoint(input: StepInput, run: StepRun): Promise<void> {
+async function startEndpoint(input: OnMachine, run: StepRun): Promise<void> {
   try {
     await run.phase('load balancer', ({ brief }) => brief.ensureInfrastructure(infrastructureOf(input)), 'none');
   } catch (error) {
@@ -78,7 +83,7 @@ async function startEndpoint(input: StepInput, run: StepRun): Promise<void> {
  * Restarts containerd and the kubelet.
  * @returns why the Machine is still unhealthy; undefined if it is healthy
  */
-async function restartServices(input: StepInput, run: StepRun): Promise<string | undefined> {
+async function restartServices(input: OnMachine, run: StepRun): Promise<string | undefined> {
   const task = machineTask(input);
   const since = Date.now();
   try {
@@ -101,7 +106,7 @@ async function restartServices(input: StepInput, run: StepRun): Promise<string |
  * then could break an update of its firmware or disks.
  * @returns `failure` if the Node does not become Ready in that time
  */
-async function unlessBooting(input: StepInput, run: StepRun, failure: string): Promise<string | undefined> {
+async function unlessBooting(input: OnMachine, run: StepRun, failure: string): Promise<string | undefined> {
   const task = machineTask(input);
   const { bootMs: patienceMs } = abilitiesOf(task.machine.infrastructure);
   if (patienceMs === undefined) return failure;
@@ -114,7 +119,7 @@ async function unlessBooting(input: StepInput, run: StepRun, failure: string): P
  * Returns why a control-plane Machine must not be restarted now: etcd could lose its majority. Checked immediately
  * before the restart.
  */
-export async function whyNotNow(input: StepInput, run: StepRun): Promise<readonly string[]> {
+export async function whyNotNow(input: OnMachine, run: StepRun): Promise<readonly string[]> {
   const { cluster, allocation, machine } = machineTask(input);
   const machines = controlPlanesOf(input.machines);
   // Skips the check for a single control plane: it has no quorum to lose, and a hung etcd would otherwise prevent its restart.

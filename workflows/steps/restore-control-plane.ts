@@ -1,30 +1,30 @@
 import { defined } from '../../api/defined.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { apiServerBackends } from './api-server-backends.ts';
 import { bootstrapMachine } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
 import { updateFlannel } from './flannel.ts';
-import { runBootstrap } from './provision-machine.ts';
-import { clusterScope, machineTask, malformed } from './step-context.ts';
+import { beginBootstrap } from './provision-machine.ts';
+import { clusterScope, machineTask } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
 /**
  * Creates the first control-plane Machine of a recovered cluster from the data and keys of a backup. Nodes of Machines
  * that no longer exist are deleted before any other Machine joins.
  */
-export async function restoreControlPlane(input: StepInput): Promise<StepReport> {
-  return runBootstrap(input, async (run) => {
+export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'>): Promise<StepReport> {
+  return runStep(input, async (run) => {
+    await beginBootstrap(input, run);
     const task = machineTask(input);
     const { recovery } = input;
-    if (recovery === undefined) throw malformed(input, 'belongs to no recovery');
     if (task.machine.phase !== 'Joined') {
       const { backup, from } = recovery;
       await run.phase('snapshot delivered', ({ remote }) =>
         remote.deliverSnapshot({ ...task, backup: backup.id, ...(from === undefined ? {} : { of: from.cluster }) }),
       );
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
-      await bootstrapMachine(input, run, 'restore');
+      await bootstrapMachine(input, run, 'restore', { backup: backup.id });
       await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));
       // Skippable, because an admission webhook of the snapshot may refuse bindings until it has Pods. The health watch then catches up.
       await run.skippable('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
@@ -34,7 +34,7 @@ export async function restoreControlPlane(input: StepInput): Promise<StepReport>
         const { apiServerPort } = input.desired.network;
         await run.phase("API server's new address", ({ remote }) => remote.moveEndpoint({ ...clusterScope(input), apiServerPort, from }));
       }
-      await updateFlannel(input, run, { machine: task.machine, isRestore: true });
+      await updateFlannel(input, run, { machine: task.machine, isRestore: true, lost: recovery.lost });
       await run.joined('at once');
     }
     await finishNode(input, run);
@@ -45,10 +45,9 @@ export async function restoreControlPlane(input: StepInput): Promise<StepReport>
  * Stops the old control plane before a backup is restored. It removes all backends from the load balancer, so that no
  * client reaches the old API servers, and stops those that answer.
  */
-export async function stopControlPlane(input: StepInput): Promise<StepReport> {
+export async function stopControlPlane(input: StepInput<'StopControlPlane'>): Promise<StepReport> {
   return runStep(input, async ({ phase }) => {
     const { recovery, machines } = input;
-    if (recovery === undefined) throw malformed(input, 'belongs to no recovery');
     await phase('load balancer without backends', ({ quick }) => quick.setBackends({ ...clusterScope(input), backends: [] }));
     const old = machines.filter(({ name }) => recovery.lost.includes(name));
     await Promise.all(

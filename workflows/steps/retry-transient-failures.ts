@@ -7,15 +7,14 @@ import {
   type MachineFound,
   type Patience,
 } from '../../domain/progress/outlast-failure.ts';
-import type { StepInput } from '../contracts/contracts.ts';
 import type { onHost } from '../contracts/host-activities.ts';
-import { machineTask } from './step-context.ts';
+import { machineTask, type OnMachine } from './step-context.ts';
 
 type Surroundings = {
   readonly patience: Patience;
   /** Name of the step's Machine. Undefined: the step has none. */
   readonly machine: string | undefined;
-  readonly lookAtMachine: () => Promise<MachineFound>;
+  readonly lookAtMachine: (name: string) => Promise<MachineFound>;
   /** Called with the first line and the class name of the error before each pause between retries. */
   readonly onPause: (failure: string, type: string) => Promise<void>;
 };
@@ -37,7 +36,7 @@ export async function retryTransientFailures<T>(work: (retries: number) => Promi
       if (failingSince === undefined || now - startedAt > patienceMs) failingSince = now;
       const type = cause.type ?? 'Error';
       const isLookedAt = machine !== undefined && patience !== 'none' && sshErrors.includes(type);
-      const found = isLookedAt ? await lookAtMachine() : undefined;
+      const found = isLookedAt ? await lookAtMachine(machine) : undefined;
       const next = decideAfterFailure({ error: type, patience, times, failingForMs: now - failingSince, machine: found });
       if (next.action === 'stop') {
         if (next.machine !== undefined) throw downError(machine ?? '', next.machine);
@@ -50,7 +49,7 @@ export async function retryTransientFailures<T>(work: (retries: number) => Promi
 }
 
 /** Returns the state of the Machine's infrastructure. Undefined: the provider did not answer. */
-export async function findMachine(input: StepInput, { brief }: ReturnType<typeof onHost>): Promise<MachineFound> {
+export async function findMachine(input: OnMachine, { brief }: ReturnType<typeof onHost>): Promise<MachineFound> {
   try {
     return (await brief.lookAtMachine(machineTask(input))).state;
   } catch (error) {

@@ -1,7 +1,7 @@
 import { CancellationScope, getExternalWorkflowHandle, log, setCurrentDetails, setHandler } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepReport, StepKind } from '../../domain/state/step.ts';
+import type { StepContext } from '../../domain/steps/step-input.ts';
 import { renderStepDetails } from '../details/step-details.ts';
 import { clusterWorkflowId, followSignal, retriedSignal, skipSignal, stepQuery, stepReportSignal } from '../contracts/messages.ts';
 import { performStep, StepProgress, type StepBody } from './perform-step.ts';
@@ -11,7 +11,10 @@ import { SkippedPhases } from './skipped-phases.ts';
  * Runs a step as a child workflow and returns its report. On request it also sends the report by signal, because a cluster workflow no
  * longer receives its children's results after a continue-as-new.
  */
-export async function runStep(input: StepInput, body: StepBody): Promise<StepReport> {
+export async function runStep<Kind extends StepKind>(
+  input: StepContext & { readonly kind: Kind },
+  body: NoInfer<StepBody<Kind>>,
+): Promise<StepReport> {
   const progress = new StepProgress();
   let isFollowed = false;
   setHandler(stepQuery, () => ({ stepId: input.stepId, ...progress.view() }));
@@ -22,7 +25,7 @@ export async function runStep(input: StepInput, body: StepBody): Promise<StepRep
   const skips = new SkippedPhases(input.skipped);
   setHandler(skipSignal, ({ phase }) => skips.add(phase));
 
-  const report = await performStep(input, body, {
+  const report = await performStep<Kind>(input, body, {
     progress,
     skips,
     show: (outcome) => setCurrentDetails(renderStepDetails({ phases: progress.phases, ...defined({ outcome }) })),
@@ -34,7 +37,7 @@ export async function runStep(input: StepInput, body: StepBody): Promise<StepRep
   return report;
 }
 
-function signalReport({ identity, stepId }: StepInput, report: StepReport): Promise<void> {
+function signalReport({ identity, stepId }: StepContext, report: StepReport): Promise<void> {
   return CancellationScope.nonCancellable(async () => {
     try {
       await getExternalWorkflowHandle(clusterWorkflowId(identity.name)).signal(stepReportSignal, report);

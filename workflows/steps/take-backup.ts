@@ -1,13 +1,13 @@
 import type { StepReport } from '../../domain/state/step.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { backupCluster } from '../backup/backup-cluster.ts';
-import type { StepInput } from '../contracts/contracts.ts';
 import { runStep } from './step-run.ts';
 
 /**
  * Takes a backup before the first control-plane Machine is replaced or upgraded, because an upgrade can pass a point
  * after which only a backup helps.
  */
-export async function takeBackup(input: StepInput): Promise<StepReport> {
+export async function takeBackup(input: StepInput<'TakeBackup'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     const { name: cluster, uid } = input.identity;
     let backup: string | undefined;

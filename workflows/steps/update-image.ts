@@ -4,15 +4,14 @@ import { writeSeconds } from '../../api/validation/durations.ts';
 import { shortCommit } from '../../domain/hosts/host.ts';
 import type { BootedImage } from '../../domain/hosts/system/ostree.ts';
 import { failingChecks } from '../../domain/plan/decide-disruption.ts';
-import { findOwner } from '../../domain/state/owner.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { toEvidence } from '../details/evidence.ts';
 import { moveEtcdLeader, runHostUpdate, uncordon } from './patch-machine.ts';
-import type { PutOff, StepResult, StepRun } from './perform-step.ts';
+import type { PutOff, StepResult, StepRun, RunOf } from './perform-step.ts';
 import { emptyNode } from './remove-machine.ts';
 import { whyNotNow } from './restart-machine.ts';
-import { machineTask, malformed, type MachineTask } from './step-context.ts';
+import { machineTask, type MachineTask, type OnMachine } from './step-context.ts';
 
 type ImageTask = MachineTask & { readonly image: HostImage };
 
@@ -22,13 +21,12 @@ const checkEveryMs = 10_000;
  * Gives a Machine's host the image of its pool: download, drain, boot it once, and keep it only if the Node is Ready and the ClusterChecks
  * pass. Otherwise, and after a cancel, the host goes back to its former image (ADR 44).
  */
-export async function updateImage(input: StepInput): Promise<StepReport> {
-  return runHostUpdate(input, update);
+export async function updateImage(input: StepInput<'UpdateImage'>): Promise<StepReport> {
+  return runHostUpdate(input, (run) => update(input, run));
 }
 
-async function update(input: StepInput, run: StepRun): Promise<StepResult | PutOff> {
-  const image = findOwner(input.desired, machineTask(input).machine)?.hostImage;
-  if (image === undefined) throw malformed(input, 'has no image');
+async function update(input: StepInput<'UpdateImage'>, run: RunOf<'UpdateImage'>): Promise<StepResult<'UpdateImage'> | PutOff> {
+  const { image } = input;
   const task = { ...machineTask(input), image };
   const found = await run.phase('download image', ({ delivery }) => delivery.changeImage({ ...task, part: 'download' }));
   const did = `runs image ${shortCommit(image.commit)}`;
@@ -58,7 +56,7 @@ async function update(input: StepInput, run: StepRun): Promise<StepResult | PutO
 }
 
 /** Boots the image once, and keeps it if it works. Returns why it was not kept, or undefined if it was. */
-async function tryImage(input: StepInput, task: ImageTask, run: StepRun): Promise<string | undefined> {
+async function tryImage(input: OnMachine, task: ImageTask, run: StepRun): Promise<string | undefined> {
   const { commit, timeoutMs } = task.image;
   const { bootId } = await run.phase('deploy image', ({ delivery }) => delivery.changeImage({ ...task, part: 'deploy' }));
   const until = Date.now() + timeoutMs;
@@ -78,7 +76,7 @@ async function tryImage(input: StepInput, task: ImageTask, run: StepRun): Promis
 }
 
 /** Uncordons the Node, because a check may need Pods on it, and returns the checks that still fail at `until`. */
-async function waitForChecks(input: StepInput, run: StepRun, until: number): Promise<readonly string[]> {
+async function waitForChecks(input: OnMachine, run: StepRun, until: number): Promise<readonly string[]> {
   const { checks } = input.desired;
   if (checks === undefined) return [];
   await uncordon(input, run);

@@ -2,14 +2,14 @@ import { addonsRolledOut, upgradePartNames } from '../../domain/kubeadm/upgrade-
 import { hasJoined } from '../../domain/state/machine.ts';
 import { wantedTemplates } from '../../domain/rollout/wanted-templates.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { updateFlannel } from './flannel.ts';
 import { runStep } from './step-run.ts';
 import { repeatKubeadm } from './repeat-kubeadm.ts';
 import { clusterScope, malformed } from './step-context.ts';
 
 /** Upgrades CoreDNS, kube-proxy and flannel after all control-plane Machines have the new version. */
-export async function upgradeAddons(input: StepInput): Promise<StepReport> {
+export async function upgradeAddons(input: StepInput<'UpgradeAddons'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     const { desired, machines, generation: step } = input;
     const { version } = wantedTemplates(input).controlPlane;

@@ -4,21 +4,20 @@ import { upgradePartNames } from '../../domain/kubeadm/upgrade-scripts.ts';
 import { preflight } from '../../domain/quorum/preflight.ts';
 import type { MachineUpgrade } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
-import type { PutOff, StepRun } from './perform-step.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
+import type { PutOff, StepRun, RunOf } from './perform-step.ts';
 import { emptyNode, lookAtControlPlane } from './remove-machine.ts';
 import { repeatKubeadm } from './repeat-kubeadm.ts';
-import { machineTask, malformed } from './step-context.ts';
+import { machineTask, malformed, type OnMachine } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
 /**
  * Upgrades a Machine in place. If the step stops before `kubeadm upgrade` starts, the Machine is unchanged and its Node is uncordoned. Once
  * kubeadm has started, a cancel waits for the upgrade to finish, because kubeadm cannot go back.
  */
-export async function upgradeMachine(input: StepInput): Promise<StepReport> {
+export async function upgradeMachine(input: StepInput<'UpgradeMachine'>): Promise<StepReport> {
   return runStep(input, async (run): Promise<PutOff | undefined> => {
-    const { upgrading } = machineTask(input).machine;
-    if (upgrading === undefined) throw malformed(input, 'names no version to upgrade to');
+    const { upgrading } = input;
     let isPrepared = false;
     try {
       const holdUps = await prepare(input, run, upgrading);
@@ -34,7 +33,11 @@ export async function upgradeMachine(input: StepInput): Promise<StepReport> {
 }
 
 /** Runs the phases before `kubeadm upgrade`, which change no version. Returns why etcd cannot spare the Machine now; empty if it can. */
-async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgrade): Promise<readonly string[]> {
+async function prepare(
+  input: StepInput<'UpgradeMachine'>,
+  run: RunOf<'UpgradeMachine'>,
+  { version }: MachineUpgrade,
+): Promise<readonly string[]> {
   const task = machineTask(input);
   const { desired, generation: step } = input;
   await run.phase('software', ({ delivery }) => delivery.stageSoftware({ ...task, version }));
@@ -52,7 +55,7 @@ async function prepare(input: StepInput, run: StepRun, { version }: MachineUpgra
 }
 
 /** Checks the health of etcd and the other control planes again before the upgrade, because the drain may have taken hours. */
-async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly string[]> {
+async function preflightAgain(input: OnMachine, run: StepRun): Promise<readonly string[]> {
   const { view, machine } = await lookAtControlPlane(input, run);
   if (machine === undefined) throw malformed(input, 'names no control-plane Machine');
   const { action, reasons } = preflight(view, { kind: 'upgrade', machine });
@@ -60,13 +63,13 @@ async function preflightAgain(input: StepInput, run: StepRun): Promise<readonly 
 }
 
 /** Uncordons the Node. If that fails, the cluster workflow finds the failed phase in the report and tries again. */
-async function takeBack(input: StepInput, run: StepRun): Promise<void> {
+async function takeBack(input: OnMachine, run: StepRun): Promise<void> {
   await CancellationScope.nonCancellable(() => run.phase('uncordon', ({ brief }) => brief.uncordonNode(machineTask(input)), 'none')).catch(
     () => undefined,
   );
 }
 
-async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgrade): Promise<void> {
+async function upgrade(input: StepInput<'UpgradeMachine'>, run: RunOf<'UpgradeMachine'>, { version }: MachineUpgrade): Promise<void> {
   const task = machineTask(input);
   const { desired, generation: step } = input;
   await repeatKubeadm(input, run, ({ generation, suffix }) =>
@@ -90,7 +93,7 @@ async function upgrade(input: StepInput, run: StepRun, { version }: MachineUpgra
  * Waits for minReadySeconds after an in-place upgrade. The Node's Ready timestamp is no help, because it does not change when the kubelet
  * restarts.
  */
-async function waitMinReady(input: StepInput, run: StepRun): Promise<void> {
+async function waitMinReady(input: OnMachine, run: StepRun): Promise<void> {
   const { role, owner } = machineTask(input).machine;
   const seconds = role === 'worker' ? (input.desired.machineDeployments.find(({ name }) => name === owner)?.minReadySeconds ?? 0) : 0;
   try {

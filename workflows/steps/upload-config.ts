@@ -3,7 +3,7 @@ import { upgradePartNames } from '../../domain/kubeadm/upgrade-scripts.ts';
 import { withoutEtcdTag } from '../../domain/rollout/machine-template.ts';
 import { wantedTemplates } from '../../domain/rollout/wanted-templates.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import type { StepInput } from '../contracts/contracts.ts';
+import type { StepInput } from '../../domain/steps/step-input.ts';
 import { runStep } from './step-run.ts';
 import { repeatKubeadm } from './repeat-kubeadm.ts';
 import { clusterScope, malformed } from './step-context.ts';
@@ -11,7 +11,7 @@ import { clusterScope, malformed } from './step-context.ts';
 /**
  * Uploads kubeadm's configuration for the next template. kubeadm reads it from the cluster when a new Machine joins.
  */
-export async function uploadConfig(input: StepInput): Promise<StepReport> {
+export async function uploadConfig(input: StepInput<'UploadConfig'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     const { desired, machines, generation: step } = input;
     const { version, olderEtcd } = wantedTemplates(input).controlPlane;

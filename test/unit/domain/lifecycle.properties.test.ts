@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { currentOperation, isInitialized, type ClusterState } from '../../../domain/state/cluster-state.ts';
 import type { MachinePhase } from '../../../domain/state/machine.ts';
 import { isOpen, type OnFailure } from '../../../domain/state/operation.ts';
-import { stepId } from '../../../domain/state/step.ts';
+import { stepId } from '../../../domain/steps/step-kinds.ts';
 import { acceptedCluster, now } from './support/clusters.ts';
 import { finish, happen, running, settle, tell, type Happening, type Passed } from './support/lifecycle.ts';
 import { howMany } from '../../how-many.ts';

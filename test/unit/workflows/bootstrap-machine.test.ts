@@ -1,12 +1,12 @@
 import { ActivityFailure, ApplicationFailure, RetryState } from '@temporalio/common';
 import { expect, test } from 'vitest';
-import type { StepInput } from '../../../workflows/contracts/contracts.ts';
 import type { StepRun, StepActivities } from '../../../workflows/steps/perform-step.ts';
 import { bootstrapMachine } from '../../../workflows/steps/bootstrap-machine.ts';
+import type { OnNewMachine } from '../../../workflows/steps/step-context.ts';
 import { acceptedCluster, machine, allocation } from '../domain/support/clusters.ts';
 
 const { identity, desired } = acceptedCluster();
-const input = (joining: ReturnType<typeof machine>): StepInput => ({
+const input = (joining: ReturnType<typeof machine>): OnNewMachine => ({
   stepId: 'a',
   generation: 1,
   identity,
@@ -15,6 +15,9 @@ const input = (joining: ReturnType<typeof machine>): StepInput => ({
   allocation,
   machine: joining.name,
   machines: [joining],
+  again: false,
+  skipped: [],
+  imagesFrom: [],
 });
 
 const failed = (message: string): ActivityFailure =>
@@ -51,7 +54,7 @@ function stepThat(failures: readonly string[], reset: unknown) {
     records: profile,
     facts: profile,
   });
-  const run: StepRun = {
+  const run: StepRun<'add-on images'> = {
     isOneActivity: false,
     phase: async (_name, work) => work(activities, 0),
     skippable: async (_name, work) => work(activities, 0),

@@ -42,18 +42,20 @@ const evidence = {
 
 describe('resuming a Blocked operation with --skip', () => {
   test.each([
-    'drain',
-    'volumes detached',
-    'Node ready',
-    'network add-on',
-    'add-on images',
-    'add-ons rolled out',
-    'backup',
-    'ClusterResourceSet cni',
-  ])("resume --skip can skip a step's phase %j, because nothing depends on it", (phase) => {
-    expect(ask(blockNewest(acceptedCluster(), { ...evidence, phase }), 'skip')).toMatchObject({
+    ['drain', 'machine/w-1/remove'],
+    ['volumes detached', 'machine/w-1/patch'],
+    ['Node ready', 'machine/w-1/join'],
+    ['network add-on', 'addons'],
+    ['add-on images', 'machine/w-1/provision'],
+    ['add-ons rolled out', 'upgrade-addons'],
+    ['backup', 'backup-before-rollout'],
+    ['ClusterResourceSet cni', 'addons'],
+    ['workloads available', 'helm/shop/web/install'],
+  ])('resume --skip can skip the phase %j of %s, because nothing depends on it', (phase, id) => {
+    const failed = { step: `cluster/demo/${id}`, phase };
+    expect(ask(blockNewest(acceptedCluster(), { ...evidence, ...failed }), 'skip')).toMatchObject({
       answer: { result: 'resumed' },
-      state: { skipped: [{ step: evidence.step, phase }] },
+      state: { skipped: [failed] },
     });
   });
 

@@ -4,7 +4,7 @@ import type { DesiredCluster, DesiredControlPlane } from '../../../../api/desire
 import { SAFEGUARD_NAMES } from '../../../../api/safeguards.ts';
 import { withDesired } from '../../../../domain/commands/change-cluster.ts';
 import { settleSafeguards } from '../../../../domain/commands/settle-safeguards.ts';
-import { planInPlace } from '../../../../domain/rollout/control-plane-rollout.ts';
+import { planInPlace } from '../../../../domain/plan/plan-in-place.ts';
 import { templateHash } from '../../../../domain/rollout/machine-template.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { accepted, desired, now } from '../support/clusters.ts';

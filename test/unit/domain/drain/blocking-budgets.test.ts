@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { plannedDrains, suspectNamespaces, warnOfBudgets, type Budget } from '../../../../domain/drain/blocking-budgets.ts';
+import { suspectNamespaces, warnOfBudgets, type Budget } from '../../../../domain/drain/blocking-budgets.ts';
 import type { DrainPod } from '../../../../domain/drain/drain-pod.ts';
+import { plannedDrains } from '../../../../domain/plan/planned-drains.ts';
 import { clusterOf } from '../../api/support/parse-good.ts';
 
 const labels = { app: 'web' };

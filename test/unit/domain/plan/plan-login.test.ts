@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { OIDC_DEFAULTS } from '../../../../api/oidc-login.ts';
 import { withDesired } from '../../../../domain/commands/change-cluster.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { isLoginOutdated } from '../../../../domain/rollout/published.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { atRest } from '../support/at-rest.ts';
@@ -39,5 +40,8 @@ test('a change of a ClusterLogin is one step, and none if API servers do not use
 
 test('a ClusterLogin that is taken back half-way is set again, because some API servers may have it', () => {
   expect(isLoginOutdated(atRest(plain))).toBe(false);
-  expect(isLoginOutdated(withDesired(withDesired(atRest(plain), withLogin), plain))).toBe(true);
+  const wanted = accepted(applying(atRest(plain), withLogin));
+  for (const kind of ['ConfigureLogin', 'JoinControlPlane', 'UpgradeMachine'] as const) {
+    expect(isLoginOutdated(withDesired(recordStarted(wanted, { kind, reasons: [] }, now), plain))).toBe(true);
+  }
 });

@@ -15,7 +15,7 @@ import {
 } from '../../../../domain/health/judge-probes.ts';
 import { recordHealth } from '../../../../domain/health/record-health.ts';
 import { probeConditions, remediationConditions } from '../../../../domain/remediation/conditions.ts';
-import { probesToCure } from '../../../../domain/remediation/signals.ts';
+import { probesToCure } from '../../../../domain/signals/signals.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { probeNotTrusted, wellAgain, type NodeSignal } from '../../../../domain/state/control-plane-health.ts';
 import type { Machine } from '../../../../domain/state/machine.ts';

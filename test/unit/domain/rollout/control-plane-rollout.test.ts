@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
+import { planInPlace } from '../../../../domain/plan/plan-in-place.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Machine } from '../../../../domain/state/machine.ts';
 import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
@@ -11,7 +13,6 @@ import {
   controlPlaneRollout,
   planBackup,
   planSurge,
-  planInPlace,
   planUpgradeAddons,
   planUploadConfig,
   targetReplicas,
@@ -28,7 +29,7 @@ import { happen, runningSteps, settle, type Happening, type Look } from './suppo
 import { want, controlPlane, image, newer, older, pool, upgraded, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
 import { factsOf, worldOf, type World } from './support/world.ts';
 import { asking } from './support/rolling.ts';
-import { withMember, starts } from '../support/steps.ts';
+import { withMember, starts, endSteps } from '../support/steps.ts';
 import { mapObserved } from '../../../../domain/state/observation.ts';
 
 const surge0 = { rollout: { maxSurge: 0 } } as const;
@@ -57,7 +58,7 @@ function joined(state: ClusterState, name: string, phase: Machine['phase'] = 'Ru
 const replaced = (state: ClusterState): ClusterState =>
   joined(joined(joined(without(state, 'cp-1', 'cp-2', 'cp-3'), 'cp-4'), 'cp-5'), 'cp-6');
 const uploaded = (state: ClusterState): ClusterState =>
-  recordPublished(state, { kind: 'UploadConfig', brings: wantedPublished(state.desired, state.desired.controlPlane).config });
+  recordPublished('config')(state, { brings: wantedPublished(state.desired, state.desired.controlPlane).config });
 const withBackup = (state: ClusterState): ClusterState => ({
   ...state,
   steps: [...state.steps, step('TakeBackup', { operation: newestOperation(state).id, state: 'Done' })],
@@ -297,7 +298,7 @@ describe('configuration stored in the cluster', () => {
     expect(planUpgradeAddons(removing)).toBeUndefined();
     const planned = planUpgradeAddons(done);
     expect(planned?.kind).toBe('UpgradeAddons');
-    expect(planUpgradeAddons(recordPublished(done, planned ?? { kind: 'UpgradeAddons' }))).toBeUndefined();
+    expect(planUpgradeAddons(recordPublished('addons')(done, planned ?? {}))).toBeUndefined();
   });
 
   test('until the add-ons are upgraded, a new Machine copies their old images from the existing control planes', () => {
@@ -305,7 +306,7 @@ describe('configuration stored in the cluster', () => {
     expect(planUpgradeAddons(joining)).toBeUndefined();
     expect(addonImageSources(joining, 'cp-7').toSorted()).toEqual(['cp-4', 'cp-5', 'cp-6']);
     const { addons } = wantedPublished(up.desired, wantedTemplates(joining).controlPlane);
-    expect(addonImageSources(recordPublished(joining, { kind: 'UpgradeAddons', brings: addons }), 'cp-7')).toEqual([]);
+    expect(addonImageSources(recordPublished('addons')(joining, { brings: addons }), 'cp-7')).toEqual([]);
   });
 
   test('Slipway updates labels of Nodes in place, but not while a join with the old labels runs', () => {
@@ -331,15 +332,16 @@ describe('configuration stored in the cluster', () => {
     const state = { ...asked, published };
     const { start } = planInPlace(state, newestOperation(state));
     expect(start).toMatchObject([{ kind: 'ConfigureDetector' }]);
-    const done = start.reduce<ClusterState>((before, planned) => recordPublished(before, planned), state);
+    const done = start.reduce<ClusterState>((before, planned) => endSteps(recordStarted(before, planned, 0), { kind: 'done' }), state);
     expect(planInPlace(done, newestOperation(done))).toEqual({ start: [], waiting: [] });
     const { remediation: _off, ...desired } = done.desired;
     expect(planInPlace({ ...done, desired }, newestOperation(state)).start).toMatchObject([{ kind: 'ConfigureDetector', brings: 'none' }]);
   });
 
   test("Slipway's record of the uploaded kubeadm configuration changes only when a step really uploads one", () => {
-    expect(recordPublished(up, { kind: 'UploadConfig' })).toBe(up);
-    expect(recordPublished(up, { kind: 'RemoveMachine', brings: 'x' })).toBe(up);
+    expect(recordPublished('config')(up, {})).toBe(up);
+    const removed = endSteps(recordStarted(up, { kind: 'RemoveMachine', brings: 'x', reasons: [] }, 0), { kind: 'done' });
+    expect(removed.published).toBe(up.published);
     expect(publishedBefore(worldOf(wanted(1, [])).state)).toEqual(wantedPublished(wanted(1, []), wanted(1, []).controlPlane));
   });
 });
@@ -375,7 +377,7 @@ describe('order of a rollout, pauses and gates', () => {
     const oneMore = { ...withNew, machines: [...withNew.machines, ...old] };
     expect(startedIn(oneMore)).toEqual([]);
     const { addons } = wantedPublished(up.desired, up.desired.controlPlane);
-    expect(startedIn({ ...recordPublished(oneMore, { kind: 'UpgradeAddons', brings: addons }), steps: [] })).toEqual([
+    expect(startedIn({ ...recordPublished('addons')(oneMore, { brings: addons }), steps: [] })).toEqual([
       expect.stringMatching(/^RemoveMachine w-/),
     ]);
   });

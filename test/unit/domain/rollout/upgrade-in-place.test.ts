@@ -10,7 +10,7 @@ import { versionsOnTheWay } from '../../../../domain/plan/project-step.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
 import { findHold } from '../../../../domain/remediation/find-hold.ts';
-import { recordWindows } from '../../../../domain/rollout/decide-windows.ts';
+import { recordWindows } from '../../../../domain/plan/decide-windows.ts';
 import { recordEtcdVersions } from '../../../../domain/rollout/etcd-versions.ts';
 import { certificatesDueAt } from '../../../../domain/rollout/outdated.ts';
 import { recordUpgradeWays } from '../../../../domain/rollout/upgrade-way.ts';

@@ -14,7 +14,7 @@ import { projectHolds } from '../../../../domain/plan/project-holds.ts';
 import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
-import { estimateSteps, recordDuration } from '../../../../domain/state/durations.ts';
+import { estimateSteps, recordDuration } from '../../../../domain/progress/durations.ts';
 import { unfinishedOperations } from '../../../../domain/state/operations-of.ts';
 import type { Step } from '../../../../domain/state/step.ts';
 import { viewCluster } from '../../../../domain/status/cluster-view.ts';

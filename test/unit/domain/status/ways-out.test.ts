@@ -3,9 +3,9 @@ import { nextForBlocked } from '../../../../domain/status/ways-out.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';
 import { machine } from '../support/clusters.ts';
 
-const stoppedAt = (phase: string): Evidence => ({
+const stoppedAt = (phase: string, step = 'cluster/demo/machine/w-1/remove'): Evidence => ({
   at: `step: ${phase}`,
-  step: 'step',
+  step,
   phase,
   error: 'SomeError',
   message: 'no',
@@ -19,7 +19,9 @@ describe('suggested commands for a Blocked operation', () => {
       'slipway resume cluster demo --skip   (skips the phase: drain)',
       'slipway resume cluster demo --abort   (restores the earlier specification)',
     ]);
-    expect(nextForBlocked('demo', { verb: 'apply', evidence: stoppedAt('add-ons rolled out') }).join('\n')).toContain('--skip');
+    expect(
+      nextForBlocked('demo', { verb: 'apply', evidence: stoppedAt('add-ons rolled out', 'cluster/demo/upgrade-addons') }).join('\n'),
+    ).toContain('--skip');
     expect(nextForBlocked('demo', { verb: 'scale', evidence: stoppedAt('kubeadm join: etcd member') }).join('\n')).not.toContain('--skip');
     expect(nextForBlocked('demo', { verb: 'scale' }).join('\n')).not.toContain('--skip');
   });

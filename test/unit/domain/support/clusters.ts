@@ -8,7 +8,8 @@ import { changeMachine, addMachines } from '../../../../domain/state/update-stat
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { Machine, MachinePhase, MachineRole } from '../../../../domain/state/machine.ts';
 import type { OnFailure, Operation } from '../../../../domain/state/operation.ts';
-import { stepId, type Step, type StepKind } from '../../../../domain/state/step.ts';
+import type { Step, StepKind } from '../../../../domain/state/step.ts';
+import { stepId } from '../../../../domain/steps/step-kinds.ts';
 
 export const now = Date.UTC(2026, 10, 20, 12);
 

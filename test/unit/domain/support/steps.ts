@@ -1,5 +1,6 @@
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { PhaseName } from '../../../../domain/state/phase.ts';
+import type { ResultOf } from '../../../../domain/steps/step-kinds.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import type { StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
@@ -23,7 +24,7 @@ export function startStep(state: ClusterState, kind: StepKind, machine: string, 
 /** Ends all running steps with the given outcome. `passed` lists the phases that each step ran; a plain name is a successful phase. */
 export function endSteps(
   state: ClusterState,
-  outcome: StepOutcome,
+  outcome: StepOutcome<ResultOf<StepKind>>,
   passed: readonly (PhaseName | PhaseRecord)[] = [],
   at = now,
 ): ClusterState {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { machinesFor } from '../../../../workflows/cluster/start-steps.ts';
+import { machinesFor } from '../../../../domain/steps/step-input.ts';
 import { pendingMachines } from '../../domain/support/clusters.ts';
 
 test.each([

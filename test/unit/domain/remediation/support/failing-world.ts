@@ -18,6 +18,7 @@ import type { Notice } from '../../../../../domain/state/notice.ts';
 import { unfinishedOperations } from '../../../../../domain/state/operations-of.ts';
 import type { PlannedStep } from '../../../../../domain/state/plan-parts.ts';
 import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../../domain/state/step.ts';
+import type { ResultOf } from '../../../../../domain/steps/step-kinds.ts';
 import { healthyFacts } from '../../../../healthy-facts.ts';
 import { nameMachines } from '../../rollout/support/world.ts';
 import { wholeCluster } from '../../rollout/support/rolling.ts';
@@ -259,7 +260,7 @@ function endStep(world: FailingWorld, step: Step): FailingWorld {
   return fate === 'dies' ? observe(withFault({ ...ended, faults }, machine, 'cut off')) : { ...ended, faults };
 }
 
-function report(world: FailingWorld, { id: stepId, generation }: Step, outcome: StepOutcome): FailingWorld {
+function report(world: FailingWorld, { id: stepId, generation }: Step, outcome: StepOutcome<ResultOf<StepKind>>): FailingWorld {
   const phases: readonly PhaseRecord[] = outcome.kind === 'cancelled' ? [{ name: 'drain', startedAt: world.now }] : [];
   return { ...world, state: applyReport(world.state, { stepId, generation, outcome, phases }, world.now) };
 }

@@ -12,7 +12,7 @@ import { hasJoined, isStaying, type Machine } from '../../../../../domain/state/
 import { planSteps } from '../../../../../domain/plan/plan-steps.ts';
 import type { StepPlan } from '../../../../../domain/plan/step-plan.ts';
 import { recordEtcdVersions } from '../../../../../domain/rollout/etcd-versions.ts';
-import { recordWindows } from '../../../../../domain/rollout/decide-windows.ts';
+import { recordWindows } from '../../../../../domain/plan/decide-windows.ts';
 import { goOn } from '../../../../../domain/commands/go-on.ts';
 import { rolloutId } from '../../../../../domain/rollout/wanted-templates.ts';
 import { continueOperation } from '../../../../../domain/commands/continue-operation.ts';

@@ -12,7 +12,7 @@ import { addMachines } from '../../../../domain/state/update-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { accepted, machine, now } from '../support/clusters.ts';
-import { tells } from './support/unhealthy.ts';
+import { tells } from '../remediation/support/unhealthy.ts';
 import { blockNewest } from '../support/newest-operation.ts';
 import { endSteps, startStep } from '../support/steps.ts';
 

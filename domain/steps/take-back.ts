@@ -1,14 +1,12 @@
-import { recordRecovered } from '../remediation/record-remediation.ts';
-import { revocableReplacement } from '../remediation/well-again.ts';
+import { recordRecovered } from '../state/record-remediation.ts';
+import { revocableReplacement } from '../signals/well-again.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, type Machine } from '../state/machine.ts';
+import type { Machine } from '../state/machine.ts';
 import { automatic, type Operation } from '../state/operation.ts';
-import { leftCordoned } from '../state/patch.ts';
 import type { PhaseName } from '../state/phase.ts';
-import { isRecovering } from '../state/recovery.ts';
-import { isStepRunning, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
+import { isStepRunning } from '../state/plan-parts.ts';
 import { touchesOwner } from '../state/scope.ts';
-import type { Step, StepReport } from '../state/step.ts';
+import type { Step } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
 import { ownerOf, isSameOwner } from '../state/owner.ts';
 
@@ -31,10 +29,10 @@ export function rememberWhereFrom(machines: readonly Machine[], name: string | u
 }
 
 /** Marks a Machine's interrupted removal as irreversible if it got past cordon, drain and checks, or if its progress is unknown. */
-export function forgetIfTooFar(machines: readonly Machine[], step: Step, { phases }: StepReport): readonly Machine[] {
+export function forgetIfTooFar(machines: readonly Machine[], { machine: subject, phases }: Step): readonly Machine[] {
   const isHarmless = phases.length > 0 && phases.every(({ name }) => harmless.includes(name));
-  if (step.kind !== 'RemoveMachine' || isHarmless) return machines;
-  return machines.map((machine) => (machine.name === step.machine ? withoutReturn(machine) : machine));
+  if (isHarmless) return machines;
+  return machines.map((machine) => (machine.name === subject ? withoutReturn(machine) : machine));
 }
 
 /** Makes a Machine's removal irreversible by forgetting the phase that an abort would restore. */
@@ -93,30 +91,6 @@ export function keepMachine(state: ClusterState, name: string, now: number): Clu
   if (blocked === undefined) return kept;
   const { evidence: _outdated, decisions = [], ...operation } = blocked;
   return withOperation(kept, { ...operation, phase: 'Running', decisions: [...decisions, decision] });
-}
-
-/**
- * Plans one UncordonNode step for each removal that was taken back, and each Node that a patch left cordoned. The activity checks the
- * Node first, so the step may run again in the next operation.
- */
-export function planUncordons(state: ClusterState): readonly PlannedStep[] {
-  // Plans no uncordons during a recovery, because no API server answers.
-  if (isRecovering(state)) return [];
-  const isDone = ({ name, phaseSince }: Machine): boolean =>
-    state.steps.some(
-      (step) => step.kind === 'UncordonNode' && step.machine === name && step.state === 'Done' && (step.endedAt ?? 0) >= phaseSince,
-    );
-  const takenBack = state.machines.filter((machine) => machine.takenBack === true && hasJoined(machine) && !isDone(machine));
-  return [...new Set([...takenBack, ...leftCordoned(state)])].map((machine) => ({
-    kind: 'UncordonNode',
-    machine: machine.name,
-    reasons: [takenBack.includes(machine) ? 'its removal was cancelled' : 'its patch has ended'],
-  }));
-}
-
-/** True if the Machine's Node is being uncordoned. Its removal waits, because both steps would change the same Node. */
-export function isBeingUncordoned(state: ClusterState, { kind, machine }: PlannedStep): boolean {
-  return kind === 'RemoveMachine' && runningSteps(state).some((step) => step.kind === 'UncordonNode' && step.machine === machine);
 }
 
 /** Clears the flags that make a Machine the first or last choice for removal after an abort. They apply only until the operation ends. */

@@ -3,7 +3,7 @@ import { describeLocalTime, findWindow, type MaintenanceSchedule } from '../../a
 import { writeSeconds } from '../../api/validation/durations.ts';
 import { startAutomatic } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { estimateSteps, type Estimate, type MeasuredStep } from '../state/durations.ts';
+import { estimateSteps, type Estimate } from '../progress/durations.ts';
 import { describeEnd, renewAtLatest } from '../state/expiring.ts';
 import { isStaying } from '../state/machine.ts';
 import { openMaintenance } from '../state/maintenance.ts';
@@ -13,13 +13,14 @@ import { operationOfOwner, unfinishedOperations } from '../state/operations-of.t
 import { findDesired, machinesOf, ownerOf, ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
 import { machinesToPatch, openPatch } from '../state/patch.ts';
 import { touchesOwner } from '../state/scope.ts';
+import type { StepKind } from '../state/step.ts';
 import { bump, withOperation } from '../state/update-state.ts';
 import type { Wait, WindowWait } from '../state/wait.ts';
 import { closedWindow, isOutsideWindow, isWaitingForWindow, windowWaitOf } from '../state/windows.ts';
-import { pauseOf } from './hold-rollout.ts';
-import { behindTemplate, outdatedControlPlanes, outdatedWorkers } from './rollout-turn.ts';
-import { planUpgrade } from './upgrade-way.ts';
-import { isMadeBy, nextImageUpdate } from './host-images.ts';
+import { pauseOf } from '../rollout/hold-rollout.ts';
+import { behindTemplate, outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
+import { planUpgrade } from '../rollout/upgrade-way.ts';
+import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
 
 /** The next Machine of a rollout or patch, or a renewal of certificates. It must fit into a maintenance window. */
 export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing'> & { readonly estimate: Estimate };
@@ -82,7 +83,7 @@ function nextOfRollout(state: ClusterState, owner: Owner): WindowWork {
   if (next !== undefined && planUpgrade(state, next) !== undefined) {
     return { ...work, estimate: estimateSteps(state, owner, ['UpgradeMachine']) };
   }
-  const join: readonly MeasuredStep[] = pool === undefined ? ['PrepareControlPlane', 'JoinControlPlane'] : ['JoinWorker'];
+  const join: readonly StepKind[] = pool === undefined ? ['PrepareControlPlane', 'JoinControlPlane'] : ['JoinWorker'];
   const { ms, isMeasured } = estimateSteps(state, owner, ['ProvisionMachine', ...join, 'RemoveMachine']);
   return { ...work, estimate: { ms: ms + (pool?.minReadySeconds ?? 0) * 1000, isMeasured } };
 }
@@ -91,7 +92,7 @@ function nextOfRollout(state: ClusterState, owner: Owner): WindowWork {
 function nextStep(
   state: ClusterState,
   operation: Operation | undefined,
-  { kind, owner, machine }: { readonly kind: MeasuredStep; readonly owner: Owner; readonly machine?: string },
+  { kind, owner, machine }: { readonly kind: StepKind; readonly owner: Owner; readonly machine?: string },
 ): readonly WindowWork[] {
   if (operation?.phase !== 'Running' || operation.outsideWindow !== undefined) return [];
   const hasBegun = state.steps.some((step) => step.operation === operation.id && step.kind === kind && step.machine === machine);

@@ -8,7 +8,7 @@ import { projectSteps } from '../../../../domain/plan/project-steps.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import type { PhaseName } from '../../../../domain/state/phase.ts';
 import type { StepOutcome } from '../../../../domain/state/step.ts';
-import { sortRemovals } from '../../../../domain/progress/take-back.ts';
+import { sortRemovals } from '../../../../domain/steps/take-back.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { accepted, clusterWith, desired, machine, now } from '../support/clusters.ts';
 import { finish } from '../support/lifecycle.ts';

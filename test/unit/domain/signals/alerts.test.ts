@@ -4,13 +4,13 @@ import { beginRemediations } from '../../../../domain/commands/remediate.ts';
 import { nextRemediation } from '../../../../domain/remediation/decide-remediation.ts';
 import { alertedMachines } from '../../../../domain/remediation/find-alerted.ts';
 import { remediationConditions } from '../../../../domain/remediation/conditions.ts';
-import { currentAlerts, recordAlerts } from '../../../../domain/remediation/alerts.ts';
-import { signalsOf } from '../../../../domain/remediation/signals.ts';
+import { currentAlerts, recordAlerts } from '../../../../domain/signals/alerts.ts';
+import { signalsOf } from '../../../../domain/signals/signals.ts';
 import type { AlertReport, MachineAlert } from '../../../../domain/state/alert.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
 import { machine, now, withMachine } from '../support/clusters.ts';
-import { decide, minute, restarted, second, tells, withCheck } from './support/unhealthy.ts';
+import { decide, minute, restarted, second, tells, withCheck } from '../remediation/support/unhealthy.ts';
 
 const atRest = wholeCluster(3, 5);
 

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { decideSupply } from '../../../../domain/hosts/decide-orders.ts';
 import { decideRemediation } from '../../../../domain/remediation/decide-remediation.ts';
-import { decideHostFate } from '../../../../domain/remediation/host-fate.ts';
+import { decideHostFate } from '../../../../domain/steps/host-fate.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { createHost } from '../hosts/example-facts.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
 import { now, withMachine } from '../support/clusters.ts';
-import { absent, minute, remediation } from './support/unhealthy.ts';
+import { absent, minute, remediation } from '../remediation/support/unhealthy.ts';
 
 const facts = { at: 0, nodeAddress: '192.0.2.1', system: '', architecture: '', cpus: 2, memoryMiB: 1, diskMiB: 1, machineId: '' };
 const day = 24 * 60 * minute;

@@ -14,11 +14,11 @@ export function isJustReinstalled({ reinstalledAt }: Machine, now: number): bool
 }
 
 /**
- * Decides what a step does with its Machine's host. Only a reprovision installs it anew, and never if it holds data, even data that a
+ * Decides what a removal does with its Machine's host. Only a reprovision installs it anew, and never if it holds data, even data that a
  * person has given up. A Machine that has not even joined on a new system cannot go to breakfix, so its host is quarantined instead.
  */
-export function decideHostFate(state: ClusterState, { kind, machine: name = '', data }: PlannedStep, now: number): HostFate | undefined {
-  const remediation = kind === 'RemoveMachine' && data === undefined ? remediationOf(state, name) : undefined;
+export function decideHostFate(state: ClusterState, { machine: name = '', data }: PlannedStep, now: number): HostFate | undefined {
+  const remediation = data === undefined ? remediationOf(state, name) : undefined;
   if (remediation === undefined || lastAction(remediation) !== 'reprovision') return undefined;
   const machine = state.machines.find((each) => each.name === name);
   if (machine?.infrastructure.ssh === undefined) return undefined;

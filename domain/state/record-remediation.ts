@@ -1,18 +1,23 @@
-import type { ClusterState } from '../state/cluster-state.ts';
-import type { Step, StepOutcome } from '../state/step.ts';
-import { withHealth } from '../state/forget-health.ts';
-import { isUnderWay, type Remediation, type RemediationOutcome } from '../state/remediation.ts';
-import { bump } from '../state/update-state.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { Step, DoneOutcome, StoppedOutcome } from './step.ts';
+import { withHealth } from './forget-health.ts';
+import { isUnderWay, type Remediation, type RemediationOutcome } from './remediation.ts';
+import { bump } from './update-state.ts';
 
 /**
  * Records the result of a Machine's restart. If the Machine is still unhealthy, the operation does not fail, and the remediation continues
  * with its next action.
  */
-export function recordRestart(state: ClusterState, { machine }: Pick<Step, 'machine'>, outcome: StepOutcome, now: number): ClusterState {
+export function recordRestart(
+  state: ClusterState,
+  { machine }: Pick<Step, 'machine'>,
+  outcome: StoppedOutcome | (DoneOutcome & { readonly notHelped?: string }),
+  now: number,
+): ClusterState {
   const remediation = (state.remediations ?? []).find((each) => each.machine === machine && each.phase === 'Restarting');
   if (remediation === undefined) return state;
   if (outcome.kind === 'cancelled') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
-  const notHelped = outcome.kind === 'blocked' ? outcome.evidence.message : outcome.kind === 'done' ? outcome.notHelped : undefined;
+  const notHelped = outcome.kind === 'blocked' ? outcome.evidence.message : outcome.notHelped;
   if (notHelped === undefined) return recordRecovered(state, remediation, now);
   const tried = remediation.tried.map((rung) =>
     rung.endedAt === undefined ? { ...rung, endedAt: now, notHelped: notHelped.slice(0, 1000) } : rung,

@@ -4,7 +4,7 @@ import { wellAgain } from '../state/control-plane-health.ts';
 import { automatic } from '../state/operation.ts';
 import { lastAction, remediationOf, type Remediation } from '../state/remediation.ts';
 import { currentAlerts } from './alerts.ts';
-import { replaceRemediation } from './record-remediation.ts';
+import { replaceRemediation } from '../state/record-remediation.ts';
 
 /** Health signals that are certainly over once the Machine runs and its Node is Ready. */
 const ofReadiness: readonly Signal[] = [

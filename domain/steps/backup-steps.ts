@@ -1,0 +1,76 @@
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { Recovery } from '../state/recovery.ts';
+import type { Step } from '../state/step.ts';
+import { withOperation } from '../state/update-state.ts';
+import { defineStep, noInput } from './define-step.ts';
+import { newMachineInput } from './machine-inputs.ts';
+
+/** Steps that take or restore a backup. */
+
+type BackupResult = { /** ID of the backup. */ readonly backup?: string };
+
+export const takeBackupStep = defineStep({
+  id: 'backup-before-rollout',
+  workflow: 'takeBackup',
+  shown: { mark: '+', plan: 'take a backup', progress: 'backup', history: 'back up' },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  destroys: 'nothing',
+  skippable: ['backup'],
+  inPlan: 'listed',
+  takes: { minutes: 1, orDays: true },
+  sees: 'control planes',
+  input: noInput,
+  record: { done: recordBackup },
+  isObsolete: () => false,
+});
+
+export const stopControlPlaneStep = defineStep({
+  id: 'stop-control-plane',
+  workflow: 'stopControlPlane',
+  shown: { mark: '-', plan: 'stop the remains of the old control plane', progress: 'stop the old control plane', history: 'stop' },
+  onMachine: 'nothing',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'listed',
+  takes: { minutes: 1 },
+  sees: 'control planes',
+  input: ({ recovery }) => recovery && { recovery },
+  record: { done: (state) => withRecovery(state, { stopped: true }) },
+  isObsolete: () => false,
+});
+
+export const restoreControlPlaneStep = defineStep({
+  id: 'machine/*/restore',
+  workflow: 'restoreControlPlane',
+  shown: { mark: '+', plan: 'restore the control plane from the backup', progress: 'restore', history: 'restore' },
+  onMachine: 'bootstrap',
+  disturbs: 'API',
+  destroys: "etcd's data",
+  skippable: ['add-on images', 'kubeconfigs', 'flannel version', 'flannel images', 'flannel', 'Node ready'],
+  inPlan: 'listed',
+  takes: { minutes: 5 },
+  sees: 'all Machines',
+  input: (state, planned) => {
+    const input = newMachineInput(state, planned);
+    return input && state.recovery && { ...input, recovery: state.recovery };
+  },
+  record: { joined: recordRestored, done: recordRestored },
+  isObsolete: () => false,
+});
+
+/** Stores the backup's ID in the operation, so that the error message can name the backup when an undo is no longer possible. */
+function recordBackup(state: ClusterState, step: Step, { backup }: BackupResult): ClusterState {
+  const operation = state.operations.find(({ id }) => id === step.operation);
+  return backup === undefined || operation === undefined ? state : withOperation(state, { ...operation, snapshot: backup });
+}
+
+/** Records that the API server answers with the backup's data. */
+function recordRestored(state: ClusterState): ClusterState {
+  return withRecovery(state, { restored: true });
+}
+
+function withRecovery(state: ClusterState, progress: Partial<Recovery>): ClusterState {
+  return state.recovery === undefined ? state : { ...state, recovery: { ...state.recovery, ...progress } };
+}

@@ -1,0 +1,119 @@
+import type { HostImage } from '../../api/desired-cluster.ts';
+import { planUpgrade } from '../rollout/upgrade-way.ts';
+import { probesToCure } from '../signals/signals.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { isStaying } from '../state/machine.ts';
+import { findOwner } from '../state/owner.ts';
+import { machinesToPatch, openPatch } from '../state/patch.ts';
+import { drainPhases } from '../state/phase.ts';
+import { recordRestart } from '../state/record-remediation.ts';
+import type { Step } from '../state/step.ts';
+import { defineStep } from './define-step.ts';
+import { drainInput, isLeaving, machineOfStep } from './machine-inputs.ts';
+import { passHost, recordImage, recordImageStart, recordPatchEnd, recordPatchStart } from './record-patch.ts';
+import { recordUpgradeStarted, recordUpgradeStopped, recordUpgraded } from './record-upgrade.ts';
+
+/** Steps that work on a Machine which stays. */
+
+type RestartResult = { /** Why the Machine is still unhealthy. */ readonly notHelped?: string };
+
+export const restartMachineStep = defineStep({
+  id: 'machine/*/repair',
+  workflow: 'restartMachine',
+  shown: { mark: '~', plan: 'restart', progress: 'restart', history: 'restart' },
+  onMachine: 'remediation',
+  disturbs: 'Pods',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'listed',
+  takes: { minutes: 5 },
+  sees: 'control planes',
+  input: (state, { machine }) => (machine === undefined ? undefined : { machine, probes: probesToCure(state, machine) }),
+  record: {
+    done: (state, step, result: RestartResult, now) => recordRestart(state, step, { ...result, kind: 'done' }, now),
+    stopped: recordRestart,
+  },
+  isObsolete: isLeaving,
+});
+
+export const upgradeMachineStep = defineStep({
+  id: 'machine/*/upgrade',
+  workflow: 'upgradeMachine',
+  shown: { mark: '~', plan: 'upgrade in place', progress: 'upgrade', history: 'upgrade', total: ['Machine', 'upgraded in place'] },
+  onMachine: 'upgrade',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: [...drainPhases, 'Node ready'],
+  inPlan: 'listed',
+  takes: { minutes: 15, orDays: true },
+  sees: 'control planes',
+  input: (state, planned) => {
+    const [input, upgrading] = [drainInput(state, planned), machineOfStep(state, planned)?.upgrading];
+    return input && upgrading && { ...input, upgrading };
+  },
+  record: {
+    started: recordUpgradeStarted,
+    done: (state, step, _result, now) => recordUpgraded(state, step, now),
+    stopped: recordUpgradeStopped,
+  },
+  isObsolete: (state, step) => {
+    const machine = machineOfStep(state, step);
+    return machine !== undefined && (!isStaying(machine) || planUpgrade(state, machine)?.upgrade?.template !== machine.upgrading?.template);
+  },
+});
+
+export const patchMachineStep = defineStep({
+  id: 'machine/*/patch',
+  workflow: 'patchMachine',
+  shown: { mark: '~', plan: 'if it has updates: drain, update, reboot if required, uncordon', progress: 'patch', history: 'patch' },
+  onMachine: 'host update',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: drainPhases,
+  inPlan: 'listed',
+  takes: { minutes: 15, orDays: true },
+  sees: 'control planes',
+  input: drainInput,
+  record: {
+    started: recordPatchStart,
+    done: (state, step, _result, now) => passHost(recordPatchEnd(state, step, now), step),
+    stopped: (state, step, _outcome, now) => recordPatchEnd(state, step, now),
+  },
+  isObsolete: (state, { machine }) => {
+    const patch = openPatch(state);
+    return patch === undefined || !machinesToPatch(state, patch).some(({ name }) => name === machine);
+  },
+});
+
+export const updateImageStep = defineStep({
+  id: 'machine/*/image',
+  workflow: 'updateImage',
+  shown: {
+    mark: '~',
+    plan: 'drain, boot the new image once, keep it if the Node is Ready',
+    progress: 'update image',
+    history: 'update image',
+  },
+  onMachine: 'host update',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: drainPhases,
+  inPlan: 'listed',
+  takes: { minutes: 15, orDays: true },
+  sees: 'control planes',
+  input: (state, planned) => {
+    const [input, image] = [drainInput(state, planned), wantedImage(state, planned)];
+    return input && image && { ...input, image };
+  },
+  record: {
+    started: recordImageStart,
+    done: (state, step, _result, now) => recordImage(recordPatchEnd(state, step, now), step),
+    stopped: (state, step, _outcome, now) => recordImage(recordPatchEnd(state, step, now), step),
+  },
+  isObsolete: (state, step) => isLeaving(state, step) || wantedImage(state, step)?.commit !== step.brings,
+});
+
+function wantedImage(state: ClusterState, step: Pick<Step, 'machine'>): HostImage | undefined {
+  const machine = machineOfStep(state, step);
+  return machine && findOwner(state.desired, machine)?.hostImage;
+}

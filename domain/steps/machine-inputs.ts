@@ -1,0 +1,49 @@
+import type { DrainRule } from '../../api/drain-rule.ts';
+import { defined } from '../../api/defined.ts';
+import type { DeletionPolicy } from '../../api/desired-cluster.ts';
+import { drainRulesOf } from '../drain/drain-rules.ts';
+import { addonImageSources } from '../rollout/control-plane-rollout.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { deletionPolicy } from '../state/deletion-policy.ts';
+import { type Machine, isStaying } from '../state/machine.ts';
+import type { PlannedStep } from '../state/plan-parts.ts';
+import type { Step } from '../state/step.ts';
+
+export type MachineInput = { /** Name of the Machine that the step works on. */ readonly machine: string };
+
+export function machineOfStep({ machines }: ClusterState, step: Pick<PlannedStep, 'machine'>): Machine | undefined {
+  return machines.find(({ name }) => name === step.machine);
+}
+
+/** True if the step's Machine is to be removed, or is gone. */
+export function isLeaving(state: ClusterState, step: Step): boolean {
+  const machine = machineOfStep(state, step);
+  return machine === undefined || !isStaying(machine);
+}
+
+export function machineInput(_state: ClusterState, { machine }: PlannedStep): MachineInput | undefined {
+  return machine === undefined ? undefined : { machine };
+}
+
+export type NewMachineInput = MachineInput & {
+  /** Names of the Machines from which the new one copies the container images of the add-ons. */
+  readonly imagesFrom: readonly string[];
+};
+
+export function newMachineInput(state: ClusterState, { machine }: PlannedStep): NewMachineInput | undefined {
+  return machine === undefined ? undefined : { machine, imagesFrom: addonImageSources(state, machine) };
+}
+
+export type DrainInput = MachineInput & {
+  /** Time limits for Pods, volumes and the Node's deletion, from the settings of the Machine's owner. */
+  readonly limits: DeletionPolicy;
+  /** The MachineDrainRules that select the Machine. Undefined: the manifest has none. */
+  readonly drainRules?: readonly DrainRule[];
+};
+
+export function drainInput(state: ClusterState, planned: PlannedStep): DrainInput | undefined {
+  const machine = machineOfStep(state, planned);
+  if (machine === undefined) return undefined;
+  const drainRules = state.desired.drainRules && drainRulesOf(state, machine);
+  return { machine: machine.name, limits: deletionPolicy(state, machine), ...defined({ drainRules }) };
+}

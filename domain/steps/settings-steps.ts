@@ -1,0 +1,121 @@
+import { recordChanging, recordPublished } from '../rollout/published.ts';
+import { defineStep, noInput } from './define-step.ts';
+
+/** Steps that bring settings of the manifest into a running cluster. */
+
+export const uploadConfigStep = defineStep({
+  id: 'upload-config',
+  workflow: 'uploadConfig',
+  shown: { mark: '~', plan: "upload kubeadm's configuration", progress: 'upload configuration', history: 'upload', isRoutine: true },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'ordered',
+  takes: { minutes: 1 },
+  sees: 'control planes',
+  input: noInput,
+  record: { done: recordPublished('config') },
+  isObsolete: () => false,
+});
+
+export const updateNodesStep = defineStep({
+  id: 'update-nodes',
+  workflow: 'updateNodes',
+  shown: { mark: '~', plan: 'bring labels and taints of Nodes up to date', progress: 'update Nodes', history: 'update' },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'ordered',
+  takes: { minutes: 1 },
+  sees: 'all Machines',
+  input: noInput,
+  record: { done: recordPublished('nodes') },
+  isObsolete: () => false,
+});
+
+export const configureDetectorStep = defineStep({
+  id: 'node-problem-detector',
+  workflow: 'configureDetector',
+  shown: {
+    mark: '~',
+    plan: 'install or remove node-problem-detector on Machines',
+    progress: 'node-problem-detector',
+    history: 'configure',
+  },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'ordered',
+  takes: { minutes: 1 },
+  sees: 'all Machines',
+  input: noInput,
+  record: { done: recordPublished('detector') },
+  isObsolete: () => false,
+});
+
+export const configureEgressStep = defineStep({
+  id: 'egress',
+  workflow: 'configureEgress',
+  shown: {
+    mark: '~',
+    plan: 'set the proxy and registries on Machines, and restart containerd',
+    progress: 'proxy and registries',
+    history: 'configure',
+  },
+  onMachine: 'nothing',
+  disturbs: 'Pods',
+  destroys: 'nothing',
+  skippable: ['Node ready'],
+  inPlan: 'listed',
+  takes: { minutes: 5 },
+  sees: 'all Machines',
+  input: noInput,
+  record: { started: recordChanging, done: recordPublished('egress') },
+  isObsolete: () => false,
+});
+
+export const configureLoginStep = defineStep({
+  id: 'login',
+  workflow: 'configureLogin',
+  shown: {
+    mark: '~',
+    plan: 'set the login by OIDC; API servers that had none restart, one at a time',
+    progress: 'login by OIDC',
+    history: 'configure',
+  },
+  onMachine: 'nothing',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'listed',
+  takes: { minutes: 5 },
+  sees: 'control planes',
+  input: noInput,
+  record: { started: recordChanging, done: recordPublished('login') },
+  isObsolete: () => false,
+});
+
+/** API servers load the new key while they run. */
+export const rotateSecretsKeyStep = defineStep({
+  id: 'secrets-key',
+  workflow: 'rotateSecretsKey',
+  shown: {
+    mark: '~',
+    plan: 'rotate the key that encrypts Secrets, and rewrite all Secrets',
+    progress: 'rotate the key of Secrets',
+    history: 'rotate',
+  },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  destroys: 'nothing',
+  skippable: [],
+  inPlan: 'ordered',
+  takes: { minutes: 1 },
+  sees: 'all Machines',
+  input: noInput,
+  record: { done: recordPublished('secretsKey') },
+  isObsolete: () => false,
+});
