@@ -14,8 +14,8 @@ type Request = ClusterScope & {
   readonly desired: DesiredCluster;
   /** The Machines that the step knows. They reach each other without the proxy. */
   readonly machines: readonly Machine[];
-  /** Name of the only Machine to configure; undefined: all. */
-  readonly only?: string;
+  /** Names of the Machines to configure. */
+  readonly only: readonly string[];
   /** True on a host that has yet to install its packages. */
   readonly beforeSoftware?: true;
 };
@@ -27,7 +27,7 @@ export function createEgressActivities({ bootstrapper, secrets }: Services) {
       const { cluster, allocation, desired, machines, only, beforeSoftware } = request;
       const own = listOwnPlaces(desired.network, allocation, machines);
       const setup = desired.egress && (await prepareEgress(secrets, desired.egress, { own, hasRuntime: beforeSoftware !== true }));
-      const chosen = machines.filter(({ name }) => only === undefined || name === only);
+      const chosen = machines.filter(({ name }) => only.includes(name));
       await inBatches(chosen, atOnce, (machine) => {
         reportProgress({ phase: 'proxy and registries', waitingFor: `Machine ${machine.name}` });
         return bootstrapper.configureEgress(sshTarget({ cluster, machine }), setup, cancellationSignal());

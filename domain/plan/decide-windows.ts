@@ -9,21 +9,25 @@ import { isStaying } from '../state/machine.ts';
 import { openMaintenance } from '../state/maintenance.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import { automatic, type Operation } from '../state/operation.ts';
-import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
+import { operationOfOwner, unfinishedOperations, plannedOperations } from '../state/operations-of.ts';
 import { findDesired, machinesOf, ownerOf, ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
-import { machinesToPatch, openPatch } from '../state/patch.ts';
+import { machinesToPatch } from '../state/patch.ts';
+import { type PlannedStep, isSameWork } from '../state/plan-parts.ts';
+import { isRecovering } from '../state/recovery.ts';
 import { touchesOwner } from '../state/scope.ts';
 import type { StepKind } from '../state/step.ts';
 import { bump, withOperation } from '../state/update-state.ts';
 import type { Wait, WindowWait } from '../state/wait.ts';
-import { closedWindow, isOutsideWindow, isWaitingForWindow, windowWaitOf } from '../state/windows.ts';
+import { closedWindow, isOutsideWindow, isWaitingForWindow, windowWaitOf, clusterStepsWait, rolloutOperation } from '../state/windows.ts';
 import { pauseOf } from '../rollout/hold-rollout.ts';
 import { behindTemplate, outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
+import { disturbsCluster, stepKinds } from '../steps/step-kinds.ts';
+import { planLanes } from './lifecycle.ts';
 
-/** The next Machine of a rollout or patch, or a renewal of certificates. It must fit into a maintenance window. */
-export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing'> & { readonly estimate: Estimate };
+/** The next Machine of a rollout or patch, or steps that disturb the whole cluster. It must fit into a maintenance window. */
+export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing' | 'ofClusterSteps'> & { readonly estimate: Estimate };
 
 /**
  * Records what may not begin at `now` because of the cluster's MaintenanceSchedule. The planner has no clock and reads this record, so
@@ -37,22 +41,45 @@ export function recordWindows(state: ClusterState, now: number): ClusterState {
   return urgent === undefined ? withoutCheckAtStart(recorded) : recordWindows(urgent, now);
 }
 
-/** Returns the work that is left and that no override has freed from the windows. */
-export function findWork(state: ClusterState): readonly WindowWork[] {
+/**
+ * Returns the work that is left and that no override has freed from the windows.
+ * @param ahead all steps of a preview; otherwise only those count that could start now
+ */
+export function findWork(state: ClusterState, ahead?: readonly PlannedStep[]): readonly WindowWork[] {
   // A cluster that is being created or deleted has no workloads to protect. An adoption or recovery has the phase of a creation.
   const isTakenOver = unfinishedOperations(state)
     .map(operationKind)
     .some(({ scope, heldRollout }) => scope === 'cluster' && heldRollout !== 'none');
   if (state.phase !== 'Provisioned' && !isTakenOver) return [];
   const rollouts = ownersIn(state.desired).filter((owner) => isToRollOut(state, owner) && !isOutsideWindow(state, owner));
-  const patch = openPatch(state);
-  const [next] = patch === undefined ? [] : machinesToPatch(state, patch);
   return [
     ...rollouts.map((owner) => nextOfRollout(state, owner)),
-    ...(next === undefined ? [] : nextStep(state, patch, { kind: 'PatchMachine', owner: ownerOf(next), machine: next.name })),
-    ...unfinishedOperations(state).flatMap((operation) => nextImage(state, operation)),
-    ...nextStep(state, openMaintenance(state, 'renew'), { kind: 'RenewCertificates', owner: ownerOfControlPlane(state.desired) }),
+    ...plannedOperations(state).flatMap((operation) => [...nextOwnStep(state, operation), ...nextImage(state, operation)]),
+    ...nextClusterSteps(state, ahead),
   ];
+}
+
+/** Returns the next step of an operation such as a patch or a renewal, which runs only one kind. */
+function nextOwnStep(state: ClusterState, operation: Operation): readonly WindowWork[] {
+  const { ownStep: kind, keepsToWindows } = operationKind(operation);
+  if (kind === undefined || !keepsToWindows || stepKinds[kind].disturbs === 'nothing') return [];
+  if (disturbsCluster({ kind })) return nextStep(state, operation, { kind, owner: ownerOfControlPlane(state.desired) });
+  const [next] = machinesToPatch(state, operation);
+  return next === undefined ? [] : nextStep(state, operation, { kind, owner: ownerOf(next), machine: next.name });
+}
+
+/** Returns the steps towards the specification that disturb the whole cluster. Neither a retry nor a cluster that is down waits. */
+function nextClusterSteps(state: ClusterState, ahead: readonly PlannedStep[] | undefined): readonly WindowWork[] {
+  const owner = ownerOfControlPlane(state.desired);
+  const operation = rolloutOperation(state, owner);
+  if (operation === undefined || operation.outsideWindow !== undefined || isRecovering(state)) return [];
+  const begun = state.steps.filter((step) => step.state === 'Running' || (step.operation === operation.id && step.state !== 'Done'));
+  const kinds = (ahead ?? planLanes(state, operationOfOwner(state, owner) ?? operation).flatMap(({ start }) => start))
+    .filter((step) => disturbsCluster(step) && !begun.some((other) => isSameWork(step, other)))
+    .map(({ kind }) => kind);
+  return kinds.length === 0
+    ? []
+    : [{ subject: operation.id, ofClusterSteps: true, estimate: estimateSteps(state, owner, [...new Set(kinds)]) }];
 }
 
 /** Returns the operation's next UpdateImage step if it needs a window. A Machine that the operation has created needs none. */
@@ -91,10 +118,10 @@ function nextOfRollout(state: ClusterState, owner: Owner): WindowWork {
 /** Returns the next step of a patch or renewal, unless the step has begun: a retry does not wait. */
 function nextStep(
   state: ClusterState,
-  operation: Operation | undefined,
+  operation: Operation,
   { kind, owner, machine }: { readonly kind: StepKind; readonly owner: Owner; readonly machine?: string },
 ): readonly WindowWork[] {
-  if (operation?.phase !== 'Running' || operation.outsideWindow !== undefined) return [];
+  if (operation.phase !== 'Running' || operation.outsideWindow !== undefined) return [];
   const hasBegun = state.steps.some((step) => step.operation === operation.id && step.kind === kind && step.machine === machine);
   return hasBegun ? [] : [{ subject: operation.id, estimate: estimateSteps(state, owner, [kind]) }];
 }
@@ -145,9 +172,11 @@ function withoutCheckAtStart(state: ClusterState): ClusterState {
 /** Starts an operation for the rollouts that an operation such as a recovery has left, because it does not wait for a window itself. */
 export function continueInWindow(state: ClusterState, ended: Operation, now: number): ClusterState {
   if (state.windows === undefined) return state;
+  const hasSteps = clusterStepsWait(state)?.subject === ended.id;
+  const isLeft = (owner: Owner): boolean => isToRollOut(state, owner) || (hasSteps && owner.role === 'control-plane');
   const scope = ownersIn(state.desired).filter(
-    (owner) => touchesOwner(ended.scope, owner) && operationOfOwner(state, owner) === undefined && isToRollOut(state, owner),
+    (owner) => touchesOwner(ended.scope, owner) && operationOfOwner(state, owner) === undefined && isLeft(owner),
   );
-  if (scope.every((owner) => closedWindow(state, owner) === undefined)) return state;
+  if (scope.every((owner) => !hasSteps && closedWindow(state, owner) === undefined)) return state;
   return startAutomatic(state, { verb: 'apply', scope, reason: `${ended.id} has left a rollout for the next maintenance window`, now });
 }

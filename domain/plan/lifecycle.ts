@@ -11,8 +11,10 @@ import { joinedControlPlanes, isMade, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { controlPlaneWait, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
+import { touchesOwner } from '../state/scope.ts';
 import type { StepKind } from '../state/step.ts';
-import { bootstraps } from '../steps/step-kinds.ts';
+import { clusterStepsWait } from '../state/windows.ts';
+import { bootstraps, disturbsCluster } from '../steps/step-kinds.ts';
 import { bootstrapNext, planControlPlaneLane, waitFor } from './control-plane-lane.ts';
 import { guardSteps } from './guard-steps.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
@@ -55,12 +57,24 @@ const life: readonly Part[] = [
 
 /** Plans all steps that bring the cluster to its desired state and that belong to this operation. */
 export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
-  const lanes = life.flatMap(({ after, plan }) => (after === undefined || after(state) ? plan(state, operation, facts) : []));
+  const lanes = keepToWindow(state, operation, planLanes(state, operation, facts));
   const withheld = withheldMachines(state, operation, { isBlind: facts === undefined });
   const wanted = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
   const { start, lanes: held } = guardSteps(state, wanted, facts);
   const all = [...lanes, ...held];
   return toStepPlan(state, operation, { start: withoutLeaving(start), waiting: all.flatMap(({ waiting }) => waiting), lanes: all });
+}
+
+/** Returns what each part of the cluster's life would start now, before windows, data, hooks and checks hold anything. */
+export function planLanes(state: ClusterState, operation: Operation, facts?: PlanFacts): readonly LanePlan[] {
+  return life.flatMap(({ after, plan }) => (after === undefined || after(state) ? plan(state, operation, facts) : []));
+}
+
+function keepToWindow(state: ClusterState, { scope }: Operation, lanes: readonly LanePlan[]): readonly LanePlan[] {
+  const wait = clusterStepsWait(state);
+  if (wait === undefined || !touchesOwner(scope, ownerOfControlPlane(state.desired))) return lanes;
+  const others = lanes.map((lane) => ({ ...lane, start: lane.start.filter((step) => !disturbsCluster(step)) }));
+  return [...others, { start: [], waiting: [wait] }];
 }
 
 /**

@@ -35,15 +35,15 @@ export function projectHolds(
   const isChecked = projected.steps.some(
     ({ kind, machine }) => draining.includes(kind) && !state.machines.some((each) => each.name === machine && !isStaying(each)),
   );
-  const windows = describeWindows(recordUpgradeWays(state, facts), operation, facts.nodes.at);
+  const windows = describeWindows(recordUpgradeWays(state, facts), operation, projected, facts.nodes.at);
   return withoutEmpty({ data, holds: [...windows, ...describeHooks(state, leaving), ...(isChecked ? describeChecks(state, facts) : [])] });
 }
 
 /** Returns a line for each rollout or patch of the operation that keeps to the cluster's maintenance windows. */
-function describeWindows(state: ClusterState, id: string, now: number): readonly string[] {
+function describeWindows(state: ClusterState, id: string, { steps }: Projected, now: number): readonly string[] {
   const { maintenanceSchedule: schedule } = state.desired;
   if (schedule === undefined) return [];
-  return findWork(state)
+  return findWork(state, steps)
     .filter(({ subject, role }) => (role === undefined ? subject : rolloutOperation(state, { role, name: subject })?.id) === id)
     .map((work) => {
       const { reasons = ['a maintenance window is open; Machines that would not end within it wait for the next one'] } =

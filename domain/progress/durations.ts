@@ -1,6 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { ownerOfStep } from '../state/operations-of.ts';
 import { describeOwner, type Owner } from '../state/owner.ts';
+import { isDrainPhase } from '../state/phase.ts';
 import type { Step, StepKind } from '../state/step.ts';
 import { draining, stepKinds, workOf } from '../steps/step-kinds.ts';
 
@@ -14,8 +15,20 @@ export function recordDuration(state: ClusterState, step: Step, now: number): Cl
   if (state.desired.maintenanceSchedule === undefined || !needsEstimate(step) || now <= step.startedAt) return state;
   // A host without updates or a Machine that never joined is not drained, so its time says nothing about the next Machine.
   if (draining.includes(step.kind) && !step.phases.some(({ name }) => name === 'drain' || name === 'kubeadm upgrade')) return state;
+  // A step that needed retries has waited out an outage, for example of the worker.
+  if ((step.attempts ?? 1) > 1) return state;
+  const ms = now - step.startedAt - heldMs(step);
   const key = keyOf(ownerOfStep(state, step), step.kind);
-  return { ...state, durations: { ...state.durations, [key]: [...(state.durations?.[key] ?? []), now - step.startedAt].slice(-kept) } };
+  return { ...state, durations: { ...state.durations, [key]: [...(state.durations?.[key] ?? []), ms].slice(-kept) } };
+}
+
+/** A drain that takes longer is held by something, such as a PodDisruptionBudget, which says nothing about the next drain. */
+const longestDrainMs = 10 * minuteMs;
+
+function heldMs({ phases }: Step): number {
+  return phases
+    .filter(({ name }) => isDrainPhase(name))
+    .reduce((sum, { startedAt, endedAt = startedAt }) => sum + Math.max(0, endedAt - startedAt - longestDrainMs), 0);
 }
 
 /** True for the steps that must fit into a maintenance window, alone or as a part of a Machine's replacement. */

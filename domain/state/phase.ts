@@ -5,7 +5,13 @@
 export type PhaseName = FixedPhase | `${FixedPhase}${AttemptSuffix}` | `ClusterResourceSet ${string}` | `${string}: ${OnControlPlane}`;
 
 /** Phases that a step of the whole cluster runs on each control-plane Machine in turn. The Machine's name precedes them. */
-type OnControlPlane = 'control plane stopped' | 'certificates of etcd' | 'certificates of Kubernetes' | 'defragment' | 'login';
+type OnControlPlane =
+  | 'control plane stopped'
+  | 'certificates of etcd'
+  | 'certificates of Kubernetes'
+  | 'defragment'
+  | 'login'
+  | 'proxy and registries';
 
 /** Distinguishes the phases of a repeated kubeadm run from those of its first attempt, which have no suffix. */
 export type AttemptSuffix = '' | ` (attempt ${number} of ${number})`;

@@ -52,8 +52,11 @@ export type WaitCause =
 /** A wait as the cluster state keeps it. */
 export type DatedWait = Wait & { readonly since: number };
 
-/** A wait for a maintenance window. `finishing`: the rollout first finishes the Machines that it has begun. */
-export type WindowWait = Wait & { readonly finishing?: true };
+/**
+ * A wait for a maintenance window. `finishing`: the rollout first finishes the Machines that it has begun. `ofClusterSteps`: it holds the
+ * steps without a Machine that disturb Pods or the API.
+ */
+export type WindowWait = Wait & { readonly finishing?: true; readonly ofClusterSteps?: true };
 
 /** Returns the cause of the wait if it has this type. */
 export function causeOf<Type extends WaitCause['type']>(

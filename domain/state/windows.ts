@@ -18,7 +18,12 @@ export function windowWait(state: ClusterState, owner: Owner): Wait | undefined 
 
 /** Returns the wait of a patch or renewal that may not begin its next step now. */
 export function windowWaitOf({ windows }: ClusterState, { id }: Operation): Wait | undefined {
-  return windows?.waits.find(({ subject, role }) => subject === id && role === undefined);
+  return windows?.waits.find(({ subject, role, ofClusterSteps }) => subject === id && role === undefined && !ofClusterSteps);
+}
+
+/** Returns the wait of the steps that disturb the whole cluster. It holds them whichever operation would start them. */
+export function clusterStepsWait({ windows }: ClusterState): Wait | undefined {
+  return windows?.waits.find(({ ofClusterSteps }) => ofClusterSteps);
 }
 
 /** Returns the operation that an owner's rollout belongs to. A scale that runs beside the rollout does not count. */
@@ -40,6 +45,6 @@ export function restsUntilWindow(state: ClusterState, owner: Owner): boolean {
 /** True if the operation runs no step, and cannot end before a maintenance window opens. */
 export function isWaitingForWindow(state: ClusterState, operation: Operation): boolean {
   if (state.windows === undefined || operation.phase !== 'Running' || runningStepsOf(state, operation).length > 0) return false;
-  if (windowWaitOf(state, operation) !== undefined) return true;
+  if (windowWaitOf(state, operation) !== undefined || clusterStepsWait(state)?.subject === operation.id) return true;
   return ownersIn(state.desired).some((owner) => includesOwner(operation.scope, owner) && restsUntilWindow(state, owner));
 }

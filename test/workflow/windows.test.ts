@@ -30,3 +30,21 @@ test('a confirmed rollout waits while the cluster is remediated and grows, and g
   expect(namesOf(done, 'worker')).not.toContain(healthy);
   expect(done.durations).toHaveProperty([`machinedeployment/${poolOf(name).name} RemoveMachine`]);
 });
+
+test('a ClusterEgress waits for the window, and then reaches one control plane after the other', async () => {
+  await using world = await startSimulation();
+  const name = 'proxied';
+  const desired = openingIn(600, simulatedDesired(name, 3, 1));
+  const created = await world.create(desired);
+  const admitted = await ask('admitCluster', { desired: { ...desired, egress: { registries: [] } } });
+  const { operationId } = await send(name, 'apply', { ...admitted, onFailure: 'block' });
+  await until(name, waitsForWindow);
+  await send(name, 'resumeOutsideWindow', { outsideWindow: 'the old proxy is gone' });
+  const { steps } = await untilEnded(name, operationId);
+  const phases = steps.find(({ kind }) => kind === 'ConfigureEgress')?.phases ?? [];
+  expect(phases.map((phase) => phase.name)).toEqual([
+    ...namesOf(created, 'control-plane').flatMap((machine) => [`${machine}: proxy and registries`, 'Node ready']),
+    'proxy and registries',
+  ]);
+  expect(phases.filter(({ startedAt }, index) => startedAt < (phases[index - 1]?.endedAt ?? 0))).toEqual([]);
+});

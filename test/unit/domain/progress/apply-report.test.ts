@@ -9,6 +9,7 @@ import type { Evidence } from '../../../../domain/state/evidence.ts';
 import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
 import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
+import { allStepKinds } from '../../../../domain/steps/step-kinds.ts';
 import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
 import { blockNewest } from '../support/newest-operation.ts';
 import { endSteps } from '../support/steps.ts';
@@ -188,4 +189,10 @@ describe('recording that a step has started', () => {
     const state = recordStarted(clusterWith([machine('w-1', 'Joined')]), { kind: 'JoinWorker', machine: 'w-1', reasons: [] }, later);
     expect(state.machines[0]).toMatchObject({ phase: 'Joined', phaseSince: now });
   });
+});
+
+test.for(allStepKinds)('a wait for a jump host does not end a step %s', (kind) => {
+  const state = clusterWith([machine('w-1', 'Running')], { steps: [step(kind, { machine: 'w-1' })] });
+  const after = endSteps(state, { kind: 'provisioning' });
+  expect([after.steps[0]?.state, after.machines]).toEqual(['Running', state.machines]);
 });

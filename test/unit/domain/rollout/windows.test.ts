@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { WEEKDAYS, type MaintenanceSchedule } from '../../../../api/maintenance-schedule.ts';
+import { OIDC_DEFAULTS } from '../../../../api/oidc-login.ts';
 import { groupsOfCluster } from '../../../../domain/autoscaler/read/groups-of-cluster.ts';
 import { autoscaleGroup } from '../../../../domain/commands/autoscale.ts';
 import { decide, type CommandName, type Requests } from '../../../../domain/commands/commands.ts';
@@ -20,8 +21,9 @@ import type { Step } from '../../../../domain/state/step.ts';
 import { viewCluster } from '../../../../domain/status/cluster-view.ts';
 import { findWaits } from '../../../../domain/status/waits.ts';
 import { windowConditions } from '../../../../domain/status/window-status.ts';
+import { stepKinds } from '../../../../domain/steps/step-kinds.ts';
 import { howMany } from '../../../how-many.ts';
-import { accepted, placement } from '../support/clusters.ts';
+import { accepted, placement, step } from '../support/clusters.ts';
 import { actor } from '../support/commands.ts';
 import { clusterOf, clusters, happenings, image, upgraded, want, wanted, withControlPlane, withPools } from './support/desired-changes.ts';
 import { finish, happen, look, mayHappen, rest, runningSteps, settle, type Look } from './support/happenings.ts';
@@ -160,6 +162,55 @@ describe.each([
   });
 });
 
+const oidc = { ...OIDC_DEFAULTS, issuerURL: 'https://login.example.com', clientID: 'kubernetes' };
+const disturbing = ({ state }: World) => state.steps.map(({ kind }) => kind).filter((kind) => stepKinds[kind].disturbs !== 'nothing');
+
+describe.each([
+  ['ConfigureLogin', { oidc }],
+  ['ConfigureEgress', { egress: { registries: [] } }],
+])('the step %s', (kind, setting) => {
+  const before = closed();
+  const request = { actor, desired: { ...before.state.desired, ...setting }, placement, onFailure: 'block' } as const;
+  const waiting = run(send(before, 'apply', request));
+
+  test('waits for a window, without polling', () => {
+    expect([disturbing(waiting), stands(waiting)]).toEqual([[], ['apply Running']]);
+    expect(look(waiting).plan).not.toHaveProperty('recheckMs');
+    expect(viewCluster(waiting.state).windowWaits).toMatchObject([{ operation: 'demo-apply-2', opensAt: '2026-11-20T22:00:00.000Z' }]);
+    const done = run(at(waiting, '20T22:00'));
+    expect([disturbing(done), stands(done), done.state.holdUps]).toEqual([[kind], ['apply Succeeded'], undefined]);
+  });
+
+  test('is in the plan, which says that it waits', () => {
+    const { state } = send(before, 'apply', request);
+    const projected = projectSteps(state, 'demo-apply-2', factsOf(before));
+    expect(projected.steps.at(-1)?.kind).toBe(kind);
+    expect(projectHolds(state, 'demo-apply-2', projected, factsOf(before)).holds).toEqual([expect.stringContaining('2026-11-20 22:00')]);
+  });
+
+  test('runs at once with an override', () => {
+    expect(disturbing(run(send(waiting, 'resumeOutsideWindow', { actor, outsideWindow: 'a leak' })))).toEqual([kind]);
+  });
+
+  test('is not needed after an abort, because it has changed nothing', () => {
+    const aborted = run(send(run(send(waiting, 'cancel', { actor, operationId: 'demo-apply-2' })), 'resume', { actor, how: 'abort' }));
+    expect([disturbing(aborted), stands(aborted)]).toEqual([[], ['apply Cancelled', 'apply Succeeded']]);
+  });
+
+  test.for([poolOwner, controlPlaneOwner])('is neither run nor awaited by a scale of %j', (owner) => {
+    const scaled = run(send(waiting, 'scale', { actor, owner, replicas: 5 }));
+    expect([disturbing(scaled), stands(scaled)]).toEqual([[], ['apply Running', 'scale Succeeded']]);
+    endsInWindow(scaled);
+  });
+
+  test('is left to a new operation by an adoption', () => {
+    const start = { verb: 'adopt', actor, onFailure: 'block', now: waiting.now } as const;
+    const ended = run(change(waiting, (state) => startOperation({ ...state, phase: 'Provisioning' }, start)));
+    expect([disturbing(ended), stands(ended)]).toEqual([[], ['apply Superseded', 'adopt Succeeded', 'apply Running']]);
+    expect(disturbing(run(at(ended, '20T22:00')))).toEqual([kind]);
+  });
+});
+
 test('a plan has all steps and says that they wait, and its hash is not compared weeks later', () => {
   const before = closed();
   const request = { actor, desired: upgraded(before.state.desired), placement, onFailure: 'block' } as const;
@@ -221,6 +272,19 @@ describe('measured times', () => {
   test('a quick Machine begins late in the window, and a slow one does not', () => {
     expect(stands(rest(at(taking(4), '20T22:55'), newImage))).toEqual(['apply Succeeded']);
     expect(stands(rest(at(taking(40), '20T22:30'), newImage))).toEqual(['apply Running']);
+  });
+
+  test('a drain that a budget has held for seven hours closes no window', () => {
+    const held = change(taking(4), (state) =>
+      measure(state, 'RemoveMachine', 421, [{ name: 'drain', startedAt: 0, endedAt: 420 * minute }]),
+    );
+    expect(estimateSteps(held.state, poolOwner, ['RemoveMachine']).ms).toBe(11 * minute);
+    expect(stands(rest(at(held, '20T22:00'), newImage))).toEqual(['apply Succeeded']);
+  });
+
+  test('a step that has waited out an outage is not measured', () => {
+    const { state, now } = closed();
+    expect(recordDuration(state, step('JoinWorker', { machine: 'w-1', attempts: 2 }), now + day)).toBe(state);
   });
 
   test('a Machine that fits no window needs a person, who gets a notice', () => {

@@ -1,7 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { nextForBlocked } from '../../../../domain/status/ways-out.ts';
+import { cancel } from '../../../../domain/commands/cancel.ts';
+import { withDesired } from '../../../../domain/commands/change-cluster.ts';
+import { resume } from '../../../../domain/commands/resume.ts';
+import { startOperation } from '../../../../domain/state/accept-command.ts';
+import { followsSpecification, operationVerbs } from '../../../../domain/state/operation-kinds.ts';
+import { mayBeCancelled } from '../../../../domain/state/operation.ts';
+import { withOperation } from '../../../../domain/state/update-state.ts';
+import { nextForBlocked, nextForCancelled, waysOutOf } from '../../../../domain/status/ways-out.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';
-import { machine } from '../support/clusters.ts';
+import { atRest } from '../support/at-rest.ts';
+import { desired, machine, now } from '../support/clusters.ts';
+import { actor } from '../support/commands.ts';
+import { newestOperation } from '../support/newest-operation.ts';
 
 const stoppedAt = (phase: string, step = 'cluster/demo/machine/w-1/remove'): Evidence => ({
   at: `step: ${phase}`,
@@ -51,5 +61,30 @@ describe('suggested commands for a Blocked operation', () => {
     expect(nextForBlocked('demo', { verb: 'scale', evidence: { ...evidence, step: 'cluster/demo/infrastructure' } }).join()).not.toContain(
       'by itself',
     );
+  });
+});
+
+describe.each(operationVerbs)('the advice for a stopped %s', (verb) => {
+  const scope = followsSpecification({ verb }) ? {} : { scope: [] };
+  const started = startOperation(withDesired(atRest(desired()), desired(1, 2)), { verb, actor, onFailure: 'block', now, ...scope });
+  const hows = ['retry', 'skip', 'abort'] as const;
+
+  test.for([
+    ['Blocked', 'drain'],
+    ['Blocked', 'etcd member'],
+    ['Cancelled', 'drain'],
+  ] as const)('names no flag that is refused, when it is %s at %s', ([phase, at]) => {
+    const operation = { ...newestOperation(started), phase, evidence: stoppedAt(at) };
+    const state = withOperation(started, operation);
+    const answers = hows.map((how) => ({ how, answer: resume(state, { how, actor, operationId: operation.id }, now) }));
+    const advice = phase === 'Blocked' ? waysOutOf(state, operation) : nextForCancelled(state, operation);
+    const said = [...advice, ...answers.flatMap(({ answer }) => (answer.action === 'refuse' ? answer.reasons : []))].join('\n');
+    expect(advice).not.toEqual([]);
+    expect(answers.filter(({ how, answer }) => answer.action === 'refuse' && said.includes(`--${how}`))).toEqual([]);
+  });
+
+  test('names a cancel only if that is accepted', () => {
+    const { id } = newestOperation(started);
+    expect(mayBeCancelled(id)).toBe(cancel(started, { operationId: id, actor }, now).action === 'accept');
   });
 });
