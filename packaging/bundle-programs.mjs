@@ -1,7 +1,6 @@
 // @ts-check
 import { relative, sep } from 'node:path';
 import { build } from 'rolldown';
-import { temporalMessages, withoutUnusedMessages } from './temporal-messages.mjs';
 
 /** @typedef {{program: string, to: string}} Paths the program's first module; the folder for the bundle, whose main.mjs runs it */
 
@@ -39,12 +38,6 @@ async function bundle({ program, to }, external) {
     // ssh2 and dockerode have native modules, which cannot be bundled.
     external: ['ssh2', 'dockerode', ...external],
     plugins: [
-      {
-        name: 'temporal-messages',
-        transform(code, id) {
-          return id.endsWith(temporalMessages) ? { code: withoutUnusedMessages(code), map: null } : undefined;
-        },
-      },
       {
         name: 'own-modules',
         transform(code, id) {
