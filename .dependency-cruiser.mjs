@@ -45,12 +45,26 @@ export default {
     ),
     forbid(
       'cli-is-thin',
-      'The CLI knows messages, contracts, the types of workflows and what set-up made; never effects. helm only renders its templates.',
+      'CLI and client know messages, contracts, the types of workflows and what set-up made; never effects. helm only renders templates.',
       { path: '^(cli|client)/' },
       {
         path: '^(activities|simulator|workers|setup|test|bench)/|^workflows/(?!contracts/|all\\.ts)',
         pathNot: '^activities/helm/(run-helm|render-templates)\\.ts',
       },
+    ),
+    forbid('client-is-below-cli', 'Programs use the client without the command line.', { path: '^client/' }, { path: '^cli/' }),
+    forbid(
+      'client-has-no-terminal',
+      'The client neither asks nor prints, so it needs only Temporal, and ssh2 to decrypt keys.',
+      { path: '^client/' },
+      { path: [packagesBut(['@temporalio', 'ssh2']).path, '^(node:)?(readline|tty)'] },
+    ),
+    // A lint rule also keeps the CLI from using the Temporal clients in a session.
+    forbid(
+      'cli-has-no-temporal',
+      'The CLI reads, asks and prints; the client talks to Temporal.',
+      { path: '^cli/' },
+      { path: 'node_modules/@temporalio/' },
     ),
     forbid(
       'provisioners-stand-alone',
@@ -58,7 +72,12 @@ export default {
       { path: '^provisioners/' },
       only('provisioners/', ['api/']),
     ),
-    forbid('workers-do-not-see-cli', 'A worker runs without a terminal.', { path: '^workers/' }, { path: '^(cli|setup|test|bench)/' }),
+    forbid(
+      'workers-do-not-see-cli',
+      'A worker runs without a terminal.',
+      { path: '^workers/' },
+      { path: '^(cli|client|setup|test|bench)/' },
+    ),
     forbid('config-sees-api', 'The CLI, the worker and set-up all read it.', { path: '^config/' }, only('config/', ['api/'])),
     forbid(
       'setup-is-plain-javascript',

@@ -4,7 +4,7 @@ import type { DesiredCluster } from '../api/desired-cluster.ts';
 import { parseManifest } from '../api/read/parse-manifest.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId, commandUpdate } from '../workflows/contracts/messages.ts';
-import type { ResultOf } from '../cli/temporal/run-workflow.ts';
+import type { ResultOf } from '../client/temporal/run-workflow.ts';
 import { simulatedManifest } from './simulated-manifest.ts';
 
 /** Clusters that are being created, by workflow ID, oldest first. */

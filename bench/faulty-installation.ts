@@ -6,12 +6,13 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client, Connection } from '@temporalio/client';
 import { compactPayloads } from '../api/compact-payloads.ts';
-import { dynamicConfigArgs, searchAttributes } from '../cli/local/temporal-server.ts';
+import { dynamicConfigArgs } from '../cli/local/temporal-server.ts';
 import { allocatorSettings, withoutCallStacks, workerProgram } from '../cli/local/worker.ts';
 import { toolPath } from '../config/tool-paths.mjs';
 import { findFreePorts } from '../test/e2e/harness/free-ports.ts';
 import { untilTrue } from '../test/e2e/harness/until.ts';
 import { startPostgres } from '../test/integration/store/postgres-server.ts';
+import { searchAttributes } from '../client/temporal/search-attributes.ts';
 
 /** Duration of a network cut. It exceeds the ten seconds after which Temporal times out an activity without heartbeats. */
 const cutMs = 15_000;

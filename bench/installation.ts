@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Client, Connection } from '@temporalio/client';
 import { compactPayloads } from '../api/compact-payloads.ts';
-import { localHome } from '../cli/local/home.ts';
-import { runningRecord } from '../cli/local/process-record.ts';
+import { localHome } from '../client/local/home.ts';
+import { runningRecord } from '../client/local/process-record.ts';
 import { readProcessCost, type ProcessCost } from './process-cost.ts';
 import { runCommand, type Timed } from './run-command.ts';
 

@@ -1,4 +1,4 @@
-import { UsageError } from './errors.ts';
+import { UsageError } from '../client/errors.ts';
 import { canAsk } from './terminal.ts';
 
 /**

@@ -1,3 +1,5 @@
+import type { ErrorKind } from '../client/errors.ts';
+
 /** Exit codes and their meaning, by kind of failure. No other file defines exit codes. */
 export const exitCodes = {
   ok: { code: 0, meaning: 'done, or nothing to do' },
@@ -33,7 +35,7 @@ export const exitCodes = {
   backupDestination: { code: 61, meaning: 'the backup destination is full, is missing, does not answer, or refuses the credentials' },
   hostUnfit: { code: 70, meaning: 'the host was not added: its host key is not the expected one, or Slipway cannot become root there' },
   detached: { code: 130, meaning: 'Ctrl-C: detached; the work continues' },
-} as const satisfies Record<string, { readonly code: number; readonly meaning: string }>;
+} as const satisfies Record<ErrorKind | 'ok' | 'differs', { readonly code: number; readonly meaning: string }>;
 
 export type ExitKind = keyof typeof exitCodes;
 

@@ -1,8 +1,8 @@
 import { tmpdir } from 'node:os';
-import { causesOf, CliError, messageOf, SetupError } from './errors.ts';
-import { findFullDisk, findFullDiskOfServer } from './local/full-disk.ts';
-import { localHome } from './local/home.ts';
-import { shellWord } from './render/shell-word.ts';
+import { causesOf, CliError, messageOf, SetupError } from '../client/errors.ts';
+import { findFullDisk, findFullDiskOfServer } from '../client/local/full-disk.ts';
+import { localHome } from '../client/local/home.ts';
+import { shellWord } from '../client/shell-word.ts';
 
 /** Replaces an error by one that names a full disk, if that is the real cause. A command would otherwise often report only a timeout. */
 export function explainError(error: unknown): unknown {

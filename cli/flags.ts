@@ -1,9 +1,9 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { defined } from '../api/defined.ts';
+import { UsageError } from '../client/errors.ts';
 import type { ApplyRequest } from '../domain/commands/apply.ts';
 import type { OnFailure } from '../domain/state/operation.ts';
 import { parseNameOf } from './arguments/resources.ts';
-import { UsageError } from './errors.ts';
 import { planOutputOption, type PlanOutputFlags } from './output.ts';
 import { parseDuration } from './render/age.ts';
 import { isLiveTerminal } from './terminal.ts';

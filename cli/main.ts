@@ -1,5 +1,5 @@
+import { exemptThisHost } from '../client/temporal/proxies.ts';
 import { runCommand } from './run-command.ts';
-import { exemptThisHost } from './temporal/proxies.ts';
 
 // Makes new files readable only by the user, because they may contain secrets of clusters.
 process.umask(0o077);

@@ -1,9 +1,9 @@
 import { Command, Help, Option } from 'commander';
-import { setReason } from './actor.ts';
+import { setReason } from '../client/actor.ts';
+import { slipwayVersion } from '../client/version.ts';
 import { helpAfter } from './arguments/other-names.ts';
 import { setVerbosity } from './terminal.ts';
 import { verbGroups } from './verbs.ts';
-import { cliVersion } from './version.ts';
 
 /**
  * Returns the CLI's commander program. Imports only the module of the command named in `words`, because loading Temporal's client would
@@ -14,7 +14,7 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
   const program = new Command('slipway');
   program
     .description('Creates, scales, remediates, upgrades, backs up and recovers Kubernetes clusters with durable workflows.')
-    .version(cliVersion(), '--version', 'print the version')
+    .version(slipwayVersion(), '--version', 'print the version')
     .showSuggestionAfterError()
     .showHelpAfterError(helpAfter(first))
     .configureHelp({ showGlobalOptions: false, boxWrap: (text, width) => new Help().boxWrap(joinLines(text), width) })

@@ -1,9 +1,9 @@
 import { CommanderError } from 'commander';
-import { CliError } from './errors.ts';
+import { CliError } from '../client/errors.ts';
+import { explainRefusal } from '../client/temporal/refusal.ts';
+import { joinNames } from './arguments/other-names.ts';
 import { describeExitCodes, exitCodeOf } from './exit-codes.ts';
 import { explainError } from './explain-error.ts';
-import { explainRefusal } from './temporal/refusal.ts';
-import { joinNames } from './arguments/other-names.ts';
 import { buildProgram } from './program.ts';
 import { renderError } from './render/error.ts';
 import { colorsFor, currentVerbosity } from './terminal.ts';

@@ -1,4 +1,4 @@
-import { DetachedError, type ErrorFacts } from './errors.ts';
+import { DetachedError, type ErrorFacts } from '../client/errors.ts';
 import { exitCodeOf } from './exit-codes.ts';
 
 /** Runs `work`. Meanwhile Ctrl-C and SIGTERM call `handler` instead of ending the process. */

@@ -1,4 +1,5 @@
 import pc from 'picocolors';
+import type { Reporter } from '../client/reporter.ts';
 
 export type Colors = ReturnType<typeof pc.createColors>;
 
@@ -67,3 +68,6 @@ export function writeProblem(text: string): void {
 export function writeTrace(text: string): void {
   if (verbosity === 'verbose') writeProblem(colorsFor(process.stderr).dim(text));
 }
+
+/** Prints the client's messages. */
+export const terminalReporter: Reporter = { trace: writeTrace, waiting: writeStory, success: writeSuccess, warning: writeWarning };

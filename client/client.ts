@@ -1,30 +1,30 @@
 import { defined } from '../api/defined.ts';
+import type { RenderTemplates } from '../api/go-template.ts';
 import { describeProblem } from '../api/read/manifest-problem.ts';
 import { parseFiles } from '../api/read/parse-files.ts';
-import { currentActor } from '../cli/actor.ts';
-import { sendApply, startSimulatorFor } from '../cli/change/apply-cluster.ts';
-import { renderTemplates } from '../cli/change/manifest-input.ts';
-import { sealSecrets } from '../cli/change/seal-secrets.ts';
-import { sendCommand } from '../cli/change/send-command.ts';
-import { InvalidManifestError, NotFoundError, NotSupportedError, SetupError } from '../cli/errors.ts';
-import { isAtRest } from '../cli/follow/follow-operation.ts';
-import { poll } from '../cli/follow/poll.ts';
-import { planInventory } from '../cli/hosts/plan-inventory.ts';
-import { fetchCluster, findCluster } from '../cli/temporal/clusters.ts';
-import { hasWorker } from '../cli/temporal/run-workflow.ts';
-import { openSession, type TemporalSession } from '../cli/temporal/session.ts';
-import { resolveTarget } from '../cli/temporal/target.ts';
-import { setVerbosity } from '../cli/terminal.ts';
 import { currentOperation } from '../domain/state/cluster-state.ts';
 import type { Owner } from '../domain/state/owner.ts';
 import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
+import { currentActor } from './actor.ts';
+import { sealSecrets } from './change/seal-secrets.ts';
+import { sendApply } from './change/send-apply.ts';
+import { sendCommand } from './change/send-command.ts';
+import { startSimulatorFor } from './change/start-simulator.ts';
+import { InvalidManifestError, NotFoundError, NotSupportedError, SetupError } from './errors.ts';
+import { isAtRest } from './follow/at-rest.ts';
+import { poll } from './follow/poll.ts';
+import { applyInventory } from './hosts/apply-inventory.ts';
+import { spawnSetup } from './local/spawn-setup.ts';
 import type { Accepted, ApplyOptions, Slipway } from './slipway.d.ts';
+import { fetchCluster, findCluster } from './temporal/clusters.ts';
+import { hasWorker } from './temporal/run-workflow.ts';
+import { openSession, type TemporalSession, closeSession } from './temporal/session.ts';
+import { resolveTarget } from './temporal/target.ts';
 
 export async function connect(): Promise<Slipway> {
   if (Number.parseInt(process.versions.node) < 24) {
     throw new SetupError({ what: `Slipway's client needs Node.js 24, and this is ${process.version}` });
   }
-  setVerbosity('quiet');
   return createClient(await openSession(resolveTarget()));
 }
 
@@ -64,9 +64,15 @@ export function createClient(session: TemporalSession): Slipway {
       return state && viewCluster(state);
     },
 
-    close: () => session.connection.close(),
+    close: () => closeSession(session),
   };
 }
+
+/** Loads the code for helm only if a ClusterClass has templates. */
+const renderTemplates: RenderTemplates = async (jobs) => {
+  const { helmRenderer } = await import('./change/render-with-helm.ts');
+  return helmRenderer((flags) => spawnSetup(flags, 'ignore'))(jobs);
+};
 
 async function apply(session: TemporalSession, text: string, { reason, force, resume, onWarning }: ApplyOptions): Promise<Accepted> {
   const source = 'manifest';
@@ -77,7 +83,7 @@ async function apply(session: TemporalSession, text: string, { reason, force, re
     throw new NotSupportedError({ what: 'the client applies one cluster at a time; "slipway apply" applies a fleet' });
   }
   for (const warning of parsed.warnings) onWarning?.(describeProblem(warning));
-  await (await planInventory(session, [manifest], source)).carryOut();
+  await applyInventory(session, manifest, { source, onWarning });
   await startSimulatorFor(session, manifest.cluster);
   const accepted = await sendApply(session, {
     desired: await sealSecrets(session, manifest.cluster),

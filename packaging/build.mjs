@@ -5,7 +5,7 @@
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleCommands, bundleWorker } from './bundle-programs.mjs';
 
@@ -23,14 +23,15 @@ for (const folder of ['setup', 'config', 'node-image', 'examples']) cpSync(join(
 
 // The client for programs shares modules with the CLI, so it is bundled before those are removed.
 const client = join(dist, 'client', 'client.js');
-await bundleCommands({ program: client, to: join(dist, 'client') });
-rmSync(client);
+const ofClient = await bundleCommands({ program: client, to: join(dist, 'client') });
 
-// Bundles the CLI, and removes the modules that the bundle contains from dist/cli.
+// Bundles the CLI, and removes the modules that the two bundles contain from dist/cli and dist/client.
 const commands = join(dist, 'commands');
 const program = join(dist, 'cli', 'main.js');
 const bundled = await bundleCommands({ program, to: commands });
-for (const path of bundled) if (path.startsWith(join(dist, 'cli'))) rmSync(path);
+for (const path of new Set([...ofClient, ...bundled])) {
+  if (['cli', 'client'].some((folder) => path.startsWith(join(dist, folder, sep)))) rmSync(path);
+}
 writeFileSync(program, "import '../commands/main.mjs';\n");
 
 const worker = join(dist, 'workers', 'main.js');

@@ -1,15 +1,15 @@
 import { defined } from '../../api/defined.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { ConflictError } from '../../client/errors.ts';
+import { shellWord } from '../../client/shell-word.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { KubeadmReport } from '../../domain/recovery/adopt-kubeadm/report.ts';
-import { currentCaller } from '../actor.ts';
-import { ConflictError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { writeValue } from '../output.ts';
 import { renderNext } from '../render/next.ts';
-import { shellWord } from '../render/shell-word.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory, writeSuccess } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { renderKubeadmReport } from './render-report.ts';
 
 export type AdoptKubeadmFlags = {

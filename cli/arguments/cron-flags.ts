@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import { checkCron, checkTimeZone, readCron } from '../../api/validation/cron.ts';
-import { UsageError } from '../errors.ts';
+import { UsageError } from '../../client/errors.ts';
 
 type CronFlags = { readonly cron?: string; readonly timeZone?: string };
 

@@ -4,7 +4,7 @@ import { NAME_LENGTHS } from '../../api/limits.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
 import { versions } from '../../api/versions.mjs';
-import { UsageError } from '../errors.ts';
+import { UsageError } from '../../client/errors.ts';
 import { countArgument, endpointArgument } from '../flags.ts';
 
 export type GenerateFlags = {

@@ -1,5 +1,5 @@
+import { UsageError } from '../../client/errors.ts';
 import type { Owner } from '../../domain/state/owner.ts';
-import { UsageError } from '../errors.ts';
 import { requireName } from './resources.ts';
 
 const roles = new Map<string, Owner['role']>([

@@ -1,4 +1,4 @@
-import { UsageError } from '../errors.ts';
+import { UsageError } from '../../client/errors.ts';
 
 export type ResourceKind = 'cluster' | 'machine' | 'operation' | 'remediation' | 'breakfix' | 'kubeconfig' | 'fleet';
 

@@ -1,3 +1,6 @@
+import { NotFoundError, UsageError } from '../../client/errors.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import { runWorkflow, type InputOf } from '../../client/temporal/run-workflow.ts';
 import type { LedgerEntry } from '../../domain/autoscaler/explain/ledger-entry.ts';
 import type { AutoscalerView } from '../../domain/autoscaler/explain/view.ts';
 import { replicasField } from '../../domain/commands/merge-apply.ts';
@@ -5,14 +8,11 @@ import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { autoscaler } from '../../domain/state/operation.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { NotFoundError, UsageError } from '../errors.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { renderAutoscaler, renderLedger, renderNode, renderWaiting, type ToldEntry } from '../render/autoscaler.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData } from '../terminal.ts';
 import { viewAutoscaler } from '../views/autoscaler-view.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 /** Timeout for a request to the autoscaler. It is long, because the worker may first have to list all objects of a large cluster. */
 const timeoutMs = 90_000;

@@ -2,24 +2,24 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { defined } from '../../api/defined.ts';
+import { currentActor } from '../../client/actor.ts';
+import { fetchBackupPhases, startBackup, untilBackedUp } from '../../client/backup/backup-workflow.ts';
+import { fetchKeys } from '../../client/backup/request.ts';
+import { TimeoutError } from '../../client/errors.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import { translateFailure } from '../../client/temporal/failures.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { makeBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { BackupInput } from '../../workflows/contracts/backup-contracts.ts';
-import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
-import { backupQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentActor } from '../actor.ts';
-import { TimeoutError } from '../errors.ts';
+import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { FollowFlags } from '../flags.ts';
 import { formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderNext } from '../render/next.ts';
 import { untilDetached } from '../signals.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { translateFailure } from '../temporal/failures.ts';
-import { requestMetadata } from '../temporal/run-workflow.ts';
-import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeData, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
-import { fetchKeys } from './request.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 const POLL_MS = 300;
 
@@ -31,7 +31,7 @@ export async function createBackup(cluster: string, flags: FollowFlags & { reado
     const workflowId = `${clusterWorkflowId(cluster)}/backup/${id}`;
     const input: BackupInput = { cluster, id, origin: 'manual', actor: currentActor(), ...defined({ reason: flags.reason }) };
     const startedAt = Date.now();
-    await start(session, workflowId, input);
+    await startBackup(session, workflowId, input);
     if (flags.detach === true) {
       writeStory(`backup ${id} of cluster ${cluster} is under way`);
       return writeData(id);
@@ -45,27 +45,11 @@ export async function createBackup(cluster: string, flags: FollowFlags & { reado
   });
 }
 
-async function start(session: TemporalSession, workflowId: string, input: BackupInput): Promise<void> {
-  try {
-    await withDeadline(session, () =>
-      session.client.start<(input: BackupInput) => Promise<BackupResult>>(workflowTypes.backup, {
-        taskQueue: controlTaskQueue,
-        workflowId,
-        args: [input],
-        ...requestMetadata(workflowId),
-      }),
-    );
-  } catch (error) {
-    throw translateFailure(error, { session, unchanged: 'no backup was started' });
-  }
-}
-
 async function follow(
   session: TemporalSession,
   target: { readonly workflowId: string; readonly id: string; readonly cluster: string; readonly timeoutMs: number | undefined },
 ): Promise<BackupResult> {
   const { workflowId, id, cluster, timeoutMs } = target;
-  const handle = session.client.getHandle<(input: BackupInput) => Promise<BackupResult>>(workflowId);
   const next = [`slipway backup list cluster/${cluster}`];
   const detached = { what: `detached from backup ${id}`, unchanged: 'the backup continues in the background', next };
   const abort = new AbortController();
@@ -75,7 +59,7 @@ async function follow(
   };
   try {
     void tellPhases(session, workflowId, abort.signal);
-    const waits = [handle.result(), ...(timeoutMs === undefined ? [] : [timeOut(timeoutMs)])];
+    const waits = [untilBackedUp(session, workflowId), ...(timeoutMs === undefined ? [] : [timeOut(timeoutMs)])];
     return await untilDetached(detached, (signal) =>
       Promise.race([...waits, once(signal, 'abort').then(() => Promise.reject(signal.reason))]),
     );
@@ -96,7 +80,7 @@ async function tellPhases(session: TemporalSession, workflowId: string, signal: 
   const told = new Set<string>();
   try {
     for (;;) {
-      const { phases } = await session.client.getHandle(workflowId).query(backupQuery);
+      const phases = await fetchBackupPhases(session, workflowId);
       signal.throwIfAborted();
       for (const { name } of phases.filter((phase) => !told.has(phase.name))) {
         told.add(name);

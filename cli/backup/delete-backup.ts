@@ -1,7 +1,7 @@
+import { askBackups, requireBackupId } from '../../client/backup/request.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { askBackups, requireBackupId } from './request.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export async function deleteBackup(cluster: string, id: string, flags: { readonly yes?: true }): Promise<void> {
   const input = { cluster, id: requireBackupId(id, cluster) };

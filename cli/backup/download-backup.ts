@@ -2,14 +2,14 @@ import { createReadStream, existsSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { z } from 'zod';
+import { requireBackupId } from '../../client/backup/request.ts';
+import { BackupDestinationError, BackupUnusableError, UsageError } from '../../client/errors.ts';
+import { askSealed } from '../../client/temporal/sealed-answers.ts';
 import type { BackupLocation } from '../../workflows/contracts/backup-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { BackupDestinationError, BackupUnusableError, UsageError } from '../errors.ts';
 import { formatBytes } from '../render/bytes.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { requireBackupId } from './request.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 const locationSchema: z.ZodType<BackupLocation> = z.union([
   z.object({ kind: z.literal('file'), path: z.string(), bytes: z.number() }),

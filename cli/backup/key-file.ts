@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import { seal } from '../../api/secrets/sealed-box.ts';
-import { messageOf, UsageError } from '../errors.ts';
-import { fetchSealingKey } from '../local/worker.ts';
-import type { TemporalSession } from '../temporal/session.ts';
+import { messageOf, UsageError } from '../../client/errors.ts';
+import { fetchSealingKey } from '../../client/temporal/installation.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 
 const LARGEST_KEY_FILE = 1024 * 1024;
 

@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
+import { currentActor } from '../../client/actor.ts';
+import { fetchKeys } from '../../client/backup/request.ts';
+import { UsageError } from '../../client/errors.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import { askSealed } from '../../client/temporal/sealed-answers.ts';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
-import { currentActor } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { UsageError } from '../errors.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
 import { renderColumns } from '../render/table.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
-import { fetchKeys } from './request.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 const exported = z.object({ keys: z.array(z.object({ keyId: z.string() })) });
 

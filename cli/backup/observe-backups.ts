@@ -1,9 +1,9 @@
+import { askBackups } from '../../client/backup/request.ts';
+import { CliError, onlyFor } from '../../client/errors.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { backupCondition } from '../../domain/backup/backup-health.ts';
 import { condition, type Condition } from '../../domain/state/conditions.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
-import { CliError, onlyFor } from '../errors.ts';
-import type { TemporalSession } from '../temporal/session.ts';
-import { askBackups } from './request.ts';
 
 /**
  * Returns a condition that says whether the cluster could be recovered from its backups. If the check fails, the status is "Unknown", so

@@ -1,20 +1,20 @@
 import { describeTime, type BackupRetention } from '../../api/backup-schedule.ts';
 import { defined } from '../../api/defined.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { currentActor, currentCaller } from '../../client/actor.ts';
+import { askBackups } from '../../client/backup/request.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
+import { UsageError } from '../../client/errors.ts';
 import type { BackupScheduleView, ScheduleQuestion, ScheduleRequest } from '../../domain/backup/backup-view.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
-import { currentActor, currentCaller } from '../actor.ts';
 import { readCronFlags } from '../arguments/cron-flags.ts';
-import { sendCommand } from '../change/send-command.ts';
-import { UsageError } from '../errors.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderNext } from '../render/next.ts';
 import { renderFields } from '../render/table.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
-import { askBackups } from './request.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export type ScheduleFlags = {
   readonly cron?: string;

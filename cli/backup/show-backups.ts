@@ -1,13 +1,13 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { askBackups, requireBackupId } from '../../client/backup/request.ts';
 import type { BackupList, ListedBackup } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderColumns, renderFields } from '../render/table.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
-import { askBackups, requireBackupId } from './request.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export async function listBackups(cluster: string, output: OutputFormat): Promise<void> {
   const list = await withTemporal((session) => askBackups(session, 'listBackups', { cluster }));

@@ -1,12 +1,12 @@
+import { askBackups, newestBackup, requireBackupId } from '../../client/backup/request.ts';
 import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { isoTime } from '../../domain/status/cluster-view.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { readKeyFile, sealKey } from './key-file.ts';
-import { askBackups, newestBackup, requireBackupId } from './request.ts';
 
 export type VerifyFlags = OutputFlags & { readonly restore?: true; readonly key?: string };
 

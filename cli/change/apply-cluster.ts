@@ -1,36 +1,32 @@
 import { existsSync } from 'node:fs';
-import { WorkflowNotFoundError } from '@temporalio/client';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { providerOf } from '../../api/provider-name.ts';
 import type { ParsedManifest } from '../../api/read/parse-manifest.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { sealSecrets } from '../../client/change/seal-secrets.ts';
+import { sendApply } from '../../client/change/send-apply.ts';
+import { startSimulatorFor } from '../../client/change/start-simulator.ts';
+import { ConflictError } from '../../client/errors.ts';
+import { planInventory } from '../../client/hosts/plan-inventory.ts';
+import { shellWord } from '../../client/shell-word.ts';
+import { isManaged } from '../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
+import { toolPath } from '../../config/tool-paths.mjs';
 import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import { hasChanges, hasDrifted, mayLoseMachines, type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
-import { toolPath } from '../../config/tool-paths.mjs';
-import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import type { ApplyInput, ApplyResult } from '../../workflows/contracts/request-contracts.ts';
-import { currentCaller } from '../actor.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { ConflictError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { onFailureOrDefault, type ApplyFlags, type ConfirmedApplyFlags, type CreateFlags } from '../flags.ts';
-import { planInventory } from '../hosts/plan-inventory.ts';
-import { localHome, prepareHome } from '../local/home.ts';
-import { withHomeLock } from '../local/lock.ts';
-import { defaultSimulatorSpeed, ensureSimulator } from '../local/simulator.ts';
+import { terminalDialog } from '../hosts/terminal-dialog.ts';
 import { renderNext } from '../render/next.ts';
 import { renderPlan, renderPlanNotes } from '../render/plan.ts';
-import { shellWord } from '../render/shell-word.ts';
-import { untilListed } from '../temporal/deliver-update.ts';
-import { translateFailure } from '../temporal/failures.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession, withDeadline } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
-import { requestPlan, agreeToLose, admissionTimeoutOf } from './change-after-plan.ts';
-import { sealSecrets } from './seal-secrets.ts';
-import { followAnswer } from './send-command.ts';
+import { withTemporal } from '../with-temporal.ts';
+import { followAnswer } from './carry-out.ts';
+import { requestPlan, agreeToLose } from './change-after-plan.ts';
 
 /** Safety fields of an apply request: the revision and plan that the user saw, and whether --force was given. */
 type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan' | 'mayLose'>;
@@ -45,7 +41,7 @@ export type Applied = CommandAccepted | undefined;
 export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedApplyFlags, source: string): Promise<Applied> {
   const { cluster: desired } = manifest;
   return withTemporal(async (session) => {
-    const inventory = await planInventory(session, [manifest], source);
+    const inventory = await planInventory(session, [manifest], source, terminalDialog());
     await startSimulatorFor(session, desired);
     const sealed = await sealSecrets(session, desired);
     const force = defined({ force: flags.force, outsideWindow: flags.outsideWindow });
@@ -160,38 +156,6 @@ function describePlace(desired: DesiredCluster, host: string, flags: ApplyFlags)
   return `cluster ${desired.name} will run on provider host ${host}${why}${reach}`;
 }
 
-/**
- * Has a worker admit a manifest and send it to its cluster.
- * @throws CliError if the manifest is refused
- */
-export async function sendApply(session: TemporalSession, input: ApplyInput): Promise<ApplyResult> {
-  const { name } = input.desired;
-  const accepted = await runWorkflow(session, {
-    type: 'applyCluster',
-    idPrefix: `${clusterWorkflowId(name)}/apply`,
-    input,
-    timeoutMs: admissionTimeoutOf(input.desired) ?? 3 * 60_000,
-    where: `cluster ${name}`,
-    unchanged: 'nothing was changed',
-    unanswered: 'it is unknown whether the cluster has accepted the manifest; "slipway describe cluster" shows that',
-  });
-  await untilListed(session, name);
-  return accepted;
-}
-
-/**
- * Starts the local simulator if a cluster uses backend.inMemory and the simulator is not running yet. Does nothing unless `slipway up`
- * started Temporal on this host, because remote workers have their own simulator.
- */
-export async function startSimulatorFor(session: TemporalSession, ...clusters: readonly DesiredCluster[]): Promise<void> {
-  const isNeeded = clusters.some(({ controlPlane }) => providerOf(controlPlane.infrastructure) === 'simulator');
-  if (!isNeeded || session.target.origin !== 'local') return;
-  const home = localHome();
-  prepareHome(home);
-  const { record, started } = await withHomeLock(home, () => ensureSimulator(home, defaultSimulatorSpeed));
-  if (started) writeSuccess(`simulator started: ${record.address}, process ${record.pid}`);
-}
-
 /** Prints the commands that a user typically needs after creating a cluster. */
 export function tellNextCommands({ name: cluster, controlPlane }: DesiredCluster, applied: Applied, { detach }: ApplyFlags): void {
   if (applied === undefined || applied.result === 'unchanged') return;
@@ -208,15 +172,4 @@ export function tellNextCommands({ name: cluster, controlPlane }: DesiredCluster
       ? [`slipway watch cluster ${cluster}`, `slipway describe cluster ${cluster}`]
       : [`slipway describe cluster ${cluster}`, ...access, `slipway delete cluster ${cluster}`];
   writeStory(renderNext(commands));
-}
-
-/** Returns whether a cluster of that name is managed. Needs no worker, only Temporal. */
-async function isManaged(session: TemporalSession, name: string): Promise<boolean> {
-  try {
-    const { status } = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(name)).describe());
-    return status.name === 'RUNNING';
-  } catch (error) {
-    if (error instanceof WorkflowNotFoundError) return false;
-    throw translateFailure(error, { session });
-  }
 }

@@ -1,5 +1,9 @@
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { admissionTimeoutOf } from '../../client/change/admission-timeout.ts';
+import type { SentCommand } from '../../client/change/send-command.ts';
+import { explainRefusedPlan } from '../../client/temporal/cluster-failures.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { Caller } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
 import { type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
@@ -8,11 +12,8 @@ import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderPlan, renderPlanNotes, type ShownPlanFlags } from '../render/plan.ts';
-import { explainRefusedPlan } from '../temporal/cluster-failures.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
-import { carryOut, type SentCommand } from './send-command.ts';
+import { carryOut } from './carry-out.ts';
 
 export type ChangeFlags = FollowFlags & ShownPlanFlags & { readonly cluster?: string; readonly dryRun?: true; readonly yes?: true };
 
@@ -71,9 +72,4 @@ export async function requestPlan(session: TemporalSession, input: PlanInput, fl
   for (const text of plan.warnings ?? []) writeStory(renderPlanNotes([{ lead: 'Warning: ', text, style: 'yellow' }], colors, flags));
   if (plan.action === 'refuse') throw explainRefusedPlan(plan);
   return plan;
-}
-
-/** Returns how long a manifest's plan or admission may take if the worker has charts to download. Undefined: as long as any request. */
-export function admissionTimeoutOf({ helmReleases }: DesiredCluster): number | undefined {
-  return helmReleases === undefined ? undefined : 6 * 60_000;
 }

@@ -12,7 +12,7 @@ import { type ClusterManifest, parseFiles } from '../../api/read/parse-files.ts'
 import { problemOfText } from '../../api/read/text-problem.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
-import { InvalidManifestError, messageOf, UsageError } from '../errors.ts';
+import { InvalidManifestError, messageOf, UsageError } from '../../client/errors.ts';
 import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
@@ -122,7 +122,7 @@ async function readManifest(path: string, what: string): Promise<ManifestText> {
 export type ReadManifests = { readonly manifests: readonly [ClusterManifest, ...ClusterManifest[]]; readonly fleet?: DesiredFleet };
 
 /** Renders the templates of ClusterClasses. Loads the code for helm only if there are some. */
-export const renderTemplates: RenderTemplates = async (jobs) => (await import('./render-with-helm.ts')).renderWithHelm(jobs);
+export const renderTemplates: RenderTemplates = async (jobs) => (await import('./render-templates.ts')).renderWithHelm(jobs);
 
 /**
  * Parses manifests and prints warnings to stderr. With `only`, returns the manifest of that cluster as if it were alone.

@@ -1,12 +1,13 @@
-import { currentCaller } from '../actor.ts';
+import { currentCaller } from '../../client/actor.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import type { FollowFlags } from '../flags.ts';
 import { findMachineCluster } from '../machine/machine-reference.ts';
 import { renderPlan, type ShownPlanFlags } from '../render/plan.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
+import { carryOut } from './carry-out.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
-import { carryOut } from './send-command.ts';
 
 /**
  * Removes a Machine after confirmation; its KubeadmControlPlane or MachineDeployment then creates another one.

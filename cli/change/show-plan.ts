@@ -1,13 +1,13 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { sealSecrets } from '../../client/change/seal-secrets.ts';
 import { hasChanges, hasDrifted } from '../../domain/plan/cluster-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writeValue } from '../output.ts';
 import { renderPlan } from '../render/plan.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { requestPlan } from './change-after-plan.ts';
-import { sealSecrets } from './seal-secrets.ts';
 
 export type PlanFlags = {
   readonly force?: true;

@@ -1,16 +1,18 @@
 import type { Command } from 'commander';
+import { currentCaller } from '../../client/actor.ts';
+import { ClusterUnreadableError, ConflictError } from '../../client/errors.ts';
+import { terminateStuck } from '../../client/temporal/cluster-failures.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentCaller } from '../actor.ts';
 import type { AdoptKubeadmFlags } from '../adopt/adopt-kubeadm.ts';
 import { parseNameOf, requireName } from '../arguments/resources.ts';
-import { ClusterUnreadableError, ConflictError } from '../errors.ts';
 import { collectArgument, reasonFlag } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import { renderNext } from '../render/next.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withDeadline, withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory, writeSuccess } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 const ADOPT_TIMEOUT_MS = 120_000;
 
@@ -81,9 +83,7 @@ export async function endUnreadable(session: TemporalSession, name: string): Pro
     (error: unknown) => error instanceof ClusterUnreadableError,
   );
   if (!isUnreadable) return false;
-  await withDeadline(session, () =>
-    session.client.getHandle(clusterWorkflowId(name)).terminate('the workflow was stuck; the cluster is adopted again'),
-  );
+  await terminateStuck(session, name);
   writeStory(`the workflow of cluster ${name} was stuck, and has been ended`);
   return true;
 }

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
+import { currentCaller } from '../../client/actor.ts';
+import { UsageError } from '../../client/errors.ts';
 import type { AnnotationChange } from '../../domain/commands/annotate.ts';
-import { currentCaller } from '../actor.ts';
 import { parseOneResource } from '../arguments/resources.ts';
-import { carryOut } from '../change/send-command.ts';
-import { UsageError } from '../errors.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { reasonFlag } from '../flags.ts';
 import { findMachineCluster } from '../machine/machine-reference.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export function register(command: Command): void {
   command

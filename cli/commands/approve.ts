@@ -1,11 +1,11 @@
 import { Option, type Command } from 'commander';
 import { APPROVAL_GATES, type ApprovalGate } from '../../api/approval-gates.ts';
-import { currentActor } from '../actor.ts';
+import { currentActor } from '../../client/actor.ts';
+import { UsageError } from '../../client/errors.ts';
 import { parseOneResource } from '../arguments/resources.ts';
-import { carryOut } from '../change/send-command.ts';
-import { UsageError } from '../errors.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { reasonArgument, refuseFlags } from '../flags.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type ApproveFlags = { readonly gate?: ApprovalGate; readonly wave?: string; readonly reason: string };
 

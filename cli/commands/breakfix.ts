@@ -1,14 +1,14 @@
 import { Argument, type Command } from 'commander';
+import { currentActor } from '../../client/actor.ts';
+import { NotFoundError, ConflictError } from '../../client/errors.ts';
+import { findClusters } from '../../client/temporal/clusters.ts';
 import { breakfixEnds, type BreakfixEnd } from '../../domain/commands/breakfix.ts';
 import { describeClaims } from '../../domain/state/machine-data.ts';
-import { currentActor } from '../actor.ts';
 import { requireName } from '../arguments/resources.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { requestPlan, agreeToLose } from '../change/change-after-plan.ts';
-import { carryOut } from '../change/send-command.ts';
-import { NotFoundError, ConflictError } from '../errors.ts';
 import { addFollowFlags, reasonArgument, type FollowFlags, type DataLossFlags, dataLossFlag } from '../flags.ts';
-import { findClusters } from '../temporal/clusters.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type BreakfixFlags = FollowFlags & DataLossFlags & { readonly reason: string; readonly cluster?: string };
 

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
-import { currentCaller } from '../actor.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { onlyFor, OperationCancelledError } from '../../client/errors.ts';
 import { clusterOfOperation, parseNameOrResource } from '../arguments/resources.ts';
-import { carryOut } from '../change/send-command.ts';
-import { onlyFor, OperationCancelledError } from '../errors.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export function register(command: Command): void {
   addFollowFlags(command)

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { defined } from '../../api/defined.ts';
-import { currentCaller } from '../actor.ts';
-import { carryOut } from '../change/send-command.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { addFollowFlags, clusterArgument, outsideWindowFlag, reasonFlag, type FollowFlags, type WindowFlags } from '../flags.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export function register(command: Command): void {
   command.description("Manages the certificates that kubeadm has issued to a cluster's control plane.");

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import type { Command } from 'commander';
-import { SetupError, UsageError } from '../errors.ts';
-import { localHome } from '../local/home.ts';
+import { SetupError, UsageError } from '../../client/errors.ts';
+import { localHome } from '../../client/local/home.ts';
+import { runningRecord } from '../../client/local/process-record.ts';
+import { loadPayloadKeys } from '../../client/temporal/payload-keys.ts';
 import { parsePort } from '../local/ports.ts';
-import { runningRecord } from '../local/process-record.ts';
-import { loadPayloadKeys } from '../temporal/payload-keys.ts';
 import { writeStory } from '../terminal.ts';
 
 export function register(command: Command): void {

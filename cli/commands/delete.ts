@@ -1,24 +1,26 @@
 import type { Command } from 'commander';
+import { currentCaller } from '../../client/actor.ts';
+import { askBackups } from '../../client/backup/request.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
+import { CliError, UsageError, onlyFor } from '../../client/errors.ts';
+import { observeCluster } from '../../client/read/observe-cluster.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { refuseProtected } from '../../domain/commands/delete.ts';
 import { existingMachines } from '../../domain/state/breakfix.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { currentCaller } from '../actor.ts';
 import { parseOneResource } from '../arguments/resources.ts';
-import { askBackups } from '../backup/request.ts';
+import { followAnswer } from '../change/carry-out.ts';
 import { replaceMachine } from '../change/replace-machine.ts';
-import { followAnswer, sendCommand } from '../change/send-command.ts';
 import { askToConfirm } from '../confirm.ts';
-import { observeCluster } from '../describe/observe-cluster.ts';
-import { CliError, UsageError, onlyFor } from '../errors.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags, type DataLossFlags, dataLossFlag } from '../flags.ts';
 import { forgetCluster } from '../kubeconfig/forget-cluster.ts';
 import { planOutputOption, type PlanOutputFlags } from '../output.ts';
 import { renderDeletion } from '../render/deletion.ts';
 import { renderPlanNotes } from '../render/plan.ts';
 import { counted } from '../render/text.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { canAsk, colorsFor, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type DeleteFlags = FollowFlags & DataLossFlags & PlanOutputFlags & { readonly yes?: true; readonly cluster?: string };
 

@@ -1,6 +1,6 @@
 import { Option, type Command } from 'commander';
+import { UsageError } from '../../client/errors.ts';
 import { parseOneResource } from '../arguments/resources.ts';
-import { UsageError } from '../errors.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
 
 type DescribeFlags = {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { localHome, prepareHome } from '../local/home.ts';
+import { localHome, prepareHome } from '../../client/local/home.ts';
 import { stopProcesses } from '../local/stop-process.ts';
 import { stopService } from '../service/control-service.ts';
 import { writeStory } from '../terminal.ts';

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
-import { currentCaller } from '../actor.ts';
-import { carryOut } from '../change/send-command.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { addFollowFlags, clusterArgument, reasonFlag, type FollowFlags } from '../flags.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export function register(command: Command): void {
   command.description("Maintains a cluster's etcd.");

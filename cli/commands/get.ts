@@ -1,7 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { type LabelSelector, readSelector } from '../../api/label-selector.ts';
+import { UsageError } from '../../client/errors.ts';
 import { parseResources } from '../arguments/resources.ts';
-import { UsageError } from '../errors.ts';
 import { collectArgument, durationArgument, refuseFlags } from '../flags.ts';
 import type { KubeconfigFlags } from '../kubeconfig/get-kubeconfig.ts';
 import { outputFormats, outputOption, type OutputFormat } from '../output.ts';

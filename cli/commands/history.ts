@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
 import { defined } from '../../api/defined.ts';
+import { NotFoundError } from '../../client/errors.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import { parseNameOrResource } from '../arguments/resources.ts';
-import { NotFoundError } from '../errors.ts';
 import { countArgument, refuseFlags } from '../flags.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
 import type { ClusterHistory } from '../history/history.ts';
@@ -11,10 +12,9 @@ import { formatTime } from '../render/age.ts';
 import { renderHistory, renderWarnings } from '../render/history.ts';
 import { renderTimelinePage } from '../render/timeline-page.ts';
 import { renderWaits } from '../render/waits.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
-import { cliVersion } from '../version.ts';
 import { viewHistory } from '../views/history-view.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type HistoryFlags = {
   readonly uid?: string;
@@ -56,7 +56,7 @@ function noSuchOperation(name: string, operation: string): NotFoundError {
 
 async function print(history: ClusterHistory, { timeline, output }: HistoryFlags): Promise<void> {
   if (timeline !== undefined) {
-    const page = renderTimelinePage(history, { version: cliVersion() });
+    const page = renderTimelinePage(history, { version: slipwayVersion() });
     if (timeline === '-') return writeData(page);
     const file = timeline === true ? `${history.name}-timeline.html` : timeline;
     writePrivateFile(file, page);

@@ -1,16 +1,17 @@
 import type { Command } from 'commander';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { checkImageReference } from '../../api/validation/images.ts';
+import { ConflictError, NotFoundError, NotSupportedError, UsageError } from '../../client/errors.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { hasJoined } from '../../domain/state/machine.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { ConflictError, NotFoundError, NotSupportedError, UsageError } from '../errors.ts';
 import { collectArgument, reasonFlag } from '../flags.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory, writeSuccess, writeWarning } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type LoadFlags = { readonly cluster: string; readonly machine?: readonly string[] };
 

@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
+import { UsageError } from '../../client/errors.ts';
+import { askSealed } from '../../client/temporal/sealed-answers.ts';
 import { parseNameOf } from '../arguments/resources.ts';
-import { UsageError } from '../errors.ts';
 import { countArgument } from '../flags.ts';
 import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
 import { machineReference, findMachineCluster } from '../machine/machine-reference.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type LogsFlags = { readonly unit: string; readonly lines: number; readonly cluster?: string };
 

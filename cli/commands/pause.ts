@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { reasonFlag } from '../flags.ts';
-import { currentCaller } from '../actor.ts';
+import { currentCaller } from '../../client/actor.ts';
 import { parseOneResource } from '../arguments/resources.ts';
-import { carryOut } from '../change/send-command.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { carryOut } from '../change/carry-out.ts';
+import { reasonFlag } from '../flags.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export function register(command: Command): void {
   command

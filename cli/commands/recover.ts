@@ -1,7 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
+import { UsageError } from '../../client/errors.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
-import { UsageError } from '../errors.ts';
 import { addFollowFlags, reasonFlag } from '../flags.ts';
 import { planOutputOption } from '../output.ts';
 import { recoverCluster, type RecoverFlags } from '../recover/recover-cluster.ts';

@@ -1,12 +1,12 @@
 import { Option, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { REMEDIATION_ACTIONS, type RemediationAction } from '../../api/remediation.ts';
-import { currentCaller } from '../actor.ts';
+import { currentCaller } from '../../client/actor.ts';
 import { parseNameOf } from '../arguments/resources.ts';
-import { carryOut } from '../change/send-command.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { addFollowFlags, reasonFlag, type FollowFlags } from '../flags.ts';
 import { findMachineCluster } from '../machine/machine-reference.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type RemediateFlags = FollowFlags & { readonly action?: RemediationAction; readonly rung?: RemediationAction; readonly cluster?: string };
 

@@ -1,16 +1,18 @@
 import type { Command } from 'commander';
 import { defined } from '../../api/defined.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
+import { UsageError, adviseOnConflict } from '../../client/errors.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { ResumeHow } from '../../domain/commands/resume.ts';
-import { currentCaller } from '../actor.ts';
 import { parseOneResource, clusterOfOperation } from '../arguments/resources.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import { carryOut, sendCommand } from '../change/send-command.ts';
 import { findWaits } from '../describe/find-waits.ts';
-import { UsageError, adviseOnConflict } from '../errors.ts';
 import { addFollowFlags, reasonFlag, dataLossFlag, outsideWindowFlag, refuseFlags, type WindowFlags } from '../flags.ts';
 import { planOutputOption } from '../output.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type ResumeFlags = ChangeFlags &
   WindowFlags & { readonly retry?: true; readonly skip?: true; readonly abort?: true; readonly machine?: string };

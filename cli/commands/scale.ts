@@ -1,10 +1,10 @@
 import { InvalidArgumentError, type Command } from 'commander';
-import { currentCaller } from '../actor.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { findOwnerCluster } from '../../client/temporal/clusters.ts';
 import { ownerHelp, parseOwner } from '../arguments/owner-argument.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
 import { addChangeFlags } from '../flags.ts';
-import { findOwnerCluster } from '../temporal/clusters.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type ScaleFlags = ChangeFlags & { readonly replicas: number };
 

@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
+import { askSealed } from '../../client/temporal/sealed-answers.ts';
 import { requireName } from '../arguments/resources.ts';
 import { reasonFlag } from '../flags.ts';
 import { accessTo } from '../kubeconfig/get-kubeconfig.ts';
 import { machineWithShell, findMachineCluster } from '../machine/machine-reference.ts';
 import { parseMachineAccess, runSsh } from '../machine/ssh-session.ts';
-import { askSealed } from '../temporal/sealed-answers.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export function register(command: Command): void {
   command

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
+import { localHome } from '../../client/local/home.ts';
 import { parseOneResource } from '../arguments/resources.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { localHome } from '../local/home.ts';
 import { observeStatus, type ComponentStatus, type LocalStatus } from '../local/status.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';

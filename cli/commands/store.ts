@@ -1,14 +1,14 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { storeAddressForms, type StoreAddress } from '../../api/store-address.ts';
-import { ConflictError, UsageError } from '../errors.ts';
-import { localHome, requireStoreAddress, shownStore } from '../local/home.ts';
-import { runningRecord } from '../local/process-record.ts';
+import { ConflictError, UsageError } from '../../client/errors.ts';
+import { localHome, requireStoreAddress, shownStore } from '../../client/local/home.ts';
+import { runningRecord } from '../../client/local/process-record.ts';
+import { shellWord } from '../../client/shell-word.ts';
 import { runStoreTool } from '../local/store-tool.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { formatBytes } from '../render/bytes.ts';
 import { renderNext } from '../render/next.ts';
-import { shellWord } from '../render/shell-word.ts';
 import { writeData, writeStory } from '../terminal.ts';
 
 type CopyFlags = { readonly from?: string; readonly to?: string; readonly output: OutputFormat };

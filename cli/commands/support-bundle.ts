@@ -1,17 +1,17 @@
 import type { Command } from 'commander';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { CliError, NotFoundError, PartialError } from '../../client/errors.ts';
+import { askPart } from '../../client/read/ask-part.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import { parseNameOf } from '../arguments/resources.ts';
-import { CliError, NotFoundError, PartialError } from '../errors.ts';
 import { countArgument } from '../flags.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
-import { askPart } from '../support/ask-part.ts';
 import { Bundle, packArchive, renderManifest } from '../support/bundle.ts';
 import { collectLocal } from '../support/collect-local.ts';
 import { collectRemote, type RemoteFacts } from '../support/collect-remote.ts';
 import { collectDescriptions } from '../support/describe-text.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { cliVersion } from '../version.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type BundleFlags = { readonly filename?: string; readonly histories: number };
 
@@ -33,7 +33,7 @@ export function register(command: Command): void {
       const folder = `slipway-support-${name}-${writtenAt.toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
       const bundle = new Bundle();
       const facts = await collect(bundle, name, flags);
-      const manifest = renderManifest(bundle, { cluster: name, writtenAt, version: cliVersion(), ...describeFacts(facts) });
+      const manifest = renderManifest(bundle, { cluster: name, writtenAt, version: slipwayVersion(), ...describeFacts(facts) });
       const archive = await packArchive(folder, [{ path: 'MANIFEST.txt', content: manifest }, ...bundle.files()], writtenAt);
       const file = flags.filename ?? `${folder}.tar.gz`;
       if (file === '-') process.stdout.write(archive);

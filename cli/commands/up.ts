@@ -1,25 +1,25 @@
 import { Option, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
 import { readVariable, variables } from '../../api/environment.mjs';
+import { UsageError } from '../../client/errors.ts';
+import { localHome, prepareHome, requireStoreAddress, type LocalHome } from '../../client/local/home.ts';
+import { withHomeLock } from '../../client/local/lock.ts';
+import { readRecord, type ProcessRecord } from '../../client/local/process-record.ts';
+import { defaultSimulatorSpeed, ensureSimulator, hasSavedClusters } from '../../client/local/simulator.ts';
+import { prepareNamespace } from '../../client/temporal/prepare-namespace.ts';
+import { isConfigured } from '../../client/temporal/target.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
-import { UsageError } from '../errors.ts';
-import { localHome, prepareHome, requireStoreAddress, type LocalHome } from '../local/home.ts';
-import { withHomeLock } from '../local/lock.ts';
 import { otherEngineHere } from '../local/other-engine.ts';
 import { parsePort, rememberedPorts } from '../local/ports.ts';
-import { prepareNamespace } from '../local/prepare-namespace.ts';
-import { readRecord, type ProcessRecord } from '../local/process-record.ts';
-import { defaultSimulatorSpeed, ensureSimulator, hasSavedClusters } from '../local/simulator.ts';
 import { ensureTemporalServer } from '../local/temporal-server.ts';
 import { ensureWorker, type RunningWorker } from '../local/worker.ts';
 import { renderNext } from '../render/next.ts';
 import { installService, startService } from '../service/control-service.ts';
 import { isInstalled } from '../service/service-manager.ts';
 import { supervise } from '../service/supervise.ts';
-import { withTemporal } from '../temporal/session.ts';
-import { isConfigured } from '../temporal/target.ts';
 import { colorsFor, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
-import { cliVersion } from '../version.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type UpFlags = {
   readonly port?: string;
@@ -155,7 +155,7 @@ function tellDocker(installation: InstallationDescription): void {
 
 function tellTakenOver({ replaced, takenOver: { clusters, failed } }: RunningWorker): void {
   if (replaced !== undefined) {
-    writeStory(`  it replaces a worker ${replaced === cliVersion() ? 'that ran older code' : `of version ${replaced}`}`);
+    writeStory(`  it replaces a worker ${replaced === slipwayVersion() ? 'that ran older code' : `of version ${replaced}`}`);
   }
   if (clusters.length > 0) {
     writeSuccess(`taken over from an older version: ${clusters.map((name) => `cluster ${name}`).join(', ')}`);

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import { versions } from '../../api/versions.mjs';
+import { slipwayVersion } from '../../client/version.ts';
 import { outputOption, writeValue, type OutputFormat } from '../output.ts';
 import { renderTable } from '../render/table.ts';
 import { writeData } from '../terminal.ts';
-import { cliVersion } from '../version.ts';
 
 export function register(command: Command): void {
   command
@@ -13,7 +13,7 @@ export function register(command: Command): void {
     .addOption(outputOption())
     .action(async (flags: { readonly output: OutputFormat }) => {
       const value = {
-        slipway: cliVersion(),
+        slipway: slipwayVersion(),
         node: process.version,
         kubernetes: versions.kubernetes,
         temporal: versions.temporal,

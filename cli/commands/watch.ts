@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { parseNameOrResource, clusterOfOperation } from '../arguments/resources.ts';
 import { durationArgument } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export function register(command: Command): void {
   command

@@ -1,7 +1,7 @@
+import { askInventory } from '../../client/hosts/ask-inventory.ts';
+import { fetchCluster, listClusterNames, listClusters } from '../../client/temporal/clusters.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
-import { askInventory } from '../hosts/ask-inventory.ts';
-import { fetchCluster, listClusterNames, listClusters } from '../temporal/clusters.ts';
-import { withTemporal } from '../temporal/session.ts';
+import { withTemporal } from '../with-temporal.ts';
 import type { NameKind } from './plan-completion.ts';
 
 /** Returns the names of existing objects of a kind. */

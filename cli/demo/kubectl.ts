@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { GeneralError, SetupError } from '../../client/errors.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
-import { GeneralError, SetupError } from '../errors.ts';
 
 const run = promisify(execFile);
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { GeneralError } from '../errors.ts';
+import { GeneralError } from '../../client/errors.ts';
 import type { Kubectl } from './kubectl.ts';
 
 const namespace = 'slipway-demo';

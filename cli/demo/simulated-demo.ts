@@ -1,18 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs';
 import { providerOf } from '../../api/provider-name.ts';
-import { currentCaller } from '../actor.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { SetupError } from '../../client/errors.ts';
+import { localHome } from '../../client/local/home.ts';
+import { switchOff } from '../../client/local/simulator.ts';
+import { fetchCluster, findCluster } from '../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { applyAfterPlan } from '../change/apply-cluster.ts';
+import { carryOut } from '../change/carry-out.ts';
 import { parseOrExplain, readManifests } from '../change/manifest-input.ts';
-import { carryOut } from '../change/send-command.ts';
-import { SetupError } from '../errors.ts';
 import type { ApplyFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
-import { localHome } from '../local/home.ts';
-import { switchOff } from '../local/simulator.ts';
-import { fetchCluster, findCluster } from '../temporal/clusters.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export const simulatedCluster = 'demo-simulated';
 

@@ -8,7 +8,7 @@ import { nextForLost } from '../../domain/status/lost-next.ts';
 import { windowConditions, windowStatus } from '../../domain/status/window-status.ts';
 import { observeBackups } from '../backup/observe-backups.ts';
 import { renderOperationTree } from '../follow/operation-tree.ts';
-import { fetchProgress, focusProgress, type Progress } from '../follow/progress.ts';
+import { fetchProgress, focusProgress, type Progress } from '../../client/follow/progress.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderDescription } from '../render/describe.ts';
@@ -17,12 +17,12 @@ import { describeNotices } from '../render/notices.ts';
 import { printableLine } from '../render/printable.ts';
 import { indent, paintLines } from '../render/text.ts';
 import { renderWaits } from '../render/waits.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, type Colors } from '../terminal.ts';
 import { viewDescription } from '../views/description-view.ts';
 import { observeCarriers } from './observe-carriers.ts';
-import { observeCluster } from './observe-cluster.ts';
+import { observeCluster } from '../../client/read/observe-cluster.ts';
 import { allWaits } from './waiting-next.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 /** Prints a cluster with its current observed state and running operations. */
 export async function describeCluster(asked: {

@@ -2,18 +2,18 @@ import { claimsOf, dataOn } from '../../domain/state/machine-data.ts';
 import { annotationsOf } from '../../domain/state/machine-annotations.ts';
 import { heldMachines } from '../../domain/state/wait.ts';
 import { describeMachineConditions } from '../../domain/status/machine-conditions.ts';
-import { NotFoundError } from '../errors.ts';
+import { NotFoundError } from '../../client/errors.ts';
 import { describeMachineWork } from '../follow/activity-text.ts';
-import { fetchProgress } from '../follow/progress.ts';
+import { fetchProgress } from '../../client/follow/progress.ts';
 import { findMachineCluster } from '../machine/machine-reference.ts';
 import { findWaits } from '../../domain/status/waits.ts';
 import { renderWaits } from '../render/waits.ts';
-import { observeCluster } from './observe-cluster.ts';
+import { observeCluster } from '../../client/read/observe-cluster.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { renderMachine } from '../render/machine.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData, colorsFor } from '../terminal.ts';
 import { viewMachineConditions, viewWaiting } from '../views/description-view.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 /**
  * Prints a Machine with its current observed state.

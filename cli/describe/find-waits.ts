@@ -1,9 +1,9 @@
 import { mayLeaveOutBlocked, waitToCut } from '../../domain/commands/resume.ts';
 import { operationServedBy } from '../../domain/state/operations-of.ts';
 import { draining, type SkippedPhase, type Step } from '../../domain/state/step.ts';
-import { ConflictError } from '../errors.ts';
-import { fetchProgress, type Progress } from '../follow/progress.ts';
-import type { TemporalSession } from '../temporal/session.ts';
+import { ConflictError } from '../../client/errors.ts';
+import { fetchProgress, type Progress } from '../../client/follow/progress.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 
 type Asked = { readonly cluster: string; readonly operationId?: string; readonly machine: string | undefined };
 

@@ -1,10 +1,10 @@
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { condition, type Condition } from '../../domain/state/conditions.ts';
-import { CliError } from '../errors.ts';
-import { askInventory } from '../hosts/ask-inventory.ts';
-import { shellWord } from '../render/shell-word.ts';
-import type { TemporalSession } from '../temporal/session.ts';
+import { CliError } from '../../client/errors.ts';
+import { askInventory } from '../../client/hosts/ask-inventory.ts';
+import { shellWord } from '../../client/shell-word.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 
 const ofBalancer = 'LoadBalancerComplete';
 const ofMachines = 'HostsAnswer';

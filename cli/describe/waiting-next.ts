@@ -9,7 +9,7 @@ import type { ExplainedWait } from '../../domain/status/waiting.ts';
 import { findWaits } from '../../domain/status/waits.ts';
 import { nextForRemoval } from '../../domain/status/ways-out.ts';
 import { describeWaits } from '../follow/activity-text.ts';
-import type { Progress } from '../follow/progress.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import { stepVerb } from '../render/step-label.ts';
 
 /** Returns commands to suggest when a cluster needs the user's help, for example because a drain is stuck. */

@@ -1,19 +1,22 @@
 import { defined } from '../../api/defined.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { startSimulatorFor } from '../../client/change/start-simulator.ts';
+import { NotFoundError, onlyFor, UsageError } from '../../client/errors.ts';
+import { fetchFleet, sendToFleet } from '../../client/fleet/ask-fleet.ts';
+import { planInventory } from '../../client/hosts/plan-inventory.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { AppliedMember } from '../../domain/fleet/fleet-commands.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentCaller } from '../actor.ts';
-import { otherPlan, startSimulatorFor } from '../change/apply-cluster.ts';
+import { otherPlan } from '../change/apply-cluster.ts';
 import { agreeToLose } from '../change/change-after-plan.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { NotFoundError, onlyFor, UsageError } from '../errors.ts';
 import type { ConfirmedApplyFlags } from '../flags.ts';
-import { planInventory } from '../hosts/plan-inventory.ts';
+import { terminalDialog } from '../hosts/terminal-dialog.ts';
 import { renderFleetPlan } from '../render/fleet.ts';
 import { renderPlanNotes } from '../render/plan.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
-import { fetchFleet, sendToFleet } from './ask-fleet.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { followFleet } from './follow-fleet.ts';
 import { inParts, planFleet, requestTimeoutMs, type FleetManifests, type FleetPlan } from './plan-fleet.ts';
 
@@ -26,7 +29,7 @@ export async function applyFleet(read: FleetManifests, flags: ConfirmedApplyFlag
   const where = `fleet ${fleet.name}`;
   if (flags.host !== undefined) throw new UsageError({ what: '--host applies to one cluster', next: ['choose it with --cluster NAME'] });
   await withTemporal(async (session) => {
-    const inventory = await planInventory(session, manifests, source);
+    const inventory = await planInventory(session, manifests, source, terminalDialog());
     await startSimulatorFor(session, ...manifests.map(({ cluster }) => cluster));
     const [plan, before] = await Promise.all([
       planFleet(session, read, flags),

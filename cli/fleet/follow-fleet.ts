@@ -1,14 +1,14 @@
+import { OperationBlockedError, OperationCancelledError } from '../../client/errors.ts';
+import { fetchFleet } from '../../client/fleet/ask-fleet.ts';
+import { poll } from '../../client/follow/poll.ts';
+import { hasWorker } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { FleetView } from '../../domain/fleet/view-fleet.ts';
-import { OperationBlockedError, OperationCancelledError } from '../errors.ts';
-import { poll } from '../follow/poll.ts';
 import { SilenceLines } from '../follow/silence.ts';
 import { describeFleetState, renderFleetEvent } from '../render/fleet.ts';
 import { renderNext } from '../render/next.ts';
 import { untilDetached } from '../signals.ts';
-import { hasWorker } from '../temporal/run-workflow.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 import { writeStory, writeSuccess } from '../terminal.ts';
-import { fetchFleet } from './ask-fleet.ts';
 
 /**
  * Prints a fleet's events after the given number, until its waves are done or it has stopped.

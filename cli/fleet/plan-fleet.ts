@@ -3,18 +3,19 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { DesiredFleet } from '../../api/fleet.ts';
 import { LIMITS } from '../../api/limits.ts';
 import type { ParsedManifest } from '../../api/read/parse-manifest.ts';
+import { sealSecrets } from '../../client/change/seal-secrets.ts';
+import { explainRefusedPlan } from '../../client/temporal/cluster-failures.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { hashOfPlans, type MemberPlan } from '../../domain/fleet/fleet-plan.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
-import { sealSecrets } from '../change/seal-secrets.ts';
 import type { PlanFlags } from '../change/show-plan.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writeValue, type PlanOutputFlags } from '../output.ts';
 import { renderFleetPlan } from '../render/fleet.ts';
 import { renderPlanNotes } from '../render/plan.ts';
-import { explainRefusedPlan } from '../temporal/cluster-failures.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 

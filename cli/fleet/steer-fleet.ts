@@ -1,3 +1,4 @@
+import { fetchFleet, sendToFleet } from '../../client/fleet/ask-fleet.ts';
 import type { FleetCommand, FleetRequests } from '../../domain/fleet/fleet-commands.ts';
 import type { FleetView } from '../../domain/fleet/view-fleet.ts';
 import { exitCodeOf } from '../exit-codes.ts';
@@ -5,9 +6,8 @@ import type { FollowFlags } from '../flags.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { renderFleet, renderFleetEvent } from '../render/fleet.ts';
 import { renderNext } from '../render/next.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
-import { fetchFleet, sendToFleet } from './ask-fleet.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { followFleet } from './follow-fleet.ts';
 
 /** Sends a person's command to a fleet, and shows the progress unless `detach` is set. */

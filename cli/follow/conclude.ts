@@ -2,13 +2,14 @@ import { sortRemovals } from '../../domain/progress/take-back.ts';
 import type { Operation } from '../../domain/state/operation.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';
 import { nextForWaiting } from '../describe/waiting-next.ts';
-import { OperationBlockedError, OperationCancelledError, OperationFailedError } from '../errors.ts';
+import { OperationBlockedError, OperationCancelledError, OperationFailedError } from '../../client/errors.ts';
 import { formatDuration } from '../render/age.ts';
 import { renderTimings } from '../render/timings.ts';
 import { currentVerbosity, writeStory, writeSuccess, writeWarning } from '../terminal.ts';
-import type { Closed, Followed } from './follow-operation.ts';
-import type { Progress } from './progress.ts';
+import type { Followed } from './follow-operation.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import { operationWarnings } from './shown-steps.ts';
+import type { Closed } from '../../client/follow/read-end.ts';
 
 type Subject = { readonly cluster: string; readonly operationId: string };
 

@@ -1,9 +1,10 @@
 import type { Operation } from '../../domain/state/operation.ts';
-import type { ClusterWorkflowResult } from '../../workflows/contracts/contracts.ts';
-import { NotFoundError, onlyFor } from '../errors.ts';
-import { poll, type Polling } from './poll.ts';
-import type { Progress } from './progress.ts';
+import { NotFoundError, onlyFor } from '../../client/errors.ts';
+import { poll, type Polling } from '../../client/follow/poll.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import type { ProgressView } from './views.ts';
+import { isAtRest } from '../../client/follow/at-rest.ts';
+import type { Closed } from '../../client/follow/read-end.ts';
 
 const POLL_MS = 500;
 /** Milliseconds of poll interval per running step. Each poll queries every running step, so busy clusters are polled less often. */
@@ -17,9 +18,6 @@ export type Followed =
   | { readonly kind: 'rested'; readonly operation: Operation; readonly progress: Progress }
   /** The cluster's workflow has ended. */
   | ({ readonly kind: 'closed' } & Closed);
-
-/** How the cluster's workflow ended, and its last state if that can still be read. */
-export type Closed = { readonly outcome: ClusterWorkflowResult['outcome']; readonly last: Progress | undefined };
 
 export type FollowRequest = Polling & {
   readonly cluster: string;
@@ -66,10 +64,6 @@ export async function followOperation(request: FollowRequest): Promise<Followed>
       next: [`slipway watch cluster ${cluster}`, `slipway cancel ${operationId}`],
     },
   });
-}
-
-export function isAtRest({ phase }: Operation): boolean {
-  return phase !== 'Running' && phase !== 'Cancelling' && phase !== 'Undoing';
 }
 
 /** Returns whether the operation removed the cluster, so that the cluster workflow is about to close and free the cluster's name. */

@@ -5,7 +5,7 @@ import { formatDuration } from '../render/age.ts';
 import { describeGaveUp, stepLabel, warningsOf } from '../render/step-label.ts';
 import { firstLine } from '../render/text.ts';
 import { describeAttempts, describeStepWork } from './activity-text.ts';
-import type { Progress, StepProgress } from './progress.ts';
+import type { Progress, StepProgress } from '../../client/follow/progress.ts';
 import { shownSteps } from './shown-steps.ts';
 
 /**

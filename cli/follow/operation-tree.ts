@@ -16,7 +16,7 @@ import { stepLabel } from '../render/step-label.ts';
 import { firstLine, segment, type Line, type Style } from '../render/text.ts';
 import { renderTree, type TreeNode } from '../render/tree.ts';
 import { describeStepWork } from './activity-text.ts';
-import type { Progress } from './progress.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import { shownSteps } from './shown-steps.ts';
 
 type RowState = 'done' | 'running' | 'waiting' | 'blocked' | 'cancelled';

@@ -1,15 +1,13 @@
 import { isMajorityLost } from '../../domain/status/lost-next.ts';
-import type { ClusterWorkflowResult } from '../../workflows/contracts/contracts.ts';
-import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { observeBackups } from '../backup/observe-backups.ts';
 import { untilDetached } from '../signals.ts';
-import { translateFailure } from '../temporal/failures.ts';
-import { hasWorker } from '../temporal/run-workflow.ts';
-import { withDeadline, type TemporalSession } from '../temporal/session.ts';
+import { hasWorker } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { concludeFollowed } from './conclude.ts';
-import { followOperation, type Closed } from './follow-operation.ts';
-import { fetchProgress, focusProgress, type Progress } from './progress.ts';
+import { followOperation } from './follow-operation.ts';
+import { fetchProgress, focusProgress } from '../../client/follow/progress.ts';
 import { createProgressView } from './views.ts';
+import { readEnd } from '../../client/follow/read-end.ts';
 
 export type FollowTarget = { readonly cluster: string; readonly operationId: string; readonly timeoutMs?: number | undefined };
 
@@ -42,20 +40,4 @@ export async function runFollowed(session: TemporalSession, target: FollowTarget
     }).finally(() => view.end()),
   );
   concludeFollowed(followed, target);
-}
-
-/**
- * Returns how the cluster's workflow ended, and its final state. Falls back to the last polled state if the closed workflow answers no
- * query.
- */
-async function readEnd(session: TemporalSession, cluster: string, last: Progress | undefined): Promise<Closed> {
-  const handle = session.client.getHandle<() => Promise<ClusterWorkflowResult>>(clusterWorkflowId(cluster));
-  try {
-    const { outcome } = await withDeadline(session, () => handle.result());
-    const state = await withDeadline(session, () => handle.query(clusterQuery)).catch(() => undefined);
-    const isSame = state !== undefined && state.identity.uid === (last?.state ?? state).identity.uid;
-    return { outcome, last: isSame ? { state, steps: {}, at: Date.now() } : last };
-  } catch (error) {
-    throw translateFailure(error, { session, where: clusterWorkflowId(cluster) });
-  }
 }

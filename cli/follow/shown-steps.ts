@@ -4,7 +4,7 @@ import { ownerOfStep } from '../../domain/state/operations-of.ts';
 import { touchesOwner } from '../../domain/state/scope.ts';
 import type { Step } from '../../domain/state/step.ts';
 import { warningsOf } from '../render/step-label.ts';
-import type { Progress } from './progress.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 
 /**
  * Returns the steps to show for an operation. Includes other operations' running steps on the same control plane or MachineDeployment,

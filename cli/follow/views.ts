@@ -5,10 +5,11 @@ import { paintLines } from '../render/text.ts';
 import { colorsFor, currentVerbosity, isLiveTerminal, writeStory } from '../terminal.ts';
 import { describeChanges } from './operation-lines.ts';
 import { renderOperationTree } from './operation-tree.ts';
-import type { Progress } from './progress.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import { operationWarnings } from './shown-steps.ts';
-import { describeSilence, SilenceLines, type Silence } from './silence.ts';
+import { describeSilence, SilenceLines } from './silence.ts';
 import { WaitLines } from './wait-lines.ts';
+import type { Silence } from '../../client/follow/patience.ts';
 
 export type ProgressView = {
   show(progress: Progress): void;

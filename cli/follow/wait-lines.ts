@@ -3,7 +3,7 @@ import { isOpen } from '../../domain/state/operation.ts';
 import { asTyped } from '../render/next.ts';
 import { stepLabel } from '../render/step-label.ts';
 import { describeWaits } from './activity-text.ts';
-import type { Progress } from './progress.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import { hostWaits, nextForWaiting } from '../describe/waiting-next.ts';
 import { describePause } from '../../domain/state/pause-cluster.ts';
 

@@ -1,12 +1,12 @@
 import { type LabelSelector, selects } from '../../api/label-selector.ts';
 import { labelsOfCluster } from '../../api/machine-labels.ts';
+import { NotFoundError, onlyFor } from '../../client/errors.ts';
+import { fetchCluster, listClusters } from '../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { ClusterView, MachineView, OperationView } from '../../domain/status/cluster-view.ts';
 import type { BreakfixView, RemediationView } from '../../domain/status/remediation-view.ts';
 import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
 import { pluralOf, type ResourceKind, clusterOfOperation } from '../arguments/resources.ts';
-import { NotFoundError, onlyFor } from '../errors.ts';
-import { fetchCluster, listClusters } from '../temporal/clusters.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 
 export type View = ClusterView | MachineView | OperationView | RemediationView | BreakfixView;
 

@@ -1,5 +1,5 @@
+import { NotFoundError } from '../../client/errors.ts';
 import { pluralOf } from '../arguments/resources.ts';
-import { NotFoundError } from '../errors.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import {
   renderBreakfix,
@@ -9,8 +9,8 @@ import {
   renderRemediations,
   type ListingOptions,
 } from '../render/listings.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { findPresentViews, nameOfView, type View, type ViewQuestion } from './find-views.ts';
 
 export type ViewFormat = { readonly output: OutputFormat; readonly headers: boolean };

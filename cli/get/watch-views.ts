@@ -1,11 +1,12 @@
-import { NotFoundError, onlyFor } from '../errors.ts';
+import { NotFoundError, onlyFor } from '../../client/errors.ts';
+import { poll, type Polling } from '../../client/follow/poll.ts';
+import { hasWorker } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { poll, type Polling } from '../follow/poll.ts';
 import { SilenceLines } from '../follow/silence.ts';
 import { withSignalHandler } from '../signals.ts';
-import { hasWorker } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { findViews, type View, type ViewQuestion } from './find-views.ts';
 import type { ViewFormat } from './list-views.ts';
 import { createWatchScreen, type WatchScreen } from './watch-screens.ts';

@@ -1,8 +1,8 @@
 import { defined } from '../../api/defined.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import { journalOf, type JournalEntry } from '../../domain/journal/journal.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Step } from '../../domain/state/step.ts';
-import type { Progress } from '../follow/progress.ts';
 import type { HistoryItem } from './history.ts';
 
 /**

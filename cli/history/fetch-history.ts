@@ -1,11 +1,11 @@
 import { defined } from '../../api/defined.ts';
+import { NotFoundError, onlyFor } from '../../client/errors.ts';
+import { fetchProgress } from '../../client/follow/progress.ts';
+import { runWorkflow, type InputOf } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { JournalEntry } from '../../domain/journal/journal.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { allWaits } from '../describe/waiting-next.ts';
-import { NotFoundError, onlyFor } from '../errors.ts';
-import { fetchProgress } from '../follow/progress.ts';
-import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 import { assembleHistory } from './assemble-history.ts';
 import type { ClusterHistory } from './history.ts';
 

@@ -1,15 +1,16 @@
 import { defined } from '../../api/defined.ts';
+import { ConflictError, HostUnfitError, PartialError, UsageError } from '../../client/errors.ts';
+import { askInventory } from '../../client/hosts/ask-inventory.ts';
+import { savePools, saveProbes, sealForInventory, sendHosts } from '../../client/hosts/send-hosts.ts';
 import type { ListProblem, WrittenHost } from '../../domain/hosts/import/listed-host.ts';
 import { readHost, readHostFields } from '../../domain/hosts/import/read-host.ts';
 import { nameFiles, readManifests } from '../change/manifest-input.ts';
-import { ConflictError, HostUnfitError, PartialError, UsageError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { askInventory } from './ask-inventory.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { readPrivateKey } from './private-key.ts';
 import { readHosts } from './read-hosts.ts';
-import { savePools, saveProbes, sealForInventory, sendHosts, tellAdded } from './send-hosts.ts';
+import { tellAdded, terminalDialog } from './terminal-dialog.ts';
 
 type JumpFlags = { readonly jump?: string; readonly jumpKeyFile?: string; readonly jumpFingerprint?: string };
 
@@ -88,11 +89,12 @@ export async function importHosts(flags: ImportFlags): Promise<void> {
   const read = await Promise.all(files.map(async (file) => readHosts(file, defaults)));
   const [hosts, pools] = [read.flatMap((each) => each.hosts), read.flatMap((each) => each.pools)];
   const { refusals, areFit } = await withTemporal(async (session) => {
-    const changed = await savePools(session, pools, { dryRun: false });
+    const dialog = terminalDialog();
+    const changed = await savePools(session, pools, { dryRun: false, dialog });
     for (const { name } of pools) writeStory(`the provisioner of pool ${name} is ${changed.includes(name) ? 'stored' : 'unchanged'}`);
     const probes = read.flatMap((each) => each.probes);
     for (const change of await saveProbes(session, probes, { dryRun: false })) writeStory(`the ${change}`);
-    return sendHosts(session, hosts, { trustOnFirstUse: flags.trustOnFirstUse === true });
+    return sendHosts(session, hosts, { trustOnFirstUse: flags.trustOnFirstUse === true, dialog });
   });
   if (!areFit) process.exitCode = exitCodeOf('differs');
   if (refusals.length === 0) return;

@@ -1,12 +1,13 @@
-import { currentActor } from '../actor.ts';
+import { currentActor } from '../../client/actor.ts';
+import { ConflictError, NotFoundError } from '../../client/errors.ts';
+import { askInventory } from '../../client/hosts/ask-inventory.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { parseHost, requireName } from '../arguments/resources.ts';
 import { replaceMachine } from '../change/replace-machine.ts';
-import { ConflictError, NotFoundError } from '../errors.ts';
 import type { FollowFlags, DataLossFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { askInventory } from './ask-inventory.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 type Reason = { readonly reason?: string };
 

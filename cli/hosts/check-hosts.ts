@@ -1,20 +1,21 @@
 import { defined } from '../../api/defined.ts';
 import { checkImageReference } from '../../api/validation/images.ts';
+import { UsageError } from '../../client/errors.ts';
+import { askInventory } from '../../client/hosts/ask-inventory.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { isQuarantined } from '../../domain/hosts/host-state.ts';
 import type { HostEntry } from '../../domain/hosts/host.ts';
 import { parseHost } from '../arguments/resources.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { UsageError } from '../errors.ts';
 import { exitCodeOf } from '../exit-codes.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderFindings } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
 import { counted } from '../render/text.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory, type Colors } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
-import { askInventory } from './ask-inventory.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export type CheckFlags = OutputFlags & { readonly all?: true; readonly clean?: true; readonly yes?: true; readonly pull?: string };
 

@@ -1,20 +1,20 @@
 import { describeTime, inTimeZone } from '../../api/backup-schedule.ts';
 import { defined } from '../../api/defined.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
+import { UsageError } from '../../client/errors.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import { runWorkflow, type ResultOf } from '../../client/temporal/run-workflow.ts';
 import { describeTimeLeft } from '../../domain/state/time-left.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentCaller } from '../actor.ts';
 import { readCronFlags } from '../arguments/cron-flags.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import { sendCommand } from '../change/send-command.ts';
-import { UsageError } from '../errors.ts';
 import type { WindowFlags } from '../flags.ts';
 import { renderNext } from '../render/next.ts';
 import { renderFields } from '../render/table.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { runWorkflow, type ResultOf } from '../temporal/run-workflow.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export type PatchFlags = ChangeFlags & WindowFlags & { readonly machine?: readonly string[] };
 

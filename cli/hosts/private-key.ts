@@ -3,9 +3,10 @@ import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import { checkPrivateKey, normalizePrivateKey } from '../../api/validation/ssh-private-keys.ts';
-import { messageOf, UsageError } from '../errors.ts';
-import { shellWord } from '../render/shell-word.ts';
-import { unlockKey } from './unlock-key.ts';
+import { messageOf, UsageError } from '../../client/errors.ts';
+import { unlockKey } from '../../client/hosts/unlock-key.ts';
+import { shellWord } from '../../client/shell-word.ts';
+import { passphrasePrompt } from './passphrase-prompt.ts';
 
 export type PrivateKey =
   | { readonly key: string; /** Warning about file permissions, as ssh prints it. */ readonly warning?: string }
@@ -23,7 +24,7 @@ export async function readPrivateKey(written: string): Promise<PrivateKey> {
     const file = normalizePrivateKey('text' in decoded ? decoded.text : '');
     const wrong = checkPrivateKey(file);
     if (wrong !== undefined) return { problem: `${path} ${wrong.message}`, next: wrong.expected };
-    const key = await unlockKey(file, path);
+    const key = await unlockKey(file, path, passphrasePrompt());
     if (uid !== process.getuid?.() || (mode & 0o077) === 0) return { key };
     return {
       key,

@@ -1,20 +1,18 @@
 import { defined } from '../../api/defined.ts';
-import type { ProvisionedPool, WantedHost } from '../../api/host-pool.ts';
+import type { ProvisionedPool } from '../../api/host-pool.ts';
 import type { PoolProbes } from '../../api/probe.ts';
 import { parseHostPools } from '../../api/read/parse-host-pools.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
+import { InvalidManifestError } from '../../client/errors.ts';
+import type { PlacedProblem } from '../../client/hosts/host-dialog.ts';
+import { type HostWithKey, describeWanted, unlockHosts } from '../../client/hosts/host-with-key.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
-import type { DescribedHost } from '../../domain/hosts/match-host.ts';
 import { explainProblems, tellWarnings } from '../change/manifest-input.ts';
-import { InvalidManifestError } from '../errors.ts';
 import { counted } from '../render/text.ts';
 import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
+import { passphrasePrompt } from './passphrase-prompt.ts';
 import { readPrivateKey, type PrivateKey } from './private-key.ts';
-import { unlockKey } from './unlock-key.ts';
-
-/** A host to add to the inventory, with the private keys for it and its jump host. `place`: where the user listed the host, for messages. */
-export type HostWithKey = { readonly described: DescribedHost; readonly key: string; readonly jumpKey?: string; readonly place: string };
 
 /** Settings for hosts that the user lists without them. */
 type HostDefaults = Pick<ListedHost, 'user' | 'keyFile' | 'pool' | 'jumpHost' | 'jumpKeyFile' | 'jumpHostKey'>;
@@ -61,35 +59,7 @@ async function readPools(
     return [];
   });
   if (problems.length > 0) throw explainPlaced(source, problems);
-  return { hosts: await unlockHosts(hosts), pools: result.pools, probes: result.probes };
-}
-
-/**
- * Decrypts the keys that hosts have from the Secrets of a manifest.
- * @throws UsageError
- */
-export async function unlockHosts(hosts: readonly HostWithKey[]): Promise<readonly HostWithKey[]> {
-  const unlocked: HostWithKey[] = [];
-  for (const host of hosts) {
-    const key = await unlockKey(host.key, `the SSH key (${host.place})`);
-    const jumpKey = host.jumpKey && (await unlockKey(host.jumpKey, `the jump host's key (${host.place})`));
-    unlocked.push({ ...host, key, ...defined({ jumpKey }) });
-  }
-  return unlocked;
-}
-
-/** Converts a host of an SSHHostPool to the form that is sent to the inventory. `key`, `jumpKey`: private SSH keys that the pool names. */
-export function describeWanted({ privateKey, hostKeyFingerprint, hostKey = hostKeyFingerprint, jumpHost: jump, ...host }: WantedHost): {
-  readonly described: DescribedHost;
-  readonly key?: string;
-  readonly jumpKey?: string;
-} {
-  const jumpHost = jump && { address: jump.address, port: jump.port, user: jump.user };
-  return {
-    described: { ...host, isWhole: true, ...defined({ hostKey, jumpHost, jumpHostKey: jump?.hostKey }) },
-    ...defined({ jumpKey: jump?.privateKey }),
-    ...(privateKey !== undefined && 'plain' in privateKey ? { key: privateKey.plain } : {}),
-  };
+  return { hosts: await unlockHosts(hosts, passphrasePrompt()), pools: result.pools, probes: result.probes };
 }
 
 async function readList({ text, source }: ManifestText, defaults: HostDefaults): Promise<readonly HostWithKey[]> {
@@ -130,8 +100,6 @@ function takeKey(read: PrivateKey | undefined, report: (problem: Omit<ListProble
   report({ message: read.problem, expected: read.next });
   return undefined;
 }
-
-export type PlacedProblem = Omit<ListProblem, 'line'> & { readonly place: string };
 
 function explainList(source: string, problems: readonly ListProblem[]): InvalidManifestError {
   const placed = problems.map(({ line, ...problem }) => ({ ...problem, place: `${source}:${line}` }));

@@ -1,12 +1,12 @@
+import { askInventory } from '../../client/hosts/ask-inventory.ts';
 import { parseHost } from '../arguments/resources.ts';
 import { writeValue, type OutputFormat } from '../output.ts';
 import { renderHost, renderHosts, renderPoolMachines } from '../render/hosts.ts';
 import { renderNext } from '../render/next.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { viewHost } from '../views/host-view.ts';
 import { viewPool } from '../views/pool-view.ts';
-import { askInventory } from './ask-inventory.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export async function listHosts(output: OutputFormat): Promise<void> {
   const [entries, states] = await withTemporal((session) =>

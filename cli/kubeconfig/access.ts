@@ -1,16 +1,17 @@
 import { describeDateTime } from '../../api/validation/dates.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { PartialError, UsageError } from '../../client/errors.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { KUBECONFIG_ID, type KubeconfigRecord } from '../../domain/access/issued-kubeconfig.ts';
 import { subjectName } from '../../domain/state/client-identity.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentCaller } from '../actor.ts';
-import { PartialError, UsageError } from '../errors.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge, formatTime } from '../render/age.ts';
 import { renderColumns } from '../render/table.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { writeData, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { accessTo } from './get-kubeconfig.ts';
 
 /** Returns the records of a cluster's kubeconfigs that have not expired. */

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { isMap, isScalar, isSeq, LineCounter, parse, Scalar, visit, YAMLMap, YAMLSeq, type Document, type ParsedNode } from 'yaml';
 import { composeDocuments } from '../../api/read/yaml-stream.ts';
-import { errnoOf, GeneralError } from '../errors.ts';
+import { errnoOf, GeneralError } from '../../client/errors.ts';
 
 /** Maps each list in a kubeconfig, such as "clusters", to the field that holds an entry's content, such as "cluster". */
 export const sections = { clusters: 'cluster', users: 'user', contexts: 'context' } as const;

@@ -1,6 +1,6 @@
+import { CliError } from '../../client/errors.ts';
 import { apiAddress, describeAddress } from '../../domain/network/reach.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import { CliError } from '../errors.ts';
 import { writeStory } from '../terminal.ts';
 import { kubeconfigFiles } from './files.ts';
 import { entryName, removeClusterEntries } from './remove.ts';

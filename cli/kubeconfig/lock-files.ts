@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { ConflictError, errnoOf, messageOf, UsageError } from '../errors.ts';
+import { ConflictError, errnoOf, messageOf, UsageError } from '../../client/errors.ts';
 import { formatAge } from '../render/age.ts';
 
 const WAIT_MS = 3_000;

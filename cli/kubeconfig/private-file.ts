@@ -1,5 +1,5 @@
 import { chownSync, existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { messageOf, UsageError } from '../errors.ts';
+import { messageOf, UsageError } from '../../client/errors.ts';
 
 /**
  * Writes a file that only the user can read. Replaces an existing file only after the new text is completely on disk.

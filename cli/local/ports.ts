@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { SetupError, UsageError } from '../errors.ts';
-import type { LocalHome } from './home.ts';
+import { SetupError, UsageError } from '../../client/errors.ts';
+import type { LocalHome } from '../../client/local/home.ts';
+import { readJsonFields } from '../../client/local/read-files.ts';
 import { findPortHolder, type PortHolder } from './port-holder.ts';
-import { readJsonFields } from './read-files.ts';
 
 type ServerPorts = { readonly port: number; readonly uiPort: number };
 

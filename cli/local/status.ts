@@ -1,16 +1,17 @@
 import { defined } from '../../api/defined.ts';
+import { messageOf, NoWorkerError } from '../../client/errors.ts';
+import { findFullDisk } from '../../client/local/full-disk.ts';
+import { shownStore, type LocalHome } from '../../client/local/home.ts';
+import { isRunning, readRecord, runningRecord, type LocalProcessName, type ProcessRecord } from '../../client/local/process-record.ts';
+import { describeInstallation, fetchTemporalVersion } from '../../client/temporal/installation.ts';
+import { openSession, type TemporalSession, closeSession } from '../../client/temporal/session.ts';
+import { hasStuckDatabase } from '../../client/temporal/stuck-database.ts';
+import { resolveTarget } from '../../client/temporal/target.ts';
 import type { InstallationDescription } from '../../workflows/contracts/request-contracts.ts';
-import { messageOf, NoWorkerError } from '../errors.ts';
 import { counted } from '../render/text.ts';
 import { isInstalled, serviceManager, serviceName } from '../service/service-manager.ts';
-import { openSession, withDeadline, type TemporalSession } from '../temporal/session.ts';
-import { resolveTarget } from '../temporal/target.ts';
-import { findFullDisk } from './full-disk.ts';
-import { shownStore, type LocalHome } from './home.ts';
+import { terminalReporter } from '../terminal.ts';
 import { otherEngineHere } from './other-engine.ts';
-import { isRunning, readRecord, runningRecord, type LocalProcessName, type ProcessRecord } from './process-record.ts';
-import { hasStuckDatabase } from './stuck-database.ts';
-import { describeInstallation } from './worker.ts';
 
 /** Timeout for a worker's status report. It includes the time that the worker may spend waiting for workers on other hosts. */
 const WORKER_TIMEOUT_MS = 12_000;
@@ -48,16 +49,16 @@ export async function observeStatus(home: LocalHome): Promise<LocalStatus> {
   try {
     const target = resolveTarget();
     ({ address } = target);
-    const session = await openSession(target, { patienceMs: 5_000 });
+    const session = await openSession(target, { patienceMs: 5_000, reporter: terminalReporter });
     try {
-      const { serverVersion: version } = await withDeadline(session, () => session.connection.workflowService.getSystemInfo({}), 5_000);
+      const version = await fetchTemporalVersion(session);
       const isStuck = target.origin === 'local' && (await hasStuckDatabase(target.address));
       const state = isStuck ? 'cannot use its database any more; run: slipway up' : 'answers';
       components.push({ ...server, name: 'temporal', healthy: !isStuck, state, address: target.address, version });
       if (target.origin === 'local' && webUi !== undefined) components.push(await webUiStatus(webUi));
       components.push(...(await workerStatus(home, session)));
     } finally {
-      await session.connection.close();
+      await closeSession(session);
     }
   } catch (error) {
     components.push({ ...server, name: 'temporal', healthy: false, state: messageOf(error), ...defined({ address }) });

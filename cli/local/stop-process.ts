@@ -1,9 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { errnoOf } from '../errors.ts';
+import { errnoOf } from '../../client/errors.ts';
+import type { LocalHome } from '../../client/local/home.ts';
+import { withHomeLock } from '../../client/local/lock.ts';
+import { isRunning, readRecord, removeRecord, type LocalProcessName } from '../../client/local/process-record.ts';
 import { writeSuccess, writeWarning } from '../terminal.ts';
-import type { LocalHome } from './home.ts';
-import { withHomeLock } from './lock.ts';
-import { isRunning, readRecord, removeRecord, type LocalProcessName } from './process-record.ts';
 
 const POLL_MS = 50;
 

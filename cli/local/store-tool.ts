@@ -1,7 +1,7 @@
 import { fork } from 'node:child_process';
 import type { StoreToolAnswer, StoreToolRequest } from '../../api/store-tool.ts';
-import { ConflictError, GeneralError } from '../errors.ts';
-import { ownProgram } from './own-program.ts';
+import { ConflictError, GeneralError } from '../../client/errors.ts';
+import { ownProgram } from '../../client/local/own-program.ts';
 
 /**
  * Runs a request against the store in a child process, because the CLI never opens the store itself.

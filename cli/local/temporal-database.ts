@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf, SetupError } from '../errors.ts';
-import { accepts } from '../temporal/listening.ts';
+import { messageOf, SetupError } from '../../client/errors.ts';
+import { accepts } from '../../client/temporal/listening.ts';
 
 /** The latest addition to the schema of the pinned Temporal. A database without it is from an older one. */
 const NEWEST_TABLE = 'current_chasm_executions';

@@ -1,28 +1,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheDir, toolPath } from '../../config/tool-paths.mjs';
 import { versions } from '../../api/versions.mjs';
-import { SetupError } from '../errors.ts';
-import { accepts } from '../temporal/listening.ts';
+import { SetupError } from '../../client/errors.ts';
+import type { LocalHome } from '../../client/local/home.ts';
+import { runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
+import { lastLogLines } from '../../client/local/read-files.ts';
+import { startProcess, untilReady } from '../../client/local/start-process.ts';
+import { accepts } from '../../client/temporal/listening.ts';
+import { searchAttributes } from '../../client/temporal/search-attributes.ts';
+import { hasStuckDatabase } from '../../client/temporal/stuck-database.ts';
+import { cacheDir, toolPath } from '../../config/tool-paths.mjs';
 import { writeStory, writeWarning } from '../terminal.ts';
-import type { LocalHome } from './home.ts';
 import { rememberPorts, requireFreePorts } from './ports.ts';
-import { runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
-import { lastLogLines } from './read-files.ts';
 import { runSetup } from './run-setup.ts';
-import { startProcess, untilReady } from './start-process.ts';
 import { SERVER_GRACE_MS, stopRecorded } from './stop-process.ts';
-import { hasStuckDatabase } from './stuck-database.ts';
 import { migrateTemporalDatabase } from './temporal-database.ts';
-
-/** Search attributes that are registered when the server starts. `slipway get clusters` and columns of the Web UI use them. */
-export const searchAttributes = {
-  ClusterName: 'Keyword',
-  ClusterPhase: 'Keyword',
-  KubernetesVersion: 'Keyword',
-  ClusterHealthy: 'Bool',
-  ClusterBlocked: 'Bool',
-} as const;
 
 /** Performance setting for the development server, which otherwise rereads the definitions of search attributes all the time. */
 export const dynamicConfigArgs = ['--dynamic-config-value=system.forceSearchAttributesCacheRefreshOnRead=false'] as const;

@@ -1,22 +1,22 @@
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { defined } from '../../api/defined.ts';
 import { readVariable, variables } from '../../api/environment.mjs';
+import { ConflictError, SetupError } from '../../client/errors.ts';
+import { shownStore, type LocalHome } from '../../client/local/home.ts';
+import { ownProgram, productRoot } from '../../client/local/own-program.ts';
+import { isRunning, runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
+import { lastLogLines } from '../../client/local/read-files.ts';
+import { START_LIMIT_MS, startProcess } from '../../client/local/start-process.ts';
+import { describeInstallation, untilTakenOver } from '../../client/temporal/installation.ts';
+import { exemptServer } from '../../client/temporal/proxies.ts';
+import { hasWorker } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import { readBundle, workerBundle } from '../../packaging/kept-bundle.mjs';
-import { takeOverWorkflowId, workflowGeneration } from '../../workflows/contracts/contracts.ts';
+import { workflowGeneration } from '../../workflows/contracts/contracts.ts';
 import type { InstallationDescription, TakeOverResult } from '../../workflows/contracts/request-contracts.ts';
-import { ConflictError, SetupError } from '../errors.ts';
-import { exemptServer } from '../temporal/proxies.ts';
-import { hasWorker, runWorkflow } from '../temporal/run-workflow.ts';
-import type { TemporalSession } from '../temporal/session.ts';
-import { cliVersion } from '../version.ts';
 import { hasCodeChangedSince } from './changed-code.ts';
-import { shownStore, type LocalHome } from './home.ts';
-import { ownProgram, productRoot } from './own-program.ts';
-import { isRunning, runningRecord, writeRecord, type ProcessRecord } from './process-record.ts';
-import { lastLogLines } from './read-files.ts';
-import { START_LIMIT_MS, startProcess } from './start-process.ts';
 import { stopRecorded, WORKER_GRACE_MS } from './stop-process.ts';
 
 export const withoutCallStacks = ['--import', pathToFileURL(join(productRoot, 'workers', 'no-call-stacks.mjs')).href];
@@ -38,8 +38,6 @@ export type RunningWorker = {
 };
 
 const nothing: TakeOverResult = { clusters: [], failed: [] };
-/** How long the CLI waits for a new worker to take over clusters from an older version. The worker continues after that. */
-const TAKE_OVER_TIMEOUT_MS = 600_000;
 
 /**
  * Starts the local worker, unless it is already running, and waits until it answers.
@@ -58,7 +56,7 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
     });
   }
   // Replaces a running worker from a different version of Slipway, because it could not run the current workflows.
-  const isOther = running.version !== cliVersion() || running.generation !== workflowGeneration;
+  const isOther = running.version !== slipwayVersion() || running.generation !== workflowGeneration;
   // The worker is also replaced if its code has changed, which happens in a checkout without a new version.
   const isReplaced = isOther || hasCodeChangedSince(productRoot, running.startedAt);
   // Refuses a running worker that uses a different store, unless SLIPWAY_STORE is unset and the worker is not being replaced.
@@ -75,25 +73,6 @@ export async function ensureWorker(home: LocalHome, session: TemporalSession): P
     return { ...(await startWorker(home, session)), replaced: running.version };
   }
   return { record: running, started: false, installation: await answerWhenPolling(session, running), takenOver: nothing };
-}
-
-/**
- * Asks a Temporal worker to describe the Slipway installation. If `host` is given, a worker on that host must answer.
- * @throws NoWorkerError, or the error of the worker's own checks
- */
-export async function describeInstallation(session: TemporalSession, timeoutMs: number, host?: string): Promise<InstallationDescription> {
-  return runWorkflow(session, {
-    type: 'describeInstallation',
-    idPrefix: 'installation/describe',
-    input: defined({ host }),
-    timeoutMs,
-    unchanged: 'nothing was changed',
-  });
-}
-
-/** Returns the public key to which the CLI encrypts secrets, so that only this installation's workers can read them. */
-export async function fetchSealingKey(session: TemporalSession): Promise<string> {
-  return (await describeInstallation(session, 60_000)).sealingKey;
 }
 
 /**
@@ -131,7 +110,7 @@ async function startWorker(home: LocalHome, session: TemporalSession): Promise<R
     log,
     address,
     namespace,
-    version: cliVersion(),
+    version: slipwayVersion(),
     generation: workflowGeneration,
     store: shownStore(home),
     host: readVariable('SLIPWAY_HOST') ?? variables.SLIPWAY_HOST.default,
@@ -141,9 +120,7 @@ async function startWorker(home: LocalHome, session: TemporalSession): Promise<R
     throw endedWorker(log, how);
   });
   const installation = await Promise.race([ended, answerWhenPolling(session, record)]);
-  const takenOver = await session.connection.withDeadline(Date.now() + TAKE_OVER_TIMEOUT_MS, () =>
-    session.client.getHandle<() => Promise<TakeOverResult>>(takeOverWorkflowId).result(),
-  );
+  const takenOver = await untilTakenOver(session);
   return { record, started: true, installation, takenOver };
 }
 

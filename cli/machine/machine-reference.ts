@@ -1,10 +1,10 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
+import { NotFoundError, NotSupportedError } from '../../client/errors.ts';
+import { fetchCluster, findClusters } from '../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { MachineReference } from '../../workflows/contracts/request-contracts.ts';
-import { NotFoundError, NotSupportedError } from '../errors.ts';
-import { fetchCluster, findClusters } from '../temporal/clusters.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 
 /**
  * Returns the reference to a Machine by its name.

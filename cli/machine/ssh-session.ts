@@ -4,9 +4,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JumpAccess } from '../../api/host-pool.ts';
+import { GeneralError, messageOf, SetupError } from '../../client/errors.ts';
+import { shellWord } from '../../client/shell-word.ts';
 import type { MachineAccess } from '../../workflows/contracts/request-contracts.ts';
-import { GeneralError, messageOf, SetupError } from '../errors.ts';
-import { shellWord } from '../render/shell-word.ts';
 import { withSignalHandler } from '../signals.ts';
 
 /**

@@ -1,24 +1,25 @@
 import { defined } from '../../api/defined.ts';
+import { currentActor, currentCaller } from '../../client/actor.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
+import { ConflictError, DeletedClusterError } from '../../client/errors.ts';
+import { findCluster } from '../../client/temporal/clusters.ts';
+import { runWorkflow } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { recover, attachToRecovery } from '../../domain/commands/recover.ts';
 import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentActor, currentCaller } from '../actor.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
-import { sendCommand } from '../change/send-command.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { ConflictError, DeletedClusterError } from '../errors.ts';
 import type { FollowFlags } from '../flags.ts';
 import { runFollowed } from '../follow/run-followed.ts';
 import type { PlanOutputFlags } from '../output.ts';
 import { formatAge } from '../render/age.ts';
 import { renderPlanNotes, warning } from '../render/plan.ts';
-import { findCluster } from '../temporal/clusters.ts';
-import { runWorkflow } from '../temporal/run-workflow.ts';
-import { withTemporal, type TemporalSession } from '../temporal/session.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
+import { withTemporal } from '../with-temporal.ts';
 
 export type RecoverFlags = FollowFlags &
   PlanOutputFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };

@@ -1,15 +1,15 @@
 import { defined } from '../../api/defined.ts';
+import { currentActor, currentCaller } from '../../client/actor.ts';
+import { ConflictError, UsageError } from '../../client/errors.ts';
+import { runWorkflow, type InputOf } from '../../client/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import { decideRecoverOnto } from '../../domain/recovery/decide-recover-onto.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
-import { currentActor, currentCaller } from '../actor.ts';
 import { sealKey } from '../backup/key-file.ts';
 import { confirmOrRefuse } from '../confirm.ts';
-import { ConflictError, UsageError } from '../errors.ts';
-import { runWorkflow, type InputOf } from '../temporal/run-workflow.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
 import { CHECK_TIMEOUT_MS, followRecovery, tellOfBackup, type RecoverFlags, type Wanted } from './recover-cluster.ts';
 

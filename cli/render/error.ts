@@ -1,4 +1,4 @@
-import { causesOf, CliError, messageOf } from '../errors.ts';
+import { causesOf, CliError, messageOf } from '../../client/errors.ts';
 import type { Colors } from '../terminal.ts';
 import { asTyped } from './next.ts';
 import { indent } from './text.ts';

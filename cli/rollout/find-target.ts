@@ -1,7 +1,7 @@
+import { findOwnerCluster } from '../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { Owner } from '../../domain/state/owner.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
-import { findOwnerCluster } from '../temporal/clusters.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 
 /**
  * Returns the cluster that a rollout command acts on, and the KubeadmControlPlane or MachineDeployment if the command names one.

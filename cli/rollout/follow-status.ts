@@ -1,11 +1,11 @@
+import { OperationBlockedError, OperationCancelledError } from '../../client/errors.ts';
+import type { Silence } from '../../client/follow/patience.ts';
+import { poll, type Polling } from '../../client/follow/poll.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { Observed, ObservedNode } from '../../domain/state/observation.ts';
 import { unfinishedOperations } from '../../domain/state/operations-of.ts';
 import { describeOwner, type Owner } from '../../domain/state/owner.ts';
 import { nextForCancelled, waysOutOf } from '../../domain/status/ways-out.ts';
-import { OperationBlockedError, OperationCancelledError } from '../errors.ts';
-import { poll, type Polling } from '../follow/poll.ts';
-import type { Silence } from '../follow/silence.ts';
 import { selectShown, type ShownRollout } from '../views/rollout-view.ts';
 
 const POLL_MS = 1_000;

@@ -1,12 +1,12 @@
+import { NotFoundError } from '../../client/errors.ts';
+import { fetchRevisions } from '../../client/read/fetch-revisions.ts';
 import type { RevisionSummary } from '../../domain/commands/revision-history.ts';
 import { describeOwner } from '../../domain/state/owner.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
-import { NotFoundError } from '../errors.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { renderRevision, renderRevisions } from '../render/revisions.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
-import { fetchRevisions } from './fetch-revisions.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { findTarget } from './find-target.ts';
 
 export type HistoryFlags = OutputFlags & { readonly revision?: number; readonly cluster?: string };

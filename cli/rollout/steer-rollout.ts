@@ -1,15 +1,15 @@
 import { defined } from '../../api/defined.ts';
+import { currentCaller } from '../../client/actor.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
+import { NotFoundError, adviseOnConflict } from '../../client/errors.ts';
+import { fetchRevisions } from '../../client/read/fetch-revisions.ts';
+import { fetchCluster, findOwnerCluster } from '../../client/temporal/clusters.ts';
 import { describeOwner, type Owner } from '../../domain/state/owner.ts';
-import { currentCaller } from '../actor.ts';
 import type { RolloutTarget } from '../arguments/owner-argument.ts';
 import { changeAfterPlan, type ChangeFlags } from '../change/change-after-plan.ts';
-import { sendCommand } from '../change/send-command.ts';
-import { NotFoundError, adviseOnConflict } from '../errors.ts';
 import type { WindowFlags } from '../flags.ts';
-import { fetchCluster, findOwnerCluster } from '../temporal/clusters.ts';
-import { withTemporal } from '../temporal/session.ts';
 import { writeStory } from '../terminal.ts';
-import { fetchRevisions } from './fetch-revisions.ts';
+import { withTemporal } from '../with-temporal.ts';
 import { findTarget } from './find-target.ts';
 
 /**

@@ -4,9 +4,9 @@ import { existsSync, realpathSync, rmSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SetupError, type ErrorFacts } from '../errors.ts';
-import type { LocalHome } from '../local/home.ts';
-import { shellWord } from '../render/shell-word.ts';
+import { SetupError, type ErrorFacts } from '../../client/errors.ts';
+import type { LocalHome } from '../../client/local/home.ts';
+import { shellWord } from '../../client/shell-word.ts';
 import { renderPlist, renderUnit } from './render-service.ts';
 
 /** The operating system's manager of a user's services. Its effects are idempotent, and throw SetupError. */

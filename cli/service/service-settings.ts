@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { SetupError } from '../../client/errors.ts';
+import { localHome, type LocalHome } from '../../client/local/home.ts';
+import { readJsonFields } from '../../client/local/read-files.ts';
+import { loopback } from '../../client/temporal/proxies.ts';
 import { cacheDir } from '../../config/tool-paths.mjs';
-import { SetupError } from '../errors.ts';
-import { localHome, type LocalHome } from '../local/home.ts';
-import { readJsonFields } from '../local/read-files.ts';
-import { loopback } from '../temporal/proxies.ts';
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -2,14 +2,14 @@ import { execFile } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { prepareHome, type LocalHome } from '../../client/local/home.ts';
+import { processIdentity } from '../../client/local/process-identity.ts';
+import { isRunning, readRecord, removeRecord, runningRecord, writeRecord } from '../../client/local/process-record.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
-import { prepareHome, type LocalHome } from '../local/home.ts';
-import { processIdentity } from '../local/process-identity.ts';
-import { isRunning, readRecord, removeRecord, runningRecord, writeRecord } from '../local/process-record.ts';
 import { stopProcesses } from '../local/stop-process.ts';
 import { withSignalHandler } from '../signals.ts';
 import { writeStory } from '../terminal.ts';
-import { cliVersion } from '../version.ts';
 import { serviceName } from './service-manager.ts';
 import { readSettings, type ServiceSettings } from './service-settings.ts';
 
@@ -33,7 +33,7 @@ export async function supervise(home: LocalHome): Promise<void> {
     startedAt: Date.now(),
     log: serviceLog(home),
     address: serviceName(home),
-    version: cliVersion(),
+    version: slipwayVersion(),
   });
   const stopped = new AbortController();
   await withSignalHandler(

@@ -1,9 +1,9 @@
-import { messageOf } from '../errors.ts';
-import { localHome } from '../local/home.ts';
-import { readRecord } from '../local/process-record.ts';
-import { readTail } from '../local/read-files.ts';
+import { messageOf } from '../../client/errors.ts';
+import { localHome } from '../../client/local/home.ts';
+import { readRecord } from '../../client/local/process-record.ts';
+import { readTail } from '../../client/local/read-files.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import { observeStatus } from '../local/status.ts';
-import { cliVersion } from '../version.ts';
 import type { Bundle } from './bundle.ts';
 
 const tailBytes = 400_000;
@@ -11,7 +11,7 @@ const tailBytes = 400_000;
 /** Adds this host's versions, status and logs to a support bundle. They are available even if neither Temporal nor a worker answers. */
 export async function collectLocal(bundle: Bundle): Promise<void> {
   const home = localHome();
-  const versions = { slipway: cliVersion(), node: process.version, platform: process.platform, arch: process.arch };
+  const versions = { slipway: slipwayVersion(), node: process.version, platform: process.platform, arch: process.arch };
   bundle.add({ path: 'versions.json', content: `${JSON.stringify(versions, undefined, 2)}\n` });
   bundle.add({ path: 'status.json', content: `${JSON.stringify(await observeStatus(home), undefined, 2)}\n` });
   for (const name of ['temporal', 'worker'] as const) {

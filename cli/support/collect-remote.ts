@@ -1,6 +1,6 @@
 import { defined } from '../../api/defined.ts';
+import { messageOf, NotFoundError } from '../../client/errors.ts';
 import type { SupportAnswer, SupportPart } from '../../domain/status/support.ts';
-import { messageOf, NotFoundError } from '../errors.ts';
 import type { Bundle } from './bundle.ts';
 
 /** Requests part of a support bundle from a worker, for example one Machine's files. */

@@ -1,15 +1,15 @@
 import pc from 'picocolors';
+import { messageOf } from '../../client/errors.ts';
+import { fetchObservation } from '../../client/read/observe-cluster.ts';
+import { fetchCluster } from '../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
+import { slipwayVersion } from '../../client/version.ts';
 import { clusterConditions } from '../../domain/status/cluster-conditions.ts';
-import { fetchObservation } from '../describe/observe-cluster.ts';
-import { messageOf } from '../errors.ts';
 import { fetchHistory } from '../history/fetch-history.ts';
 import { renderDescription } from '../render/describe.ts';
 import { renderHistory } from '../render/history.ts';
 import { paintLines } from '../render/text.ts';
 import { renderTimelinePage } from '../render/timeline-page.ts';
-import { fetchCluster } from '../temporal/clusters.ts';
-import type { TemporalSession } from '../temporal/session.ts';
-import { cliVersion } from '../version.ts';
 import type { Bundle } from './bundle.ts';
 
 const plain = pc.createColors(false);
@@ -23,7 +23,7 @@ export async function collectDescriptions(
   const { name, isAlive } = cluster;
   await attempt(bundle, 'history.txt', async () => {
     const history = await fetchHistory(session, { name, limit: 2000 });
-    bundle.add({ path: 'timeline.html', content: renderTimelinePage(history, { version: cliVersion() }) });
+    bundle.add({ path: 'timeline.html', content: renderTimelinePage(history, { version: slipwayVersion() }) });
     return renderHistory(history, { wide: true, colors: plain });
   });
   if (isAlive) await attempt(bundle, 'description.txt', () => describe(session, name));

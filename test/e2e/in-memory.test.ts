@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { createSimulatorClient } from '../../activities/simulator/client.ts';
-import { isRunning } from '../../cli/local/process-record.ts';
+import { isRunning } from '../../client/local/process-record.ts';
 import { installationObjects, noObjects } from './harness/docker.ts';
 import { requireProcess } from './harness/local-processes.ts';
 import { untilTrue } from './harness/until.ts';

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { runningRecord } from '../../cli/local/process-record.ts';
+import { runningRecord } from '../../client/local/process-record.ts';
 import { createUnderKills } from '../e2e/harness/create-under-kills.ts';
 import { deleteAlone } from '../e2e/harness/delete-alone.ts';
 import { engineTime, readEngineEvents } from '../e2e/harness/engine-events.ts';

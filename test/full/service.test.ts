@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { LocalStatus } from '../../cli/local/status.ts';
-import { shellWord } from '../../cli/render/shell-word.ts';
+import { shellWord } from '../../client/shell-word.ts';
 import { cacheDir } from '../../config/tool-paths.mjs';
 import { docker, execInside, readInside, type ExecResult } from '../e2e/harness/docker.ts';
 import { installPackage } from '../e2e/harness/installed-package.ts';

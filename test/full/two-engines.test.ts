@@ -2,7 +2,7 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
-import { localHome } from '../../cli/local/home.ts';
+import { localHome } from '../../client/local/home.ts';
 import { haproxyImage, nodeImage, versions } from '../../api/versions.mjs';
 import { startCli, type CliResult } from '../e2e/harness/cli.ts';
 import { docker, removeInstallation } from '../e2e/harness/docker.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { sendCommand } from '../../cli/change/send-command.ts';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
 import { operationEnded, poolOf, refusedAs } from './cluster-fixture.ts';
 import { sessionOf } from './temporal.ts';
 import { useClusters } from './use-clusters.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
 
 const { env, startWithCluster, until, untilEnded, handleOf } = useClusters();
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { fetchFleet, sendToFleet } from '../../cli/fleet/ask-fleet.ts';
+import { fetchFleet, sendToFleet } from '../../client/fleet/ask-fleet.ts';
 import { createClient } from '../../client/client.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
 import { simulatedDesired } from './simulated-world.ts';

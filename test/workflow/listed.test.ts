@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { findViews } from '../../cli/get/find-views.ts';
-import { sendCommand } from '../../cli/change/send-command.ts';
-import { findClusters, findOwnerCluster } from '../../cli/temporal/clusters.ts';
+import { findClusters, findOwnerCluster } from '../../client/temporal/clusters.ts';
 import { summarizeCluster } from '../../domain/status/summarize-cluster.ts';
 import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
 import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
@@ -9,6 +8,7 @@ import { desiredCluster, poolOf, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
 import { sessionOf } from './temporal.ts';
 import { useClusters } from './use-clusters.ts';
+import { sendCommand } from '../../client/change/send-command.ts';
 
 const { env, startWorld, apply, send, untilEnded, handleOf } = useClusters();
 

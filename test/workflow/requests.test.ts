@@ -7,7 +7,7 @@ import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { countCalls, desiredCluster, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
 import { sessionOf } from './temporal.ts';
-import { type WorkflowType, runWorkflow } from '../../cli/temporal/run-workflow.ts';
+import { type WorkflowType, runWorkflow } from '../../client/temporal/run-workflow.ts';
 import { withRequests } from '../e2e/harness/histories.ts';
 import { requestsDivision } from '../../workflows/contracts/search-attributes.ts';
 import { useClusters } from './use-clusters.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fetchProgress } from '../../cli/follow/progress.ts';
+import { fetchProgress } from '../../client/follow/progress.ts';
 import { namesOf, operationOf } from './cluster-fixture.ts';
 import { simulatedDesired } from './simulated-world.ts';
 import { sessionOf } from './temporal.ts';

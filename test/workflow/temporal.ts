@@ -4,14 +4,16 @@ import { WorkflowNotFoundError, type ConnectionPlugin, WorkflowClient } from '@t
 import { TestWorkflowEnvironment } from '@temporalio/testing';
 import { DefaultLogger, Runtime } from '@temporalio/worker';
 import { afterAll, afterEach, beforeAll, expect, inject } from 'vitest';
-import { dynamicConfigArgs, searchAttributes } from '../../cli/local/temporal-server.ts';
+import { dynamicConfigArgs } from '../../cli/local/temporal-server.ts';
 import { toolPath } from '../../config/tool-paths.mjs';
 import { isFull } from '../how-many.ts';
 import { fetchHistories, isNewPath, replay } from './replay-histories.ts';
 import { economizeSandbox } from './sandbox.ts';
-import type { TemporalSession } from '../../cli/temporal/session.ts';
-import type { InputOf, ResultOf, WorkflowType } from '../../cli/temporal/run-workflow.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
+import type { InputOf, ResultOf, WorkflowType } from '../../client/temporal/run-workflow.ts';
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
+import { terminalReporter } from '../../cli/terminal.ts';
+import { searchAttributes } from '../../client/temporal/search-attributes.ts';
 
 /**
  * Creates a Temporal namespace for one test file, and replays its workflows after the last test. With `isShared`, workflows keep running
@@ -66,6 +68,7 @@ export function sessionOf({ address, connection, client }: TestWorkflowEnvironme
     target: { address, namespace, origin: 'environment', connection: {} },
     connection,
     client: client.workflow,
+    reporter: terminalReporter,
     openClient: new WorkflowClient({ connection, namespace, queryRejectCondition: 'NOT_OPEN' }),
   };
 }

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { ConflictError, NoWorkerError } from '../../../cli/errors.ts';
+import { ConflictError, NoWorkerError } from '../../../client/errors.ts';
 import { explainError } from '../../../cli/explain-error.ts';
-import { localHome, prepareHome } from '../../../cli/local/home.ts';
-import { writeRecord } from '../../../cli/local/process-record.ts';
+import { localHome, prepareHome } from '../../../client/local/home.ts';
+import { writeRecord } from '../../../client/local/process-record.ts';
 import { mountSmallDisk } from './small-disk.ts';
 
 afterEach(() => void vi.unstubAllEnvs());

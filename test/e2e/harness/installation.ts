@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Client, Connection } from '@temporalio/client';
 import { z } from 'zod';
-import { localHome, type LocalHome } from '../../../cli/local/home.ts';
+import { localHome, type LocalHome } from '../../../client/local/home.ts';
 import { startCli, type CliOptions, type CliResult, type RunningCli } from './cli.ts';
 import { removeInstallation } from './docker.ts';
 import { removeForeignObjects } from './foreign-objects.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LocalHome } from '../../../cli/local/home.ts';
-import { isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from '../../../cli/local/process-record.ts';
+import type { LocalHome } from '../../../client/local/home.ts';
+import { isRunning, runningRecord, type LocalProcessName, type ProcessRecord } from '../../../client/local/process-record.ts';
 
 /** Returns the worker or Temporal server that `slipway up` has recorded. @throws if it is not running */
 export function requireProcess(home: LocalHome, name: LocalProcessName): ProcessRecord {

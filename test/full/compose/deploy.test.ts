@@ -1,5 +1,4 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { searchAttributes } from '../../../cli/local/temporal-server.ts';
 import { compileFlags } from '../../../setup/go-build.mjs';
 import { toolPath } from '../../../config/tool-paths.mjs';
 import { readInside } from '../../e2e/harness/docker.ts';
@@ -8,6 +7,7 @@ import { scratchOfTest } from '../../scratch.ts';
 import { startTestHosts } from '../hosts/test-hosts.ts';
 import { shellIn } from './compose.ts';
 import { installPrometheus } from './programs.ts';
+import { searchAttributes } from '../../../client/temporal/search-attributes.ts';
 
 const sh = shellIn(import.meta.dirname, { ...process.env, DEPLOY: `${import.meta.dirname}/../../../deploy` });
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import ssh2 from 'ssh2';
 import { afterEach, expect, test, vi } from 'vitest';
 import { readPrivateKey } from '../../../cli/hosts/private-key.ts';
-import { shellWord } from '../../../cli/render/shell-word.ts';
+import { shellWord } from '../../../client/shell-word.ts';
 import { scratchOfTest } from '../../scratch.ts';
 
 const passphrase = ' cänary 4711 ';

@@ -5,7 +5,7 @@ import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { keyIdOf } from '../../../activities/store/secret-box.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
-import type { TemporalSession } from '../../../cli/temporal/session.ts';
+import type { TemporalSession } from '../../../client/temporal/session.ts';
 import { lendHost } from '../hosts/support/lent-host.ts';
 import { openInventory, type OpenInventory } from '../hosts/support/open-inventory.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
@@ -14,7 +14,7 @@ import { slipwayIn, type Ended } from '../../unit/cli/support/run-slipway.ts';
 import { poolManifest, type Written } from './support/host-pool.ts';
 
 const temporal = vi.hoisted((): { session?: TemporalSession } => ({}));
-vi.mock(import('../../../cli/temporal/session.ts'), async (load) => ({
+vi.mock(import('../../../cli/with-temporal.ts'), async (load) => ({
   ...(await load()),
   withTemporal: async (work) => {
     if (temporal.session === undefined) throw new Error('there is no session yet');

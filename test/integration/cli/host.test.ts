@@ -3,7 +3,7 @@ import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
-import type { TemporalSession } from '../../../cli/temporal/session.ts';
+import type { TemporalSession } from '../../../client/temporal/session.ts';
 import { lendHost, type LentHost } from '../hosts/support/lent-host.ts';
 import { openInventory, type OpenInventory } from '../hosts/support/open-inventory.ts';
 import { temporaryDirectory } from '../store/temporary-directory.ts';
@@ -14,7 +14,7 @@ import { poolManifest } from './support/host-pool.ts';
 import ssh2 from 'ssh2';
 
 const temporal = vi.hoisted((): { session?: TemporalSession } => ({}));
-vi.mock(import('../../../cli/temporal/session.ts'), async (load) => ({
+vi.mock(import('../../../cli/with-temporal.ts'), async (load) => ({
   ...(await load()),
   withTemporal: async (work) => {
     if (temporal.session === undefined) throw new Error('there is no session yet');

@@ -14,7 +14,7 @@ import { parsePinnedHostKey } from '../../../activities/ssh/host-key.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
-import type { TemporalSession } from '../../../cli/temporal/session.ts';
+import type { TemporalSession } from '../../../client/temporal/session.ts';
 import { isFull } from '../../how-many.ts';
 import { slipwayIn, type Ended } from '../../unit/cli/support/run-slipway.ts';
 import { lendHost, type LentHost } from '../hosts/support/lent-host.ts';
@@ -29,7 +29,7 @@ import { poolManifest } from './support/host-pool.ts';
 import { inventorySession, type InventorySession } from './support/inventory-session.ts';
 
 const temporal = vi.hoisted((): { session?: TemporalSession } => ({}));
-vi.mock(import('../../../cli/temporal/session.ts'), async (load) => ({
+vi.mock(import('../../../cli/with-temporal.ts'), async (load) => ({
   ...(await load()),
   withTemporal: async (work) => {
     if (temporal.session === undefined) throw new Error('there is no session yet');

@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { SetupError, UsageError } from '../../../cli/errors.ts';
-import { localHome, prepareHome, type LocalHome } from '../../../cli/local/home.ts';
-import { withHomeLock } from '../../../cli/local/lock.ts';
+import { SetupError, UsageError } from '../../../client/errors.ts';
+import { localHome, prepareHome, type LocalHome } from '../../../client/local/home.ts';
+import { withHomeLock } from '../../../client/local/lock.ts';
 import { parsePort, rememberedPorts, rememberPorts, requireFreePorts } from '../../../cli/local/ports.ts';
-import { processIdentity } from '../../../cli/local/process-identity.ts';
-import { isRunning, readRecord, runningRecord, writeRecord, type ProcessRecord } from '../../../cli/local/process-record.ts';
-import { lastLogLines } from '../../../cli/local/read-files.ts';
-import { startProcess, type StartedProcess } from '../../../cli/local/start-process.ts';
+import { processIdentity } from '../../../client/local/process-identity.ts';
+import { isRunning, readRecord, runningRecord, writeRecord, type ProcessRecord } from '../../../client/local/process-record.ts';
+import { lastLogLines } from '../../../client/local/read-files.ts';
+import { startProcess, type StartedProcess } from '../../../client/local/start-process.ts';
 import { stopRecorded } from '../../../cli/local/stop-process.ts';
 import { listen } from '../../listen.ts';
 import { scratchOfTest } from '../../scratch.ts';
@@ -101,7 +101,7 @@ describe('starting a background process', () => {
 
   it('the CLI can exit while a background process that it has started is still running', () => {
     const request = node('setTimeout(() => undefined, 60_000)');
-    const program = new URL('../../../cli/local/start-process.ts', import.meta.url).href;
+    const program = new URL('../../../client/local/start-process.ts', import.meta.url).href;
     const starter = `const { startProcess } = await import('${program}');
       const { pid, identity } = await startProcess({ env: process.env, ...${JSON.stringify(request)} });
       console.log(JSON.stringify({ pid, identity }));

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { generateManifest } from '../../../api/generate/manifest.ts';
-import { InvalidManifestError, UsageError } from '../../../cli/errors.ts';
+import { InvalidManifestError, UsageError } from '../../../client/errors.ts';
 import { nameFiles, parseOrExplain, readManifests } from '../../../cli/change/manifest-input.ts';
 import { scratchOfFile } from '../../scratch.ts';
 import { capture } from '../../unit/cli/support/capture.ts';

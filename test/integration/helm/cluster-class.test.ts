@@ -5,8 +5,8 @@ import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseDocuments } from '../../../api/read/parse-manifest.ts';
 import { readFiles } from '../../../api/read/yaml-documents.ts';
 import { expandTopologies } from '../../../api/topology/expand-topology.ts';
-import { renderWithHelm } from '../../../cli/change/render-with-helm.ts';
 import { findHelm } from '../../../workers/set-up.ts';
+import { renderWithHelm } from '../../../cli/change/render-templates.ts';
 
 beforeAll(async () => void (await findHelm()), 600_000);
 

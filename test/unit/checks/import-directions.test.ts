@@ -9,7 +9,7 @@ import { scratchOfFile } from '../../scratch.ts';
 /** Runs the import check and its lint rule on a source tree that breaks every rule, to show that they find each fault. */
 
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
-const folders = ['api', 'domain', 'workflows', 'activities', 'simulator', 'workers', 'cli'];
+const folders = ['api', 'domain', 'workflows', 'activities', 'simulator', 'workers', 'cli', 'client'];
 
 /** Each row has a source file, an import that is forbidden there, and the rule that must report it. */
 const wrong: readonly (readonly [string, string, string])[] = [
@@ -25,6 +25,13 @@ const wrong: readonly (readonly [string, string, string])[] = [
   ['activities/orchestrates.ts', '../workflows/contracts/messages.ts', 'activities-see-domain'],
   ['cli/has-effects.ts', '../activities/store.ts', 'cli-is-thin'],
   ['cli/runs-workflows.ts', '../workflows/cluster/cluster.ts', 'cli-is-thin'],
+  ['cli/connects.ts', '@temporalio/client', 'cli-has-no-temporal'],
+  ['cli/reads-failures.ts', '@temporalio/common', 'cli-has-no-temporal'],
+  ['client/sees-cli.ts', '../cli/main.ts', 'client-is-below-cli'],
+  ['client/has-effects.ts', '../activities/store.ts', 'cli-is-thin'],
+  ['client/paints.ts', 'picocolors', 'client-has-no-terminal'],
+  ['client/asks.ts', 'node:readline', 'client-has-no-terminal'],
+  ['workers/sees-client.ts', '../client/client.ts', 'workers-do-not-see-cli'],
   ['simulator/acts.ts', '../activities/store.ts', 'simulator-stands-alone'],
   ['simulator/rules/reads-clock.ts', 'node:timers', 'pure-has-no-builtins'],
   ['activities/simulates.ts', '../simulator/rules.ts', 'activities-see-domain'],
@@ -38,6 +45,7 @@ const right = [
   'workflows/contracts/messages.ts',
   'workflows/cluster/cluster.ts',
   'cli/main.ts',
+  'client/client.ts',
 ];
 /** Sample source files in which two folders import from each other, although no files form an import cycle. */
 const rooms = {
@@ -66,9 +74,12 @@ beforeAll(() => {
   }
   write('domain/cycle-b.ts', "export * from './cycle-a.ts';\n");
   for (const file of ['node_modules', 'tsconfig.json', 'package.json']) symlinkSync(join(checkout, file), join(tree, file));
+  // oxlint resolves folders relative to its configuration file, so the sample tree needs its own copy.
+  copyFileSync(join(checkout, '.oxlintrc.json'), join(tree, '.oxlintrc.json'));
 });
 
 const bin = (name: string): string => join(checkout, 'node_modules', '.bin', name);
+const lint = (file: string) => spawnSync(bin('oxlint'), [file], { cwd: tree, encoding: 'utf8' });
 
 test('the import check reports a violation of each of its rules', () => {
   const config = join(checkout, '.dependency-cruiser.mjs');
@@ -88,9 +99,15 @@ test('the lint rule reports a workflow that imports more than types from an acti
   writeFileSync(join(tree, 'activities', activity), 'export const create = () => 1;\nexport type It = 1;\n');
   writeFileSync(join(tree, 'workflows', 'effect.ts'), `import { create } from '../activities/${activity}';\nexport const it = create();\n`);
   writeFileSync(join(tree, 'workflows', 'type.ts'), `import type { It } from '../activities/${activity}';\nexport const it: It = 1;\n`);
-  // oxlint resolves folders relative to its configuration file, so the sample tree needs its own copy.
-  copyFileSync(join(checkout, '.oxlintrc.json'), join(tree, '.oxlintrc.json'));
-  const lint = (file: string) => spawnSync(bin('oxlint'), [file], { cwd: tree, encoding: 'utf8' });
   expect(lint('workflows/effect.ts')).toMatchObject({ status: 1, stdout: expect.stringContaining('no-restricted-imports') });
   expect(lint('workflows/type.ts')).toMatchObject({ status: 0 });
+});
+
+test.each([
+  ['cli/queries.ts', 'session.client.list()', 'no-restricted-properties'],
+  ['client/prints.ts', "process.stderr.write('text')", 'no-restricted-properties'],
+  ['client/logs.ts', "console.log('text')", 'no-console'],
+])('the lint rules report %s, which calls %s', (file, call, rule) => {
+  write(file, `export const it = ${call};\n`);
+  expect(lint(file)).toMatchObject({ status: 1, stdout: expect.stringContaining(rule) });
 });

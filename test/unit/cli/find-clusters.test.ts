@@ -3,13 +3,14 @@ import { describe, expect, test, vi } from 'vitest';
 import { endUnreadable } from '../../../cli/commands/adopt.ts';
 import { findPresentViews, findViews, nameOfView } from '../../../cli/get/find-views.ts';
 import { findMachineCluster } from '../../../cli/machine/machine-reference.ts';
-import { fetchCluster, findClusters, listClusters, findOwnerCluster } from '../../../cli/temporal/clusters.ts';
-import type { TemporalSession } from '../../../cli/temporal/session.ts';
+import { fetchCluster, findClusters, listClusters, findOwnerCluster } from '../../../client/temporal/clusters.ts';
+import type { TemporalSession } from '../../../client/temporal/session.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { summarizeCluster, type ClusterSummary } from '../../../domain/status/summarize-cluster.ts';
 import { clusterSummaryKey } from '../../../workflows/contracts/cluster-summary.ts';
 import { acceptedCluster } from '../domain/support/clusters.ts';
 import { sampleMachine } from './support/sample-cluster.ts';
+import { terminalReporter } from '../../../cli/terminal.ts';
 
 const terminate = vi.fn<() => Promise<void>>(async () => undefined);
 
@@ -34,6 +35,7 @@ function sessionWith(
         terminate,
       }),
     },
+    reporter: terminalReporter,
     openClient: {
       getHandle: (id: string) => ({
         query: async () => {

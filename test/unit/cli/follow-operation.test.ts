@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { concludeFollowed } from '../../../cli/follow/conclude.ts';
 import { followOperation, type FollowRequest } from '../../../cli/follow/follow-operation.ts';
 import { describeChanges } from '../../../cli/follow/operation-lines.ts';
-import type { Progress } from '../../../cli/follow/progress.ts';
+import type { Progress } from '../../../client/follow/progress.ts';
 import type { ProgressView } from '../../../cli/follow/views.ts';
 import {
   DetachedError,
@@ -12,7 +12,7 @@ import {
   OperationCancelledError,
   OperationFailedError,
   TimeoutError,
-} from '../../../cli/errors.ts';
+} from '../../../client/errors.ts';
 import type { Operation } from '../../../domain/state/operation.ts';
 import { at, sampleOperation, sampleState, sampleStep } from './support/sample-cluster.ts';
 

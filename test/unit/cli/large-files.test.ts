@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { postToWebhook } from '../../../activities/webhook/webhook.ts';
 import { readKeyFile } from '../../../cli/backup/key-file.ts';
 import { parseKubeconfig, readKubeconfig } from '../../../cli/kubeconfig/document.ts';
-import { lastLogLines } from '../../../cli/local/read-files.ts';
+import { lastLogLines } from '../../../client/local/read-files.ts';
 import { scratchOfFile } from '../../scratch.ts';
 
 /** Size of a sparse file that uses no disk space. It is longer than the longest string in Node, so reading it whole fails. */

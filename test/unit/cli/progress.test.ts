@@ -3,7 +3,7 @@ import pc from 'picocolors';
 import { describeMachineWork } from '../../../cli/follow/activity-text.ts';
 import { describeChanges } from '../../../cli/follow/operation-lines.ts';
 import { renderOperationTree } from '../../../cli/follow/operation-tree.ts';
-import type { Progress } from '../../../cli/follow/progress.ts';
+import type { Progress } from '../../../client/follow/progress.ts';
 import { WaitLines } from '../../../cli/follow/wait-lines.ts';
 import { paintLines } from '../../../cli/render/text.ts';
 import type { PhaseRecord } from '../../../domain/state/step.ts';

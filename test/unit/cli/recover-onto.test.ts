@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { DeletedClusterError } from '../../../cli/errors.ts';
+import { DeletedClusterError } from '../../../client/errors.ts';
 import { adviseNewCluster } from '../../../cli/recover/recover-cluster.ts';
 import { sourceOf } from '../../../cli/recover/recover-onto.ts';
 

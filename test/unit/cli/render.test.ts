@@ -3,7 +3,7 @@ import pc from 'picocolors';
 import { describe, expect, it } from 'vitest';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { generateManifest } from '../../../api/generate/manifest.ts';
-import { ConflictError } from '../../../cli/errors.ts';
+import { ConflictError } from '../../../client/errors.ts';
 import { renderStatus } from '../../../cli/commands/status.ts';
 import { renderDeletion } from '../../../cli/render/deletion.ts';
 import { renderError } from '../../../cli/render/error.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, test } from 'vitest';
-import { UsageError } from '../../../cli/errors.ts';
+import { UsageError } from '../../../client/errors.ts';
 import { parseNameOf, parseOneResource, parseResources, type ResourceKind, clusterOfOperation } from '../../../cli/arguments/resources.ts';
 
 const all: readonly ResourceKind[] = ['cluster', 'machine', 'operation', 'kubeconfig'];

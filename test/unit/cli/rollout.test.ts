@@ -1,6 +1,6 @@
 import pc from 'picocolors';
 import { describe, expect, it, test } from 'vitest';
-import { OperationBlockedError, TimeoutError, UsageError } from '../../../cli/errors.ts';
+import { OperationBlockedError, TimeoutError, UsageError } from '../../../client/errors.ts';
 import { parseOwner, parseRolloutTarget } from '../../../cli/arguments/owner-argument.ts';
 import { renderDescription } from '../../../cli/render/describe.ts';
 import { renderClusters, renderMachines } from '../../../cli/render/listings.ts';

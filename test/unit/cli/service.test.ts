@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { renderPlist, renderUnit } from '../../../cli/service/render-service.ts';
 import { compareVariables, mergeVariables } from '../../../cli/service/service-settings.ts';
-import { exemptThisHost } from '../../../cli/temporal/proxies.ts';
+import { exemptThisHost } from '../../../client/temporal/proxies.ts';
 
 const command = ['/my tools/node', '/R&D/<new>/bin.mjs', 'up', '--supervise', '/100%h/$HOME/"a\\b"'];
 

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { NoWorkerError, TemporalUnreachableError } from '../../../cli/errors.ts';
-import { describeSilence, Patience, SilenceLines } from '../../../cli/follow/silence.ts';
+import { NoWorkerError, TemporalUnreachableError } from '../../../client/errors.ts';
+import { describeSilence, SilenceLines } from '../../../cli/follow/silence.ts';
+import { Patience } from '../../../client/follow/patience.ts';
 
 const away = new NoWorkerError({ what: 'no Slipway worker answers' });
 const unreachable = new TemporalUnreachableError({ what: 'Temporal does not answer' });

@@ -8,7 +8,7 @@ const root = join(import.meta.dirname, '../../..');
 
 /** Returns every `slipway …` command that a message in the source code suggests to the user. */
 function suggestions(): readonly string[] {
-  const files = globSync('{activities,api,cli,domain,workers,workflows}/**/*.ts', { cwd: root });
+  const files = globSync('{activities,api,cli,client,domain,workers,workflows}/**/*.ts', { cwd: root });
   const lines = files
     .flatMap((file) => readFileSync(join(root, file), 'utf8').split('\n'))
     .filter((line) => !/^\s*(\/?\*|\/\/)/.test(line));

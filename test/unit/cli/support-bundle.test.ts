@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { extract } from 'tar-stream';
 import { describe, expect, test } from 'vitest';
-import { GeneralError, NotFoundError, NoWorkerError } from '../../../cli/errors.ts';
+import { GeneralError, NotFoundError, NoWorkerError } from '../../../client/errors.ts';
 import { Bundle, renderManifest, packArchive } from '../../../cli/support/bundle.ts';
 import { collectRemote } from '../../../cli/support/collect-remote.ts';
 import type { SupportAnswer, SupportPart } from '../../../domain/status/support.ts';

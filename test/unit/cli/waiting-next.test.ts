@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Progress } from '../../../cli/follow/progress.ts';
+import type { Progress } from '../../../client/follow/progress.ts';
 import { allWaits, nextForWaiting } from '../../../cli/describe/waiting-next.ts';
 import { currentNotices } from '../../../domain/notices/decide-notices.ts';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';

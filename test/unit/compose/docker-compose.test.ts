@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { searchAttributes } from '../../../cli/local/temporal-server.ts';
 import { readWorkerConfig } from '../../../workers/config.ts';
 import { waitingTaskQueue } from '../../../workflows/contracts/contracts.ts';
 import { allocatorSettings } from '../../../cli/local/worker.ts';
+import { searchAttributes } from '../../../client/temporal/search-attributes.ts';
 
 const text = readFileSync(new URL('../../../docker-compose.yml', import.meta.url), 'utf8');
 

@@ -34,7 +34,7 @@ test.for(pages)('every link in %s has a target', (page) => {
 });
 
 test('every documentation page that the source code refers to exists', () => {
-  const files = globSync('{api,domain,workflows,activities,simulator,workers,cli,config,setup,examples,test}/**/*.{ts,mjs,yaml}', {
+  const files = globSync('{api,domain,workflows,activities,simulator,workers,cli,client,config,setup,examples,test}/**/*.{ts,mjs,yaml}', {
     cwd: root,
   });
   const named = files.flatMap((file) =>

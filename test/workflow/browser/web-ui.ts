@@ -1,5 +1,5 @@
 import type { FrameLocator, Locator, Page } from 'playwright-core';
-import { searchAttributes } from '../../../cli/local/temporal-server.ts';
+import { searchAttributes } from '../../../client/temporal/search-attributes.ts';
 
 const columns = ['Status', 'Workflow ID', 'Type', ...Object.keys(searchAttributes)];
 

@@ -10,7 +10,7 @@ import { expectRestored } from './expect-restored.ts';
 import { killKinds } from './faults.ts';
 import { createMatrixWorld, type MatrixWorld } from './matrix-world.ts';
 import { rowOf } from './rows.ts';
-import type { ResultOf } from '../../../cli/temporal/run-workflow.ts';
+import type { ResultOf } from '../../../client/temporal/run-workflow.ts';
 import { untilAnswered } from './until-answered.ts';
 
 const seed = inject('faultMatrixSeed');

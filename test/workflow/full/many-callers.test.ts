@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { DrainImpossibleError } from '../../../activities/kubernetes/errors.ts';
-import { ConflictError } from '../../../cli/errors.ts';
+import { ConflictError } from '../../../client/errors.ts';
 import { followOperation, type Followed } from '../../../cli/follow/follow-operation.ts';
-import { fetchProgress } from '../../../cli/follow/progress.ts';
+import { fetchProgress } from '../../../client/follow/progress.ts';
 import { findViews, type View } from '../../../cli/get/find-views.ts';
 import { followViews } from '../../../cli/get/watch-views.ts';
-import { sendCommand } from '../../../cli/change/send-command.ts';
-import { openSession, type TemporalSession } from '../../../cli/temporal/session.ts';
+import { openSession, type TemporalSession } from '../../../client/temporal/session.ts';
 import { currentOperation } from '../../../domain/state/cluster-state.ts';
 import { isBlocked } from '../cluster-fixture.ts';
 import { useClusters } from '../use-clusters.ts';
+import { sendCommand } from '../../../client/change/send-command.ts';
 
 const { env, startWithCluster, send, until } = useClusters();
 const callers = 20;

@@ -11,7 +11,7 @@ import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { operationOf } from '../cluster-fixture.ts';
 import { createSimulatedWorld, simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
 import { unlessItHangs } from '../simulator-calls.ts';
-import type { InputOf, ResultOf } from '../../../cli/temporal/run-workflow.ts';
+import type { InputOf, ResultOf } from '../../../client/temporal/run-workflow.ts';
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { createClusterSecrets } from '../../../activities/store/cluster-secrets.ts';

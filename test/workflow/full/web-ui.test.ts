@@ -1,12 +1,12 @@
 import { ApplicationFailure } from '@temporalio/activity';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { currentActor } from '../../../cli/actor.ts';
+import { currentActor } from '../../../client/actor.ts';
 import { useBrowser } from '../browser/use-browser.ts';
 import { webUi, type WebUi } from '../browser/web-ui.ts';
 import { countCalls, desiredCluster, isBlocked, withWorkers } from '../cluster-fixture.ts';
 import { createFakeWorld } from '../fake-activities.ts';
 import { sessionOf } from '../temporal.ts';
-import { runWorkflow } from '../../../cli/temporal/run-workflow.ts';
+import { runWorkflow } from '../../../client/temporal/run-workflow.ts';
 import { useClusters } from '../use-clusters.ts';
 
 /** Reads from a real browser's page what a person sees of clusters in Temporal's Web UI. */

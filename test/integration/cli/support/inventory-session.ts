@@ -1,9 +1,10 @@
 import { WorkflowFailedError } from '@temporalio/client';
 import { ActivityFailure, ApplicationFailure, RetryState } from '@temporalio/common';
 import { z } from 'zod';
-import type { TemporalSession } from '../../../../cli/temporal/session.ts';
+import type { TemporalSession } from '../../../../client/temporal/session.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { OpenInventory } from '../../hosts/support/open-inventory.ts';
+import { terminalReporter } from '../../../../cli/terminal.ts';
 
 type Start = { readonly args: readonly [never] };
 export type InventorySession = TemporalSession & {
@@ -66,6 +67,7 @@ export function inventorySession(
         yield { workflowId: 'cluster/demo' };
       },
     },
+    reporter: terminalReporter,
     openClient: { getHandle: () => ({ query: async () => cluster }) },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- no more of a session is asked here

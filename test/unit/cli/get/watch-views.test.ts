@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NotFoundError, NoWorkerError, TimeoutError } from '../../../../cli/errors.ts';
+import { NotFoundError, NoWorkerError, TimeoutError } from '../../../../client/errors.ts';
 import type { View } from '../../../../cli/get/find-views.ts';
 import { describeViewChanges, createWatchScreen } from '../../../../cli/get/watch-screens.ts';
 import { followViews, type Watching } from '../../../../cli/get/watch-views.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { KubeConfig } from '@kubernetes/client-node';
 import { describe, expect, it } from 'vitest';
-import { ConflictError, GeneralError, UsageError } from '../../../../cli/errors.ts';
+import { ConflictError, GeneralError, UsageError } from '../../../../client/errors.ts';
 import { kubeconfigFiles } from '../../../../cli/kubeconfig/files.ts';
 import { mergeKubeconfig } from '../../../../cli/kubeconfig/merge.ts';
 import { grownKubeconfig, issuedKubeconfig, useScratch } from './support.ts';

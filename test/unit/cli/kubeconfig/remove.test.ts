@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ConflictError } from '../../../../cli/errors.ts';
+import { ConflictError } from '../../../../client/errors.ts';
 import { mergeKubeconfig } from '../../../../cli/kubeconfig/merge.ts';
 import { removeClusterEntries } from '../../../../cli/kubeconfig/remove.ts';
 import { grownKubeconfig, issuedKubeconfig, useScratch } from './support.ts';

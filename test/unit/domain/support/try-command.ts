@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { APPROVAL_GATES } from '../../../../api/approval-gates.ts';
 import { selectWaits } from '../../../../cli/describe/find-waits.ts';
-import type { Progress } from '../../../../cli/follow/progress.ts';
+import type { Progress } from '../../../../client/follow/progress.ts';
 import { parseOwner } from '../../../../cli/arguments/owner-argument.ts';
 import { buildProgram } from '../../../../cli/program.ts';
 import { parseNameOf, parseOneResource, clusterOfOperation } from '../../../../cli/arguments/resources.ts';

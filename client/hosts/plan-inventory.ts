@@ -1,0 +1,56 @@
+import type { ParsedManifest } from '../../api/read/parse-manifest.ts';
+import type { TemporalSession } from '../temporal/session.ts';
+import { bringHosts, findNewHosts } from './bring-hosts.ts';
+import type { HostDialog } from './host-dialog.ts';
+import { savePools, saveProbes } from './send-hosts.ts';
+
+/** What an apply changes in the inventory before it changes a cluster. */
+export type InventoryPlan = {
+  /** One sentence for each change. */
+  readonly changes: readonly string[];
+  readonly carryOut: () => Promise<void>;
+};
+
+/**
+ * Compares the hosts, provisioners and probes of manifests with the inventory.
+ * @throws HostUnfitError if a host conflicts with the inventory
+ */
+export async function planInventory(
+  session: TemporalSession,
+  manifests: readonly ParsedManifest[],
+  source: string,
+  dialog: HostDialog,
+): Promise<InventoryPlan> {
+  const hosts = distinct(manifests.flatMap((manifest) => manifest.hosts ?? []));
+  const pools = distinct(manifests.flatMap((manifest) => manifest.pools ?? []));
+  const probes = manifests.flatMap((manifest) => manifest.probes ?? []);
+  const [coming, changedPools, probeChanges] = await Promise.all([
+    hosts.length === 0 ? [] : findNewHosts(session, { hosts, source }, dialog),
+    savePools(session, pools, { dryRun: true, dialog }),
+    saveProbes(session, probes, { dryRun: true }),
+  ]);
+  return {
+    changes: [
+      ...(coming.length === 0
+        ? []
+        : [`Hosts that are added to the inventory first: ${coming.map(({ described }) => described.name).join(', ')}`]),
+      ...pools
+        .filter((pool) => changedPools.includes(pool.name))
+        .map(
+          ({ name, provisioner }) =>
+            `Pool ${name} is stored first: the worker runs ${provisioner.command} to make up to ${provisioner.maxMachines} machines`,
+        ),
+      ...probeChanges.map((change) => `The ${change} first`),
+    ],
+    async carryOut() {
+      if (coming.length > 0) await bringHosts(session, { coming, source }, dialog);
+      if (changedPools.length > 0) await savePools(session, pools, { dryRun: false, dialog });
+      if (probeChanges.length > 0) await saveProbes(session, probes, { dryRun: false });
+    },
+  };
+}
+
+/** Clusters that share a pool each bring a copy of it. */
+function distinct<Item>(items: readonly Item[]): readonly Item[] {
+  return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()];
+}

@@ -1,0 +1,110 @@
+import { WorkflowNotFoundError } from '@temporalio/common';
+import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import type { Owner } from '../../domain/state/owner.ts';
+import { summarizeCluster, type ClusterSummary } from '../../domain/status/summarize-cluster.ts';
+import { readClusterSummary } from '../../workflows/contracts/cluster-summary.ts';
+import { workflowTypes } from '../../workflows/contracts/contracts.ts';
+import { clusterQuery, clusterWorkflowId } from '../../workflows/contracts/messages.ts';
+import { ClusterUnreadableError, NotFoundError, onlyFor } from '../errors.ts';
+import { explainFailedQuery, noSingleCluster } from './cluster-failures.ts';
+import { translateFailure } from './failures.ts';
+import { withDeadline, type TemporalSession } from './session.ts';
+
+/**
+ * Fetches the state of a cluster from its workflow.
+ * @throws NotFoundError if no such cluster is managed; ClusterUnreadableError if its workflow fails
+ */
+export async function fetchCluster(session: TemporalSession, name: string): Promise<ClusterState> {
+  try {
+    return await withDeadline(session, () => session.openClient.getHandle(clusterWorkflowId(name)).query(clusterQuery));
+  } catch (error) {
+    throw await explainFailedQuery(session, name, error);
+  }
+}
+
+/** Fetches the state of a cluster; undefined if no such cluster is managed. */
+export async function findCluster(session: TemporalSession, name: string): Promise<ClusterState | undefined> {
+  return fetchCluster(session, name).catch(onlyFor(NotFoundError, () => undefined));
+}
+
+/** Returns the sorted names of all managed clusters. Needs no worker, only Temporal. */
+export async function listClusterNames(session: TemporalSession): Promise<readonly string[]> {
+  return (await listEntries(session)).map(({ name }) => name);
+}
+
+/** A cluster in Temporal's workflow list. `summary` is undefined while the cluster is changing. */
+type Entry = { readonly name: string; readonly summary: ClusterSummary | undefined };
+
+async function listEntries(session: TemporalSession): Promise<readonly Entry[]> {
+  const query = `WorkflowType='${workflowTypes.cluster}' AND ExecutionStatus='Running'`;
+  const entries: Entry[] = [];
+  try {
+    for await (const { workflowId, memo } of session.client.list({ query })) {
+      entries.push({ name: workflowId.slice(clusterWorkflowId('').length), summary: readClusterSummary(memo) });
+    }
+  } catch (error) {
+    throw translateFailure(error, { session });
+  }
+  return entries.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Returns all managed clusters sorted by name. Leaves out clusters that end during the query. */
+export async function listClusters(session: TemporalSession): Promise<readonly ClusterSummary[]> {
+  return findClusters(session, () => true);
+}
+
+/**
+ * Returns the clusters for which `matches` is true. Only busy clusters are queried; idle ones are read from Temporal's workflow list. An
+ * unreadable cluster causes a warning, or an error if no other cluster matches.
+ */
+export async function findClusters(
+  session: TemporalSession,
+  matches: (summary: ClusterSummary) => boolean,
+): Promise<readonly ClusterSummary[]> {
+  const entries = await listEntries(session);
+  const answers = await Promise.all(entries.map(async ({ name, summary }) => summary ?? askForSummary(session, name)));
+  const unread = answers.filter((answer) => answer instanceof ClusterUnreadableError);
+  const found = answers.flatMap((answer) =>
+    answer === undefined || answer instanceof ClusterUnreadableError || !matches(answer) ? [] : [answer],
+  );
+  const [first] = unread;
+  if (found.length === 0 && first !== undefined) throw first;
+  for (const { facts } of unread) session.reporter.warning(facts.what);
+  return found;
+}
+
+async function askForSummary(session: TemporalSession, name: string): Promise<ClusterSummary | ClusterUnreadableError | undefined> {
+  return findCluster(session, name).then(
+    (state) => state && summarizeCluster(state),
+    onlyFor(ClusterUnreadableError, (error) => error),
+  );
+}
+
+/**
+ * Returns the name of the cluster that has this KubeadmControlPlane or MachineDeployment.
+ * @throws NotFoundError; UsageError if the name exists in several clusters
+ */
+export async function findOwnerCluster(session: TemporalSession, owner: Owner, cluster: string | undefined): Promise<string> {
+  if (cluster !== undefined) return cluster;
+  const found = (await findClusters(session, (summary) => hasOwner(summary, owner))).map((summary) => summary.cluster.name);
+  const [only, ...others] = found;
+  if (only === undefined || others.length > 0) throw noSingleCluster(owner, found);
+  return only;
+}
+
+function hasOwner({ cluster }: ClusterSummary, { role, name }: Owner): boolean {
+  return role === 'control-plane'
+    ? cluster.controlPlane.name === name
+    : cluster.machineDeployments.some((deployment) => deployment.name === name);
+}
+
+/** Returns whether a cluster of that name is managed. Needs no worker, only Temporal. */
+export async function isManaged(session: TemporalSession, name: string): Promise<boolean> {
+  try {
+    const { status } = await withDeadline(session, () => session.client.getHandle(clusterWorkflowId(name)).describe());
+    return status.name === 'RUNNING';
+  } catch (error) {
+    if (error instanceof WorkflowNotFoundError) return false;
+    throw translateFailure(error, { session });
+  }
+}

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { generateManifest } from '../../../api/generate/manifest.ts';
+import { createClient } from '../../../client/client.ts';
+import { capture } from '../../unit/cli/support/capture.ts';
+import { poolManifest } from '../cli/support/host-pool.ts';
+import { inventorySession } from '../cli/support/inventory-session.ts';
+import { lendHost, type LentHost } from '../hosts/support/lent-host.ts';
+import { openInventory } from '../hosts/support/open-inventory.ts';
+
+const cluster = generateManifest({
+  name: 'demo',
+  kubernetesVersion: 'v1.34.4',
+  controlPlaneMachineCount: 1,
+  workerMachineCount: 0,
+  infrastructure: 'ssh',
+});
+
+/** Applies a cluster with one host through the typed client. The manifest has the host key of `keyOf`. */
+async function apply(host: LentHost, keyOf: LentHost | undefined) {
+  const slipway = createClient(inventorySession(await openInventory()));
+  const pool = poolManifest([{ host, name: 'one', more: { hostKey: keyOf?.hostKey.publicKey.trim() } }]);
+  const stderr = capture(process.stderr);
+  const warnings: string[] = [];
+  const outcome = await slipway
+    .apply(`${pool}---\n${cluster}`, { onWarning: (text) => warnings.push(text) })
+    .catch((error: unknown) => error);
+  return { outcome, warnings, printed: stderr.text() };
+}
+
+test("the client's error names a new host that has no host key", async () => {
+  expect(await apply(await lendHost(), undefined)).toMatchObject({
+    outcome: { kind: 'hostUnfit', message: expect.stringContaining('host one: is a new host, and the manifest has no host key') },
+    printed: '',
+  });
+});
+
+test("the client's error names a host that the worker refuses", async () => {
+  expect(await apply(await lendHost(), await lendHost())).toMatchObject({
+    outcome: { kind: 'hostUnfit', message: expect.stringMatching(/host one: .*shows a different host key/) },
+    printed: '',
+  });
+});
+
+test('the client warns of a host in quarantine, and applies the cluster', async () => {
+  const host = await lendHost();
+  await host.become({ architecture: 'riscv64' });
+  expect(await apply(host, host)).toMatchObject({
+    outcome: { cluster: 'demo' },
+    warnings: expect.arrayContaining([expect.stringContaining('host one is in quarantine')]),
+    printed: '',
+  });
+});
