@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import { Client } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
 import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
@@ -18,6 +17,7 @@ import { acceptReaders, readerSinks } from './readers.ts';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
+import { freeBuffersEarly } from './free-buffers-early.ts';
 
 type Composed = Awaited<ReturnType<typeof composeActivities>>;
 
@@ -120,14 +120,6 @@ async function endWithoutKey(
   if (!(await untilGone(file, { signal }))) return;
   Runtime.instance().logger.error("the store's key has been removed, so this worker stops", { file });
   stopWorkers(workers);
-}
-
-/**
- * Makes Node 24 free short-lived Buffers in minor garbage collections. Otherwise full collections take half of the CPU time of an SSH
- * transfer (nodejs/node#61967). Must run after the workflow threads have started, because the flag gives later threads a smaller new space.
- */
-function freeBuffersEarly(): void {
-  if (process.versions.node.startsWith('24.')) setFlagsFromString('--scavenger-max-new-space-capacity-mb=8');
 }
 
 function installRuntime(config: WorkerConfig): Runtime {
