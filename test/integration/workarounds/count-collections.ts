@@ -3,6 +3,8 @@ import { GCProfiler } from 'node:v8';
 import { freeBuffersEarly } from '../../../workers/free-buffers-early.ts';
 
 if (process.argv[2] === 'with') freeBuffersEarly();
+// Collects the garbage of the start first, which would otherwise cause full collections of its own.
+globalThis.gc?.();
 const profiler = new GCProfiler();
 profiler.start();
 for (let packet = 0; packet < 32_768; packet += 1) Buffer.alloc(32_768);

@@ -6,7 +6,7 @@ const program = fileURLToPath(new URL('count-collections.ts', import.meta.url));
 
 function countFullCollections(workaround: 'with' | 'without'): number {
   // With --predictable, V8 collects on the main thread, so the count does not depend on the host's load.
-  return Number.parseInt(execFileSync(process.execPath, ['--predictable', program, workaround], { encoding: 'utf8' }));
+  return Number.parseInt(execFileSync(process.execPath, ['--predictable', '--expose-gc', program, workaround], { encoding: 'utf8' }));
 }
 
 test('Node still needs full garbage collections to free short-lived Buffers', () => {
