@@ -1,10 +1,10 @@
 import { mayLeaveOutBlocked, waitToCut } from '../../domain/commands/resume.ts';
 import { operationServedBy } from '../../domain/state/operations-of.ts';
 import type { SkippedPhase, Step } from '../../domain/state/step.ts';
+import { ConflictError } from '../../client/errors.ts';
+import { fetchProgress, type Progress } from '../../client/follow/progress.ts';
+import type { TemporalSession } from '../../client/temporal/session.ts';
 import { draining } from '../../domain/steps/step-kinds.ts';
-import { ConflictError } from '../errors.ts';
-import { fetchProgress, type Progress } from '../follow/progress.ts';
-import type { TemporalSession } from '../temporal/session.ts';
 
 type Asked = { readonly cluster: string; readonly operationId?: string; readonly machine: string | undefined };
 

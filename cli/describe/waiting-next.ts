@@ -10,7 +10,7 @@ import { findWaits } from '../../domain/status/waits.ts';
 import { nextForRemoval } from '../../domain/status/ways-out.ts';
 import { draining, stepKinds } from '../../domain/steps/step-kinds.ts';
 import { describeWaits } from '../follow/activity-text.ts';
-import type { Progress } from '../follow/progress.ts';
+import type { Progress } from '../../client/follow/progress.ts';
 import { stepVerb } from '../render/step-label.ts';
 
 /** Returns commands to suggest when a cluster needs the user's help, for example because a drain is stuck. */
