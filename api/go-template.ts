@@ -68,13 +68,17 @@ export const listWords = (template: string): ReadonlySet<string> => {
   return words;
 };
 
-/**
- * Rewrites a template so that helm runs it as Cluster API does. There, `.a.b` is empty if `.a` is missing; helm allows that only for
- * `(.a).b`. helm also replaces Sprig's fromJson with one that reads only maps.
- */
+/** Rewrites a template so that helm runs it as Cluster API does. helm replaces Sprig's fromJson with one that reads only maps. */
 export const asInClusterApi = (template: string): string =>
+  mapTokens(allowMissingParents(template), (token) => (token === 'fromJson' ? 'mustFromJson' : token));
+
+/** Lets `default` stand in for a field whose parent is missing. In other actions that stays an error. */
+export const withWorkingDefaults = (template: string): string =>
+  template.replaceAll(/\{\{[^]*?(?:\}\}|$)/g, (action) => (listWords(action).has('default') ? allowMissingParents(action) : action));
+
+/** Rewrites `.a.b` to `(.a).b`, because helm fails on the first if `.a` is missing. */
+const allowMissingParents = (template: string): string =>
   mapTokens(template, (token, before) => {
-    if (token === 'fromJson') return 'mustFromJson';
     if (!/^(\$\w*)?(\.\w+){2,}$/.test(token) || before === ')') return token;
     const [variable, ...fields] = token.split('.');
     return `${'('.repeat(fields.length - 1)}${variable}.${fields.join(').')}`;

@@ -1,4 +1,4 @@
-import { prefixDefinitions, listWords, type Rendered, type TemplateJob } from '../../api/go-template.ts';
+import { withWorkingDefaults, prefixDefinitions, listWords, type Rendered, type TemplateJob } from '../../api/go-template.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { toGoExpression, type TemplateData } from '../../domain/helm/template-data.ts';
 import { HelmFailedError, type WithHelm } from './run-helm.ts';
@@ -82,7 +82,9 @@ j{{ $job }}: {{ b64enc $text | quote }}{{ end }}`;
 /** @throws HelmFailedError with the line of the template and Go's reason */
 export async function renderTemplate(withHelm: WithHelm, template: string, data: TemplateData, signal: AbortSignal): Promise<string> {
   if (!template.includes('{{')) return template;
-  const [{ text, error } = {}] = await renderTemplates(withHelm, [{ template, data: toGoExpression(data) }], { cpuSeconds: 10, signal });
+  const job = { template: withWorkingDefaults(template), data: toGoExpression(data) };
+  const [{ text, error } = {}] = await renderTemplates(withHelm, [job], { cpuSeconds: 10, signal });
   if (text === undefined) throw new HelmFailedError(error ?? 'helm printed nothing');
-  return text;
+  // Go prints this for a missing key. helm removes it from a chart's output, but cannot see it in base64.
+  return text.replaceAll('<no value>', '');
 }

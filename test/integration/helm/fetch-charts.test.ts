@@ -115,6 +115,14 @@ test("a valuesTemplate sees Cluster API's objects, with Go's and Sprig's functio
   expect(await renderTemplate(withHelm, template, data, new AbortController().signal)).toBe('192.168.0.0/16 true\ntrue }} "Ü" \\ {{\n');
 });
 
+test.for([
+  ['zone: {{ .Cluster.metadata.labels.zone }}', 'zone: '],
+  ['zone: {{ .Cluster.status.place.zone | default "north" }}', 'zone: north'],
+] as const)('a missing key is empty in %s', async ([template, expected]) => {
+  const data = valuesData(parseGoodFields(makeManifest()).cluster, { host: '192.0.2.1', port: 6443 });
+  expect(await renderTemplate(withHelm, template, data, new AbortController().signal)).toBe(expected);
+});
+
 test("a release's values are hidden in helm's messages, also in JSON and base64", () => {
   const hide = hideValues("db: {passwords: ['se\"cret']}\npin: 12345678\nport: http");
   expect(hide('se"cret, se\\"cret, c2UiY3JldA==, 12345678, http')).toBe('(hidden), (hidden), (hidden), (hidden), http');
