@@ -76,7 +76,7 @@ export default {
       'api-has-few-packages',
       'Reading and checking text needs no more.',
       { path: '^api/' },
-      packagesBut(['yaml', 'zod', 'ipaddr.js', '@marcbachmann/cel-js']),
+      packagesBut(['yaml', 'zod', 'ipaddr.js', '@marcbachmann/cel-js', 'ajv', 're2js']),
     ),
     forbid(
       'domain-has-few-packages',
@@ -98,7 +98,7 @@ export default {
     ),
     forbid(
       'api-knows-few-builtins',
-      'Only what seals, checks keys, packs, unpacks or bounds processor time needs more than text; workflows see none of these.',
+      'Only what seals, checks keys, packs, unpacks or interrupts an expansion needs more than text; workflows see none of these.',
       {
         path: '^api/',
         pathNot:

@@ -2,20 +2,42 @@
 import type * as Cel from '@marcbachmann/cel-js';
 import { LIMITS } from './limits.ts';
 import { isMap } from './read/manifest-document.ts';
+import { loadRe2, matchesGoPattern } from './validation/go-patterns.ts';
 import type { Check } from './validation/wrong.ts';
 
 /** Loads the library on first use, so that neither the workflows' bundle nor a command without a ClusterCheck pays for it. */
 export const loadLibrary = (): typeof Cel => process.getBuiltinModule('node:module').createRequire(import.meta.url)('@marcbachmann/cel-js');
 
-let environment: Cel.Environment | undefined;
+const environments: { object?: Cel.Environment; self?: Cel.Environment } = {};
 
-const getEnvironment = (): Cel.Environment =>
-  (environment ??= new (loadLibrary().Environment)({ enableOptionalTypes: true })
-    .registerVariable('object', 'map<string, dyn>')
+/** Returns the environment of a ClusterCheck, which sees `object`, or of a schema's rule, which sees `self`. */
+const getEnvironment = (variable: 'object' | 'self'): Cel.Environment =>
+  (environments[variable] ??= new (loadLibrary().Environment)({ enableOptionalTypes: true })
+    .registerVariable(variable, variable === 'object' ? 'map<string, dyn>' : 'dyn')
+    .registerFunction('string.goMatch(string): bool', goMatch)
     // Kubernetes' CEL has this string function, and the library lacks it.
     .registerFunction('string.replace(string, string): string', (text: string, from: string, to: string) =>
       text.replaceAll(from, () => to),
     ));
+
+const goMatch = (text: string, pattern: string): boolean => {
+  const isMatch = matchesGoPattern(pattern, text);
+  if (isMatch !== undefined) return isMatch;
+  throw new (loadLibrary().EvaluationError)({ code: 'invalid_regular_expression', message: 'invalid regular expression' });
+};
+
+/** Matches a raw string, another string, a comment, or the name in a call of `matches`. */
+const TEXT_OR_MATCHES = /\b[bB]?[rR]("""|'''|"|')[^]*?\1|("""|'''|"|')(?:\\[^]|[^\\])*?\2|\/\/.*|\bmatches(?=\s*\()/g;
+
+/**
+ * Turns calls of `matches` into calls of `goMatch`, because the library runs patterns as JavaScript and lets no function be replaced. The
+ * names are equally long, so the positions in errors stay right.
+ */
+const withGoPatterns = (expression: string): string => {
+  // Loads the library now, because a timeout of the evaluation would leave it half loaded.
+  if (expression.includes('matches')) loadRe2();
+  return expression.replaceAll(TEXT_OR_MATCHES, (token) => (token === 'matches' ? 'goMatch' : token));
+};
 
 const EXAMPLE = 'write CEL that is true or false for the variable "object", such as: object.status.phase == "Bound"';
 
@@ -25,7 +47,7 @@ export const checkExpression: Check<string> = (expression) => {
     const expected = `use at most ${LIMITS.expressionLength}, or split it into several ClusterChecks`;
     return { reason: 'Too long', message: `has ${expression.length} characters`, expected };
   }
-  const { error, type } = getEnvironment().check(expression);
+  const { error, type } = getEnvironment('object').check(expression);
   if (error !== undefined) {
     const place = error.range === undefined ? '' : ` at character ${error.range.start + 1}`;
     return { message: `is not valid CEL${place}: ${error.summary}`, expected: EXAMPLE };
@@ -38,7 +60,7 @@ export const checkExpression: Check<string> = (expression) => {
  * not. The reason never contains a value of the object, which may be a Secret.
  */
 export const compileExpression = (expression: string): ((object: unknown) => string | undefined) => {
-  const evaluate = getEnvironment().parse(expression);
+  const evaluate = getEnvironment('object').parse(withGoPatterns(expression));
   return (object) => {
     try {
       const result: unknown = evaluate({ object: toCel(object) });
@@ -51,15 +73,19 @@ export const compileExpression = (expression: string): ((object: unknown) => str
 };
 
 /**
- * True if a validation rule of an OpenAPI schema is false for a value. A rule counts as kept if it needs the earlier value, or a function
- * that only Kubernetes has.
+ * Returns a function that is true if a value keeps a validation rule of an OpenAPI schema. As in Kubernetes, reading a missing field breaks
+ * the rule. A rule counts as kept if it needs the earlier value, a function that only Kubernetes has, or an escaped name like `a__dash__b`.
  */
-export const breaksRule = (rule: string, self: unknown): boolean => {
-  try {
-    return loadLibrary().evaluate(rule, { self: toCel(self) }) === false;
-  } catch {
-    return false;
-  }
+export const compileRule = (rule: string): ((self: unknown) => boolean) => {
+  if (!getEnvironment('self').check(rule).valid) return () => true;
+  const evaluate = getEnvironment('self').parse(withGoPatterns(rule));
+  return (self) => {
+    try {
+      return evaluate({ self: toCel(self) }) !== false;
+    } catch (error) {
+      return !(error instanceof loadLibrary().EvaluationError && error.code === 'no_such_key') || rule.includes('__');
+    }
+  };
 };
 
 /**

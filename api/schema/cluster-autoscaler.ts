@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { AUTOSCALER_SETTINGS, EXPANDERS } from '../autoscaler.ts';
 import { LIMITS } from '../limits.ts';
 import { checkDuration } from '../validation/durations.ts';
-import { checkPattern } from '../validation/go-patterns.ts';
+import { checkGoPattern } from '../validation/go-patterns.ts';
 import { checkLabelKey } from '../validation/labels.ts';
 import { checked, integer, list, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
@@ -57,7 +57,7 @@ const settings = {
   priorities: z
     .record(
       checked(z.string(), (value) => (PRIORITY.test(value) ? undefined : { message: 'is not a priority', expected: 'use a whole number' })),
-      list(text(checkPattern), { max: LIMITS.conditions }),
+      list(text(checkGoPattern), { max: LIMITS.conditions }),
     )
     .optional()
     .describe('For `priority`: regular expressions that match `MachineDeployment/NAMESPACE/NAME`, by priority; the highest goes first.'),

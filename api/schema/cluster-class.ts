@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { Version } from '../kinds.ts';
 import { LIMITS } from '../limits.ts';
 import { checkDuration } from '../validation/durations.ts';
+import { checkGoPattern } from '../validation/go-patterns.ts';
 import { checkThat } from '../validation/wrong.ts';
 import { integer, list, notSupported, object, only, text } from './fields.ts';
 import { status, templateMeta } from './metadata.ts';
@@ -33,8 +34,10 @@ const variableSchema: z.ZodType = z.lazy(() =>
     ...Object.fromEntries(['additionalProperties', 'items', 'not'].map((name) => [name, variableSchema.optional()])),
     ...Object.fromEntries(['allOf', 'oneOf', 'anyOf'].map((name) => [name, z.array(variableSchema).optional()])),
     ...Object.fromEntries(['Properties', 'Items', 'Length'].flatMap((of) => [`min${of}`, `max${of}`]).map((name) => [name, bound])),
-    ...copiedFields('description', 'example', 'default', 'format', 'pattern', 'uniqueItems', 'x-metadata'),
-    ...copiedFields('minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum'),
+    ...copiedFields('description', 'example', 'default', 'format', 'x-metadata'),
+    pattern: text(checkGoPattern).optional(),
+    ...Object.fromEntries(['minimum', 'maximum'].map((name) => [name, z.number().optional()])),
+    ...Object.fromEntries(['exclusiveMinimum', 'exclusiveMaximum', 'uniqueItems'].map((name) => [name, z.boolean().optional()])),
     ...copiedFields('x-kubernetes-preserve-unknown-fields', 'x-kubernetes-int-or-string', 'x-kubernetes-validations'),
     required: z.array(z.string()).optional(),
     enum: z.array(z.unknown()).optional(),

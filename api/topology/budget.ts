@@ -1,42 +1,32 @@
-/** Bounds the size of a class's expansion, and the processor time that it takes. */
+/** Bounds a class's expansion. The limits are fixed, so that a manifest is as valid on a busy computer as on an idle one. */
 import { runInNewContext } from 'node:vm';
 import { LIMITS } from '../limits.ts';
 import { isMap } from '../read/manifest-document.ts';
 import { Traced } from '../read/traced.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
-const inSeconds = ({ user, system }: NodeJS.CpuUsage): number => (user + system) / 1e6;
-
-const startSeconds = inSeconds(process.cpuUsage());
-const ofStart = (share: number): number => Math.min(Math.max(Number((share * startSeconds).toFixed(2)), 0.3), 3);
-
-/** Processor time for each stage of an expansion: as much as this process needed to start, so that a slow computer gets more. */
-const CPU_SECONDS = ofStart(1);
-
-/** Processor time for helm to render a class's templates. That is twice what the largest public classes need. */
-export const TEMPLATE_SECONDS = ofStart(2 / 3);
+/** Processor time for helm to render a class's templates. Real classes need a fraction of a second. */
+export const TEMPLATE_SECONDS = 10;
 
 export const TOO_LARGE: Wrong = {
   reason: 'Too long',
-  message: `the class expands to more than ${LIMITS.manifestBytes} bytes or ${LIMITS.yamlNodes} values, or takes too long to expand`,
-  expected: 'use fewer pools or patches, smaller values, or simpler patterns and rules',
+  message: `the class expands to more than ${LIMITS.manifestBytes} bytes or ${LIMITS.yamlNodes} values, or needs too many checks or patches`,
+  expected: 'use fewer pools or patches, smaller values, or simpler schemas',
 };
 
 /**
- * Returns the result of `work`; undefined if it needs more than CPU_SECONDS. Node can interrupt code only by the clock, so `work` starts
- * again with a longer timeout if the host was busy. It must therefore have no effects, and load no module.
+ * Returns the result of `work`, which must load no module. The timeout stops what no limit counts, such as loops in a CEL rule.
+ * @throws after the timeout, instead of returning a problem of the manifest, because the computer may only be busy
  */
-export const withinCpuLimit = <Result>(work: () => Result, timeoutSeconds = CPU_SECONDS): Result | undefined => {
-  const before = process.threadCpuUsage();
-  let result: Result | undefined;
+export const unlessStuck = <Result>(work: () => Result, timeoutSeconds = 30): Result => {
   try {
-    runInNewContext('run()', { run: () => (result = work()) }, { timeout: Math.ceil(timeoutSeconds * 1000) });
-    return result;
+    return runInNewContext('work()', { work }, { timeout: timeoutSeconds * 1000 });
   } catch (error) {
     if (Reflect.get(Object(error), 'code') !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
-    // Half of the limit is enough, because the garbage collector's threads use the rest.
-    const share = inSeconds(process.threadCpuUsage(before)) / CPU_SECONDS;
-    return share >= 0.5 ? undefined : withinCpuLimit(work, timeoutSeconds / Math.max(share, 0.1));
+    const advice = "try again when this computer is less busy, or simplify the class's rules and patches";
+    throw new Error(`the ClusterClass was not expanded within ${timeoutSeconds} s, though the manifest may be valid: ${advice}`, {
+      cause: error,
+    });
   }
 };
 

@@ -11,12 +11,13 @@ import { clusterClassSchema, topologySchema } from '../schema/cluster-class.ts';
 import { isUnset } from '../schema/fields.ts';
 import { toProblems } from '../schema/issues.ts';
 import { checkApiVersion } from '../validation/api-versions.ts';
+import { choose } from '../validation/suggestions.ts';
 import { notUsed } from '../validation/warning.ts';
 import { builtinsOf, nameMembers, type NamedMember } from './builtins.ts';
 import { TOO_LARGE } from './budget.ts';
 import { applyPatches, checkPatches, type TemplateSlot, type TemplateUse } from './patches.ts';
 import { checkHealthCheck, checkHolds, fieldOf } from './settings.ts';
-import { choose, readAllVariables } from './variables.ts';
+import { readAllVariables } from './variables.ts';
 import { instantiate, writeCluster, writeControlPlane, writeDeployment, writePool } from './write-objects.ts';
 
 /** Matches the kinds that only a class can use. */

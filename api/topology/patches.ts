@@ -5,7 +5,7 @@ import { readEmbeddedYaml } from '../read/embedded-yaml.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import type { Traced } from '../read/traced.ts';
 import type { Wrong } from '../validation/wrong.ts';
-import { createSizeLimit, withinCpuLimit } from './budget.ts';
+import { createSizeLimit, unlessStuck } from './budget.ts';
 import { applyOperation, readPointer } from './json-patch.ts';
 
 /** A place at which a class refers to a template. */
@@ -134,9 +134,10 @@ const planSteps = (patches: readonly Traced[], uses: readonly TemplateUse[]) => 
         const value = addJob(templateOf(operation), defined({ onlyIf: enabled }));
         steps.push({ use, patch, operation, ...defined({ enabled, value }) });
       }
+      if (steps.length > MOST_STEPS || jobs.length > 2 * MOST_STEPS) return undefined;
     }
   }
-  return steps.length > MOST_STEPS ? undefined : { steps, jobs };
+  return { steps, jobs };
 };
 
 /** Returns an operation's value, or why it has none. Returns neither if the operation is off, or if another template has failed. */
@@ -193,8 +194,8 @@ const applySteps = (steps: readonly Step[], uses: readonly TemplateUse[], render
 
 /** Applies a class's patches, in their order, to each use of its templates. Returns undefined if they pass the limits of budget.ts. */
 export const applyPatches = async (patches: Traced, uses: readonly TemplateUse[], render: RenderTemplates) => {
-  const plan = withinCpuLimit(() => planSteps(patches.items, uses));
+  const plan = unlessStuck(() => planSteps(patches.items, uses));
   if (plan === undefined) return undefined;
   const rendered = plan.jobs.length === 0 ? [] : await render(plan.jobs);
-  return withinCpuLimit(() => applySteps(plan.steps, uses, rendered));
+  return unlessStuck(() => applySteps(plan.steps, uses, rendered));
 };

@@ -24,3 +24,10 @@ export const findNearest = (
   const best = ranked[0];
   return best !== undefined && best.edits <= maxEdits ? best.name : undefined;
 };
+
+/** Returns advice for a name that is none of `names`. */
+export const choose = (name: string, names: readonly string[]): string => {
+  const nearest = findNearest(name, names);
+  if (nearest !== undefined) return `did you mean ${nearest}?`;
+  return names.length === 0 ? 'leave it out' : `use one of ${names.join(', ')}`;
+};

@@ -1,6 +1,7 @@
 import { hash } from '../../network/allocation.ts';
 import type { Resources } from '../pod-class.ts';
 import type { Expander } from '../../../api/autoscaler.ts';
+import { matchesGoPattern } from '../../../api/validation/go-patterns.ts';
 import type { AutoscalerSettings } from '../settings.ts';
 import { findGpu } from '../place/node-standing.ts';
 
@@ -34,7 +35,7 @@ const scores: Readonly<Record<Exclude<Expander, 'random'>, Score>> = {
   priority: ({ namespace, group }, { settings }) => {
     const name = `MachineDeployment/${namespace}/${group}`;
     const matching = Object.entries(settings.priorities).filter(([, patterns]) =>
-      patterns.some((pattern) => new RegExp(pattern).test(name)),
+      patterns.some((pattern) => matchesGoPattern(pattern, name) === true),
     );
     const highest = Math.max(...matching.map(([priority]) => Number(priority)));
     return highest < -1 || matching.length === 0 ? undefined : -highest;

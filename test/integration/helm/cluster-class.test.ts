@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
+import { renderTemplates } from '../../../activities/helm/render-templates.ts';
+import { createHelmRunner } from '../../../activities/helm/run-helm.ts';
 import { asInClusterApi, asParsedJson, type RenderTemplates } from '../../../api/go-template.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
 import { parseDocuments } from '../../../api/read/parse-manifest.ts';
@@ -12,11 +14,18 @@ beforeAll(async () => void (await findHelm()), 600_000);
 
 const manifest = readFileSync(new URL('../../fixtures/cluster-class.yaml', import.meta.url), 'utf8');
 
+const endless = '{{ range until 99999 }}{{ range until 99999 }}{{ end }}{{ end }}';
+
+/** Has a lower limit than the CLI, because the endless template uses all of it. */
+const renderBriefly: RenderTemplates = (jobs) =>
+  renderTemplates(createHelmRunner(findHelm), jobs, { cpuSeconds: 0.5, signal: new AbortController().signal });
+
 const runs = new Map<string, ReturnType<RenderTemplates>>();
 
 /** Runs helm once for equal jobs, because most tests change no template. */
 const render: RenderTemplates = async (jobs) => {
-  const run = runs.get(JSON.stringify(jobs)) ?? renderWithHelm(jobs);
+  const run =
+    runs.get(JSON.stringify(jobs)) ?? (jobs.some(({ template }) => template.includes(endless)) ? renderBriefly : renderWithHelm)(jobs);
   runs.set(JSON.stringify(jobs), run);
   return run;
 };
@@ -105,7 +114,6 @@ const nested = (depth: number): object =>
 test.for([
   ['defaults in defaults', nested(5)],
   ['a long default for each item', { default: times(30, {}), items: { properties: { text: { default: 'x'.repeat(100_000) } } } }],
-  ['a pattern that backtracks', { default: `${'a'.repeat(50)}!`, pattern: '^(a+)+$' }],
 ] as const)('a variable with %s is refused', async ([, schema]) => {
   const result = await read(manifest.replace('{type: string, default: red, pattern: "^[a-z]+$"}', () => JSON.stringify(schema)));
   expect(result.ok ? [] : result.problems).toContainEqual(expect.objectContaining({ path: 'spec.variables', reason: 'Too long' }));
@@ -140,7 +148,7 @@ test.for([
   [level, '{{ .logging.level }}', 'must be a string'],
   [level, '{{ shout .team }}', 'function "shout" not defined'],
   [level, '{{ randAlpha 5 }}', 'a class has no function randAlpha'],
-  [level, '{{ range until 99999 }}{{ range until 99999 }}{{ end }}{{ end }}', 'the templates together may use'],
+  [level, endless, 'the templates together may use'],
   [level, '{{ repeat 2000000000 .team }}', 'the templates together may use'],
   ['variable: team', 'variable: "team[0"', 'is no path of a variable'],
   ['name: team\n', 'name: te.am\n', 'has a dot'],

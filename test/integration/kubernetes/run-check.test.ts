@@ -95,6 +95,6 @@ test('a check does not pass if its last page does not arrive in time', async () 
 
 test('an expression that would block the worker is interrupted', async () => {
   const { run } = await serve((response) => response.end(page([volume('a', `${'a'.repeat(34)}!`)])));
-  const expression = 'object.status.robustness.matches("^(a+)+$")';
+  const expression = `${'object.status.robustness.split("").all(x, '.repeat(7)}true${')'.repeat(7)}`;
   expect(await run({}, { expression })).toEqual([expect.stringContaining('the expression takes more than 1 s')]);
 });

@@ -67,10 +67,10 @@ describe('ClusterAutoscaler', () => {
     ],
     ['a range whose minimum exceeds its maximum', { coresTotal: '64:2' }, 'spec.coresTotal', 'write "2:64"'],
     [
-      'a priority pattern with regular expression flags',
-      { priorities: { '10': ['(?i)spot'] } },
-      'spec.priorities.10[0]',
-      'write both cases of a letter, such as "[Ss]pot"',
+      'a priority pattern that only JavaScript can read',
+      { priorities: { '10': ['(?i)spot', '\\u0041'] } },
+      'spec.priorities.10[1]',
+      "use Go's syntax (RE2)",
     ],
     [
       'a threshold written as a percentage',

@@ -77,7 +77,7 @@ describe('evaluation of an expression', () => {
     'has(object.status.readyReplicas) && !has(object.status.unavailableReplicas)',
     'object.status.conditions.exists(c, c.status == "True" && c.type == "Available")',
     'object.status.conditions.all(c, has(c.type)) && size(object.status.conditions.filter(c, has(c.status))) == 1',
-    'object.metadata.name.startsWith("web") && object.metadata.name.matches("-[0-9]$") && object.metadata.name.replace("-", "") == "web1"',
+    'object.metadata.name.startsWith("web") && object.metadata.name.matches("(?i)B-[[:digit:]]$") && object.metadata.name.replace("-", "") == "web1"',
     'object.metadata.labels["example.com/tier"] in ["db", "cache"] && object.metadata.labels.all(key, key != "")',
     'object.status.?unavailableReplicas.orValue(0) == 0 && object.?status.?readyReplicas.orValue(0) == 2',
   ])('%s is accepted and true', (text) => {

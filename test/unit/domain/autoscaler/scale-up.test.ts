@@ -173,6 +173,7 @@ describe('which node group the autoscaler grows', () => {
   test.each<readonly [string, Partial<AutoscalerInput['settings']>, Readonly<Record<string, number>>]>([
     ['least-waste', {}, { small: 1 }],
     ['most-pods, then least-nodes', { expander: ['most-pods', 'least-nodes', 'priority'], priorities: { 10: ['large'] } }, { large: 1 }],
+    ["priority, in Go's syntax", { expander: ['priority'], priorities: { 10: ['large'], 20: ['(?i)SMALL\\z'] } }, { small: 1 }],
     ['priority', { expander: ['priority'], priorities: { 10: ['/large$'], 20: ['default/small'] } }, { small: 1 }],
     ['price', { expander: ['price'], prices: { large: 0.1, small: 5 } }, { large: 1 }],
   ])('the autoscaler chooses a node group with the expander %s', (_what, settings, nodes) => {
