@@ -20,7 +20,7 @@ import type { HostFate } from '../../domain/remediation/host-fate.ts';
  * has its own task queues, so a worker never gets tasks of an older generation. Instead it restarts the workflows of that generation's
  * clusters from their recorded state (docs/adr/0014-new-versions-restart-workflows.md).
  */
-export const workflowGeneration = 20;
+export const workflowGeneration = 21;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 
