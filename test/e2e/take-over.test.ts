@@ -16,6 +16,7 @@ const releases = [
   ['8bf4e5a', shared, '*/30 * * * *', 8, 'v1.34.4'],
   ['8f7c8551', [...shared, 'mended'], '0 3 * * *', 6, 'v1.34.4'],
   ['244a7d0f', [...shared, 'mended', 'guarded'], '0 3 * * *', 6, 'v1.37.3'],
+  ['d916cd7a', [...shared, 'mended', 'guarded', 'early', 'late'], '0 3 * * *', 6, 'v1.37.3'],
 ] as const;
 
 /** `npm test` opens the oldest and the newest installation, and the full run all. */
@@ -26,6 +27,7 @@ let installation: Installation;
 const succeed = (...args: readonly string[]): Promise<string> => installation.succeed(args);
 const machines = async (cluster: string): Promise<readonly string[]> =>
   (await succeed('get', 'machines', '--cluster', cluster, '-o', 'name')).trim().split('\n').toSorted();
+const fleetStatus = async (): Promise<unknown> => JSON.parse((await installation.run(['status', 'fleet', 'shop', '-o', 'json'])).stdout);
 
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') note(`evidence of "${task.name}": ${await saveEvidence(installation)}`);
@@ -58,6 +60,14 @@ describe.each(opened)(
         .join(', ');
       expect(told).toContain(`taken over from an older version: ${names}`);
       expect(told).not.toContain('was not taken over');
+    });
+
+    test('after an upgrade of Slipway, the old manifest still conflicts with the replicas that `scale` has set', async () => {
+      const example = readFileSync(new URL('../../examples/in-memory.yaml', import.meta.url), 'utf8');
+      const [version = ''] = /v1\.\d+\.\d+/.exec(await succeed('get', 'machines', '--cluster', 'rested', '-o', 'wide')) ?? [];
+      const stdin = example.replaceAll('in-memory', 'rested').replaceAll(/v1\.\d+\.\d+/g, version);
+      const { stderr } = await installation.run(['plan', '-f', '-'], { stdin });
+      expect(stderr).toMatch(/replicas: 4 → 3: \S+ set 4 since the last apply/);
     });
 
     test('after an upgrade of Slipway, an idle cluster keeps its replicas, backups and backup schedule, and can be scaled', async () => {
@@ -118,6 +128,22 @@ describe.each(opened)(
         await installation.succeed(['apply', '-f', '-', '--yes'], { stdin: manifest.replace('secretsKey: 2', 'secretsKey: 3') });
         expect(await succeed('rollout', 'history', `cluster/${cluster}`)).toContain('secretsKey: 2 → 3');
         expect(await machines(cluster)).toEqual(before);
+      },
+    );
+
+    test.each(clusters.filter((name) => name === 'late'))(
+      'after an upgrade of Slipway, a fleet whose wave waits for approval can be completed, and its manifests are then unchanged',
+      async (cluster) => {
+        const [early, before] = [await machines('early'), await machines(cluster)];
+        expect(await fleetStatus()).toMatchObject({ phase: 'WaitingForApproval' });
+        await succeed('approve', 'fleet', 'shop', '--wave', 'late', '--reason', 'looked at');
+        await expect.poll(fleetStatus, { timeout: 120_000, interval: 1_000 }).toMatchObject({ phase: 'Succeeded' });
+        const after = await machines(cluster);
+        expect(after).toEqual(expect.arrayContaining([...before]));
+        expect(after.filter((name) => name.includes('-md-0-'))).toHaveLength(4);
+        expect(await machines('early')).toEqual(early);
+        const folder = join(import.meta.dirname, `../fixtures/releases/${release}-fleet`);
+        expect(await succeed('plan', '-f', folder)).toContain('nothing to do');
       },
     );
 
