@@ -33,6 +33,10 @@ const full = isFull ? ['test/full/**/*.test.ts'] : [];
 const withOwnModules = ['host', 'apply-hosts', 'jump-host'].map((name) => `test/integration/cli/${name}.test.ts`);
 /** Workflow tests that only `npm run test:full` runs, because they are slow. */
 const slowWorkflowTests = ['test/workflow/full/**', 'test/workflow/fault-matrix/**'];
+const withTemporal = ['test/workflow/bundle-once.ts', 'test/workflow/one-server.ts'];
+/** Rewrites the stored histories. Its project exists only for its script, so that a plain `vitest` changes no file. */
+const recorder = 'test/workflow/stored-histories/record.test.ts';
+const isRecording = process.env['npm_lifecycle_event'] === 'record:histories';
 
 /**
  * Projects by what surrounds their tests: unit (nothing), integration (disks, sockets and processes of this machine),
@@ -50,8 +54,8 @@ export default defineConfig({
         test: {
           name: 'workflow',
           include: ['test/workflow/**/*.test.ts'],
-          exclude: isFull ? [] : slowWorkflowTests,
-          globalSetup: ['test/workflow/bundle-once.ts', 'test/workflow/one-server.ts'],
+          exclude: [recorder, ...(isFull ? [] : slowWorkflowTests)],
+          globalSetup: withTemporal,
           // More workers than cores, because these tests mostly wait for Temporal.
           maxWorkers: 4,
           // The worker is a native module: it does not survive in a thread that is torn down.
@@ -78,6 +82,7 @@ export default defineConfig({
           expect: { poll: { timeout: 10 * MINUTE } },
         },
       },
+      ...(isRecording ? [{ test: { name: 'record', include: [recorder], globalSetup: withTemporal, ...native, ...patient } }] : []),
       { test: { name: 'conformance', include: ['test/conformance/*.test.ts'], testTimeout: 120 * MINUTE, hookTimeout: 10 * MINUTE } },
     ],
   },

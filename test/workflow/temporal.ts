@@ -140,7 +140,7 @@ function ignoreEnded(error: unknown): void {
 let isInstalled = false;
 
 /** Installs the Temporal runtime once per process. It logs only errors, because tests make workflow tasks fail on purpose. */
-function installRuntime(): void {
+export function installRuntime(): void {
   if (isInstalled) return;
   isInstalled = true;
   const filter = { core: 'ERROR', other: 'ERROR' } as const;

@@ -1,0 +1,165 @@
+/** `npm run record:histories` runs this file, and `npm test` does not. It sends only commands, so it knows no step's input. */
+import { mkdir } from 'node:fs/promises';
+import { historyToJSON } from '@temporalio/common/proto-utils';
+import { expect, onTestFinished, test } from 'vitest';
+import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
+import type { DesiredCluster } from '../../../api/desired-cluster.ts';
+import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
+import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
+import { sealText } from '../../../api/secrets/sealed-text.ts';
+import { fetchFleet, sendToFleet } from '../../../cli/fleet/ask-fleet.ts';
+import { mapOwners } from '../../../domain/state/owner.ts';
+import { startPool } from '../../../workers/pools.ts';
+import { workflowGeneration, workflowTypes } from '../../../workflows/contracts/contracts.ts';
+import { fleetWorkflowId } from '../../../workflows/contracts/messages.ts';
+import { startChartRepository } from '../../chart-repository.ts';
+import { lendHost } from '../../integration/hosts/support/lent-host.ts';
+import { fileCloud } from '../../integration/provisioner/file-cloud.ts';
+import { poolOf } from '../../integration/provisioner/pool-of.ts';
+import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
+import { ofVersion } from '../agreed-plan.ts';
+import { isBlocked, namesOf, operationOf } from '../cluster-fixture.ts';
+import { createFakeWorld } from '../fake-activities.ts';
+import { fetchHistories, isNewPath, replay } from '../replay-histories.ts';
+import { simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
+import { unlessItHangs } from '../simulator-calls.ts';
+import { sessionOf } from '../temporal.ts';
+import { useClusters } from '../use-clusters.ts';
+import { anonymize } from './anonymize.ts';
+import { brokenReplayAdvice, readArchive, writeArchive } from './archive.ts';
+
+const { env, apply, ask, handleOf, send, startSimulation, startWithCluster, until, untilEnded } = useClusters();
+const actor = 'tester';
+
+test('records the histories of the current workflow generation', async () => {
+  const before = readArchive();
+  const failures = before.generation === workflowGeneration ? await replay(before.histories) : [];
+  expect(failures, `Nothing was recorded. ${brokenReplayAdvice}`).toEqual([]);
+  await changeHostImage('imaged');
+  {
+    await using world = await startSimulation(1000);
+    await Promise.all([upgrade, configure, repair, recover, orderHost, rollOutFleet].map((run) => run(world, run.name.toLowerCase())));
+  }
+  const histories = (await fetchHistories(env()))
+    .filter(isNewPath)
+    .map(({ workflowId, history }) => ({ workflowId, history: JSON.parse(historyToJSON(history)) }));
+  writeArchive({ generation: workflowGeneration, histories }, anonymize);
+  expect(await replay(readArchive().histories)).toEqual([]);
+});
+
+/** Waits until the operation that a command has started succeeds, and returns the cluster's state. */
+async function succeed(name: string, accepted: Promise<{ readonly operationId: string }>) {
+  const state = await untilEnded(name, (await accepted).operationId);
+  expect(operationOf(state)).toMatchObject({ phase: 'Succeeded' });
+  return state;
+}
+
+async function upgrade(world: SimulatedWorld, name: string): Promise<void> {
+  const change = (version: string) => succeed(name, world.apply(ofVersion(simulatedDesired(name, 1, 1), version)));
+  const { identity } = await change(releaseBefore);
+  await change(newestRelease);
+  // Without a free machine, the next upgrade happens in place.
+  await world.call('control/setFreeMachines', { cluster: identity.uid, count: 0 });
+  await change(newestRelease.replace(/\d+$/, (patch) => String(Number(patch) + 1)));
+}
+
+async function configure(world: SimulatedWorld, name: string): Promise<void> {
+  const repository = await startChartRepository([{ version: '1.0.0' }]);
+  onTestFinished(repository.stop);
+  const plain = simulatedDesired(name, 1, 1);
+  const controlPlane = { ...plain.controlPlane, safeguards: { secretsEncryption: true } } as const;
+  const objects = [{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec: { replicas: 0 } }];
+  const content = { sealed: sealText((await ask('describeInstallation')).sealingKey, JSON.stringify(objects), 'manifest') };
+  const first: DesiredCluster = {
+    ...plain,
+    controlPlane,
+    helmReleases: [{ name, releaseName: name, namespace: name, repoURL: repository.url, chartName: 'probe', options: {} }],
+    resourceSets: [{ name, strategy: 'ApplyOnce', resources: [{ kind: 'ConfigMap', name, content }] }],
+  };
+  const machineMetadata = { labels: { 'node.cluster.x-k8s.io/rack': 'a' }, annotations: {} };
+  const second: DesiredCluster = {
+    ...plain,
+    controlPlane: { ...controlPlane, secretsKey: 2, machineMetadata },
+    remediation: { problemDetector: { monitors: [] } },
+    egress: { registries: [] },
+    oidc: { ...OIDC_DEFAULTS, issuerURL: 'https://login.test', clientID: 'kubectl' },
+  };
+  for (const desired of [first, second]) await succeed(name, world.apply(desired));
+}
+
+async function repair(world: SimulatedWorld, name: string): Promise<void> {
+  const state = await succeed(name, world.apply(simulatedDesired(name, 1, 2)));
+  const [machine = ''] = namesOf(state, 'worker');
+  await succeed(name, send(name, 'remediate', { machine, rung: 'restart' }));
+  await succeed(name, send(name, 'patch', { machines: [machine] }));
+  await succeed(name, send(name, 'renewCertificates', {}));
+  await succeed(name, send(name, 'defragmentEtcd', {}));
+  const desired = simulatedDesired(name, 1, 3);
+  await ask('planCluster', { cluster: name, command: 'apply', request: { desired } });
+  await world.fail(state.identity.uid, 'kubeadm/preflight', 'the disk is full');
+  await world.apply(desired);
+  await until(name, isBlocked);
+  await succeed(name, send(name, 'resume', { how: 'abort' }));
+}
+
+async function recover(world: SimulatedWorld, name: string): Promise<void> {
+  const state = await succeed(name, world.apply(simulatedDesired(name, 3, 0)));
+  const { uid } = state.identity;
+  const { id } = (await ask(workflowTypes.backup, { cluster: name, origin: 'manual', actor })).backup;
+  for (const machine of namesOf(state, 'control-plane').slice(1)) await world.power(uid, machine, false);
+  await succeed(name, send(name, 'recover', { backup: await ask('checkBackup', { cluster: name, uid, id }) }));
+  const { checked } = await ask('checkSource', { name: 'copy', from: name, id });
+  await succeed('copy', ask(workflowTypes.recoverOnto, { name: 'copy', checked, allowClone: true, changes: [], actor }));
+}
+
+async function orderHost(world: SimulatedWorld, name: string): Promise<void> {
+  const cluster = (await succeed(name, world.apply(simulatedDesired(name, 1, 0)))).identity;
+  const [inventory, cloud] = await Promise.all([world.openInventory(), temporaryDirectory()]);
+  const { pools } = inventory;
+  await mkdir(`${cloud}/machines`);
+  const spec = { hash: name, role: 'worker', parameters: {} } as const;
+  const order = { id: `${name}-1`, pool: name, slot: 0, cluster, spec, phase: 'ordered', orderedAt: 0 } as const;
+  await pools.saveOrder(order);
+  await pools.addUse(name, cluster);
+  const { hostKey, login } = await pools.ensureKeys(order);
+  const { port } = await lendHost({ hostKey, authorizedKey: login.publicKey });
+  const variables = Object.entries({ CLOUD: cloud, PORT: String(port) }).map(([key, value]) => ({ name: key, value }));
+  await pools.save({ ...poolOf(fileCloud, { env: variables, minMachines: 1 }), name });
+  await startPool(env().client.workflow, name);
+  await expect.poll(async () => (await pools.list())[0]?.orders[0]?.phase).toBe('ready');
+  await send(name, 'delete', {});
+  await handleOf(name).result();
+  await untilCleanedUp(inventory, cluster, unlessItHangs());
+  await pools.remove(name);
+  await env().client.workflow.getHandle(`pool/${name}`).result();
+}
+
+async function rollOutFleet(_world: SimulatedWorld, fleet: string): Promise<void> {
+  const [session, names] = [sessionOf(env()), ['early', 'late']];
+  const admitted = await ask('admitClusters', { manifests: names.map((name) => simulatedDesired(name, 1, 0)) });
+  const members = admitted.map(({ desired, placement }) => ({
+    identity: { ...placement, name: desired.name },
+    change: { desired, hash: '' },
+  }));
+  const waves = names.map((name) => ({ name, clusters: [name], maxConcurrency: 1, soakMs: 1, approval: name === 'late' }));
+  await sendToFleet(session, fleet, 'apply', { actor, onFailure: 'block', fleet: { name: fleet, waves }, members });
+  await expect.poll(async () => (await fetchFleet(session, fleet)).phase, { interval: 1000 }).toBe('WaitingForApproval');
+  await sendToFleet(session, fleet, 'approve', { actor, wave: 'late' });
+  await env().client.workflow.getHandle(fleetWorkflowId(fleet)).result();
+}
+
+/** Uses fake activities, because the simulator's machines have no images. */
+async function changeHostImage(name: string): Promise<void> {
+  const hostImage = { url: 'http://images.test', commit: 'b'.repeat(64), timeoutMs: 60_000 };
+  let running = { commit: 'a'.repeat(64), isTrial: false, bootId: '' };
+  const changeImage = async ({ part }: { readonly part: string }) => {
+    if (part === 'boot' || part === 'keep') running = { ...running, commit: hostImage.commit, isTrial: part === 'boot' };
+    return running;
+  };
+  await using world = await startWithCluster(name, 1, 1, {
+    world: createFakeWorld({ host: { changeImage, waitForKubelet: async () => ({}) } }),
+  });
+  await succeed(name, apply(mapOwners(world.created.desired, (owner) => ({ ...owner, hostImage }))));
+  await send(name, 'delete', {});
+  await handleOf(name).result();
+}
