@@ -68,8 +68,9 @@ function clusterRows(progress: Progress): readonly TreeNode[] {
   const operation = currentOperation(state, progress.operation);
   const shown = shownSteps(state, operation);
   const own = operation === undefined ? [] : holdUpRows(operation, progress);
-  if (operation !== undefined && hasStage(operation, 'host patches'))
+  if (operation !== undefined && hasStage(operation, 'host patches')) {
     return [...failureRows(progress), ...own, ...patchRows(operation, shown, progress)];
+  }
   const steps = new Map(shown.filter((step) => step.state !== 'Done').map((step) => [step.machine, step]));
   // If the planner gives several reasons why a Machine waits, the progress tree shows only the first.
   const plan = planSteps(state);

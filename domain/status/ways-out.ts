@@ -94,8 +94,9 @@ export function nextForCancelled(state: ClusterState, operation: Operation): rea
   const cluster = state.identity.name;
   const goOn = commandsToGoOn(state, operation);
   const apply = 'slipway apply -f FILE   (the same manifest again: continues the operation)';
-  if (operationKind(operation).waysOut.undo && refuseProtected(state) === undefined)
+  if (operationKind(operation).waysOut.undo && refuseProtected(state) === undefined) {
     return [apply, `slipway delete cluster ${cluster}   (removes everything)`];
+  }
   const isMeant = chooseOperation(state, { how: 'abort', actor }) === operation;
   const abort = `slipway resume ${isMeant ? `cluster ${cluster}` : `operation ${operation.id}`} --abort   (restores the earlier specification)`;
   return [...(goOn.length > 0 ? goOn : [apply]), ...(isAbortAccepted(state, operation) ? [abort] : [])];
