@@ -157,6 +157,7 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
       ? cordonMarked(unschedulable ? node : { ...node, taints: withoutTaint(node.taints) }, unschedulable)
       : { ...node, unschedulable },
   ),
+  markNotReady: onNode((node) => ({ ...node, ready: 'Unknown' })),
   taintBreakfix: onNode((node) => ({ ...node, taints: [...withoutTaint(node.taints), breakfixTaint] })),
   declareOutOfService: onNode((node) => ({ ...node, outOfService: true })),
   deleteNode: throughApi((cluster, { node }) => done({ ...cluster, nodes: cluster.nodes.filter(({ name }) => name !== node) })),

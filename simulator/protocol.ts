@@ -149,6 +149,7 @@ const requests = {
   updateNode: z.object({ ...node, labels, annotations: labels, taints: z.array(taint).exactOptional() }),
   /** Cordons or uncordons a Node, like kubectl. With `marked`, uncordons the Node only if Slipway cordoned it. */
   cordonNode: z.object({ ...node, unschedulable: z.boolean(), marked: z.boolean().exactOptional() }),
+  markNotReady: z.object(node),
   taintBreakfix: z.object(node),
   declareOutOfService: z.object(node),
   deleteNode: z.object(node),

@@ -12,6 +12,8 @@ import { createBackupScheduleActivities } from '../activities/backup/backup-sche
 import { createBootstrapActivities } from '../activities/kubeadm/bootstrap-activities.ts';
 import { byProvider } from '../activities/providers/by-provider.ts';
 import { createCertificateActivities } from '../activities/pki/certificate-activities.ts';
+import { createReuseActivities } from '../activities/recovery/reuse-activities.ts';
+import { createSurveyActivities } from '../activities/recovery/survey-activities.ts';
 import { createCommandActivities } from '../activities/temporal/command-activities.ts';
 import { createDefragmentActivities } from '../activities/etcd/defragment-activities.ts';
 import { createDetectorActivities } from '../activities/remediation/detector-activities.ts';
@@ -145,6 +147,7 @@ export async function composeActivities({ config, client }: { readonly config: W
   const local = {
     ...createRecordActivities(services, createStepLookup(client.workflow)),
     ...createRecoveryRequestActivities(services),
+    ...createSurveyActivities(services),
     ...createRecoverOntoActivities({
       ...services,
       inventory: hosts.inventory,
@@ -241,6 +244,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createHelmActivities({ ...services, apiClients }),
     ...createSecretsKeyActivities(services),
     ...createRecoveryActivities(services),
+    ...createReuseActivities(services),
     ...createBackupActivities({ ...services, ...hosts }, workerVersion),
   };
   const prober = createProber({ ...hosts, records, now });

@@ -12,6 +12,8 @@ export { poolWorkflow } from './pool/pool.ts';
 export { planCluster } from './requests/plan-cluster.ts';
 export { recoverLostCluster } from './cluster/recover-lost-cluster.ts';
 export { recoverOntoNew } from './cluster/recover-onto-new.ts';
+export { removeFormerData, resetMachine } from './steps/reuse-machine.ts';
+export { surveyRecovery } from './cluster/survey-recovery.ts';
 export { restoreControlPlane, stopControlPlane } from './steps/restore-control-plane.ts';
 export { reinstallHost } from './hosts/reinstall-host.ts';
 export { restartMachine } from './steps/restart-machine.ts';

@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { readUpTo } from '../../api/read/read-up-to.ts';
 import type { BackupManifest, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
+import { specificationThatRan } from '../../domain/recovery/restorable.ts';
 import type { ClusterRevision } from '../store/cluster-revisions.ts';
 import { parseJson } from '../store/store-json.ts';
 import { secretsSchema, revisionsSchema } from './backup-schemas.ts';
@@ -86,4 +88,11 @@ async function checkSnapshot(
   if (!hasHash || !hash.digest().equals(Buffer.concat(appended))) {
     throw new BackupDamagedError(options.where, "the snapshot does not match etcd's own hash");
   }
+}
+
+export function specificationToRestore({ manifest, revisions }: ReadBackup): DesiredCluster {
+  return specificationThatRan(
+    manifest,
+    revisions.toSorted((a, b) => a.revision - b.revision).map(({ desired }) => desired),
+  );
 }

@@ -68,7 +68,8 @@ export async function addHost({
   const matched = moved === undefined ? first : matchHost({ ...described, name: moved.name }, entries);
   if ('refused' in matched) return matched;
   const { known } = matched;
-  const refused = checkHostKey(presented, { where, known: known?.host, given: described.hostKey, trustOnFirstUse });
+  const isInUse = known?.claim !== undefined && known.host.address === address;
+  const refused = checkHostKey(presented, { where, known: known?.host, given: described.hostKey, trustOnFirstUse, isInUse });
   if (refused !== undefined) return { refused };
   const host: Host = { ...matched.host, hostKey: presented.publicLine, ...defined({ ordered }) };
   const isMoved = known !== undefined && (known.host.address !== address || known.host.port !== port);

@@ -16,6 +16,8 @@ type Expectation = {
   /** The host key that the user expects: a fingerprint or a public key line. */
   readonly given: string | undefined;
   readonly trustOnFirstUse: boolean;
+  /** True if a cluster uses the known host at this address. */
+  readonly isInUse?: boolean;
   /** The flag that gives the fingerprint. Defaults to --fingerprint. */
   readonly flag?: string;
 };
@@ -26,14 +28,17 @@ type Expectation = {
  */
 export function checkHostKey(
   { fingerprint }: FoundHostKey,
-  { where, known, given, trustOnFirstUse, flag = '--fingerprint' }: Expectation,
+  { where, known, given, trustOnFirstUse, isInUse = false, flag = '--fingerprint' }: Expectation,
 ): HostRefusal | undefined {
   const pinned = known === undefined ? undefined : parsePinnedHostKey(known.hostKey).fingerprint;
   if (known !== undefined && pinned !== fingerprint) {
+    // A host in use cannot be removed and added again, so the fingerprint of its new system confirms the change.
+    if (isInUse && given === fingerprint) return undefined;
+    const reinstalled = isInUse ? `repeat the command with ${flag} ${fingerprint}` : `slipway host remove ${known.name}, then add it again`;
     return {
       kind: 'unfit',
       what: `${where} shows a different host key than host ${known.name} had when it was added: expected ${pinned}, got ${fingerprint}. Another machine may be impersonating it`,
-      next: [`compare on the host itself: ${onHost}`, `if it was reinstalled: slipway host remove ${known.name}, then add it again`],
+      next: [`compare on the host itself: ${onHost}`, `if it was reinstalled: ${reinstalled}`],
     };
   }
   if (known !== undefined && given !== undefined && hasHadKey(known, given)) return undefined;

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { KubeadmOptions } from '../../domain/kubeadm/kubeadm-options.ts';
 import { judgeLastWords } from '../../domain/kubeadm/last-words.ts';
+import type { Restore } from '../../domain/kubeadm/restore-data.ts';
 import { nothingUndone, stageNames, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { writeKubeletCredential } from './kubelet-credential.ts';
 import { createKnownSecretFilter } from '../store/known-secrets.ts';
@@ -30,7 +31,7 @@ type KubeadmRun = (MachineTask & CommandTask) & {
   readonly options: KubeadmOptions;
   /** Role and cluster specification for kubeadm's input files. A retry does not rewrite the files once kubeadm has started. */
   readonly data?: Pick<BootstrapData, 'role' | 'desired'>;
-  readonly backup?: string;
+  readonly restore?: Restore;
 };
 
 /** The Machine was not reset, because only a command of the manifest failed. `failed` says whether it ran before or after kubeadm. */
@@ -56,7 +57,7 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
      * @throws SettingRefusedError if a program rejects a setting of the manifest, so that a retry cannot help
      */
     async runKubeadm(task: KubeadmRun): Promise<void> {
-      const { machine, stage, options, data, backup } = task;
+      const { machine, stage, options, data, restore } = task;
       const generation = attemptGeneration(task);
       const command = stageNames[stage];
       const [target, signal] = [sshTarget(task), cancellationSignal()];
@@ -75,7 +76,7 @@ export function createBootstrapActivities(deps: BootstrapDataSources) {
         if (waitsForKubelet.test(said)) reportProgress({ phase: command, waitingFor: withoutSecrets(problem).slice(0, 300) });
       };
       const result = await whileWatchingKubelet({ ...kubelet, onProblem }, () =>
-        bootstrapper.run(target, { stage, machine, options, generation, ...defined({ backup }) }, { signal, onOutput }),
+        bootstrapper.run(target, { stage, machine, options, generation, ...defined({ restore }) }, { signal, onOutput }),
       );
       if (result.exitCode !== 0) {
         const words = judgeLastWords(withoutSecrets(result.stderr));

@@ -2,6 +2,7 @@ import { createHash, randomUUID, X509Certificate } from 'node:crypto';
 import { noSourcesExitCode, readUpdates } from '../../domain/hosts/system-updates.ts';
 import { findUpdatesScript, installUpdatesScript } from '../../domain/hosts/system/linux.ts';
 import { printCertificatesScripts, renewalScript } from '../../domain/kubeadm/certificate-scripts.ts';
+import { removeFormerDataScript, reuseScript } from '../../domain/kubeadm/reuse-machine.ts';
 import { loadedWithinSeconds, waitForReloadScript } from '../../domain/kubeadm/wait-for-api-server.ts';
 import { bootstrapFolder, encryptionConfigPath, uploadKubeconfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
@@ -81,6 +82,11 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
     },
     stopApiServer: (target, signal) => runner.run(target, stopApiServerScript, { signal, timeoutMs: stopTimeoutMs }),
     stopControlPlane: (target, signal) => runner.run(target, stopControlPlaneScript, { signal, timeoutMs: stopTimeoutMs }),
+    async resetForReuse(target, { generation, ...reuse }, options) {
+      const command = { operation: `reuse-${reuse.step}`, generation, script: reuseScript(reuse), ...kubeadmLimits() };
+      return runner.runDurable(target, { ...command, undoes: Object.values(operations) }, options);
+    },
+    removeFormerData: (target, signal) => runner.run(target, removeFormerDataScript, { signal, timeoutMs: stopTimeoutMs }),
     async restartServices(target, generation, signal) {
       // Each requested restart gets a unique command name, because a Machine skips a command whose name has already succeeded there.
       const operation = `restart-services-${Math.floor(generation / 1000)}`;

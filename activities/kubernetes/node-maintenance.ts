@@ -106,6 +106,29 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
       return timeAdded.getTime();
     },
 
+    async markNotReady(access, node, signal) {
+      const clients = await clientsOf(access);
+      const found = await ifThere(clients.core(signal).readNode({ name: node }));
+      const index = found?.status?.conditions?.findIndex(({ type }) => type === 'Ready') ?? -1;
+      if (index === -1) return;
+      const path = `/status/conditions/${index}`;
+      const value = {
+        type: 'Ready',
+        status: 'Unknown',
+        reason: 'NodeStatusUnknown',
+        message: 'Slipway has stopped the kubelet.',
+        lastTransitionTime: new Date(),
+      };
+      await clients.core(signal).patchNodeStatus({
+        name: node,
+        body: [
+          { op: 'test', path: `${path}/type`, value: 'Ready' },
+          { op: 'replace', path, value },
+        ],
+      });
+      await releaseLeases(clients, node, signal);
+    },
+
     async taintBreakfix(access, node, signal) {
       await changeNode(access, node, signal, addTaint(breakfixTaint));
     },
@@ -137,15 +160,19 @@ export function createNodeMaintenance(clientsOf: ReturnType<typeof createApiClie
     async deleteNode(access, node, signal) {
       const clients = await clientsOf(access);
       await ifThere(clients.core(signal).deleteNode({ name: node }), goneOrChanged);
-      await Promise.all(leaderLeases.map((lease) => ifThere(releaseLease(clients, { lease, node, signal }), goneOrChanged)));
+      await releaseLeases(clients, node, signal);
     },
   };
 }
 
 const leaderLeases = ['kube-controller-manager', 'kube-scheduler'] as const;
 
+async function releaseLeases(clients: ApiClients, node: string, signal: AbortSignal): Promise<void> {
+  await Promise.all(leaderLeases.map((lease) => ifThere(releaseLease(clients, { lease, node, signal }), goneOrChanged)));
+}
+
 /**
- * Releases a leader-election Lease that a process on a deleted Node holds. Otherwise the cluster would have no controller manager or
+ * Releases a leader-election Lease that a process on a stopped Node holds. Otherwise the cluster would have no controller manager or
  * scheduler for 15 s, until the Lease expires.
  */
 async function releaseLease(

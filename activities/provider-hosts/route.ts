@@ -6,6 +6,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { anyHost, servingHost } from '../../domain/state/serving-host.ts';
 import type { createAdoptActivities } from '../adopt/adopt-activities.ts';
 import { readBackup } from '../backup/read-backup.ts';
+import { createSurveyActivities } from '../recovery/survey-activities.ts';
 import type { createObserveActivities } from '../watch/observe-activities.ts';
 import type { createPlanActivities } from '../watch/plan-activities.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
@@ -29,6 +30,7 @@ type Activities = Pick<
   ReturnType<typeof createObserveActivities> &
   ReturnType<typeof createAdoptActivities> &
   ReturnType<typeof createSeedActivities> &
+  ReturnType<typeof createSurveyActivities> &
   ReturnType<typeof createSupportActivities>;
 type Name = keyof Activities;
 type Input<N extends Name> = Parameters<Activities[N]>[0];
@@ -158,6 +160,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     findAdoptableCluster: async (request) =>
       on(hasOthers(await listHosts()) ? await hostOf(request.name) : own, 'findAdoptableCluster', request),
     observePlanFacts: async (request) => on(await hostAt(request.cluster, request.allocation), 'observePlanFacts', request),
+    surveyCluster: async (request) => on(await hostAt(request.cluster, request.allocation), 'surveyCluster', request),
     findNodeDrift: async (request) => on(await hostAt(request.cluster, request.allocation), 'findNodeDrift', request),
     findBlockingBudgets: async (request) => on(await hostAt(request.cluster, request.allocation), 'findBlockingBudgets', request),
     checkEncryptionChange: async (request) => on(await hostAt(request.cluster, request.allocation), 'checkEncryptionChange', request),

@@ -1,10 +1,11 @@
 import { defined } from '../../api/defined.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
+import { mayHaveJoined } from '../../domain/state/machine.ts';
 import { backupIdOf } from '../backup/backup-catalog.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
 import { BackupNotFoundError } from '../backup/errors.ts';
-import { readBackup, type ReadBackup } from '../backup/read-backup.ts';
+import { readBackup, type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
 
@@ -42,14 +43,19 @@ export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, r
   return read;
 }
 
-export function checkedBackup({ manifest, secrets: { pools } }: ReadBackup): CheckedBackup {
-  const { id, createdAt, kubernetesVersion, desired, etcd, cluster, machines } = manifest;
+export function checkedBackup(read: ReadBackup): CheckedBackup {
+  const {
+    manifest,
+    secrets: { pools },
+  } = read;
+  const { id, createdAt, kubernetesVersion, etcd, cluster, machines } = manifest;
   const beforeAddons = machines.every(({ phase }) => phase !== 'Running');
   return {
     id,
     createdAt,
     kubernetesVersion,
-    desired,
+    desired: specificationToRestore(read),
+    nodes: Object.fromEntries(machines.filter(mayHaveJoined).map(({ name, version }) => [name, version])),
     ...(beforeAddons ? { beforeAddons } : {}),
     cluster: { name: cluster.name, uid: cluster.uid },
     ...defined({ pools: pools?.map(({ pool }) => pool.name) }),

@@ -3,6 +3,7 @@ import type { ProblemDetector } from '../../api/problem-monitors.ts';
 import type { SystemUpdates } from '../../domain/hosts/system-updates.ts';
 import type { CertificateOwner, Renewal } from '../../domain/kubeadm/certificate-scripts.ts';
 import type { HostSize } from '../../domain/kubeadm/kubelet-drop-in.ts';
+import type { Reuse } from '../../domain/kubeadm/reuse-machine.ts';
 import type { BootstrapRole, KubeadmStage, StageRequest } from '../../domain/kubeadm/scripts.ts';
 import type { UpgradeRequest } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { CommandResult, RemoteFile, SshTarget } from './command-runner.ts';
@@ -50,6 +51,10 @@ export interface Bootstrapper {
   stopApiServer(target: SshTarget, signal: AbortSignal): Promise<CommandResult>;
   /** Stops all control-plane components of the Machine, also across a reboot. Their data stays. */
   stopControlPlane(target: SshTarget, signal: AbortSignal): Promise<CommandResult>;
+  /** Lets kubeadm bootstrap a Machine again that has a Node, and sets etcd's data aside. Runs once for each `step`. */
+  resetForReuse(target: SshTarget, command: Reuse & { readonly generation: number }, options: BootstrapOptions): Promise<CommandResult>;
+  /** Removes what `resetForReuse` has set aside. */
+  removeFormerData(target: SshTarget, signal: AbortSignal): Promise<CommandResult>;
   /** Restarts containerd and the kubelet; a retry of the activity does not restart them again. Running containers continue. */
   restartServices(target: SshTarget, generation: number, signal: AbortSignal): Promise<CommandResult>;
   /**

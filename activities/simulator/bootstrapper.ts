@@ -39,6 +39,10 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
       await send('stopControlPlane', at(target), signal);
       return succeeded;
     },
+    resetForReuse: (target, { step, generation, version }, options) =>
+      run(target, { operation: `reuse-${step}`, stage: 'reset', generation, version }, options),
+    // A simulated reset sets nothing aside.
+    removeFormerData: async () => succeeded,
     async restartServices(target, _generation, signal) {
       try {
         await send('restartServices', at(target), signal);
@@ -66,8 +70,8 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
     journal: async () => [],
     hasBegun: async (target, { stage, generation }, signal) =>
       send('hasBegun', { ...at(target), operation: `kubeadm-${stage}`, generation }, signal),
-    run: async (target, { stage, generation, backup }, options) =>
-      run(target, { operation: `kubeadm-${stage}`, stage, generation, ...defined({ backup }) }, options),
+    run: async (target, { stage, generation, restore }, options) =>
+      run(target, { operation: `kubeadm-${stage}`, stage, generation, ...defined({ backup: restore?.backup.id }) }, options),
     runUpgrade: async (target, { part, version, step, generation }, options) =>
       run(target, { operation: `kubeadm-${part}-${step}`, stage: part, generation, version }, options),
     // Simulated kubelets have no problems.

@@ -26,6 +26,9 @@ export function createSimulatedNodeMaintenance({ send }: SimulatorClient): NodeM
     async deletePod(access, { namespace, name }, graceSeconds, signal) {
       await send('deletePod', { cluster: access.clusterUid, namespace, name, graceSeconds }, signal);
     },
+    async markNotReady(access, node, signal) {
+      await found(send('markNotReady', at(access, node), signal));
+    },
     async taintBreakfix(access, node, signal) {
       await found(send('taintBreakfix', at(access, node), signal));
     },

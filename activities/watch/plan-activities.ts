@@ -35,14 +35,6 @@ export function createPlanActivities(services: Services) {
   const observe = createObserver({ now, patienceMs });
   const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
 
-  const countFreeHosts = async (cluster: ClusterScope['cluster'], hosts: HostRequests, signal: AbortSignal): Promise<FreeHosts> => {
-    const counts = Object.entries(hosts).map(
-      async ([owner, host]) =>
-        [owner, (await provider.addresses.countFree?.({ cluster, host }, signal)) ?? Number.MAX_SAFE_INTEGER] as const,
-    );
-    return Object.fromEntries(await Promise.all(counts));
-  };
-
   return {
     async lookUpCluster(request: { readonly name: string }): Promise<{ readonly state?: ClusterState }> {
       return defined({ state: await clusters.find(request.name) });
@@ -64,7 +56,7 @@ export function createPlanActivities(services: Services) {
         observe(async (signal) => (await provider.machines.list(cluster, signal)).map(({ machine, state }) => ({ name: machine, state }))),
         observe((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
         observe((signal) => workload.listComponents(access, signal)),
-        hosts === undefined ? undefined : observe((signal) => countFreeHosts(cluster, hosts, signal)),
+        hosts === undefined ? undefined : observe((signal) => countFreeHosts(provider, { cluster, hosts }, signal)),
         request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,
         request.checks &&
           Promise.all(request.checks.map((check) => runCheck({ workload, access, check, patienceMs, signal: cancellationSignal() }))),
@@ -104,4 +96,15 @@ export function createPlanActivities(services: Services) {
       });
     },
   };
+}
+
+export async function countFreeHosts(
+  { addresses }: Services['provider'],
+  { cluster, hosts }: Pick<ClusterScope, 'cluster'> & { readonly hosts: HostRequests },
+  signal: AbortSignal,
+): Promise<FreeHosts> {
+  const counts = Object.entries(hosts).map(
+    async ([owner, host]) => [owner, (await addresses.countFree?.({ cluster, host }, signal)) ?? Number.MAX_SAFE_INTEGER] as const,
+  );
+  return Object.fromEntries(await Promise.all(counts));
 }

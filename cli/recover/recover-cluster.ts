@@ -5,10 +5,12 @@ import { ConflictError, DeletedClusterError } from '../../client/errors.ts';
 import { findCluster } from '../../client/temporal/clusters.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
-import { recover, attachToRecovery } from '../../domain/commands/recover.ts';
+import { recover, attachToRecovery, type RecoverRequest } from '../../domain/commands/recover.ts';
 import { lossesOfLost } from '../../domain/recovery/accept-recovery.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
+import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
+import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { readKeyFile, sealKey } from '../backup/key-file.ts';
@@ -78,12 +80,13 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
   };
   const request = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
   const backup = await runWorkflow(session, { type: 'checkBackup', input, ...request });
-  const changes = state === undefined ? lossesOfLost(backup) : decide(state, backup);
+  const managed = state && { state, survey: await survey(session, state, backup) };
+  const changes = managed === undefined ? lossesOfLost(backup) : decide(managed.state, { backup, survey: managed.survey });
   tellOfBackup(backup, changes, flags);
   const question = `Recover cluster ${name} from backup ${backup.id}?`;
   if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
-  const { etcdRevision: _revision, bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
-  const answer: { readonly operationId: string; readonly message?: string } = await (state === undefined
+  const { bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
+  const answer: { readonly operationId: string; readonly message?: string } = await (managed === undefined
     ? runWorkflow(session, {
         type: workflowTypes.recoverLost,
         input: { name, uid: backup.cluster.uid, backup: restorable, changes, ...currentCaller() },
@@ -97,7 +100,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
     : sendCommand(session, {
         cluster: name,
         command: 'recover',
-        request: { backup: restorable, seenRevision: state.revision, ...currentCaller() },
+        request: { backup: restorable, survey: managed.survey, seenRevision: managed.state.revision, ...currentCaller() },
       }));
   writeStory(answer.message ?? `cluster ${name}: operation ${answer.operationId} started`);
   return answer.operationId;
@@ -112,8 +115,23 @@ export function adviseNewCluster(name: string, error: unknown): unknown {
   });
 }
 
-function decide(state: ClusterState, backup: CheckedBackup): readonly string[] {
-  const decision = recover(state, { backup, actor: currentActor() }, Date.now());
+function survey(
+  session: TemporalSession,
+  { identity, allocation, machines }: ClusterState,
+  backup: CheckedBackup,
+): Promise<RecoverySurvey> {
+  return runWorkflow(session, {
+    type: 'surveyRecovery',
+    input: { identity, ...defined({ allocation }), backup, members: joinedControlPlanes(machines).length },
+    idPrefix: `${clusterWorkflowId(identity.name)}/survey`,
+    timeoutMs: CHECK_TIMEOUT_MS,
+    where: `cluster ${identity.name}`,
+    unchanged,
+  });
+}
+
+function decide(state: ClusterState, request: Pick<RecoverRequest, 'backup' | 'survey'>): readonly string[] {
+  const decision = recover(state, { ...request, actor: currentActor() }, Date.now());
   if (decision.action === 'accept') return decision.reasons;
   const { name } = state.identity;
   throw new ConflictError({

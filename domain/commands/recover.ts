@@ -1,14 +1,15 @@
 import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
-import { isReachedAtMachine } from '../../api/own-endpoint.ts';
-import { acceptRecovery, lostWrites, type Restorable } from '../recovery/accept-recovery.ts';
+import { acceptRecovery, lostWrites } from '../recovery/accept-recovery.ts';
+import { type RecoverySurvey, decideRecovery } from '../recovery/decide-recovery.ts';
+import { type Restorable, atVersions } from '../recovery/restorable.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
 import { accept, operationFor, refuse, type Caller, type Decision, type CommandAccepted } from './command.ts';
-import { controlPlanesOf } from '../state/machine.ts';
 
 export type RecoverRequest = Caller & {
   /** The backup to restore, already checked. `cluster` identifies the cluster that was backed up. */
   readonly backup: Restorable & { readonly cluster: { readonly name: string; readonly uid: string } };
+  readonly survey: RecoverySurvey;
 };
 
 /**
@@ -16,8 +17,8 @@ export type RecoverRequest = Caller & {
  * before they confirm.
  */
 export function recover(state: ClusterState, request: RecoverRequest, now: number): Decision {
-  const { backup } = request;
-  const { identity, recovery, phase, machines, operations, paused } = state;
+  const { backup, survey } = request;
+  const { identity, recovery, phase, operations, paused } = state;
   if (backup.cluster.uid !== identity.uid) {
     return refuse(
       'Invalid',
@@ -25,36 +26,32 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
     );
   }
   if (phase === 'Deleting') return refuse('Conflict', `cluster ${identity.name} is being deleted`);
-  if (isReachedAtMachine(state.desired)) {
-    return refuse(
-      'Conflict',
-      `cluster ${identity.name} cannot be recovered in place: the address of its only control plane is its endpoint, and a new Machine has another address. ` +
-        `Free its hosts with slipway delete cluster ${identity.name}, which keeps the backups, and then run slipway recover cluster/NEW --from ${backup.id}`,
-    );
-  }
   const operation = currentOperation(state);
   // After a cancelled or failed recovery, a new one starts from the beginning.
   if (recovery !== undefined && operation !== undefined && isOpen(operation)) {
     const { id } = operation;
-    const retry = operation.phase === 'Blocked' ? `; it is Blocked: slipway resume operation ${id} --retry tries it again` : '';
+    const ways = `slipway resume operation ${id} --retry tries it again, and slipway cancel ${id} makes way for another`;
+    const retry = operation.phase === 'Blocked' ? `; it is Blocked: ${ways}` : '';
     return refuse('Conflict', `cluster ${identity.name} is being recovered from backup ${recovery.backup.id} already (${id})${retry}`);
   }
   const ending = operations.find(({ phase: of }) => of === 'Cancelling' || of === 'Undoing');
   if (ending !== undefined) {
     return refuse('Conflict', `operation ${ending.id} is ${ending.phase.toLowerCase()}; try again when it has ended`);
   }
-  const controlPlanes = controlPlanesOf(machines).map(({ name }) => name);
+  const decision = decideRecovery(state, backup, survey);
+  if (decision.action === 'refuse') return refuse('Conflict', ...decision.reasons);
+  const changes = compareDesired(state.desired, atVersions(backup.desired, backup.kubernetesVersion));
   const reasons = [
     lostWrites(backup),
-    `control-plane Machines ${controlPlanes.join(', ')} are stopped and replaced`,
-    ...compareDesired(state.desired, backup.desired).map((change) => `back to the backup: ${describeChange(change)}`),
+    ...decision.reasons,
+    ...changes.map((change) => `back to the backup: ${describeChange(change)}`),
     ...(paused === undefined
       ? []
       : [
           `the cluster is paused by ${paused.actor}: the recovery runs anyway, but no other change starts until you run slipway resume cluster ${identity.name}`,
         ]),
   ];
-  return accept(acceptRecovery(state, backup, operationFor(request, reasons, now)), 'started', { reasons });
+  return accept(acceptRecovery(state, backup, decision, operationFor(request, reasons, now)), 'started', { reasons });
 }
 
 /**

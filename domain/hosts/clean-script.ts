@@ -32,6 +32,7 @@ const folders = [
   '/etc/kubernetes',
   '/var/lib/etcd/member',
   '/var/lib/etcd.restored',
+  '/var/lib/etcd/restored',
   '/var/lib/kubelet',
   '/run/flannel',
   '/run/cni',

@@ -1,4 +1,5 @@
 import type { Machine } from '../state/machine.ts';
+import type { Recovery } from '../state/recovery.ts';
 
 /** Working folder for an etcd restore. Only root can read it. It is in /var, because snapshots are large. */
 export const restoreFolder = '/var/lib/slipway/restore';
@@ -8,27 +9,41 @@ export function deliveredSnapshotPath(backup: string): string {
 }
 
 /**
- * Number by which etcd's revision increases in a restore. It is larger than the number of writes since the backup, so
+ * Smallest number by which etcd's revision increases in a restore. It is larger than the number of writes since the backup, so
  * that watchers do not confuse old and new revisions (etcd's disaster recovery guide).
  */
-const revisionBump = 1_000_000_000;
+const leastBump = 1_000_000_000;
+
+/** A restore as the Machine needs it. `acceptedAt` tells it apart from other restores of the same backup. */
+export type Restore = Pick<Recovery, 'backup' | 'acceptedAt'>;
+
+/**
+ * Returns the increase of etcd's revision. It brings the revision to a number that grows with the clock, faster than etcd can write, because
+ * watchers may also have seen the increased revisions of an earlier restore.
+ */
+export function revisionBump({ backup: { etcdRevision }, acceptedAt }: Restore): number {
+  return Math.max(leastBump, etcdRevision === undefined ? 0 : acceptedAt * 100 - etcdRevision);
+}
 
 /**
  * Returns commands that restore etcd's data from a snapshot, with this Machine as the only member. Moves the complete
  * data into place at the end. Existing data is kept, because the member may already have accepted writes.
  */
-export function restoreDataScript({ name, address }: Pick<Machine, 'name' | 'address'>, backup: string): readonly string[] {
+export function restoreDataScript({ name, address }: Pick<Machine, 'name' | 'address'>, restore: Restore): readonly string[] {
+  const backup = restore.backup.id;
   const peerUrl = `https://${address}:2380`;
   return [
     'if [ ! -d /var/lib/etcd/member ]; then',
-    '  rm -rf /var/lib/etcd.restored',
+    '  rm -rf /var/lib/etcd/restored',
+    '  mkdir -p -m 0700 /var/lib/etcd',
     [
-      `  etcdutl snapshot restore ${deliveredSnapshotPath(backup)} --data-dir /var/lib/etcd.restored`,
+      `  etcdutl snapshot restore ${deliveredSnapshotPath(backup)} --data-dir /var/lib/etcd/restored`,
       `--name ${name} --initial-cluster ${name}=${peerUrl} --initial-advertise-peer-urls ${peerUrl}`,
-      `--initial-cluster-token slipway-${backup} --bump-revision ${revisionBump} --mark-compacted`,
+      `--initial-cluster-token slipway-${backup}-${restore.acceptedAt} --bump-revision ${revisionBump(restore)} --mark-compacted`,
     ].join(' '),
-    // `mv -T` fails unless /var/lib/etcd is empty, which protects any data that the host's administrator keeps there.
-    '  mv -T /var/lib/etcd.restored /var/lib/etcd',
+    // Both folders are within /var/lib/etcd, because that may be a disk of its own.
+    '  mv -T /var/lib/etcd/restored/member /var/lib/etcd/member',
+    '  rmdir /var/lib/etcd/restored',
     'fi',
   ];
 }

@@ -4,7 +4,7 @@ import { initCommands } from './init-commands.ts';
 import { skipAllBut, type JoinPhase } from './join-phases.ts';
 import { tellLastWords } from './last-words.ts';
 import { makePrivate } from './private-files.ts';
-import { restoreDataScript } from './restore-data.ts';
+import { restoreDataScript, type Restore } from './restore-data.ts';
 import { waitForStaticPods } from './static-pods.ts';
 import { stopKubeVip } from './kube-vip.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
@@ -47,7 +47,7 @@ export type StageRequest = {
   readonly stage: KubeadmStage;
   readonly machine: Machine;
   readonly options: KubeadmOptions;
-  /** For `restore`: ID of the backup whose snapshot is on the Machine. */ readonly backup?: string;
+  /** For the stage `restore`. The backup's snapshot is on the Machine. */ readonly restore?: Restore;
 };
 
 /** Returns the script that runs on the Machine as a transient unit. It contains only file names, no secrets. */
@@ -55,7 +55,7 @@ export function kubeadmScript(request: StageRequest): string {
   return ['set -eu', ...tellLastWords, ...commands(request), ''].join('\n');
 }
 
-function commands({ stage, machine, options, backup = '' }: StageRequest): readonly string[] {
+function commands({ stage, machine, options, restore }: StageRequest): readonly string[] {
   const verbosity = options.verbosity === undefined ? '' : ` -v=${options.verbosity}`;
   const join = `kubeadm join --config ${kubeadmConfigPath}${verbosity}`;
   // One `kubeadm join` can run several phases, because kubeadm stops at the first phase that fails and names it.
@@ -66,10 +66,11 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
     case 'init':
       return [...before, ...onceOnly(...initCommands(machine, options)), ...after];
     case 'restore':
+      if (restore === undefined) throw new TypeError(`the restore on Machine ${machine.name} names no backup`);
       return [
         ...before,
         ...onceOnly(
-          ...restoreDataScript(machine, backup),
+          ...restoreDataScript(machine, restore),
           // A restore skips kubeadm's add-ons, because the etcd snapshot already contains them, including users' changes.
           ...initCommands(
             machine,
@@ -151,7 +152,7 @@ const finish = [
 const useAdminConf = `install -m 0600 /etc/kubernetes/admin.conf ${discoveryPath}`;
 
 /** Unit that configures the Pod network once flannel has a lease, and removes the lease when it stops. */
-const podNetworkUnit = 'slipway-pod-network.service';
+export const podNetworkUnit = 'slipway-pod-network.service';
 
 /** Messages for when `kubeadm reset` is skipped, because a command from the manifest failed and not kubeadm itself. */
 export const nothingUndone = {
@@ -163,7 +164,7 @@ export const nothingUndone = {
  * Kills the containers that `kubeadm reset` has left, and waits for their end. It gives each Pod two seconds and then only warns, so on a slow
  * Machine the API server would keep its port.
  */
-const killContainers = `running() { ctr --namespace k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }'; }
+export const killContainers = `running() { ctr --namespace k8s.io tasks list | awk '$3 == "RUNNING" { print $1 }'; }
 while tasks=$(running); [ -n "$tasks" ]; do
   for task in $tasks; do ctr --namespace k8s.io tasks kill --all --signal SIGKILL "$task" 2>/dev/null || true; done
   sleep 0.2

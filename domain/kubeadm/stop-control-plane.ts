@@ -1,7 +1,9 @@
 import { stopKubeVip } from './kube-vip.ts';
 
 /** pgrep pattern for the control plane's processes. The names are cut to 15 characters, because the kernel stores no more. */
-const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd'].map((name) => name.slice(0, 15)).join('|');
+export const controlPlaneProcesses = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'etcd']
+  .map((name) => name.slice(0, 15))
+  .join('|');
 
 /**
  * Seconds after which the processes of an abandoned control plane are killed. The wait is short, because their data is discarded, and an
@@ -9,8 +11,8 @@ const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-schedul
  */
 const graceSeconds = 3;
 
-const waitUntilGone = (seconds: number): string => `deadline=$(($(date +%s) + ${seconds}))
-while pgrep -x "${controlPlane}" >/dev/null && [ "$(date +%s)" -lt "$deadline" ]; do sleep 0.1; done`;
+export const waitUntilGone = (seconds: number): string => `deadline=$(($(date +%s) + ${seconds}))
+while pgrep -x "${controlPlaneProcesses}" >/dev/null && [ "$(date +%s)" -lt "$deadline" ]; do sleep 0.1; done`;
 
 /**
  * Stops an abandoned control plane. Its static Pods and its kubelet do not start again, even after a restart of the Machine. Keeps the
@@ -21,11 +23,11 @@ systemctl disable --now kubelet >/dev/null 2>&1 || true
 mkdir -p /etc/kubernetes/manifests.stopped
 find /etc/kubernetes/manifests -maxdepth 1 -name "*.yaml" -exec mv -f {} /etc/kubernetes/manifests.stopped/ \\; 2>/dev/null || true
 ${stopKubeVip}
-pkill -TERM -x "${controlPlane}" || exit 0
+pkill -TERM -x "${controlPlaneProcesses}" || exit 0
 ${waitUntilGone(graceSeconds)}
-pkill -KILL -x "${controlPlane}" || exit 0
+pkill -KILL -x "${controlPlaneProcesses}" || exit 0
 ${waitUntilGone(2 * graceSeconds)}
-! pgrep -x "${controlPlane}" >/dev/null
+! pgrep -x "${controlPlaneProcesses}" >/dev/null
 `;
 
 /**

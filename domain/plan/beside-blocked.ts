@@ -1,5 +1,6 @@
 import type { DesiredCluster, DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { planUncordons } from '../progress/cordons.ts';
+import { roomInRecovery } from '../recovery/plan-recovery.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { controlPlanesOf, isStaying, workersOf, hasJoined, isMade, type Machine, type MachinePhase } from '../state/machine.ts';
 import { operationKind } from '../state/operation-kinds.ts';
@@ -58,7 +59,9 @@ export function replicasToName(state: ClusterState, phase: 'Running' | 'Blocked'
   return mapOwners(withoutSurgeIfNoHosts(state), (wanted, owner) => {
     const operation = operationOfOwner(state, owner);
     if (operation?.phase !== phase) return { ...wanted, replicas: 0 };
-    return phase === 'Running' ? wanted : { ...wanted, replicas: replicasToRestore(state, operation, owner) ?? 0 };
+    const replicas =
+      phase === 'Running' ? Math.min(wanted.replicas, roomInRecovery(state, owner)) : replicasToRestore(state, operation, owner);
+    return replicas === wanted.replicas ? wanted : { ...wanted, replicas: replicas ?? 0 };
   });
 }
 

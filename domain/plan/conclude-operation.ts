@@ -1,5 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { roomInRecovery } from '../recovery/plan-recovery.ts';
+import { startAutomatic } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { settleAborted } from '../steps/take-back.ts';
 import { hasStage } from '../state/operation-kinds.ts';
@@ -56,8 +58,12 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
   if (phase !== 'Running') return state;
   if (!hasStage(operation, 'specification')) return end('Succeeded');
   // An operation must not succeed while Machines are missing, which can happen if a command arrived after planning.
-  if (ownersIn(state.desired).some((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner))) return state;
-  return continueInWindow(succeed(end('Succeeded', forgetDrift(state)), operation, plan), operation, now);
+  const lacking = ownersIn(state.desired).filter((owner) => touchesOwner(scope, owner) && lacksMachines(state, owner));
+  if (lacking.some((owner) => scope !== undefined || roomInRecovery(state, owner) === Infinity)) return state;
+  const ended = continueInWindow(succeed(end('Succeeded', forgetDrift(state)), operation, plan), operation, now);
+  // A recovery does not wait for hosts, because neither backups nor remediations run while it is open.
+  const reason = `${id} had too few hosts for all replicas`;
+  return lacking.reduce((before, owner) => startAutomatic(before, { verb: 'scale', scope: [owner], reason, now }), ended);
 }
 
 /**

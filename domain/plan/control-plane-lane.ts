@@ -232,7 +232,7 @@ function prepareStep(step: FreeStep): readonly PlannedStep[] {
 /** Plans the removal of a control-plane Machine whose join has not started, once no step runs on it. It needs no quorum check. */
 function discard(state: ClusterState, step: FreeStep): readonly PlannedStep[] {
   if (step.action !== 'discard') return [];
-  const isBusy = isStepRunning(state, { name: step.machine }, ['ProvisionMachine', 'PrepareControlPlane']);
+  const isBusy = runningSteps(state).some(({ kind, machine }) => machine === step.machine && workOf(kind).adds === 'ahead');
   return isBusy ? [] : [{ kind: 'RemoveMachine', machine: step.machine, reasons: step.reasons }];
 }
 

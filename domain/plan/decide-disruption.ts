@@ -1,12 +1,14 @@
 import type { ClusterCheck } from '../../api/cluster-check.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { isDroppedByRecovery } from '../recovery/plan-recovery.ts';
 import { claimsOn, describeClaims } from '../state/machine-data.ts';
 import { hooksOf, nextHook } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isMade, isStaying, isUntouched, type Machine } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
-import { remediationOf } from '../state/remediation.ts';
+import { isReused } from '../state/recovery.ts';
+import { isGivenUp } from '../state/remediation.ts';
 import type { RemovalData } from '../state/step.ts';
 import { destroys } from '../steps/step-kinds.ts';
 import { isGone, type PlanFacts, type CheckResult } from './plan-facts.ts';
@@ -37,7 +39,8 @@ export type DisruptionFacts = {
 export function decideDisruption(state: ClusterState, step: PlannedStep, seen: DisruptionFacts): Disruption {
   const { machine, facts } = seen;
   const isRemoval = destroys(step, 'Machine');
-  if (isRemoval && isUntouched(machine)) return (isMade(machine) ? forHooks(state, machine) : undefined) ?? go(step);
+  if (isRemoval && isUntouched(machine) && !isReused(state, machine.name))
+    return (isMade(machine) ? forHooks(state, machine) : undefined) ?? go(step);
   if (facts === undefined) return { action: 'observe', reasons: ["the cluster's volumes and checks must be read first"] };
   if (!isRemoval) return forChecks(state, seen) ?? go(step);
   const data = decideData(state, { ...seen, facts });
@@ -63,15 +66,15 @@ export function decideData(
   const isKeptAnyway = machine.deletion?.keep === true;
   if (isGone(machine, facts)) return { action: 'go', data: withoutEmpty({ givenUp: isKeptAnyway ? [] : givenUp, lost: wanted }) };
   if (wanted.length === 0 && !isKeptAnyway) return { action: 'go', data: withoutEmpty({ givenUp }) };
-  if (isKeptAnyway || mustMakeWay(state, machine)) return { action: 'go', data: withoutEmpty({ kept: [...wanted, ...givenUp] }) };
+  if (isKeptAnyway || mustMakeWay(state, machine, facts)) return { action: 'go', data: withoutEmpty({ kept: [...wanted, ...givenUp] }) };
   return { action: 'wait', cause: 'data', reasons: [`${machine.name} holds the data of ${describeClaims(wanted)}`] };
 }
 
 /** True if the cluster cannot become healthy while the Machine is part of it, so that its removal must not wait for a person. */
-function mustMakeWay(state: ClusterState, { name, drained }: Machine): boolean {
+function mustMakeWay(state: ClusterState, machine: Machine, { nodes }: PlanFacts): boolean {
   // A Machine that a user retires from breakfix is drained, and would otherwise return there.
-  if (drained === true) return false;
-  return remediationOf(state, name)?.phase === 'Replacing' || state.recovery?.lost.includes(name) === true;
+  if (machine.drained === true) return false;
+  return isGivenUp(state, machine.name) || isDroppedByRecovery(state, machine, nodes);
 }
 
 function withData(state: ClusterState, machine: Machine, step: PlannedStep, data: RemovalData): PlannedStep {

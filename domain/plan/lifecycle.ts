@@ -1,6 +1,6 @@
 import { planReleases, isInstalled } from '../helm/plan-releases.ts';
 import { planUncordons } from '../progress/cordons.ts';
-import { planStopControlPlane, planFirstMachine } from '../recovery/plan-recovery.ts';
+import { planStopControlPlane, planFirstMachine, isOldControlPlaneStopped, planResets } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { etcdHasQuorum, etcdMembersKnown, etcdNoAlarms } from '../quorum/checks.ts';
 import { planUpgradeAddons } from '../rollout/control-plane-rollout.ts';
@@ -10,7 +10,7 @@ import { failingReasons } from '../state/conditions.ts';
 import { joinedControlPlanes, isMade, type Machine } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { controlPlaneWait, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
-import { isRecovering } from '../state/recovery.ts';
+import { isRecovering, isReused } from '../state/recovery.ts';
 import { touchesOwner } from '../state/scope.ts';
 import type { StepKind } from '../state/step.ts';
 import { clusterStepsWait } from '../state/windows.ts';
@@ -44,6 +44,7 @@ const apiServer = isInitialized;
 const life: readonly Part[] = [
   { plan: createInfrastructure },
   { after: infrastructure, plan: stopOldControlPlane },
+  { after: infrastructure, plan: (state) => [startAll(planResets(state))] },
   { after: infrastructure, plan: createMachines },
   { after: infrastructure, plan: startFirstControlPlane },
   { after: infrastructure, plan: finishNodes },
@@ -107,7 +108,7 @@ function stopOldControlPlane(state: ClusterState): readonly LanePlan[] {
  */
 export function createMachines(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
   const owner = ownerOfControlPlane(state.desired);
-  const missing = state.machines.filter((machine) => machine.deletion === undefined && !isMade(machine));
+  const missing = state.machines.filter((machine) => machine.deletion === undefined && !isMade(machine) && !isReused(state, machine.name));
   const further =
     isInitialized(state) && mustLookFirst(operation)
       ? missing.filter(({ role, phase }) => role === 'control-plane' && phase === 'Pending')
@@ -129,10 +130,9 @@ function provision({ name }: Machine): PlannedStep {
 /** Starts the API server on one Machine: with kubeadm init, or from a backup. */
 function startFirstControlPlane(state: ClusterState, operation: Operation): readonly LanePlan[] {
   if (isInitialized(state)) return [];
-  const lane =
-    planStopControlPlane(state) === undefined
-      ? bootstrapNext(state, operation, { unprepared: [], begin: (machine) => planFirstMachine(state, machine) })
-      : { start: [], waiting: waitFor(readyToBootstrap(state, 'control-plane'), 'the old control plane is stopped first') };
+  const lane = isOldControlPlaneStopped(state)
+    ? bootstrapNext(state, operation, { unprepared: [], begin: (machine) => planFirstMachine(state, machine) })
+    : { start: [], waiting: waitFor(readyToBootstrap(state, 'control-plane'), 'the old control plane is stopped first') };
   return [{ ...lane, owner: ownerOfControlPlane(state.desired) }];
 }
 

@@ -1,3 +1,4 @@
+import { planRemoveFormerData } from '../recovery/plan-recovery.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planAwaitSets } from '../rollout/await-sets.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -5,7 +6,7 @@ import { type HoldName, type StageName, operationKind } from '../state/operation
 import type { Operation } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import { describePause, pauseThatHolds } from '../state/pause-cluster.ts';
-import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
+import { controlPlaneWait, runningSteps, type PlannedStep } from '../state/plan-parts.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { planLife } from './lifecycle.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -30,15 +31,20 @@ const stages: Readonly<Record<StageName, Stage>> = {
   specification: planLife,
   'images of all hosts': planImageUpdate,
   'images of new hosts': planImageUpdate,
-  'resource sets': (state, operation, _facts, { waiting }) => {
-    const step = planAwaitSets(state, operation);
-    return step && toStepPlan(state, operation, { start: [step], waiting });
-  },
+  'resource sets': oneStep(planAwaitSets),
+  'former data': oneStep(planRemoveFormerData),
   'host patches': planPatch,
   certificates: planRenewal,
   defragmentation: (state, _operation, facts) => planDefragmentation(state, facts),
   deletion: planDelete,
 };
+
+function oneStep(plan: (state: ClusterState, operation: Operation) => PlannedStep | undefined): Stage {
+  return (state, operation, _facts, { waiting }) => {
+    const step = plan(state, operation);
+    return step && toStepPlan(state, operation, { start: [step], waiting });
+  };
+}
 
 /** Plans a Running operation by its definition: the first hold that applies, or else the first stage that has not finished. */
 export function planStages(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {

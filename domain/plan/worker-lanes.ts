@@ -2,6 +2,7 @@ import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine, workersOf } from '../state/machine.ts';
+import { allStepKinds, stepKinds, workOf } from '../steps/step-kinds.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
@@ -11,7 +12,6 @@ import { strandedWorkers } from '../recovery/plan-recovery.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import { addonsFirst, outdatedWorkers, type Outdated } from '../rollout/rollout-turn.ts';
-import type { StepKind } from '../state/step.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
@@ -123,7 +123,9 @@ function removeUnlessBusy(state: ClusterState, victims: readonly PoolRemoval[]):
   };
 }
 
-const joining: readonly StepKind[] = ['ProvisionMachine', 'JoinWorker', 'RestartMachine', 'UpgradeMachine'];
+const joining = allStepKinds.filter(
+  (kind) => workOf(kind).adds !== undefined || ['remediation', 'upgrade'].includes(stepKinds[kind].onMachine),
+);
 
 /**
  * True while the Machine is being created, joined, restarted or upgraded. Its removal waits, because an interrupted

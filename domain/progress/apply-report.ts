@@ -2,10 +2,10 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Operation, isDeleting } from '../state/operation.ts';
 import { operationServedBy } from '../state/operations-of.ts';
+import { isOfBefore, isReused } from '../state/recovery.ts';
 import { type ResultOf, stepKinds, workOf } from '../steps/step-kinds.ts';
 import { advanceMachine } from './machine-phases.ts';
 import type { Step, StepReport, StepKind, StoppedOutcome } from '../state/step.ts';
-import { isOfBefore } from './steps-to-stop.ts';
 import { passingErrors } from './outlast-failure.ts';
 import { blockOperation, bump } from '../state/update-state.ts';
 import type { MachinePhase } from '../state/machine.ts';
@@ -18,10 +18,9 @@ export function applyReport(state: ClusterState, report: StepReport<ResultOf<Ste
   const { outcome, phases, attempts } = report;
   const { record } = stepKinds[step.kind];
   const reported = { ...step, phases, ...defined({ attempts }) };
-  const advanced = (phase: MachinePhase | undefined) => ({
-    ...state,
-    machines: advanceMachine(state.machines, { name: step.machine, phase, now }),
-  });
+  // A recovery has taken a reused Machine back to its first phase, whatever an earlier step has done there.
+  const name = isOfBefore(state, step) && isReused(state, step.machine) ? undefined : step.machine;
+  const advanced = (phase: MachinePhase | undefined) => ({ ...state, machines: advanceMachine(state.machines, { name, phase, now }) });
   switch (outcome.kind) {
     case 'provisioning':
       return withStep(state, { ...step, provisioning: true });

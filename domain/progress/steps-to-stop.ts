@@ -4,6 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { isDeleting } from '../state/operation.ts';
 import { runningStepsOf, unfinishedOperations, operationServedBy, staysWithOperation } from '../state/operations-of.ts';
 import { runningSteps } from '../state/plan-parts.ts';
+import { isOfBefore } from '../state/recovery.ts';
 import type { Step } from '../state/step.ts';
 import { causeOf } from '../state/wait.ts';
 import { destroys, stepKinds } from '../steps/step-kinds.ts';
@@ -40,12 +41,4 @@ function hasOldLimit(state: ClusterState, { longWait, machine: name }: Step): bo
   return (
     drain.limitMs !== limitOfPhase(deletionPolicy(state, machine), drain.phase) || drain.rules !== hashRules(drainRulesOf(state, machine))
   );
-}
-
-/**
- * True if the step started before the current recovery was accepted. A recovery starts everything again, so the results
- * of earlier steps do not count.
- */
-export function isOfBefore({ recovery }: ClusterState, step: Pick<Step, 'startedAt'>): boolean {
-  return recovery !== undefined && step.startedAt < recovery.acceptedAt;
 }

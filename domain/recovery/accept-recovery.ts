@@ -1,56 +1,88 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { forgetReleaseHashes } from '../helm/record-releases.ts';
+import { templateHash } from '../rollout/machine-template.ts';
 import { startOperation } from '../state/accept-command.ts';
+import { describeClaims } from '../state/machine-data.ts';
+import { findOwner } from '../state/owner.ts';
+import { endRemediation } from '../state/record-remediation.ts';
+import { remediationOf } from '../state/remediation.ts';
 import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Machine } from '../state/machine.ts';
-import { wantedPublished } from '../rollout/published.ts';
+import { type Machine, controlPlanesOf } from '../state/machine.ts';
+import { wantedPublished, noDetector, noEgress, publishedBefore } from '../rollout/published.ts';
 import { withoutReturn } from '../steps/take-back.ts';
-import type { Recovery } from '../state/recovery.ts';
+import { type RecoveryLayout, isNewNode } from './decide-recovery.ts';
+import { type Restorable, atVersions } from './restorable.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 
-/** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
-export type Restorable = Recovery['backup'] & {
-  readonly desired: DesiredCluster;
-  /** True if no Node had been Ready when the backup was taken. The etcd snapshot may then lack the network add-on. */
-  readonly beforeAddons?: true;
-};
-
-/**
- * Starts a recovery in place: the cluster gets the specification from the backup. Its control-plane Machines are
- * removed and replaced by new ones. Workers stay and are checked when the API server answers again.
- */
-export function acceptRecovery(state: ClusterState, restorable: Restorable, changeRequest: ChangeRequest): ClusterState {
-  const { id, createdAt, kubernetesVersion } = restorable;
-  const lost = state.machines.filter(({ role }) => role === 'control-plane').map(({ name }) => name);
-  const desired = atVersion(restorable.desired, kubernetesVersion);
-  const { previous: _previous, previousSettings: _settings, skipped: _skipped, holdUps: _holdUps, ...rest } = forgetReleaseHashes(state);
+/** Starts the recovery of a cluster under its own name. It gets the specification from the backup, and its Machines fare as `layout` says. */
+export function acceptRecovery(
+  state: ClusterState,
+  restorable: Restorable,
+  layout: RecoveryLayout,
+  changeRequest: ChangeRequest,
+): ClusterState {
+  const { id, createdAt, kubernetesVersion, etcdRevision } = restorable;
+  const { now } = changeRequest;
+  const desired = atVersions(restorable.desired, kubernetesVersion);
+  const dropped = layout.dropped.map((each) => drop(each, changeRequest));
+  const changed = new Map(
+    [...dropped, ...layout.reused.map((machine) => reuse(machine, desired, now))].map((machine) => [machine.name, machine]),
+  );
+  const reused = Object.fromEntries(layout.reused.map((machine) => [machine.name, { isNewNode: isNewNode(restorable, machine) }]));
+  const calm = layout.reused.reduce((before, { name }) => {
+    const remediation = remediationOf(before, name);
+    return remediation === undefined ? before : endRemediation(before, remediation, { outcome: 'CalledOff', now });
+  }, state);
+  const { previous: _previous, previousSettings: _settings, skipped: _skipped, holdUps: _holdUps, ...rest } = forgetReleaseHashes(calm);
+  // These settings are on the Machines and not in etcd, so a restore does not take them back.
+  const { egress = desired.egress && noEgress, detector = noDetector } = publishedBefore(state);
   const recovering: ClusterState = {
     ...rest,
     desired,
     revision: state.revision + 1,
-    published: wantedPublished(desired, { version: kubernetesVersion }),
+    infrastructureReady: state.infrastructureReady && layout.isEndpointDown !== true,
+    published: { ...wantedPublished(desired, { version: kubernetesVersion }), ...defined({ egress, detector }) },
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
-    machines: state.machines.map((machine) => (lost.includes(machine.name) ? putOut(machine, changeRequest) : machine)),
-    recovery: { backup: { id, createdAt, kubernetesVersion }, acceptedAt: changeRequest.now, lost },
+    machines: state.machines.map((machine) => changed.get(machine.name) ?? machine),
+    recovery: {
+      backup: { id, createdAt, kubernetesVersion, ...defined({ etcdRevision }) },
+      acceptedAt: now,
+      lost: controlPlanesOf(dropped).map(({ name }) => name),
+      ...withoutEmpty({ reused, fewerReplicas: layout.fewerReplicas }),
+    },
   };
   return startOperation(bump(recovering), { verb: 'recover', onFailure: 'block', ...changeRequest });
 }
 
-function putOut(machine: Machine, { actor, reason, now }: ChangeRequest): Machine {
-  return { ...withoutReturn(machine), phase: 'Deleting', phaseSince: now, deletion: { actor, at: now, ...defined({ reason }) } };
+function drop({ machine, why, claims }: RecoveryLayout['dropped'][number], { actor, reason, now }: ChangeRequest): Machine {
+  const kept = claims.length > 0 && ({ keep: true, reason: `${why}; it holds the data of ${describeClaims(claims)}` } as const);
+  const deletion = { ...machine.deletion, actor, at: now, ...defined({ reason }), ...kept };
+  return machine.role === 'worker' ? { ...machine, deletion } : { ...withoutReturn(machine), phase: 'Deleting', phaseSince: now, deletion };
 }
 
-/**
- * Returns the specification with the control plane set to the Kubernetes version that ran when the backup was taken. For a backup taken
- * during an upgrade, that is older than the desired version.
- */
-export function atVersion(desired: DesiredCluster, version: string): DesiredCluster {
-  return { ...desired, controlPlane: { ...desired.controlPlane, version } };
+/** Takes a Machine back to its first phase, with the template of the backup. */
+function reuse(machine: Machine, desired: DesiredCluster, now: number): Machine {
+  const { deletion: _deletion, drained: _drained, upgrading: _upgrading, etcd: _etcd, ...rest } = withoutReturn(machine);
+  const { version, infrastructure } = findOwner(desired, machine) ?? machine;
+  const template = templateHash(desired, { ...machine, version });
+  // The snapshot may have a cordon of Slipway's on its Node, which `takenBack` has the planner remove.
+  const wasCordoned = machine.phase === 'Deleting' || machine.upgrading !== undefined;
+  return {
+    ...rest,
+    version,
+    infrastructure,
+    ...defined({ template }),
+    ...(wasCordoned && { takenBack: true }),
+    phase: 'Pending',
+    phaseSince: now,
+    renewedAt: now,
+  };
 }
 
 /** Returns the warnings about data loss for the recovery of a cluster that has no workflow. They are based on the backup alone. */
@@ -62,10 +94,10 @@ export function lossesOfLost(
   return [
     `this installation does not manage cluster ${backup.cluster.name} yet, and takes it over from the backup (UID ${backup.cluster.uid}); make sure that no other installation still manages it`,
     lostWrites(backup),
-    `the remaining control-plane Machines are stopped; the cluster gets ${controlPlane.replicas} new ones, and ${workers} workers, including those from the backup that still run`,
+    `etcd is restored on the backup's control planes that still answer; the cluster gets ${controlPlane.replicas} in all, and ${workers} workers, including those from the backup that still run`,
     ...(backup.pools ?? []).map(
       (pool) =>
-        `if the store has lost the cluster's machines in pool ${pool}: those of control planes and of Machines that the backup lacks are wiped and used again, and those made after the backup are deleted with their disks`,
+        `if the store has lost the cluster's machines in pool ${pool}: those of Machines that the backup lacks are wiped and used again, and those made after the backup are deleted with their disks`,
     ),
   ];
 }

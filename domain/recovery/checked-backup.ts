@@ -1,4 +1,4 @@
-import type { Restorable } from './accept-recovery.ts';
+import type { Restorable } from './restorable.ts';
 
 /** Metadata and cluster specification of a backup that was read completely and found intact. */
 export type CheckedBackup = Restorable & {

@@ -1,9 +1,10 @@
 import { compareVersions, parseVersion } from '../../api/validation/versions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, type Machine } from '../state/machine.ts';
-import type { ObservedNode } from '../state/observation.ts';
-import { isStepRunning, type PlannedStep } from '../state/plan-parts.ts';
-import { pendingRecovery } from '../state/recovery.ts';
+import { hasJoined, type Machine, controlPlanesOf, isMade, isStaying } from '../state/machine.ts';
+import type { ObservedNode, Observed } from '../state/observation.ts';
+import { type Owner, describeOwner } from '../state/owner.ts';
+import { isStepRunning, type PlannedStep, runningSteps } from '../state/plan-parts.ts';
+import { pendingRecovery, isRecovering, isReused } from '../state/recovery.ts';
 
 /**
  * Plans the first step of a recovery: stopping the old control plane. Otherwise, both control planes could accept
@@ -16,6 +17,58 @@ export function planStopControlPlane(state: ClusterState): PlannedStep | undefin
     kind: 'StopControlPlane',
     reasons: [`the old control plane must not run beside the one that is restored from backup ${recovery.backup.id}`],
   };
+}
+
+/** True once no API server or etcd member from before the recovery runs on a Machine that answers. */
+export function isOldControlPlaneStopped(state: ClusterState): boolean {
+  return planStopControlPlane(state) === undefined && controlPlanesOf(reusedMachines(state)).every(isMade);
+}
+
+function reusedMachines(state: ClusterState): readonly Machine[] {
+  return state.recovery?.reused === undefined
+    ? []
+    : state.machines.filter((machine) => isReused(state, machine.name) && isStaying(machine));
+}
+
+/**
+ * Plans the resets of reused Machines. Control planes go together. Workers wait for the API, and go one at a time in each pool if the
+ * restored cluster has Pods on them.
+ */
+export function planResets(state: ClusterState): readonly PlannedStep[] {
+  const unfinished = reusedMachines(state).filter(({ phase }) => phase !== 'Running');
+  const hasPods = ({ name, role }: Machine): boolean => role === 'worker' && state.recovery?.reused?.[name]?.isNewNode === false;
+  const pools = Map.groupBy(unfinished.filter(hasPods), ({ owner }) => owner);
+  const busy = new Set(runningSteps(state).map(({ machine }) => machine));
+  return unfinished
+    .filter((machine) => !isMade(machine) && !busy.has(machine.name) && (machine.role === 'control-plane' || !isRecovering(state)))
+    .filter((machine) => !hasPods(machine) || pools.get(machine.owner)?.[0] === machine)
+    .map(({ name }) => ({ kind: 'ResetMachine', machine: name, reasons: ['the recovery keeps its name, address and disk'] }));
+}
+
+export function planRemoveFormerData(state: ClusterState): PlannedStep | undefined {
+  if (state.recovery?.cleaned === true || controlPlanesOf(reusedMachines(state)).length === 0) return undefined;
+  return { kind: 'RemoveFormerData', reasons: ['the recovered cluster runs'] };
+}
+
+/**
+ * Returns up to how many Machines a recovery makes for an owner now. It makes none while a reused control plane is being restored, so that
+ * no shortage of hosts can keep the API away.
+ */
+export function roomInRecovery(state: ClusterState, owner: Owner): number {
+  if (isRecovering(state) && controlPlanesOf(reusedMachines(state)).length > 0) return 0;
+  return state.recovery?.fewerReplicas?.[describeOwner(owner)] ?? Infinity;
+}
+
+/** True if the restored cluster cannot use the Machine. Its removal then waits for no person, and keeps it if it holds data. */
+export function isDroppedByRecovery(
+  { recovery, desired }: ClusterState,
+  machine: Machine,
+  nodes: Observed<readonly ObservedNode[]>,
+): boolean {
+  if (recovery === undefined) return false;
+  return (
+    recovery.lost.includes(machine.name) || (nodes.known && whyStranded(machine, nodes.value, desired.controlPlane.version) !== undefined)
+  );
 }
 
 /** Plans the step that creates the first control-plane Machine: by kubeadm init, or from a backup. */
@@ -54,13 +107,12 @@ export function planLostMachines(state: ClusterState): readonly PlannedStep[] {
  * Plans the removal of worker Machines that a restored cluster cannot use: their kubelet is newer than the API server, or their Node is
  * missing from the backup (a kubelet registers only at startup).
  */
-export function strandedWorkers(
-  { recovery, desired }: ClusterState,
-  staying: readonly Machine[],
-  nodes: readonly ObservedNode[],
-): readonly PlannedStep[] {
+export function strandedWorkers(state: ClusterState, staying: readonly Machine[], nodes: readonly ObservedNode[]): readonly PlannedStep[] {
+  const { recovery, desired } = state;
   if (recovery?.restored !== true) return [];
-  const candidates = staying.filter((machine) => hasJoined(machine) && machine.createdAt < recovery.acceptedAt);
+  const candidates = staying.filter(
+    (machine) => hasJoined(machine) && machine.createdAt < recovery.acceptedAt && !isReused(state, machine.name),
+  );
   return candidates.flatMap((machine) => {
     const why = whyStranded(machine, nodes, desired.controlPlane.version);
     return why === undefined ? [] : [{ kind: 'RemoveMachine' as const, machine: machine.name, reasons: [why] }];

@@ -1,14 +1,12 @@
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { startOperation } from '../state/accept-command.ts';
 import { newCluster } from '../state/new-cluster.ts';
 import { bump } from '../state/update-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
-import { atVersion, type Restorable } from './accept-recovery.ts';
 import type { RecoverySource } from '../state/recovery.ts';
-import { isOlder } from '../version/oldest-version.ts';
 import type { CommandedSchedule, PatchSchedule } from '../state/schedules.ts';
+import { type Restorable, atVersions } from './restorable.ts';
 
 /**
  * Returns the state of a new cluster whose first control plane is restored from another cluster's backup. Everything
@@ -44,16 +42,4 @@ export function recoveredCluster(request: {
 /** Drops the run that an older Slipway version had planned, because the new cluster would take it for a run that it has missed. */
 function withoutNextRun({ nextAt: _ofOriginal, ...schedule }: PatchSchedule): PatchSchedule {
   return schedule;
-}
-
-/**
- * Returns the specification with the control plane set to the Kubernetes version that ran when the backup was taken. Newer workers are
- * lowered to that version, because all Machines are created anew and no kubelet may be newer than the API server.
- */
-export function atVersions(desired: DesiredCluster, version: string): DesiredCluster {
-  const machineDeployments = desired.machineDeployments.map((deployment) => ({
-    ...deployment,
-    version: isOlder(version, deployment.version) ? version : deployment.version,
-  }));
-  return { ...atVersion(desired, version), machineDeployments };
 }

@@ -51,6 +51,7 @@ export type StageName =
   | 'images of all hosts'
   | 'images of new hosts'
   | 'resource sets'
+  | 'former data'
   | 'host patches'
   | 'certificates'
   | 'defragmentation'
@@ -176,7 +177,7 @@ const kinds = {
     rank: 'set-up',
     goal: 'task',
     holds: change.holds,
-    stages: ['specification', 'images of all hosts'],
+    stages: ['specification', 'images of all hosts', 'former data'],
     heldRollout: 'leaves',
     waysOut: { ...change.waysOut, abort: nothingToRestore },
   },
@@ -186,7 +187,7 @@ const kinds = {
     rank: 'recovery',
     goal: 'task',
     holds: ['pause'],
-    stages: ['specification', 'images of new hosts', 'resource sets'],
+    stages: ['specification', 'images of new hosts', 'resource sets', 'former data'],
     heldRollout: 'leaves',
     waysOut: {
       ...change.waysOut,

@@ -11,7 +11,8 @@ type OnControlPlane =
   | 'certificates of Kubernetes'
   | 'defragment'
   | 'login'
-  | 'proxy and registries';
+  | 'proxy and registries'
+  | 'former data';
 
 /** Distinguishes the phases of a repeated kubeadm run from those of its first attempt, which have no suffix. */
 export type AttemptSuffix = '' | ` (attempt ${number} of ${number})`;
@@ -103,6 +104,8 @@ type OfCluster =
   | 'let API servers encrypt with the new key'
   | 'Secrets rewritten'
   | 'load balancer without backends'
+  | 'reset'
+  | 'Node not Ready'
   | 'snapshot delivered'
   | 'Nodes of lost Machines'
   | "API server's new address"

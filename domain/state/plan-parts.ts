@@ -2,6 +2,7 @@ import type { ClusterState } from './cluster-state.ts';
 import type { Machine, MachineRole, MachineUpgrade } from './machine.ts';
 import type { Owner } from './owner.ts';
 import { once } from './once.ts';
+import { isOfBefore } from './recovery.ts';
 import type { Step, StepKind, RemovalData } from './step.ts';
 import type { Wait } from './wait.ts';
 
@@ -81,7 +82,9 @@ export function isStepRunning(state: ClusterState, machine: Pick<Machine, 'name'
  * membership.
  */
 export function hasPrepared(state: ClusterState, machine: string | undefined): boolean {
-  return state.steps.some((step) => step.kind === 'PrepareControlPlane' && step.machine === machine && step.state === 'Done');
+  return state.steps.some(
+    (step) => step.kind === 'PrepareControlPlane' && step.machine === machine && step.state === 'Done' && !isOfBefore(state, step),
+  );
 }
 
 /**

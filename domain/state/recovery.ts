@@ -1,3 +1,5 @@
+import type { Step } from './step.ts';
+
 /** A recovery of the control plane from a backup. The state keeps it until the whole recovery is complete, not just the restore. */
 export type Recovery = {
   readonly backup: {
@@ -6,17 +8,25 @@ export type Recovery = {
     readonly createdAt: number;
     /** Kubernetes version of the control plane in the backup. The restored control plane has the same version. */
     readonly kubernetesVersion: string;
+    /** Revision of the snapshot. Undefined in recoveries that an older version has begun. */
+    readonly etcdRevision?: number;
   };
   /** Set if the backup was taken from another cluster. All Machines of the recovered cluster are new then. */
   readonly from?: RecoverySource;
   /** Epoch milliseconds when the recovery was accepted. Machines created after that belong to it. */
   readonly acceptedAt: number;
-  /** Names of the old control-plane Machines. They are out of service, and are removed once a new one serves. */
+  /** Names of the control-plane Machines that cannot be reused. They are out of service, and are removed once the API answers. */
   readonly lost: readonly string[];
+  /** Machines that are reset and bootstrapped again where they are, by name. `isNewNode`: the backup has no Node of that name. */
+  readonly reused?: Readonly<Record<string, { readonly isNewNode: boolean }>>;
+  /** Number of Machines of each owner that lacks hosts for all its replicas, by a key such as "machinedeployment/demo-md-0". */
+  readonly fewerReplicas?: Readonly<Record<string, number>>;
   /** True once none of the old control-plane Machines serves clients or etcd any more. */
   readonly stopped?: true;
   /** True once the API server answers with the restored data. */
   readonly restored?: true;
+  /** True once etcd's former data is removed from the reused Machines. */
+  readonly cleaned?: true;
 };
 
 /**
@@ -42,4 +52,17 @@ export function pendingRecovery({ recovery }: { readonly recovery?: Recovery }):
 
 export function isRecovering(state: { readonly recovery?: Recovery }): boolean {
   return pendingRecovery(state) !== undefined;
+}
+
+/** True if the current recovery reuses the Machine. It then has a Node and data, although its phase is that of a new Machine. */
+export function isReused({ recovery }: { readonly recovery?: Recovery }, machine: string | undefined): boolean {
+  return machine !== undefined && Object.hasOwn(recovery?.reused ?? {}, machine);
+}
+
+/**
+ * True if the step started before the current recovery was accepted. A recovery starts everything again, so the results
+ * of earlier steps do not count.
+ */
+export function isOfBefore({ recovery }: { readonly recovery?: Recovery }, step: Pick<Step, 'startedAt'>): boolean {
+  return recovery !== undefined && step.startedAt < recovery.acceptedAt;
 }

@@ -17,6 +17,7 @@ export type Standing = Pick<
   | 'breakfix'
   | 'alerts'
   | 'helmReleases'
+  | 'recovery'
 >;
 
 /**
@@ -30,6 +31,19 @@ export function userSettingsOf({ overrides, rollouts, paused, backupSchedule, pa
 }
 
 export function standingOf(state: ClusterState): Standing {
-  const { overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases } = state;
-  return defined({ overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases });
+  const { overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases, recovery } =
+    state;
+  return defined({
+    overrides,
+    published,
+    rollouts,
+    paused,
+    backupSchedule,
+    patchSchedule,
+    remediations,
+    breakfix,
+    alerts,
+    helmReleases,
+    recovery,
+  });
 }

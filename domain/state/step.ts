@@ -35,7 +35,9 @@ export type StepKind =
   | 'DefragmentEtcd'
   | 'RemoveEtcdMember'
   | 'StopControlPlane'
+  | 'ResetMachine'
   | 'RestoreControlPlane'
+  | 'RemoveFormerData'
   | 'DeleteCluster';
 
 /** Timing and result of one phase of a step, for example "kubeadm init" or "Node ready". */

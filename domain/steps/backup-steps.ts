@@ -3,7 +3,7 @@ import type { Recovery } from '../state/recovery.ts';
 import type { Step } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
 import { defineStep, noInput } from './define-step.ts';
-import { newMachineInput } from './machine-inputs.ts';
+import { newMachineInput, isLeaving } from './machine-inputs.ts';
 
 /** Steps that take or restore a backup. */
 
@@ -41,6 +41,26 @@ export const stopControlPlaneStep = defineStep({
   isObsolete: () => false,
 });
 
+export const resetMachineStep = defineStep({
+  id: 'machine/*/reset',
+  workflow: 'resetMachine',
+  shown: { mark: '~', plan: "stop Kubernetes, and set etcd's data aside", progress: 'reset', history: 'reset' },
+  onMachine: 'reset',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: ['add-on images'],
+  inPlan: 'listed',
+  takes: { minutes: 5 },
+  sees: 'control planes',
+  input: (state, planned) => {
+    const input = newMachineInput(state, planned);
+    const reused = input && state.recovery?.reused?.[input.machine];
+    return input && reused && { ...input, ...reused };
+  },
+  record: {},
+  isObsolete: isLeaving,
+});
+
 export const restoreControlPlaneStep = defineStep({
   id: 'machine/*/restore',
   workflow: 'restoreControlPlane',
@@ -57,6 +77,22 @@ export const restoreControlPlaneStep = defineStep({
     return input && state.recovery && { ...input, recovery: state.recovery };
   },
   record: { joined: recordRestored, done: recordRestored },
+  isObsolete: () => false,
+});
+
+export const removeFormerDataStep = defineStep({
+  id: 'remove-former-data',
+  workflow: 'removeFormerData',
+  shown: { mark: '-', plan: "remove etcd's former data", progress: "remove etcd's former data", history: 'remove former data' },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  destroys: "etcd's data",
+  skippable: [],
+  inPlan: 'listed',
+  takes: { minutes: 1 },
+  sees: 'control planes',
+  input: noInput,
+  record: { done: (state) => withRecovery(state, { cleaned: true }) },
   isObsolete: () => false,
 });
 

@@ -73,6 +73,8 @@ export type MachineWork = {
 export const machineWork = {
   nothing: {},
   provision: { start: 'Provisioning', done: 'Provisioned', adds: 'ahead' },
+  /** Makes a Machine that has a Node ready for another bootstrap. */
+  reset: { start: 'Provisioning', done: 'Provisioned', adds: 'ahead' },
   preparation: { adds: 'ahead' },
   bootstrap: { start: 'Bootstrapping', done: 'Running', adds: 'in turn' },
   /** A remediation that fails blocks no operation, because the next action follows. */

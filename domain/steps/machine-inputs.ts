@@ -7,6 +7,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { deletionPolicy } from '../state/deletion-policy.ts';
 import { type Machine, isStaying } from '../state/machine.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
+import { isReused } from '../state/recovery.ts';
 import type { Step } from '../state/step.ts';
 
 export type MachineInput = { /** Name of the Machine that the step works on. */ readonly machine: string };
@@ -28,10 +29,12 @@ export function machineInput(_state: ClusterState, { machine }: PlannedStep): Ma
 export type NewMachineInput = MachineInput & {
   /** Names of the Machines from which the new one copies the container images of the add-ons. */
   readonly imagesFrom: readonly string[];
+  /** True if a recovery reuses the Machine, so that no retry may delete it or its Node. */
+  readonly isReused: boolean;
 };
 
 export function newMachineInput(state: ClusterState, { machine }: PlannedStep): NewMachineInput | undefined {
-  return machine === undefined ? undefined : { machine, imagesFrom: addonImageSources(state, machine) };
+  return machine === undefined ? undefined : { machine, imagesFrom: addonImageSources(state, machine), isReused: isReused(state, machine) };
 }
 
 export type DrainInput = MachineInput & {

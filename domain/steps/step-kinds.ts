@@ -4,7 +4,7 @@ import type { Machine } from '../state/machine.ts';
 import { type PlannedStep, isStepRunning } from '../state/plan-parts.ts';
 import type { Step, StepKind, SkippedPhase } from '../state/step.ts';
 import { awaitResourceSetsStep, installAddonsStep, installReleaseStep, uninstallReleaseStep, upgradeAddonsStep } from './addon-steps.ts';
-import { restoreControlPlaneStep, stopControlPlaneStep, takeBackupStep } from './backup-steps.ts';
+import { restoreControlPlaneStep, stopControlPlaneStep, takeBackupStep, removeFormerDataStep, resetMachineStep } from './backup-steps.ts';
 import { defragmentEtcdStep, deleteClusterStep, ensureInfrastructureStep, renewCertificatesStep } from './cluster-steps.ts';
 import { type MachineWork, type StepDefinition, machineWork } from './define-step.ts';
 import { patchMachineStep, restartMachineStep, updateImageStep, upgradeMachineStep } from './in-place-steps.ts';
@@ -55,7 +55,9 @@ const definitions = {
   DeleteCluster: deleteClusterStep,
   TakeBackup: takeBackupStep,
   StopControlPlane: stopControlPlaneStep,
+  ResetMachine: resetMachineStep,
   RestoreControlPlane: restoreControlPlaneStep,
+  RemoveFormerData: removeFormerDataStep,
 } satisfies Record<StepKind, StepDefinition>;
 
 type Definitions = typeof definitions;

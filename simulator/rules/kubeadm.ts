@@ -135,7 +135,7 @@ const work: Record<KubeadmPhase, (cluster: SimulatedCluster, machine: Running) =
       certificatesExpireAt: _certificates,
       ...clean
     } = machine;
-    return proceed(cluster, clean);
+    return proceed(cluster, { ...clean, version: machine.run.version ?? machine.version });
   },
   'upload-config': (cluster, machine) => {
     const { version = machine.version } = machine.run;

@@ -9,8 +9,9 @@ import type { SimulatedCluster, SimulatedMachine, SimulatedNode } from './state.
  * reused.
  */
 export function registerNode(cluster: SimulatedCluster, machine: SimulatedMachine): SimulatedCluster {
-  if (cluster.nodes.some(({ name }) => name === machine.name)) return cluster;
   const { name, version } = machine;
+  const existing = cluster.nodes.find((node) => node.name === name);
+  if (existing !== undefined) return existing.version === version ? cluster : replaceNode(cluster, { ...existing, version });
   const labels = {
     'kubernetes.io/hostname': name,
     ...(machine.role === 'control-plane' ? { 'node-role.kubernetes.io/control-plane': '' } : {}),

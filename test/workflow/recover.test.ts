@@ -8,7 +8,8 @@ const { ask, startSimulation, send, until, untilEnded } = useClusters();
 
 test('a recovery after a lost quorum restores the backup, drops later writes, and leads to three voting members', async () => {
   await using world = await startSimulation(50);
-  const { identity, machines } = await world.create(simulatedDesired('sim-back', 3, 1));
+  const created = await world.create(simulatedDesired('sim-back', 3, 1));
+  const { identity, machines } = created;
   const { uid } = identity;
   await world.write(uid, 'before');
   const { backup } = await ask(workflowTypes.backup, { cluster: 'sim-back', origin: 'manual', actor: 'tester' });
@@ -19,7 +20,8 @@ test('a recovery after a lost quorum restores the backup, drops later writes, an
   const checked = await ask('checkBackup', { cluster: 'sim-back', uid });
   expect(checked).toMatchObject({ id: backup.id, cluster: { uid } });
   const { etcdRevision: _revision, bytes: _bytes, ...restorable } = checked;
-  const recover = () => send('sim-back', 'recover', { backup: restorable });
+  const recover = async () =>
+    send('sim-back', 'recover', { backup: restorable, survey: await ask('surveyRecovery', { ...created, backup: checked }) });
   const { operationId: given } = await recover();
   await expect(recover()).rejects.toThrow('Update failed');
 
@@ -35,7 +37,7 @@ test('a recovery after a lost quorum restores the backup, drops later writes, an
   expect(held.etcd.values).toMatchObject({ before: 'before' });
   expect(held.etcd.values).not.toHaveProperty('after');
   const old = controlPlanes.map(({ name }) => name);
-  expect(held.machines.filter(({ name }) => old.includes(name))).toEqual([]);
+  expect(held.machines.map(({ name }) => name).filter((name) => old.includes(name))).toEqual(old.slice(0, 1));
   expect(held.etcd.members.map(({ learner }) => learner)).toEqual([false, false, false]);
   expect(held.nodes.map(({ name }) => name).toSorted()).toEqual(state.machines.map(({ name }) => name).toSorted());
   const workers = machines.filter(({ role }) => role === 'worker').map(({ name }) => name);

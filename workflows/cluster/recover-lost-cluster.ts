@@ -1,12 +1,16 @@
 import { proxyActivities } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { createSeedActivities } from '../../activities/recovery/seed-activities.ts';
+import { decideRecovery } from '../../domain/recovery/decide-recovery.ts';
 import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { acceptRecovery } from '../../domain/recovery/accept-recovery.ts';
 import { stateOfLostCluster } from '../../domain/recovery/lost-cluster.ts';
+import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { transfer } from '../contracts/activity-options.ts';
 import type { RecoverLostInput, RecoverLostResult } from '../contracts/backup-contracts.ts';
+import { refusal } from './cluster-inbox.ts';
 import { startCluster } from './start-cluster.ts';
+import { surveyRecovery } from './survey-recovery.ts';
 
 const { seedCluster } = proxyActivities<ReturnType<typeof createSeedActivities>>(transfer);
 
@@ -19,8 +23,12 @@ export async function recoverLostCluster(input: RecoverLostInput): Promise<Recov
   const lost = await seedCluster({ name, uid, id: backup.id });
   const now = Date.now();
   const restorable = { ...backup, desired: lost.desired };
-  const changeRequest = { actor, changes: input.changes, now, ...defined({ reason }) };
-  const state = acceptRecovery(stateOfLostCluster(lost, { actor, now }), restorable, changeRequest);
+  const found = stateOfLostCluster(lost, { actor, now });
+  const survey = await surveyRecovery({ ...found, backup: restorable, members: joinedControlPlanes(found.machines).length });
+  const decision = decideRecovery(found, restorable, survey);
+  if (decision.action === 'refuse') throw refusal('Conflict', decision.reasons);
+  const changeRequest = { actor, changes: [...input.changes, ...decision.reasons], now, ...defined({ reason }) };
+  const state = acceptRecovery(found, restorable, decision, changeRequest);
   await startCluster({ state, how: 'recovered from a backup', from: `backup ${backup.id}`, actor });
   return { operationId: currentOperation(state)?.id ?? '' };
 }

@@ -1,7 +1,7 @@
 import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupOrigin } from '../../domain/backup/backup-manifest.ts';
-import type { Restorable } from '../../domain/recovery/accept-recovery.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
+import type { Restorable } from '../../domain/recovery/restorable.ts';
 
 /**
  * Inputs and results of the workflows for backups and recoveries. The CLI, schedules and the cluster workflow start

@@ -1,9 +1,10 @@
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { defined } from '../../api/defined.ts';
 import { needsHostCount } from '../../domain/rollout/upgrade-way.ts';
-import { describeOwner, findDesired, ownersIn } from '../../domain/state/owner.ts';
+import { describeOwner, findDesired, ownersIn, type Owner } from '../../domain/state/owner.ts';
 
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
@@ -13,22 +14,26 @@ type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observeP
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;
-  const hosts = ownersIn(desired)
-    .filter((owner) => needsHostCount(state, owner))
-    .map((owner) => {
-      const wanted = findDesired(desired, owner);
-      const failureDomain = wanted !== undefined && 'failureDomain' in wanted ? wanted.failureDomain : undefined;
-      return [
-        describeOwner(owner),
-        { requirements: wanted?.infrastructure.ssh ?? {}, role: owner.role, ...defined({ failureDomain }) },
-      ] as const;
-    });
+  const owners = ownersIn(desired).filter((owner) => needsHostCount(state, owner));
   return {
     cluster,
     allocation,
     machines,
     data: true,
     ...defined({ checks: desired.checks }),
-    ...(hosts.length === 0 ? {} : { hosts: Object.fromEntries(hosts) }),
+    ...(owners.length === 0 ? {} : { hosts: hostsOf(desired, owners) }),
   };
+}
+
+/** Returns what each of these owners requires of a host, to count the free ones. */
+export function hostsOf(desired: DesiredCluster, owners: readonly Owner[]): NonNullable<FactsRequest['hosts']> {
+  const hosts = owners.map((owner) => {
+    const wanted = findDesired(desired, owner);
+    const failureDomain = wanted !== undefined && 'failureDomain' in wanted ? wanted.failureDomain : undefined;
+    return [
+      describeOwner(owner),
+      { requirements: wanted?.infrastructure.ssh ?? {}, role: owner.role, ...defined({ failureDomain }) },
+    ] as const;
+  });
+  return Object.fromEntries(hosts);
 }

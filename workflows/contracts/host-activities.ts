@@ -16,6 +16,7 @@ import type { createNetworkActivities } from '../../activities/providers/network
 import type { createPatchActivities } from '../../activities/patch/patch-activities.ts';
 import type { createRemovalActivities } from '../../activities/providers/removal-activities.ts';
 import type { createRemediationActivities } from '../../activities/remediation/remediation-activities.ts';
+import type { createReuseActivities } from '../../activities/recovery/reuse-activities.ts';
 import type { createRecoveryActivities } from '../../activities/recovery/recovery-activities.ts';
 import type { createSecretsKeyActivities } from '../../activities/secrets-key/secrets-key-activities.ts';
 import type { createSoftwareActivities } from '../../activities/providers/software-activities.ts';
@@ -42,7 +43,8 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createRemediationActivities> &
   ReturnType<typeof createSecretsKeyActivities> &
   ReturnType<typeof createUpgradeActivities> &
-  ReturnType<typeof createRecoveryActivities>;
+  ReturnType<typeof createRecoveryActivities> &
+  ReturnType<typeof createReuseActivities>;
 
 /**
  * Text that Temporal's timeline shows for an activity. `activityId` is set if the workflow has to recognize the

@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { kubeadmOptions } from '../../domain/kubeadm/kubeadm-options.ts';
+import type { Restore } from '../../domain/kubeadm/restore-data.ts';
 import { stageNames, type BootstrapRole, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import type { StepRun } from './perform-step.ts';
 import { apiServerBackends } from './api-server-backends.ts';
@@ -17,8 +18,7 @@ type Bootstrap = BootstrapRole | 'prepare-control-plane' | 'restore';
 type BootstrapOptions = {
   /** True if the step PrepareControlPlane has run. */
   readonly prepared?: boolean;
-  /** ID of the backup to restore. */
-  readonly backup?: string;
+  readonly restore?: Restore;
 };
 
 /**
@@ -30,10 +30,12 @@ export async function bootstrapMachine(
   input: OnNewMachine,
   run: StepRun<'add-on images'>,
   bootstrap: Bootstrap,
-  { prepared = false, backup }: BootstrapOptions = {},
+  { prepared = false, restore }: BootstrapOptions = {},
 ): Promise<void> {
   const task = machineTask(input);
   const { desired, machines } = input;
+  const freeNodeName = (): Promise<void> =>
+    run.phase('Node of the failed join', ({ quick }) => (input.isReused ? quick.markNodeNotReady(task) : quick.deleteNode(task)));
   const cleanUp = async ({ attempt, generation, down }: FailedAttempt): Promise<void> => {
     // After a failed join, removes the Machine's etcd member before resetting the Machine. etcd may have promoted it already, and with two
     // voters the remaining one alone could not agree to remove it later.
@@ -43,7 +45,7 @@ export async function bootstrapMachine(
     if (down !== undefined) {
       // A restore fails instead of recreating a lost Machine, because the backup would have to be copied to it again.
       if (bootstrap === 'restore') throw down;
-      if (bootstrap === 'join-worker') await run.phase('Node of the failed join', ({ quick }) => quick.deleteNode(task));
+      if (bootstrap === 'join-worker') await freeNodeName();
       await provisionAgain(input, run);
       return;
     }
@@ -53,11 +55,11 @@ export async function bootstrapMachine(
     // Removes the Node of the failed join. kubeadm refuses a name whose Node is Ready, and Kubernetes reports that for
     // almost a minute after a kubelet has stopped.
     if (bootstrap === 'join-worker' && reset?.undone !== false) {
-      await run.phase('Node of the failed join', ({ quick }) => quick.deleteNode(task));
+      await freeNodeName();
     }
     // If one of the manifest's preKubeadmCommands fails, the retry continues at that command. A second failure may leave changes that a
     // reset does not remove, so the Machine is created again. A Machine being restored is kept, because the backup is on it.
-    if (reset?.failed === 'before' && attempt > 1 && bootstrap !== 'restore') {
+    if (reset?.failed === 'before' && attempt > 1 && bootstrap !== 'restore' && !input.isReused) {
       await run.phase('delete the machine after failed preKubeadmCommands', ({ quick }) =>
         quick.deleteMachine({ ...task, madeAgain: true }),
       );
@@ -69,7 +71,7 @@ export async function bootstrapMachine(
     run,
     async ({ attempt, generation, suffix }) => {
       const kubeadm = async (stage: KubeadmStage, role: BootstrapRole): Promise<void> => {
-        await runStage(input, run, { stage, generation, suffix, data: { role, desired }, ...defined({ backup }) });
+        await runStage(input, run, { stage, generation, suffix, data: { role, desired }, ...defined({ restore }) });
       };
       switch (bootstrap) {
         case 'init':
@@ -104,7 +106,7 @@ export async function startApiServer(input: OnMachine, run: StepRun): Promise<vo
 
 type Stage = Omit<Attempt, 'attempt'> & {
   readonly stage: KubeadmStage;
-  readonly backup?: string;
+  readonly restore?: Restore;
   readonly data?: { readonly role: BootstrapRole; readonly desired: DesiredCluster };
 };
 

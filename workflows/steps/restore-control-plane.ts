@@ -1,4 +1,6 @@
 import { defined } from '../../api/defined.ts';
+import { controlPlanesOf } from '../../domain/state/machine.ts';
+import { isReused } from '../../domain/state/recovery.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { apiServerBackends } from './api-server-backends.ts';
@@ -24,12 +26,15 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
         remote.deliverSnapshot({ ...task, backup: backup.id, ...(from === undefined ? {} : { of: from.cluster }) }),
       );
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
-      await bootstrapMachine(input, run, 'restore', { backup: backup.id });
+      await bootstrapMachine(input, run, 'restore', { restore: { backup, acceptedAt: recovery.acceptedAt } });
       await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));
       // Skippable, because an admission webhook of the snapshot may refuse bindings until it has Pods. The health watch then catches up.
       await run.skippable('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
       const known = input.machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
       await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...clusterScope(input), known }));
+      for (const machine of controlPlanesOf(input.machines).filter(({ name }) => name !== input.machine && isReused(input, name))) {
+        await run.phase('Node not Ready', ({ quick }) => quick.markNodeNotReady({ ...task, machine }));
+      }
       if (from !== undefined) {
         const { apiServerPort } = input.desired.network;
         await run.phase("API server's new address", ({ remote }) => remote.moveEndpoint({ ...clusterScope(input), apiServerPort, from }));

@@ -92,6 +92,28 @@ export async function makeLocalVolume(machine: string, container = machine): Pro
   };
 }
 
+/** Returns a claim on the volume of `makeLocalVolume`, and a Deployment named after the Machine that mounts it, also on a control plane. */
+export function readerOf(machine: string): readonly object[] {
+  const { template: pod, ...spec } = one(machine, { volumeMounts: [{ name: 'data', mountPath: '/data' }] });
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: machine } }];
+  const tolerations = [{ key: 'node-role.kubernetes.io/control-plane', operator: 'Exists' }];
+  const claim = {
+    storageClassName: 'local',
+    volumeName: machine,
+    accessModes: ['ReadWriteOnce'],
+    resources: { requests: { storage: '1Mi' } },
+  };
+  return [
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: machine }, spec: claim },
+    {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { name: machine },
+      spec: { ...spec, template: { ...pod, spec: { ...pod.spec, volumes, tolerations } } },
+    },
+  ];
+}
+
 const podSchema = z.object({
   metadata: z.object({ name: z.string(), deletionTimestamp: z.string().optional() }),
   spec: z.object({ nodeName: z.string().optional() }),

@@ -22,6 +22,8 @@ export type TestHosts = {
   /** SSH key with which the sudo user logs in to all test hosts. */
   readonly key: SshKey;
   readonly network: string;
+  /** Gives the host an empty disk with a new system, and so a new host key. */
+  readonly reinstall: (name: string) => Promise<void>;
   readonly remove: () => Promise<void>;
 };
 
@@ -83,19 +85,28 @@ export async function startTestHosts({
     return { name, address };
   };
   const hosts = await Promise.all(Array.from({ length: count }, start));
-  await Promise.all(
-    hosts.map(({ name, address: host }) =>
-      until(`sshd of ${name}`, () => readHostKey({ host, port: 22, timeoutMs: 10_000 }).catch(() => undefined)),
-    ),
-  );
+  await Promise.all(hosts.map(untilAnswers));
   return {
     hosts,
     user: 'lender',
     key,
     network: id,
+    async reinstall(name) {
+      await docker.getContainer(name).remove({ force: true, v: true });
+      await untilAnswers(
+        await start(
+          undefined,
+          hosts.findIndex((host) => host.name === name),
+        ),
+      );
+    },
     async remove() {
       await Promise.all(hosts.map(({ name }) => docker.getContainer(name).remove({ force: true, v: true })));
       await network.remove();
     },
   };
+}
+
+function untilAnswers({ name, address: host }: TestHost): Promise<unknown> {
+  return until(`sshd of ${name}`, () => readHostKey({ host, port: 22, timeoutMs: 10_000 }).catch(() => undefined));
 }

@@ -18,6 +18,7 @@ const input = (joining: ReturnType<typeof machine>): OnNewMachine => ({
   again: false,
   skipped: [],
   imagesFrom: [],
+  isReused: false,
 });
 
 const failed = (message: string): ActivityFailure =>

@@ -25,6 +25,9 @@ const own = [
   'waitForApiServer',
   'restoreKubeconfigs',
   'deleteLostNodes',
+  'resetForReuse',
+  'markNodeNotReady',
+  'removeFormerData',
 ];
 const lifeTimeoutMs = 20 * 60_000;
 const cluster = 'recovered';
@@ -49,11 +52,11 @@ async function createCluster(): Promise<void> {
   backup = await ask('checkBackup', { cluster, uid, id: taken.backup.id });
 }
 
-/** Writes a value that the backup does not have, and switches two of three members off for good. */
-async function loseQuorum(): Promise<readonly string[]> {
+/** Writes a value that the backup does not have, and switches one of three members off for good, so that a recovery both reuses and replaces. */
+async function loseMember(): Promise<readonly string[]> {
   await world.write(uid, 'after');
   const old = namesOf(await look(operationEnded), 'control-plane');
-  for (const machine of old.slice(1)) {
+  for (const machine of old.slice(2)) {
     await world.simulator.call('control/setPower', { cluster: uid, machine, on: false }, anyAnswer());
   }
   return old;
@@ -65,7 +68,8 @@ const restorable = () => {
 };
 
 async function recoverInPlace(): Promise<string> {
-  return (await sendTo(clusterHandle(env(), cluster))('recover', { backup: restorable() })).operationId;
+  const survey = await ask('surveyRecovery', { ...(await look(operationEnded)), backup });
+  return (await sendTo(clusterHandle(env(), cluster))('recover', { backup: restorable(), survey })).operationId;
 }
 
 /** Removes the cluster from Temporal and from the store, keeping only the backup key, and then recovers it from its backup. */
@@ -81,7 +85,7 @@ async function recoverLost(): Promise<string> {
 /** Checks a cluster after its recovery, whichever workers were killed. */
 async function expectRecovered(operationId: string, old: readonly string[]): Promise<void> {
   const { machines } = await expectRestored(world, cluster, operationId, 3);
-  expect(machines.filter(({ name }) => old.includes(name))).toEqual([]);
+  expect(machines.map(({ name }) => name).filter((name) => old.includes(name))).toEqual(old.slice(0, 2));
 }
 
 async function strike(faults: readonly Fault[]): Promise<void> {
@@ -95,7 +99,7 @@ test(
   { timeout: (killKinds.length + 1) * lifeTimeoutMs },
   async () => {
     await createCluster();
-    let old = await loseQuorum();
+    let old = await loseMember();
     await strike([]);
     await expectRecovered(await recoverInPlace(), old);
     const runs = new Map(world.worker.ran);
@@ -103,7 +107,7 @@ test(
     expect([...runs.keys()].filter((subject) => rowOf(subject) === undefined)).toEqual([]);
 
     for (const life of killKinds.keys()) {
-      old = await loseQuorum();
+      old = await loseMember();
       const kills = chooseKills(runs, seed, life);
       note(`recovery, life ${life}, seed ${seed} (SLIPWAY_TEST_SEED repeats it): ${kills.length} kills`);
       await strike(kills);
@@ -111,7 +115,7 @@ test(
       expect(world.worker.pending().map(({ subject }) => subject)).toEqual([]);
     }
     for (const kind of killKinds) {
-      old = await loseQuorum();
+      old = await loseMember();
       note(`recovery of a cluster that nobody knows any more: ${kind}`);
       await strike(['seedCluster', 'ensureInfrastructure', 'runKubeadm restore'].map((subject) => killIn(subject, kind, 20)));
       await expectRecovered(await recoverLost(), old);

@@ -107,7 +107,8 @@ async function recover(world: SimulatedWorld, name: string): Promise<void> {
   const { uid } = state.identity;
   const { id } = (await ask(workflowTypes.backup, { cluster: name, origin: 'manual', actor })).backup;
   for (const machine of namesOf(state, 'control-plane').slice(1)) await world.power(uid, machine, false);
-  await succeed(name, send(name, 'recover', { backup: await ask('checkBackup', { cluster: name, uid, id }) }));
+  const backup = await ask('checkBackup', { cluster: name, uid, id });
+  await succeed(name, send(name, 'recover', { backup, survey: await ask('surveyRecovery', { ...state, backup }) }));
   const { checked } = await ask('checkSource', { name: 'copy', from: name, id });
   await succeed('copy', ask(workflowTypes.recoverOnto, { name: 'copy', checked, allowClone: true, changes: [], actor }));
 }

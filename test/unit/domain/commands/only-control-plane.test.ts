@@ -9,6 +9,7 @@ import { scale } from '../../../../domain/commands/scale.ts';
 import { undo } from '../../../../domain/commands/undo.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { surveyOf } from '../recovery/recoveries.ts';
 import { controlPlaneOwner, madeFrom, poolOwner, rollTo, wholeCluster } from '../rollout/support/rolling.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { now } from '../support/clusters.ts';
@@ -31,7 +32,7 @@ type Decide = (state: ClusterState) => { readonly action: string; readonly reaso
 
 const recovering: Decide = (state) => {
   const backup = { id: 'b-1', createdAt: now, kubernetesVersion: 'v1.34.4', desired: state.desired, cluster: state.identity };
-  return recover(state, { backup, actor }, now);
+  return recover(state, { backup, survey: surveyOf(), actor }, now);
 };
 
 const replacing: Readonly<Record<string, Decide>> = {

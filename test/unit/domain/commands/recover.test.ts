@@ -2,14 +2,15 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { pause } from '../../../../domain/commands/pause.ts';
 import { recover, attachToRecovery } from '../../../../domain/commands/recover.ts';
-import { backup, recoveredAt, recovering, running } from '../recovery/recoveries.ts';
+import { backup, recoveredAt, recovering, running, surveyOf } from '../recovery/recoveries.ts';
 import { resultOf } from '../../../../domain/commands/command.ts';
 import { accepted, desired } from '../support/clusters.ts';
 import { inPhase } from '../support/newest-operation.ts';
 
 const own = { ...backup(), cluster: { name: 'demo', uid: 'uid-demo' } };
 
-const decide = (state: ClusterState, given = own) => recover(state, { backup: given, actor: 'ada@laptop' }, recoveredAt);
+const decide = (state: ClusterState, given = own) =>
+  recover(state, { backup: given, survey: surveyOf(state.machines), actor: 'ada@laptop' }, recoveredAt);
 
 describe('a recovery from a backup is refused', () => {
   test.each([
@@ -49,7 +50,7 @@ describe('a recovery from a backup is accepted', () => {
     const { reasons } = decide(running(3, 2), { ...own, desired: desired(3, 5) });
     expect(reasons).toEqual([
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',
-      'control-plane Machines cp-1, cp-2, cp-3 are stopped and replaced',
+      "etcd is restored in place on cp-1, cp-2, cp-3; changes by hand to kubeadm's files there are lost",
       expect.stringMatching(/^back to the backup: .*replicas.*2.*5/),
     ]);
   });

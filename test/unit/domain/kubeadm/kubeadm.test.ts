@@ -60,7 +60,7 @@ const script = (stage: KubeadmStage, more: Partial<ReturnType<typeof kubeadmOpti
     stage,
     machine: machine('cp-1'),
     options: { ...kubeadmOptions(plain.desired, machine('cp-1'), 'join'), ...more },
-    backup: 'b-1',
+    restore: { backup: { id: 'b-1', createdAt: 0, kubernetesVersion: 'v1.34.4' }, acceptedAt: 1 },
   });
 const older = releaseOf('v1.33.13').etcdImageTag;
 

@@ -5,13 +5,13 @@ import { recordHoldUps } from '../../../../domain/plan/hold-ups.ts';
 import type { PlanFacts } from '../../../../domain/plan/plan-facts.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { stepsToStop } from '../../../../domain/progress/steps-to-stop.ts';
-import { acceptRecovery } from '../../../../domain/recovery/accept-recovery.ts';
 import { recordUpgradeWays } from '../../../../domain/rollout/upgrade-way.ts';
 import { templateHash } from '../../../../domain/rollout/machine-template.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { HeldData } from '../../../../domain/state/observation.ts';
 import { mapOwners } from '../../../../domain/state/owner.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
+import { recovering } from '../recovery/recoveries.ts';
 import { accepted, clusterWith, machine, now, withMachine, withOperations } from '../support/clusters.ts';
 import { actor, applying, replaced, scaled } from '../support/commands.ts';
 import { starts, startStep } from '../support/steps.ts';
@@ -96,7 +96,7 @@ describe('the removal of Machines that hold data', () => {
 
   test('a recovery keeps an old control plane that holds data', () => {
     const backup = { id: 'b', createdAt: now, kubernetesVersion: 'v1.34.4', desired: two.desired };
-    const begun = acceptRecovery(two, backup, { actor, changes: [], now });
+    const begun = recovering(two, backup);
     const recovery = begun.recovery && { ...begun.recovery, stopped: true as const, restored: true as const };
     const state = { ...begun, ...(recovery && { recovery }), machines: [...begun.machines, machine('cp-2', 'Running')] };
     expect(planSteps(state, holding(state, on('cp-1'))).start).toMatchObject([{ machine: 'cp-1', data: { kept: ['shop/cp-1'] } }]);

@@ -7,7 +7,7 @@ import { accepted, desired } from '../support/clusters.ts';
 import { backup, recovering, recoveredAt, running } from './recoveries.ts';
 
 describe('an accepted recovery from a backup', () => {
-  test('a recovery removes every control-plane Machine for good, and leaves the workers as they are', () => {
+  test('a recovery removes every control-plane Machine that does not answer, and leaves the workers as they are', () => {
     const before = running(3, 2);
     const state = recovering(before);
     expect(state.recovery).toEqual({

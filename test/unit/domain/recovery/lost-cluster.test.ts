@@ -2,12 +2,11 @@ import { describe, expect, test } from 'vitest';
 import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { isInitialized } from '../../../../domain/state/cluster-state.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { acceptRecovery } from '../../../../domain/recovery/accept-recovery.ts';
 import { keepTemplates } from '../../../../domain/recovery/keep-templates.ts';
 import { stateOfLostCluster, type FoundMachine, type LostCluster } from '../../../../domain/recovery/lost-cluster.ts';
 import { controlPlaneTemplate, workerTemplate } from '../../../../domain/rollout/machine-template.ts';
 import { desired, machine, now, allocation } from '../support/clusters.ts';
-import { backup, recoveredAt, running } from './recoveries.ts';
+import { recoveredAt, running, recovering } from './recoveries.ts';
 import { mapOwners } from '../../../../domain/state/owner.ts';
 
 const who = { actor: 'ada@laptop', now: recoveredAt };
@@ -53,7 +52,7 @@ describe('the state of a lost cluster, rebuilt from its backup', () => {
   });
 
   test('a recovery first ensures network, load balancer and keys, then stops the old control plane', () => {
-    const state = acceptRecovery(stateOfLostCluster(lost(), who), backup(), { ...who, changes: [] });
+    const state = recovering(stateOfLostCluster(lost(), who));
     expect(isInitialized(state)).toBe(false);
     expect(planSteps(state).start.map(({ kind }) => kind)).toEqual(['EnsureInfrastructure']);
     expect(planSteps({ ...state, infrastructureReady: true }).start.map(({ kind }) => kind)).toEqual(['StopControlPlane']);

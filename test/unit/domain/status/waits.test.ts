@@ -17,7 +17,7 @@ import { accepted, acceptedCluster, machine, now, step, withMachine } from '../s
 import { tryCommand } from '../support/try-command.ts';
 import { blockNewest, newestOperation } from '../support/newest-operation.ts';
 import { absent, afterReplacements, minute, reportSilent, tells } from '../remediation/support/unhealthy.ts';
-import { backup as restorable } from '../recovery/recoveries.ts';
+import { backup as restorable, surveyOf } from '../recovery/recoveries.ts';
 import { replaced, scaled } from '../support/commands.ts';
 import { withOperation } from '../../../../domain/state/update-state.ts';
 
@@ -219,7 +219,7 @@ describe('the explanation of what a cluster waits for', () => {
 
 describe('commands that refusals and errors suggest', () => {
   const blockedRemediation = blockedRepair(silent('w-1'));
-  const blockedRecovery = blockNewest(accepted(recover(whole, { backup, actor: who.actor }, now)), evidence);
+  const blockedRecovery = blockNewest(accepted(recover(whole, { backup, survey: surveyOf(), actor: who.actor }, now)), evidence);
 
   test.each([
     [
@@ -228,7 +228,11 @@ describe('commands that refusals and errors suggest', () => {
       remediate(blockedRemediation, { machine: 'w-1', actor: 'ada' }, later),
     ],
     ['a retry names none of two Blocked operations', twoBlocked, resume(twoBlocked, { how: 'retry', actor: 'ada' }, later)],
-    ['a second recovery is asked for while one is Blocked', blockedRecovery, recover(blockedRecovery, { backup, actor: 'ada' }, later)],
+    [
+      'a second recovery is asked for while one is Blocked',
+      blockedRecovery,
+      recover(blockedRecovery, { backup, survey: surveyOf(), actor: 'ada' }, later),
+    ],
   ])('the commands that a refusal suggests work when %s', async (_name, state, { reasons }) => {
     const [command = ''] = /slipway resume operation \S+ --retry/.exec(reasons.join('\n')) ?? [];
     expect(await tryCommand(state, command, later)).toBe('resumed resume');

@@ -9,6 +9,7 @@ import { breakfixEnds } from '../../../../domain/commands/breakfix.ts';
 import { resultOf, type Decision } from '../../../../domain/commands/command.ts';
 import { decide, type CommandName, type Requests } from '../../../../domain/commands/commands.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import { surveyOf } from '../recovery/recoveries.ts';
 
 type Parsed = { readonly words: string; readonly args: readonly string[]; readonly flags: Readonly<Record<string, unknown>> };
 
@@ -88,7 +89,7 @@ function ask({ state, steps }: Pick<Progress, 'state' | 'steps'>, { words, args,
       named('cluster');
       const { identity, desired } = state;
       const backup = { id: 'newest', createdAt: now, kubernetesVersion: desired.controlPlane.version, desired, cluster: identity };
-      return tell('recover', { backup, actor });
+      return tell('recover', { backup, survey: surveyOf(state.machines), actor });
     }
     case 'apply':
       return tell('apply', { desired: state.desired, placement: { ...state.identity, host: state.host }, actor, onFailure: 'block' });

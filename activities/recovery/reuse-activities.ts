@@ -1,0 +1,38 @@
+import { type Reuse, hasSoftwareMark } from '../../domain/kubeadm/reuse-machine.ts';
+import { KubeadmFailedError } from '../kubeadm/errors.ts';
+import { apiAccess } from '../kubernetes/api-access.ts';
+import type { MachineTask } from '../providers/infrastructure-activities.ts';
+import { type CommandTask, attemptGeneration, cancellationSignal, reportOutput } from '../runtime/progress.ts';
+import type { Services } from '../runtime/services.ts';
+import { CommandFailedError } from '../ssh/command-errors.ts';
+import { sshTarget } from '../ssh/ssh-target.ts';
+
+/** Activities with which a recovery uses a Machine again. */
+export function createReuseActivities({ bootstrapper, maintenance }: Services) {
+  return {
+    async resetForReuse(task: MachineTask & CommandTask & Pick<Reuse, 'isNewNode'>): Promise<{ readonly hasSoftware: boolean }> {
+      const { machine, generation: step, isNewNode } = task;
+      const result = await bootstrapper.resetForReuse(
+        sshTarget(task),
+        { step, generation: attemptGeneration(task), version: machine.version, isNewNode },
+        { signal: cancellationSignal(), onOutput: reportOutput('reset') },
+      );
+      if (result.exitCode !== 0) throw new KubeadmFailedError({ machine: machine.name, command: 'the reset for the recovery', result });
+      return { hasSoftware: result.stdout.includes(hasSoftwareMark) };
+    },
+
+    /** Lets a Machine join under its Node's name. kubeadm refuses the name of a Ready Node, and takes mirror Pods for members of etcd. */
+    async markNodeNotReady(task: MachineTask): Promise<void> {
+      const [access, signal] = [apiAccess(task), cancellationSignal()];
+      await maintenance.markNotReady(access, task.machine.name, signal);
+      const pods = await maintenance.listPods(access, task.machine.name, signal);
+      for (const pod of pods.filter(({ mirror }) => mirror)) await maintenance.deletePod(access, pod, 0, signal);
+    },
+
+    async removeFormerData(task: MachineTask): Promise<void> {
+      const target = sshTarget(task);
+      const result = await bootstrapper.removeFormerData(target, cancellationSignal());
+      if (result.exitCode !== 0) throw new CommandFailedError({ target, what: "removing etcd's former data", result, next: '' });
+    },
+  };
+}

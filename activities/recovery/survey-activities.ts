@@ -1,0 +1,89 @@
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
+import { sshReach } from '../../domain/network/reach.ts';
+import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
+import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { controlPlanesOf } from '../../domain/state/machine.ts';
+import type { HeldData } from '../../domain/state/observation.ts';
+import { OwnersEndpointError } from '../hosts/errors.ts';
+import { apiAccess } from '../kubernetes/api-access.ts';
+import { dataPatienceMs, readData } from '../kubernetes/read-data.ts';
+import { checkImages } from '../requests/request-activities.ts';
+import { cancellationSignal } from '../runtime/progress.ts';
+import type { Services } from '../runtime/services.ts';
+import type { ClusterScope } from '../seams/cluster-scope.ts';
+import type { ObservedMachine } from '../seams/machines.ts';
+import { HostKeyChangedError, SshError } from '../ssh/errors.ts';
+import { sshTarget } from '../ssh/ssh-target.ts';
+import { createObserver } from '../watch/observer.ts';
+import { countFreeHosts } from '../watch/plan-activities.ts';
+
+/** Timeout for the API's first answer. A cluster that needs a recovery often gives none. */
+const apiPatienceMs = 3000;
+
+type SurveyRequest = ClusterScope & {
+  /** The specification that the recovery would restore. */
+  readonly desired: DesiredCluster;
+  readonly hosts: HostRequests;
+  /** Number of control planes that must answer for the volumes to be read. Undefined: they are not read. */
+  readonly quorum?: number;
+};
+
+export function createSurveyActivities({ provider, bootstrapper, workload, now }: Services) {
+  const hasOtherKey = (cluster: ClusterIdentity, found: ObservedMachine): Promise<boolean> =>
+    bootstrapper
+      .readSize(sshTarget({ cluster, machine: { ...found, name: found.machine, uid: found.machineUid } }), cancellationSignal())
+      .then(
+        () => false,
+        // The reset installs the cluster's key, which a new system lacks, and reports any other failure.
+        (error: unknown) => error instanceof HostKeyChangedError,
+      );
+
+  const lookAtEndpoint = async (scope: ClusterScope): Promise<Pick<RecoverySurvey, 'lacksEndpoint' | 'isEndpointDown'>> => {
+    try {
+      return (await provider.endpoint.listBackends(scope, cancellationSignal())).length === 0 ? { isEndpointDown: true } : {};
+    } catch (error) {
+      if (error instanceof OwnersEndpointError) return {};
+      if (!(error instanceof SshError)) return { isEndpointDown: true };
+      const instead = `slipway recover cluster/NEW --from cluster/${scope.cluster.name}`;
+      return { lacksEndpoint: `no host of the load balancer answers. Start one, or make a new cluster: ${instead}. ${error.message}` };
+    }
+  };
+
+  const readHeldData = async (scope: ClusterScope): Promise<readonly HeldData[] | undefined> => {
+    const access = apiAccess(scope);
+    const nodes = await createObserver({ now, patienceMs: apiPatienceMs })((signal) => workload.listNodes(access, signal));
+    const data = nodes.known
+      ? await createObserver({ now, patienceMs: dataPatienceMs })((signal) => readData(workload, access, signal))
+      : nodes;
+    return data.known ? data.value : undefined;
+  };
+
+  return {
+    /** Finds what a recovery of the cluster would have to work with. Changes nothing. */
+    async surveyCluster(request: SurveyRequest): Promise<RecoverySurvey> {
+      const { cluster, desired, hosts, quorum = Infinity } = request;
+      const signal = cancellationSignal();
+      const [found, endpoint, freeHosts, software] = await Promise.all([
+        provider.machines.list(cluster, signal),
+        lookAtEndpoint(request),
+        countFreeHosts(provider, { cluster, hosts }, signal),
+        createObserver({ now, patienceMs: dataPatienceMs })(() => checkImages(provider, desired)),
+      ]);
+      const running = found.filter(({ state, unknown }) => state === 'running' && unknown === undefined);
+      const controlPlanes = controlPlanesOf(running);
+      const [otherKeys, data] = await Promise.all([
+        Promise.all(controlPlanes.map(async (each) => ((await hasOtherKey(cluster, each)) ? each.machine : []))),
+        controlPlanes.length < quorum ? undefined : readHeldData(request),
+      ]);
+      return {
+        answering: running.map((each) => ({ name: each.machine, ...sshReach(each) })),
+        withOtherKey: otherKeys.flat(),
+        freeHosts,
+        ...endpoint,
+        ...defined({ data, lacksSoftware: software.known ? undefined : software.reason }),
+      };
+    },
+  };
+}

@@ -1,0 +1,192 @@
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { isReachedAtMachine } from '../../api/own-endpoint.ts';
+import { abilitiesOf } from '../../api/provider-abilities.ts';
+import type { SshReach } from '../network/reach.ts';
+import { canonicalHash } from '../rollout/canonical-hash.ts';
+import type { FreeHosts } from '../rollout/upgrade-way.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { claimsOf, dataOn, describeClaims } from '../state/machine-data.ts';
+import { type Machine, controlPlanesOf, isStaying, isUntouched } from '../state/machine.ts';
+import type { HeldData } from '../state/observation.ts';
+import { describeOwner, findDesired, findOwner, machinesOf, ownerOf, ownerOfControlPlane, ownersIn } from '../state/owner.ts';
+import { type Recovery, isReused } from '../state/recovery.ts';
+import { isOlder } from '../version/oldest-version.ts';
+import { type Restorable, atVersions } from './restorable.ts';
+
+/** What Slipway finds of a cluster before it recovers it. */
+export type RecoverySurvey = {
+  /** The Machines that run and answer. A host whose system is new has another key than its Machine's record. */
+  readonly answering: readonly (SshReach & { readonly name: string })[];
+  /** Names of the Machines whose hosts show another host key than the inventory has. */
+  readonly withOtherKey: readonly string[];
+  readonly freeHosts: FreeHosts;
+  /** The data on the Machines. Undefined: the API does not answer. */
+  readonly data?: readonly HeldData[];
+  /** Why no Machine could get the backup's Kubernetes version. */
+  readonly lacksSoftware?: string;
+  /** Why the cluster's load balancer cannot be made to work. */
+  readonly lacksEndpoint?: string;
+  /** True if the load balancer has to be started or made again. */
+  readonly isEndpointDown?: true;
+};
+
+/** A Machine that the restored cluster cannot use. `claims` are those whose data is known to be on it. */
+type Dropped = { readonly machine: Machine; readonly why: string; readonly claims: readonly string[] };
+
+/** What a recovery does with the Machines. All others stay as they are. */
+export type RecoveryLayout = Pick<RecoverySurvey, 'isEndpointDown'> & {
+  readonly reused: readonly Machine[];
+  readonly dropped: readonly Dropped[];
+  readonly fewerReplicas: NonNullable<Recovery['fewerReplicas']>;
+};
+
+export type RecoveryDecision = { readonly reasons: readonly string[] } & (
+  | { readonly action: 'refuse' }
+  | ({ readonly action: 'recover' } & RecoveryLayout)
+);
+
+type Situation = {
+  readonly state: ClusterState;
+  readonly backup: Restorable;
+  readonly desired: DesiredCluster;
+  readonly survey: RecoverySurvey;
+};
+
+/** Decides which Machines a recovery reuses and which it drops, or that it could not finish. The reasons are for the user to confirm. */
+export function decideRecovery(state: ClusterState, backup: Restorable, survey: RecoverySurvey): RecoveryDecision {
+  const situation = { state, backup, survey, desired: atVersions(backup.desired, backup.kubernetesVersion) };
+  const byOwner = Map.groupBy(state.machines, (machine) => describeOwner(ownerOf(machine)));
+  const sorted = [...byOwner.values()].map((own) => sortMachines(situation, own));
+  const [reused, dropped] = [sorted.flatMap((each) => each.reused), sorted.flatMap((each) => each.dropped)];
+  const layout = { reused, dropped, fewerReplicas: countShortages(situation, { reused, dropped }) };
+  const obstacles = findObstacles(situation, layout);
+  if (obstacles.length > 0) return { action: 'refuse', reasons: obstacles };
+  return {
+    action: 'recover',
+    ...layout,
+    ...defined({ isEndpointDown: survey.isEndpointDown }),
+    reasons: describeLayout(situation, layout),
+  };
+}
+
+export function isNewNode({ nodes }: Restorable, { name }: Machine): boolean {
+  return nodes !== undefined && !Object.hasOwn(nodes, name);
+}
+
+/** Sorts the Machines of one owner. If it has more than the backup's replicas, those with data stay. */
+function sortMachines(situation: Situation, own: readonly Machine[]): Pick<RecoveryLayout, 'reused' | 'dropped'> {
+  const { backup, desired, survey } = situation;
+  const claims = ({ name }: Machine): readonly string[] => claimsOf(dataOn(survey.data ?? [], name));
+  const rank = (machine: Machine): number =>
+    (isStaying(machine) ? 0 : 4) + (claims(machine).length > 0 ? 0 : 2) + Number(isNewNode(backup, machine));
+  const untouched = own.filter((machine) => isStaying(machine) && !needsReset(situation, machine)).length;
+  const [reused, dropped]: [Machine[], Dropped[]] = [[], []];
+  for (const machine of own.filter((each) => needsReset(situation, each)).toSorted((a, b) => rank(a) - rank(b))) {
+    const hasRoom = untouched + reused.length < (findOwner(desired, machine)?.replicas ?? 0);
+    const why = whyUnusable(situation, machine) ?? (hasRoom ? undefined : 'the backup has fewer replicas');
+    if (why === undefined) reused.push({ ...machine, ...survey.answering.find(({ name }) => name === machine.name) });
+    else dropped.push({ machine, why, claims: claims(machine) });
+  }
+  return { reused, dropped };
+}
+
+/** True for control planes, and for workers that the restored API server would not know or is too old for. */
+function needsReset({ state, backup, desired }: Situation, machine: Machine): boolean {
+  if (machine.role === 'control-plane') return true;
+  // A recovery that was cancelled has left its reused Machines in an early phase.
+  if (isReused(state, machine.name) && machine.phase !== 'Running') return true;
+  if (isUntouched(machine)) return false;
+  const { version } = findOwner(desired, machine) ?? desired.controlPlane;
+  return isNewNode(backup, machine) || isOlder(version, (machine.upgrading ?? machine).version) || isBehindBackup(backup, machine);
+}
+
+/** True if the worker has an older version than it had in the backup, as when a recovery across an upgrade is taken back. */
+function isBehindBackup({ nodes }: Restorable, { name, version }: Machine): boolean {
+  return isOlder(version, nodes?.[name] ?? version);
+}
+
+function whyUnusable({ state, desired, survey }: Situation, machine: Machine): string | undefined {
+  if (survey.withOtherKey.includes(machine.name)) return 'its host shows another host key';
+  if (!survey.answering.some(({ name }) => name === machine.name)) return 'it does not answer';
+  if (machine.role === 'worker' && !isStaying(machine) && machine.deletion?.at !== state.recovery?.acceptedAt)
+    return 'its removal was requested';
+  const wanted = findOwner(desired, machine);
+  if (wanted === undefined || abilitiesOf(machine.infrastructure).upgradesInPlace === true) return undefined;
+  const isSame = machine.version === wanted.version && canonicalHash(machine.infrastructure) === canonicalHash(wanted.infrastructure);
+  return isSame ? undefined : 'it has another image than the backup asks for';
+}
+
+/** Returns how many Machines each owner can have that has too few hosts. Owners that ask for the same hosts share the free ones. */
+function countShortages(
+  { state, desired, survey }: Situation,
+  { reused, dropped }: Pick<RecoveryLayout, 'reused' | 'dropped'>,
+): RecoveryLayout['fewerReplicas'] {
+  const changed = new Set([...reused, ...dropped.map(({ machine }) => machine)].map(({ name }) => name));
+  const staying = [...reused, ...state.machines.filter((machine) => isStaying(machine) && !changed.has(machine.name))];
+  const taken = new Map<string, number>();
+  const short = ownersIn(desired).flatMap((owner) => {
+    const { replicas = 0, infrastructure } = findDesired(desired, owner) ?? {};
+    const [hosts, { length: present }] = [canonicalHash({ ssh: infrastructure?.ssh }), machinesOf(staying, owner)];
+    const free = (survey.freeHosts[describeOwner(owner)] ?? Infinity) - (taken.get(hosts) ?? 0);
+    const added = Math.max(0, Math.min(replicas - present, free));
+    taken.set(hosts, (taken.get(hosts) ?? 0) + added);
+    return present + added < replicas ? [[describeOwner(owner), present + added] as const] : [];
+  });
+  return Object.fromEntries(short);
+}
+
+function findObstacles(situation: Situation, layout: RecoveryLayout): readonly string[] {
+  const { desired, survey } = situation;
+  const hasControlPlane = controlPlanesOf(layout.reused).length > 0;
+  const needsSoftware =
+    !hasControlPlane ||
+    layout.dropped.length > 0 ||
+    layout.reused.some((machine) => machine.version !== findOwner(desired, machine)?.version);
+  return [
+    hasControlPlane ? undefined : whyNoNewControlPlane(situation, layout),
+    needsSoftware ? survey.lacksSoftware : undefined,
+    survey.lacksEndpoint,
+  ].filter((reason) => reason !== undefined);
+}
+
+function whyNoNewControlPlane({ state, desired }: Situation, { dropped, fewerReplicas }: RecoveryLayout): string | undefined {
+  const lost = dropped.filter(({ machine }) => machine.role === 'control-plane');
+  const which = lost.map(({ machine, why }) => `${machine.name} at ${machine.address}: ${why}`).join('; ');
+  const { host = 'ADDRESS', user = 'USER' } = lost[0]?.machine.ssh ?? {};
+  const advice = `Start the host. If its system is new, confirm its key: slipway host add ${host} --user ${user} --key-file FILE --fingerprint SHA256:…`;
+  if (isReachedAtMachine(state.desired))
+    return `the cluster's endpoint is the address of its only control plane (${which || 'it is gone'}). ${advice}`;
+  if (fewerReplicas[describeOwner(ownerOfControlPlane(desired))] !== 0) return undefined;
+  return `no control plane can be reused (${which || 'all are gone'}), and no host is free. ${advice}. The same command adds another host`;
+}
+
+function describeLayout({ backup, desired, survey }: Situation, { reused, dropped, fewerReplicas }: RecoveryLayout): readonly string[] {
+  const controlPlanes = controlPlanesOf(reused).map(({ name }) => name);
+  const changes = reused.flatMap((machine) => {
+    const { name, version } = machine;
+    const wanted = findOwner(desired, machine)?.version;
+    const claims = claimsOf(dataOn(survey.data ?? [], name));
+    const files =
+      claims.length === 0 ? '' : `; the files of ${describeClaims(claims)} stay on it, but no volume in the backup refers to them`;
+    if (isNewNode(backup, machine)) return `${name} is newer than the backup: its Pods end, and it joins again with ${wanted}${files}`;
+    return version === wanted && machine.role === 'control-plane'
+      ? []
+      : `${name} goes from ${version} to ${wanted}: its Pods restart, and its volumes stay`;
+  });
+  const unseen = survey.data === undefined ? 'with its disk, unless the backup has a volume on it' : 'with its disk';
+  return [
+    ...(controlPlanes.length === 0
+      ? []
+      : [`etcd is restored in place on ${controlPlanes.join(', ')}; changes by hand to kubeadm's files there are lost`]),
+    ...changes,
+    ...dropped.map(({ machine: { name }, why, claims }) =>
+      claims.length === 0
+        ? `${name} is removed ${unseen}: ${why}`
+        : `${name} is kept in breakfix with the data of ${describeClaims(claims)}: ${why}`,
+    ),
+    ...Object.entries(fewerReplicas).map(
+      ([owner, count]) => `${owner} has hosts for ${count} of its replicas; the others follow once hosts are free`,
+    ),
+  ];
+}

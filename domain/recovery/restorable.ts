@@ -1,0 +1,53 @@
+import { defined } from '../../api/defined.ts';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { templateHash } from '../rollout/machine-template.ts';
+import { type Machine, joinedControlPlanes } from '../state/machine.ts';
+import type { Recovery } from '../state/recovery.ts';
+import { isOlder } from '../version/oldest-version.ts';
+
+/** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
+export type Restorable = Recovery['backup'] & {
+  readonly desired: DesiredCluster;
+  /** True if no Node had been Ready when the backup was taken. The etcd snapshot may then lack the network add-on. */
+  readonly beforeAddons?: true;
+  /** Kubernetes version of each Machine that had joined, by name. Undefined: not known. */
+  readonly nodes?: Readonly<Record<string, string>>;
+};
+
+/**
+ * Returns the specification with the control plane set to the Kubernetes version that ran when the backup was taken. Newer workers are
+ * lowered to that version, because no kubelet may be newer than the API server.
+ */
+export function atVersions(desired: DesiredCluster, version: string): DesiredCluster {
+  const machineDeployments = desired.machineDeployments.map((deployment) => ({
+    ...deployment,
+    version: isOlder(version, deployment.version) ? version : deployment.version,
+  }));
+  return { ...desired, controlPlane: { ...desired.controlPlane, version }, machineDeployments };
+}
+
+/**
+ * Returns the specification that a backup's Machines ran. The backup that precedes a rollout already holds the new specification, whose
+ * templates may be what the user wants to get away from. They are taken from the newest revision that a control plane was made of.
+ * @param revisions the backup's specifications, oldest first
+ */
+export function specificationThatRan(
+  { desired, machines, kubernetesVersion }: Pick<Restorable, 'desired' | 'kubernetesVersion'> & { readonly machines: readonly Machine[] },
+  revisions: readonly DesiredCluster[],
+): DesiredCluster {
+  const oldest = joinedControlPlanes(machines).filter(({ version }) => version === kubernetesVersion);
+  const ran = (candidate: DesiredCluster): boolean =>
+    candidate.controlPlane.version === kubernetesVersion && oldest.some((machine) => machine.template === templateHash(candidate, machine));
+  const before = ran(desired) ? undefined : revisions.findLast(ran);
+  if (before === undefined) return desired;
+  // Replicas and the key of Secrets change without new Machines, so the snapshot may already have the new ones.
+  const { replicas, secretsKey } = desired.controlPlane;
+  return {
+    ...desired,
+    controlPlane: { ...before.controlPlane, replicas, ...(before.controlPlane.secretsKey !== undefined && defined({ secretsKey })) },
+    machineDeployments: desired.machineDeployments.map((pool) => ({
+      ...(before.machineDeployments.find(({ name }) => name === pool.name) ?? pool),
+      replicas: pool.replicas,
+    })),
+  };
+}
