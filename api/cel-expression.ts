@@ -8,7 +8,7 @@ import type { Check } from './validation/wrong.ts';
 /** Loads the library on first use, so that neither the workflows' bundle nor a command without a ClusterCheck pays for it. */
 export const loadLibrary = (): typeof Cel => process.getBuiltinModule('node:module').createRequire(import.meta.url)('@marcbachmann/cel-js');
 
-const environments: { object?: Cel.Environment; self?: Cel.Environment } = {};
+const environments: { object?: Cel.Environment; self?: Cel.Environment; oldSelf?: Cel.Environment } = {};
 
 /** Returns the environment of a ClusterCheck, which sees `object`, or of a schema's rule, which sees `self`. */
 const getEnvironment = (variable: 'object' | 'self'): Cel.Environment =>
@@ -72,18 +72,27 @@ export const compileExpression = (expression: string): ((object: unknown) => str
   };
 };
 
-/**
- * Returns a function that is true if a value keeps a validation rule of an OpenAPI schema. As in Kubernetes, reading a missing field breaks
- * the rule. A rule counts as kept if it needs the earlier value, a function that only Kubernetes has, or an escaped name like `a__dash__b`.
- */
-export const compileRule = (rule: string): ((self: unknown) => boolean) => {
-  if (!getEnvironment('self').check(rule).valid) return () => true;
-  const evaluate = getEnvironment('self').parse(withGoPatterns(rule));
-  return (self) => {
+const getTransitionEnvironment = (): Cel.Environment =>
+  (environments.oldSelf ??= getEnvironment('self').clone().registerVariable('oldSelf', 'dyn'));
+
+/** A schema's rule is a `transition` if it reads `oldSelf`, and `unknown` if it does not compile, as with Kubernetes' own functions. */
+export const classifyRule = (rule: string): 'value' | 'transition' | 'unknown' => {
+  if (getEnvironment('self').check(rule).valid) return 'value';
+  return getTransitionEnvironment().check(rule).valid ? 'transition' : 'unknown';
+};
+
+/** Evaluation errors that break a rule in Kubernetes too. Other errors may come from a difference between the CEL libraries. */
+const BREAKS_RULE = new Set(['no_such_key', 'index_out_of_bounds']);
+
+/** Returns a function that is true if a value keeps a schema's rule, and undefined if it cannot tell. The rule must not be `unknown`. */
+export const compileRule = (rule: string): ((self: unknown, oldSelf: unknown) => boolean | undefined) => {
+  const evaluate = getTransitionEnvironment().parse(withGoPatterns(rule));
+  return (self, oldSelf) => {
     try {
-      return evaluate({ self: toCel(self) }) !== false;
+      const result: unknown = evaluate({ self: toCel(self), oldSelf: toCel(oldSelf) });
+      return typeof result === 'boolean' ? result : undefined;
     } catch (error) {
-      return !(error instanceof loadLibrary().EvaluationError && error.code === 'no_such_key') || rule.includes('__');
+      return error instanceof loadLibrary().EvaluationError && BREAKS_RULE.has(error.code) ? false : undefined;
     }
   };
 };

@@ -380,4 +380,6 @@ export type DesiredCluster = {
   readonly checks?: readonly ClusterCheck[];
   /** MachineDrainRules, sorted by name; undefined if there are none. */
   readonly drainRules?: readonly DrainRule[];
+  /** The class's variables whose rules read `oldSelf`, as JSON (api/topology/transitions.ts); undefined if there are none. */
+  readonly transitionVariables?: SecretValue;
 };

@@ -6,6 +6,7 @@ import { currentOperation } from '../domain/state/cluster-state.ts';
 import type { Owner } from '../domain/state/owner.ts';
 import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
 import { currentActor } from './actor.ts';
+import { fetchPlan } from './change/fetch-plan.ts';
 import { sealSecrets } from './change/seal-secrets.ts';
 import { sendApply } from './change/send-apply.ts';
 import { sendCommand } from './change/send-command.ts';
@@ -83,16 +84,18 @@ async function apply(session: TemporalSession, text: string, { reason, force, re
     throw new NotSupportedError({ what: 'the client applies one cluster at a time; "slipway apply" applies a fleet' });
   }
   for (const warning of parsed.warnings) onWarning?.(describeProblem(warning));
-  await applyInventory(session, manifest, { source, onWarning });
   await startSimulatorFor(session, manifest.cluster);
+  const desired = await sealSecrets(session, manifest.cluster);
+  const request = { desired, ...(force === true && { force }), ...(resume !== true && { keepsStopped: true as const }) };
+  // Checks a class's transition rules before the inventory changes. The result holds only for the revision that the plan saw.
+  const plan = desired.transitionVariables && (await fetchPlan(session, { cluster: desired.name, command: 'apply', request }, onWarning));
+  await applyInventory(session, manifest, { source, onWarning });
   const accepted = await sendApply(session, {
-    desired: await sealSecrets(session, manifest.cluster),
+    ...request,
     actor: currentActor(),
     onFailure: 'block',
     onFailureByDefault: true,
-    ...defined({ reason }),
-    ...(force === true && { force }),
-    ...(resume !== true && { keepsStopped: true }),
+    ...defined({ reason, seenRevision: plan?.revision }),
   });
   return { cluster: manifest.cluster.name, ...accepted };
 }

@@ -2,15 +2,14 @@ import { createHash } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { parseLogin } from '../../api/read/repository-login.ts';
-import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { type FetchedChart, type HelmRelease, releaseKey } from '../../api/helm-release.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { readEmbeddedYaml } from '../../api/read/embedded-yaml.ts';
 import { isMap } from '../../api/read/manifest-document.ts';
-import { readSealedText } from '../../api/secrets/sealed-text.ts';
 import { proxyVariables } from '../../domain/hosts/system/proxy.ts';
 import { describeUnsupported, findRelease, releaseHash } from '../../domain/helm/plan-releases.ts';
 import { valuesData } from '../../domain/helm/template-data.ts';
+import { revealSecret } from '../requests/reveal-secret.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { AdmissionRefusedError } from '../requests/request-errors.ts';
@@ -97,10 +96,10 @@ async function download(deps: Deps, { desired, release, isPlan, keep }: Request)
   const source = {
     ...place,
     ...defined({
-      variables: proxy && proxyVariables(proxy, proxy.credentials && parseLogin(await reveal(deps, proxy.credentials)), []),
-      trusted: trusted && (await reveal(deps, trusted)),
-      login: credentials && parseLogin(await reveal(deps, credentials)),
-      caCertificates: caCertificates && (await reveal(deps, caCertificates)),
+      variables: proxy && proxyVariables(proxy, proxy.credentials && parseLogin(await revealSecret(deps, proxy.credentials)), []),
+      trusted: trusted && (await revealSecret(deps, trusted)),
+      login: credentials && parseLogin(await revealSecret(deps, credentials)),
+      caCertificates: caCertificates && (await revealSecret(deps, caCertificates)),
     }),
   };
   const { repoURL, chartName, version } = release;
@@ -118,7 +117,7 @@ async function download(deps: Deps, { desired, release, isPlan, keep }: Request)
 }
 
 async function tryValues(deps: Deps, desired: DesiredCluster, release: HelmRelease): Promise<string> {
-  const template = release.valuesTemplate === undefined ? '' : await reveal(deps, release.valuesTemplate);
+  const template = release.valuesTemplate === undefined ? '' : await revealSecret(deps, release.valuesTemplate);
   const values = await renderTemplate(deps.withHelm, template, valuesData(desired, trialEndpoint), cancellationSignal()).catch(
     (error: unknown) => {
       throw refuse(release, 'its valuesTemplate does not render', error);
@@ -138,11 +137,6 @@ async function findUnsupported({ withHelm }: Deps, constraint: string, version: 
   const next = version.replace(/^v1\.(\d+).*/, (_, minor: string) => `v1.${Number(minor) + 1}.0`);
   const template = '{{ range .versions }}{{ if not (semverCompare $.constraint .) }}{{ . }}{{ break }}{{ end }}{{ end }}';
   return (await renderTemplate(withHelm, template, { constraint, versions: [version, next] }, cancellationSignal())) || undefined;
-}
-
-async function reveal({ box, secrets }: Deps, value: SecretValue): Promise<string> {
-  if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was changed');
-  return 'ref' in value ? secrets.resolveSecret(value.ref) : readSealedText(box.unseal(value.sealed, 'manifest'));
 }
 
 function refuse({ name }: HelmRelease, what: string, error: unknown): unknown {

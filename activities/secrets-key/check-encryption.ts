@@ -1,13 +1,11 @@
 import type { DesiredControlPlane } from '../../api/desired-cluster.ts';
-import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { readEmbeddedYaml } from '../../api/read/embedded-yaml.ts';
 import { readEncryptionRules, type EncryptionRules } from '../../api/read/encryption-rules.ts';
-import { readSealedText } from '../../api/secrets/sealed-text.ts';
 import { compareEncryption, describeStillStored, foldersOf } from '../../domain/kubeadm/encryption-providers.ts';
 import { etcdPrefix, findEncryptionFile, type EncryptionFile } from '../../domain/kubeadm/storage-arguments.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { askFirstServing, askServing } from '../etcd/ask-serving.ts';
-import { AdmissionRefusedError } from '../requests/request-errors.ts';
+import { revealSecret } from '../requests/reveal-secret.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 import { createObserver } from '../watch/observer.ts';
@@ -35,13 +33,8 @@ const patienceMs = 40_000;
 export function createEncryptionCheck({ bootstrapper, members, secrets, box, now }: Deps) {
   const observe = createObserver({ now, patienceMs });
 
-  const reveal = async (value: SecretValue): Promise<string> => {
-    if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was changed');
-    return 'ref' in value ? secrets.resolveSecret(value.ref) : readSealedText(box.unseal(value.sealed, 'manifest'));
-  };
-
   const readText = async (file: EncryptionFile | undefined): Promise<string> =>
-    (await Promise.all((file?.parts ?? []).map(reveal))).join('');
+    (await Promise.all((file?.parts ?? []).map((part) => revealSecret({ secrets, box }, part)))).join('');
 
   const readManifest = async (file: EncryptionFile | undefined): Promise<EncryptionRules | undefined> =>
     file === undefined ? new Map() : readEncryptionRules(await readText(file));

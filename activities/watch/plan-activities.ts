@@ -4,6 +4,7 @@ import { readSealedText } from '../../api/secrets/sealed-text.ts';
 import { mapSecretsAsync } from '../../api/secrets/map-secrets.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
+import { type TransitionResult, checkTransitions } from '../../api/topology/transitions.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { PlannedDrain } from '../../domain/drain/blocking-budgets.ts';
 import type { Drift } from '../../domain/plan/find-drift.ts';
@@ -12,6 +13,7 @@ import { findNodeDrift } from '../../domain/node/node-drift.ts';
 import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
 import type { HostRequests } from '../../domain/hosts/choose-hosts.ts';
 import type { FreeHosts } from '../../domain/rollout/upgrade-way.ts';
+import { revealSecret } from '../requests/reveal-secret.ts';
 import { createEncryptionCheck } from '../secrets-key/check-encryption.ts';
 import { askFirstServing } from '../etcd/ask-serving.ts';
 import { fetchCharts } from '../helm/fetch-charts.ts';
@@ -91,6 +93,11 @@ export function createPlanActivities(services: Services) {
     },
 
     checkEncryptionChange: createEncryptionCheck({ bootstrapper, members, secrets, box, now }),
+
+    /** Checks a manifest's variables against the stored ones, by the transition rules of its class. */
+    async checkVariableChange(request: { readonly before: SecretValue; readonly after: SecretValue }): Promise<TransitionResult> {
+      return checkTransitions(await revealSecret(services, request.before), await revealSecret(services, request.after));
+    },
 
     /** Returns a manifest's specification with its secrets replaced by references, as a real apply would, but stores nothing. */
     async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {

@@ -50,6 +50,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
     show: (mode) => mode ?? 'iptables',
   },
   { path: ['controlPlane', 'name'], field: 'spec.controlPlaneRef.name', effect: 'immutable' },
+  { path: ['transitionVariables'], field: 'spec.topology.variables', effect: 'record' },
   { path: ['backend'], kind: 'DevCluster', field: 'spec.backend', effect: 'immutable' },
   { path: ['infrastructureKind'], field: 'spec.infrastructureRef.kind', effect: 'immutable' },
   { path: ['endpoint', 'loadBalancer'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },

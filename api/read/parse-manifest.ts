@@ -2,6 +2,7 @@ import { findCloudWarnings } from '../validation/cloud-controller-rules.ts';
 import { asDeployments } from './as-deployments.ts';
 import { checkManifest, listWarnings } from './check-manifest.ts';
 import { convertCluster } from '../convert/cluster.ts';
+import { defined } from '../defined.ts';
 import type { DesiredCluster } from '../desired-cluster.ts';
 import { convertHostPools, convertProvisionedPools } from '../convert/host-pools.ts';
 import { convertProbes } from '../convert/probes.ts';
@@ -56,7 +57,7 @@ export const parseDocuments = (written: ReadDocuments, source?: string): Manifes
   const { resources, problems } = checked;
   if (problems.length > 0) return { ok: false, problems };
   if (expandsTooFar(resources)) return { ok: false, problems: [describeTooLarge(`more than ${LIMITS.clusterBytes}`, source)] };
-  const cluster = convertCluster(resources);
+  const cluster = { ...convertCluster(resources), ...defined({ transitionVariables: written.transitionVariables }) };
   const bytes = new TextEncoder().encode(JSON.stringify(cluster)).length;
   if (bytes > LIMITS.clusterBytes) return { ok: false, problems: [describeTooLarge(String(bytes), source)] };
   const warnings = sortProblems([

@@ -1,6 +1,7 @@
 import { LineCounter, type Document } from 'yaml';
 import { defined } from '../defined.ts';
 import { LIMITS } from '../limits.ts';
+import type { SecretValue } from '../secrets/secret-value.ts';
 import { findEncryption, findTemplateAction } from '../validation/foreign-text.ts';
 import { findLookalikeInLine } from '../validation/lookalikes.ts';
 import type { Wrong } from '../validation/wrong.ts';
@@ -38,6 +39,8 @@ export type ReadDocuments = {
   readonly documents: readonly ManifestDocument[];
   readonly problems: readonly ManifestProblem[];
   readonly warnings: readonly ManifestProblem[];
+  /** The DesiredCluster's field of this name, from the expansion of a topology. */
+  readonly transitionVariables?: SecretValue;
 };
 
 export const TOO_LARGE: Wrong = {

@@ -29,6 +29,7 @@ export const mapSecrets = (cluster: DesiredCluster, fn: Convert): DesiredCluster
   ...defined({ helmReleases: cluster.helmReleases?.map((release) => mapRelease(release, fn)) }),
   ...defined({ egress: cluster.egress && mapEgress(cluster.egress, fn) }),
   ...(cluster.pki === undefined ? {} : { pki: mapPki(cluster.pki, fn) }),
+  ...defined({ transitionVariables: cluster.transitionVariables && fn(cluster.transitionVariables, 'transitionVariables') }),
 });
 
 // The following functions are the only ones that know which fields of a cluster may hold a secret.

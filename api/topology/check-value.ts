@@ -17,8 +17,11 @@ const loadAjv = (): typeof Ajv => process.getBuiltinModule('node:module').create
 /** Largest number of times that a value is checked against a schema. Lists and alternatives multiply it. */
 const MOST_CHECKS = 200_000;
 
-/** Returns a function that validates values. That function throws a RangeError once all its calls together pass MOST_CHECKS. */
-export const createValueCheck = (): CheckValue => {
+/**
+ * Returns a function that validates values, and adds the CEL rules that it cannot evaluate to `skipped`. That function throws a RangeError
+ * once all its calls together pass MOST_CHECKS.
+ */
+export const createValueCheck = (skipped: Set<Traced>): CheckValue => {
   let checks = 0;
   const count = (): boolean => {
     if ((checks += 1) > MOST_CHECKS) throw new RangeError('the variables need too many checks');
@@ -43,7 +46,7 @@ export const createValueCheck = (): CheckValue => {
   const compiled = new Map<unknown, Ajv.ValidateFunction>();
   return (value, schema) => {
     if (!value.isSet || !schema.isSet) return [];
-    const validate = compiled.get(schema.content) ?? ajv.compile(toJsonSchema(schema));
+    const validate = compiled.get(schema.content) ?? ajv.compile(toJsonSchema(schema, skipped));
     compiled.set(schema.content, validate);
     return validate(value.value) ? [] : selectErrors(validate.errors ?? []).map((error) => toFinding(value, error));
   };

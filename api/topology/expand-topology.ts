@@ -1,5 +1,6 @@
 /** Expands a Cluster's `spec.topology` and its ClusterClass into the kinds that Slipway reads (ADR 37). */
 import type { z } from 'zod';
+import { defined } from '../defined.ts';
 import type { RenderTemplates } from '../go-template.ts';
 import { findVersion } from '../kinds.ts';
 import { textAt, type ManifestDocument, problemsAt } from '../read/manifest-document.ts';
@@ -43,6 +44,7 @@ export const expandTopologies = async (read: ReadDocuments, render: RenderTempla
   const unused = others.filter(({ place }) => OF_CLASS.test(kindOf(place.document)));
   const advice = 'refer to it, or remove the document';
   return {
+    ...defined({ transitionVariables: expanded?.transitionVariables ?? read.transitionVariables }),
     documents: [
       ...(expanded?.objects ?? []).map(deriveDocument),
       ...others.filter((each) => !unused.includes(each)).map(({ place }) => place.document),
@@ -50,6 +52,7 @@ export const expandTopologies = async (read: ReadDocuments, render: RenderTempla
     problems: [...read.problems, ...(expanded?.problems ?? [])],
     warnings: [
       ...read.warnings,
+      ...(expanded?.warnings ?? []),
       ...unused.map((each) => each.at('metadata', 'name').problem(notUsed(`nothing refers to this ${each.at('kind').text}`, advice))),
     ],
   };
@@ -113,7 +116,11 @@ const checkShape = (node: Traced, schemaOf: typeof topologySchema | typeof clust
   return issues.flatMap((issue) => toProblems(document, { ...issue, path: [...path, ...issue.path] }));
 };
 
-type Expanded = { readonly clusterClass?: Traced; readonly objects: readonly Traced[]; readonly problems: readonly ManifestProblem[] };
+type Expanded = Partial<Pick<ReadDocuments, 'warnings' | 'transitionVariables'>> & {
+  readonly clusterClass?: Traced;
+  readonly objects: readonly Traced[];
+  readonly problems: readonly ManifestProblem[];
+};
 
 /** Goes on after a problem wherever it can, so that the person sees all of them in one round. */
 const expand = async (cluster: Traced, all: readonly Traced[], render: RenderTemplates): Promise<Expanded> => {
@@ -178,6 +185,8 @@ const expand = async (cluster: Traced, all: readonly Traced[], render: RenderTem
   return {
     clusterClass,
     problems,
+    warnings: read.warnings,
+    ...defined({ transitionVariables: read.transitionVariables }),
     objects: [writeCluster(cluster, clusterClass, [infrastructure, controlPlane]), infrastructure, controlPlane, ...objects],
   };
 };

@@ -1,11 +1,11 @@
 /** Translates the OpenAPI schema of a class's variable into a JSON Schema for ajv. */
 import type { SchemaObject } from 'ajv';
 import ipaddr from 'ipaddr.js';
-import { compileRule } from '../cel-expression.ts';
 import { isMap } from '../read/manifest-document.ts';
 import type { Traced } from '../read/traced.ts';
 import { checkGoPattern } from '../validation/go-patterns.ts';
 import { quoteAll } from '../validation/wrong.ts';
+import { readRules, RULES } from './rules.ts';
 
 /** The formats of strings that are checked. */
 export const FORMATS = {
@@ -23,13 +23,13 @@ type Role = 'whole' | 'part' | 'alternative';
 
 /**
  * Leaves out malformed keywords, which the schema of a ClusterClass reports. The result has two keywords of Slipway's: `role`, and
- * `satisfies`, a function whose failure `description` explains.
+ * `satisfies`, a function whose failure `description` explains. It adds the CEL rules that it cannot evaluate to `skipped`.
  */
-export const toJsonSchema = (schema: Traced, role: Role = 'whole'): SchemaObject => {
+export const toJsonSchema = (schema: Traced, skipped: Set<Traced>, role: Role = 'whole'): SchemaObject => {
   const isOn = (name: string): boolean => schema.at(name).content === true;
   const number = (name: string, keyword = name) => Number.isFinite(schema.at(name).content) && { [keyword]: schema.at(name).content };
-  const inner = (name: string, as = role) => schema.at(name).isSet && { [name]: toJsonSchema(schema.at(name), as) };
-  const parts = (name: string, as: Role) => schema.at(name).items.map((each) => toJsonSchema(each, as));
+  const inner = (name: string, as = role) => schema.at(name).isSet && { [name]: toJsonSchema(schema.at(name), skipped, as) };
+  const parts = (name: string, as: Role) => schema.at(name).items.map((each) => toJsonSchema(each, skipped, as));
   const alternatives = (name: string) => schema.at(name).items.length > 0 && { [name]: parts(name, 'alternative') };
   const [type, format, pattern] = [schema.at('type').text, schema.at('format').text, schema.at('pattern').text];
   return {
@@ -42,7 +42,9 @@ export const toJsonSchema = (schema: Traced, role: Role = 'whole'): SchemaObject
     ...number('minimum', isOn('exclusiveMinimum') ? 'exclusiveMinimum' : 'minimum'),
     ...number('maximum', isOn('exclusiveMaximum') ? 'exclusiveMaximum' : 'maximum'),
     required: schema.at('required').items.map(({ text }) => text),
-    properties: Object.fromEntries(Object.entries(schema.at('properties').fields).map(([name, each]) => [name, toJsonSchema(each, role)])),
+    properties: Object.fromEntries(
+      Object.entries(schema.at('properties').fields).map(([name, each]) => [name, toJsonSchema(each, skipped, role)]),
+    ),
     additionalProperties: role !== 'whole' || isOn('x-kubernetes-preserve-unknown-fields'),
     ...inner('additionalProperties'),
     ...inner('items'),
@@ -51,7 +53,7 @@ export const toJsonSchema = (schema: Traced, role: Role = 'whole'): SchemaObject
     ...alternatives('oneOf'),
     allOf: [
       ...parts('allOf', role === 'whole' ? 'part' : role),
-      ...[...listComparisons(schema), ...listRules(schema)].map((condition) => ({ ...condition, role })),
+      ...[...listComparisons(schema), ...listRules(schema, skipped)].map((condition) => ({ ...condition, role })),
     ],
   };
 };
@@ -71,22 +73,19 @@ const listComparisons = (schema: Traced): readonly Condition[] => {
 
 const hasUniqueItems = (value: unknown): boolean => !Array.isArray(value) || new Set(value.map(canonical)).size === value.length;
 
-const canonical = (value: unknown): string =>
+/** Returns JSON with sorted keys. */
+export const canonical = (value: unknown): string =>
   JSON.stringify(value, (_, inner: unknown) =>
     isMap(inner) ? Object.fromEntries(Object.entries(inner).toSorted(([a], [b]) => (a < b ? -1 : 1))) : inner,
   );
 
-const listRules = (schema: Traced): readonly Condition[] =>
-  schema.at('x-kubernetes-validations').items.map((each) => {
-    const isKept = compileRule(each.at('rule').text);
-    return {
-      description: each.at('message').text || `must satisfy ${each.at('rule').text}`,
-      satisfies: (value) => isKept(withKnownFields(value, schema)),
+const listRules = (schema: Traced, skipped: Set<Traced>): readonly Condition[] =>
+  (schema.at(RULES).isSet ? readRules(schema.value, 'value') : []).map(({ index, message, isKept }) => {
+    const rule = schema.at(RULES, index, 'rule');
+    const satisfies = (value: unknown): boolean => {
+      const result = isKept(value);
+      if (result === undefined) skipped.add(rule);
+      return result !== false;
     };
+    return { description: message, satisfies };
   });
-
-/** As in Kubernetes, a CEL rule does not see the fields that its schema only preserves. */
-const withKnownFields = (value: unknown, schema: Traced): unknown =>
-  isMap(value) && schema.at('properties').isSet && !schema.at('additionalProperties').isSet
-    ? Object.fromEntries(Object.entries(value).filter(([name]) => schema.at('properties', name).isSet))
-    : value;

@@ -5,10 +5,13 @@ import type { ManifestProblem } from '../read/manifest-problem.ts';
 import type { Traced } from '../read/traced.ts';
 import { loadRe2 } from '../validation/go-patterns.ts';
 import { choose } from '../validation/suggestions.ts';
+import { notUsed } from '../validation/warning.ts';
 import { missing } from '../validation/wrong.ts';
 import { createSizeLimit, unlessStuck } from './budget.ts';
 import { createValueCheck, type CheckValue, type Finding } from './check-value.ts';
+import { findRules } from './rules.ts';
 import type { Member } from './settings.ts';
+import { writeTransitionVariables } from './transitions.ts';
 
 type Variables = Readonly<Record<string, Traced>>;
 
@@ -18,14 +21,31 @@ export const readAllVariables = (definitions: Traced, topology: Traced, members:
   const text = JSON.stringify(definitions) ?? '';
   if (text.includes('"x-kubernetes-validations"')) loadLibrary();
   if (/"pattern"|matches/.test(text)) loadRe2();
-  const check = createValueCheck();
+  const skipped = new Set<Traced>();
+  const check = createValueCheck(skipped);
   try {
-    return unlessStuck(() => readLists(definitions.items, topology, members, check));
+    return unlessStuck(() => {
+      const read = readLists(definitions.items, topology, members, check);
+      return read && { ...read, warnings: warnOfRules(definitions.items, skipped) };
+    });
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;
   }
 };
+
+const warnOfRules = (definitions: readonly Traced[], skipped: ReadonlySet<Traced>): readonly ManifestProblem[] => {
+  const found = definitions.flatMap((each) => findRules(each.at('schema', 'openAPIV3Schema')));
+  const rulesOf = (wanted: 'unknown' | 'unpaired') => found.filter(({ kind }) => kind === wanted).map(({ rule }) => rule);
+  const unknown = notUsed('Slipway cannot evaluate this rule', 'check the values yourself, or write it in standard CEL');
+  const unpaired = notUsed('there is no oldSelf below items, allOf, anyOf, oneOf or not', 'move the rule to the schema above');
+  return [
+    ...[...rulesOf('unknown'), ...skipped].map((rule) => rule.hiddenProblem(unknown)),
+    ...rulesOf('unpaired').map((rule) => rule.hiddenProblem(unpaired)),
+  ];
+};
+
+const ownerOf = ({ role, own }: Member): string => (role === 'controlPlane' ? role : `${role}/${own.at('name').text}`);
 
 const readLists = (definitions: readonly Traced[], topology: Traced, members: readonly Member[], check: CheckValue) => {
   const ofCluster = readVariables(topology.at('variables'), definitions, true, check);
@@ -39,6 +59,10 @@ const readLists = (definitions: readonly Traced[], topology: Traced, members: re
   return {
     ofCluster: ofCluster.variables,
     overrides: new Map(overriding.map((member, index) => [member, overrides[index]?.variables])),
+    transitionVariables: writeTransitionVariables(definitions, [
+      ['cluster', ofCluster.variables],
+      ...overriding.map((member, index) => [ownerOf(member), overrides[index]?.variables ?? {}] as const),
+    ]),
     // A wrong default is found in the class, and again wherever it is used.
     problems: [...new Map(problems.map((problem) => [JSON.stringify(problem), problem])).values()],
   };

@@ -1,14 +1,11 @@
 import { defined } from '../../api/defined.ts';
-import { admissionTimeoutOf } from '../../client/change/admission-timeout.ts';
+import { fetchPlan } from '../../client/change/fetch-plan.ts';
 import type { SentCommand } from '../../client/change/send-command.ts';
-import { explainRefusedPlan } from '../../client/temporal/cluster-failures.ts';
-import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { Caller } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
 import { type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
 import { destroys } from '../../domain/steps/step-kinds.ts';
-import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
 import type { FollowFlags, DataLossFlags } from '../flags.ts';
@@ -61,16 +58,6 @@ export function agreeToLose({ data = [] }: Pick<ClusterPlan, 'data'>, { allowDat
  * @throws CliError with all reasons if the command would be refused
  */
 export async function requestPlan(session: TemporalSession, input: PlanInput, flags: ShownPlanFlags = {}): Promise<ClusterPlan> {
-  const plan = await runWorkflow(session, {
-    type: 'planCluster',
-    idPrefix: `${clusterWorkflowId(input.cluster)}/plan`,
-    input,
-    timeoutMs: input.command === 'apply' ? admissionTimeoutOf(input.request.desired) : undefined,
-    where: `cluster ${input.cluster}`,
-    unchanged: 'nothing was changed',
-  });
   const colors = colorsFor(process.stderr);
-  for (const text of plan.warnings ?? []) writeStory(renderPlanNotes([{ lead: 'Warning: ', text, style: 'yellow' }], colors, flags));
-  if (plan.action === 'refuse') throw explainRefusedPlan(plan);
-  return plan;
+  return fetchPlan(session, input, (text) => writeStory(renderPlanNotes([{ lead: 'Warning: ', text, style: 'yellow' }], colors, flags)));
 }

@@ -281,6 +281,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     findNodeDrift: async () => [],
     findBlockingBudgets: async () => [],
     checkEncryptionChange: async () => [],
+    checkVariableChange: async () => ({ reasons: [], warnings: [] }),
     previewManifest: async ({ desired }) => {
       await act('previewManifest');
       return desired;

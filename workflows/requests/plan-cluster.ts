@@ -24,7 +24,7 @@ import { interactive, once } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 
-const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets } =
+const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
 const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
@@ -36,12 +36,15 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
   if (state === undefined && input.command !== 'apply') {
     return { cluster, action: 'refuse', refusal: 'NotFound', reasons: [`there is no cluster ${cluster}`], ...nothing };
   }
-  const decision = await refuseUnreadable(input, state, await decideAsAsked(input, state));
+  const asked = await decideAsAsked(input, state);
+  const rules = await checkClassRules(input, state, asked);
+  const decision = rules.reasons.length > 0 ? refuse('ChangeNotSupported', ...rules.reasons) : await refuseUnreadable(input, state, asked);
   const plan = await planDecision(input, state, decision);
   const { desired } = decision.action === 'accept' ? decision.state : { desired: state?.desired };
   const isNew = state === undefined && input.command === 'apply';
   const unsupported = isNew ? supportWarning(input.request.desired.controlPlane.version, { now: Date.now() }) : undefined;
   const warnings = [
+    ...rules.warnings,
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),
@@ -63,6 +66,13 @@ async function decideAsAsked(input: PlanInput, state: ClusterState | undefined):
   const desired = await previewManifest({ desired: input.request.desired, ...(state === undefined ? {} : { uid: state.identity.uid }) });
   const placement = { installation: '', uid: '', host: '' };
   return decide('apply', state, { ...input.request, desired, placement, actor, onFailure: 'block' }, now);
+}
+
+/** Checks the transition rules of a manifest's class. Skips an unchanged manifest, which would break a rule like `self > oldSelf`. */
+async function checkClassRules(input: PlanInput, state: ClusterState | undefined, decision: Decision) {
+  const isChanged = input.command === 'apply' && decision.action === 'accept' && decision.answer.result === 'started';
+  const [before, after] = isChanged ? [state?.desired.transitionVariables, input.request.desired.transitionVariables] : [];
+  return before === undefined || after === undefined ? { reasons: [], warnings: [] } : checkVariableChange({ before, after });
 }
 
 /** Refuses a change of the manifest's own EncryptionConfiguration after which stored objects could not be read. */

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { readFiles } from '../../../api/read/yaml-documents.ts';
 import { unlessStuck } from '../../../api/topology/budget.ts';
 import { expandTopologies } from '../../../api/topology/expand-topology.ts';
+import { ruled } from '../../fixtures/ruled-manifest.ts';
 
 /** Returns the problems of a class's only variable, each with its path from the value or from the schema. */
 async function problemsOf(openAPIV3Schema: object, value: unknown): Promise<readonly string[]> {
@@ -18,7 +19,6 @@ async function problemsOf(openAPIV3Schema: object, value: unknown): Promise<read
     .map((line) => line.replace(/^.*variables\[0\]\.(schema\.openAPIV3Schema\.)?/, ''));
 }
 
-const ruled = (rule: string) => ({ 'x-kubernetes-validations': [{ rule, message: 'breaks the rule' }] });
 const disk = { type: 'object', properties: { size: { type: 'integer' }, tier: { type: 'string' } } };
 const open = { 'x-kubernetes-preserve-unknown-fields': true };
 const either = [{ required: ['size'] }, { required: ['tier'] }];
@@ -42,14 +42,12 @@ test.for<readonly [schema: object, good: unknown, bad: unknown, problem: string]
   [{ ...disk, not: { anyOf: either } }, {}, { size: 1 }, 'value: must not fit'],
   [{ ...disk, ...ruled('self.size > 1') }, { size: 2 }, {}, 'value: breaks the rule'],
   [{ ...disk, ...open, ...ruled('has(self.size) || self.more') }, { size: 2 }, { more: true }, 'value: breaks the rule'],
+  [{ items: { properties: { if: {} } }, ...ruled('self[0].__if__') }, [{ if: true }], [{ if: false }], 'value: breaks the rule'],
+  [ruled('self[1] > 0'), [0, 1], [1], 'value: breaks the rule'],
   [ruled('self.all(x, (x).matches("(?i)^matches$"))'), ['Matches'], ['other'], 'value: breaks the rule'],
 ])('the schema %j takes %j and refuses %j', async ([schema, good, bad, problem]) => {
   expect(await problemsOf(schema, good)).toEqual([]);
   expect(await problemsOf(schema, bad)).toEqual([expect.stringContaining(problem)]);
-});
-
-test.for(['self.size >= oldSelf.size', 'isQuantity(self.tier)', 'self.a__dash__b'])('the rule %s is not checked', async (rule) => {
-  expect(await problemsOf({ ...disk, ...ruled(rule) }, {})).toEqual([]);
 });
 
 test.for<readonly [schema: object, problem: string]>([

@@ -174,6 +174,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   findNodeDrift: asked,
   findBlockingBudgets: asked,
   checkEncryptionChange: asked,
+  checkVariableChange: asked,
   describeInstallation: asked,
   issueKubeconfig: asked,
   listKubeconfigs: asked,

@@ -7,7 +7,7 @@ import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { sealText } from '../../../api/secrets/sealed-text.ts';
-import { fetchFleet, sendToFleet } from '../../../cli/fleet/ask-fleet.ts';
+import { fetchFleet, sendToFleet } from '../../../client/fleet/ask-fleet.ts';
 import { mapOwners } from '../../../domain/state/owner.ts';
 import { startPool } from '../../../workers/pools.ts';
 import { workflowGeneration, workflowTypes } from '../../../workflows/contracts/contracts.ts';
