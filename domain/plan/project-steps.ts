@@ -64,7 +64,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
       };
     }
     for (const planned of plan.operations.get(operation)?.start ?? []) steps.push({ ...projectStep(current, planned), round });
-    const started = plan.start.reduce((before, planned) => recordStarted(before, planned, 0), current);
+    const started = plan.start.reduce((before, planned) => recordStarted(before, planned, state.recovery?.acceptedAt ?? 0), current);
     current = runningSteps(started).reduce((before, { id, kind, generation }) => {
       return applyReport(before, { stepId: id, generation, outcome: { kind: 'done' }, phases: [] }, endOf(kind, facts));
     }, started);
