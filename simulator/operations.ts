@@ -14,7 +14,7 @@ import { refuse, answer, done, type Outcome } from './rules/outcome.ts';
 import { observeAddons } from './rules/addons.ts';
 import { observeComponents } from './rules/components.ts';
 import { podsOn, withWorkloads } from './rules/pods.ts';
-import { deliverSnapshot, discardSnapshot, readSnapshot, takeSnapshot } from './rules/snapshots.ts';
+import { deliverSnapshot, discardSnapshot, readSnapshot, takeSnapshot, inspectMember } from './rules/snapshots.ts';
 import { moveLeader, readValue, removeMember, writeValue } from './rules/reconfigure.ts';
 import { hasBegun, runCommand } from './rules/run-command.ts';
 import type { SimulatedCluster, SimulatedMachine, SimulatedNode, SimulatedPod, LoadBalancerBackend } from './rules/state.ts';
@@ -133,7 +133,8 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   }),
   disarm: throughEtcd((cluster) => done({ ...cluster, etcd: { ...cluster.etcd, alarms: [] } })),
   moveLeader: throughEtcd((cluster, { memberId }) => moveLeader(cluster, memberId)),
-  takeSnapshot: throughEtcd(takeSnapshot),
+  inspectMember: overSsh((cluster, _request, machine) => answer(cluster, inspectMember(cluster, machine))),
+  takeSnapshot: (cluster, request) => (request.fromFiles === true ? overSsh : throughEtcd)(takeSnapshot)(cluster, request),
   readSnapshot: overSsh(readSnapshot),
   deliverSnapshot: overSsh(deliverSnapshot),
   discardSnapshot,

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { MemberState } from '../domain/backup/survivor.ts';
 import type { Budget } from '../domain/drain/blocking-budgets.ts';
 import type { DrainPod } from '../domain/drain/drain-pod.ts';
 import type { WatchedNode } from '../domain/health/judge-nodes.ts';
@@ -132,7 +133,8 @@ const requests = {
   defragment: z.object(machine),
   disarm: z.object(machine),
   moveLeader: z.object({ ...machine, memberId: name }),
-  takeSnapshot: z.object({ ...machine, id: name }),
+  inspectMember: z.object(machine),
+  takeSnapshot: z.object({ ...machine, id: name, fromFiles: z.boolean().exactOptional() }),
   readSnapshot: z.object({ ...machine, id: name }),
   discardSnapshot: z.object({ ...machine, id: name }),
   deliverSnapshot: z.object({ ...machine, id: name, snapshot: z.string() }),
@@ -263,6 +265,7 @@ type Answers = {
   hasBegun: boolean;
   readCertificates: { validForMs: number };
   listMembers: readonly (EtcdMember & Required<Pick<EtcdMember, 'alarms'>>)[];
+  inspectMember: MemberState;
   takeSnapshot: Snapshot;
   readSnapshot: Snapshot;
   apiReady: boolean;

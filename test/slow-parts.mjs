@@ -41,7 +41,7 @@ export const slowParts = {
   upgrades: full('upgrade-3-2', 'side-by-side', 'flannel'),
   minors: full('upgrade-all-minors', 'fleet'),
   repairs: full('remediation', 'node-problems', 'maintenance'),
-  backups: full('backup', 'backup-schedule', 'adopt', 'recover-refusals'),
+  backups: full('backup', 'backup-schedule', 'backup-survivor', 'which-backup', 'adopt', 'recover-refusals'),
   recoveries: full('recover-2-of-3', 'recover-from', 'recover-from-nothing'),
   safeguards: full('safeguards', 'safeguards-later', 'own-encryption'),
   workloads: full('helm', 'data', 'access'),

@@ -6,7 +6,7 @@ export { fleetWorkflow } from './fleet/fleet.ts';
 export { admitClusters, planClusters, readFleet } from './requests/fleet-requests.ts';
 export { autoscaleCluster } from './cluster/autoscale-cluster.ts';
 export { awaitResourceSets } from './steps/await-resource-sets.ts';
-export { backupCluster } from './backup/backup-cluster.ts';
+export { backupCluster, backupForRecovery } from './backup/backup-cluster.ts';
 export { clusterWorkflow } from './cluster/cluster.ts';
 export { poolWorkflow } from './pool/pool.ts';
 export { planCluster } from './requests/plan-cluster.ts';

@@ -1,12 +1,17 @@
+import { defined } from '../../api/defined.ts';
 import { chooseSnapshotMember } from '../../domain/backup/choose-member.ts';
-import type { BackupOrigin } from '../../domain/backup/backup-manifest.ts';
+import type { BackupOrigin, BackupHeader } from '../../domain/backup/backup-manifest.ts';
 import type { ListedBackup } from '../../domain/backup/backup-view.ts';
+import { findAhead } from '../../domain/backup/newest-backup.ts';
+import { type SnapshotCandidate, chooseSurvivors } from '../../domain/backup/survivor.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { backupKeyOf, toListed } from './backup-catalog.ts';
+import type { BackupSource } from './backup-request-activities.ts';
 import { collectContents } from './collect-contents.ts';
 import { collectPools } from './collect-pools.ts';
 import { NoSnapshotMemberError } from './errors.ts';
+import { inspectMembers } from './inspect-members.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from './object-header.ts';
 import { packBackup, type PackedBackup, type PartSource } from './pack-backup.ts';
 import { askServing } from '../etcd/ask-serving.ts';
@@ -17,11 +22,26 @@ import type { Services } from '../runtime/services.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 
 export type SnapshotTask = { readonly cluster: ClusterIdentity; readonly machine: Machine; readonly id: string };
-export type UploadTask = SnapshotTask & { readonly taken: TakenSnapshot; readonly createdAt: number; readonly origin: BackupOrigin };
+export type UploadTask = SnapshotTask & {
+  readonly taken: TakenSnapshot;
+  readonly createdAt: number;
+  readonly origin: BackupOrigin;
+  readonly beforeRecovery?: true;
+  /** Set if etcd had no majority. */
+  readonly survivor?: Pick<BackupSource, 'recoveredAt'>;
+};
+
+/** The Machine that takes the snapshot, or without a majority all that can. Neither is set if no backup is wanted. */
+type ChosenMembers = { readonly machine?: string; readonly survivors?: readonly SnapshotCandidate[]; readonly reasons: readonly string[] };
 
 /** Steps of a backup that need the Machines. Each is idempotent. */
 export function createBackupActivities(deps: Services & { readonly inventory: Inventory }, workerVersion: string) {
   const { members, snapshots, destination, keys, records, secrets } = deps;
+  const describeSurvivor = async ({ cluster, taken, survivor }: UploadTask): Promise<BackupHeader['survivor']> => {
+    if (survivor === undefined) return undefined;
+    const { backups } = await deps.catalog.list(cluster, cancellationSignal());
+    return defined({ withoutLog: taken.withoutLog, behind: findAhead(backups, { ...survivor, revision: taken.etcd.revision }) });
+  };
   const pack = async (task: UploadTask): Promise<PackedBackup> => {
     const { id, createdAt, taken, origin } = task;
     const contents = await collectContents({
@@ -36,6 +56,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     const { manifest } = contents;
     const { formatVersion, cluster, kubernetesVersion, etcd } = manifest;
     const header = { formatVersion, id, origin, cluster, createdAt, kubernetesVersion, etcd, writtenBy: workerVersion };
+    const marks = defined({ beforeRecovery: task.beforeRecovery, survivor: await describeSurvivor(task) });
     const recipient = await keys.ensureCurrent();
     const sources = {
       'revisions.json': whole(contents.revisions),
@@ -43,7 +64,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
       'control-plane-files.tar': fromMachine(task, 'control-plane-files.tar'),
       'etcd-snapshot.db': fromMachine(task, 'etcd-snapshot.db'),
     };
-    return packBackup({ header: { ...header, compression: 'zstd' }, recipient, manifest, sources });
+    return packBackup({ header: { ...header, ...marks, compression: 'zstd' }, recipient, manifest, sources });
   };
   const fromMachine =
     (task: SnapshotTask, part: SnapshotPart): PartSource =>
@@ -56,22 +77,33 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
       cluster: ClusterIdentity;
       machines: readonly Machine[];
       leaving: readonly string[];
-    }): Promise<{ readonly machine: string; readonly reasons: readonly string[] }> {
-      const { cluster, machines, leaving } = request;
+      lost?: readonly string[];
+      withoutMajority?: 'also' | 'only';
+    }): Promise<ChosenMembers> {
+      const { cluster, machines, leaving, lost = [], withoutMajority } = request;
       const signal = cancellationSignal();
-      const listed = await askServing({ cluster, machines, signal }, (via) => members.observe(via, signal));
+      const found = withoutMajority && chooseSurvivors(await inspectMembers(snapshots, { cluster, machines, lost }, signal));
+      if (found?.action === 'refuse') throw new NoSnapshotMemberError(cluster.name, found.reasons);
+      if (found?.action === 'snapshot') return { survivors: found.survivors, reasons: found.reasons };
+      if (withoutMajority === 'only') return { reasons: ['etcd has a majority'] };
+      const asked = machines.toSorted((a, b) => Number(b.name === found?.via) - Number(a.name === found?.via));
+      const listed = await askServing({ cluster, machines: asked, signal }, (via) => members.observe(via, signal));
       const choice = chooseSnapshotMember({ machines, members: listed, leaving });
       if (choice.action === 'refuse') throw new NoSnapshotMemberError(cluster.name, choice.reasons);
       return { machine: choice.machine.name, reasons: choice.reasons };
     },
 
     /** @throws SnapshotFailedError */
-    async takeSnapshot(task: SnapshotTask & { files: readonly string[] }): Promise<TakenSnapshot> {
-      const { id, files } = task;
+    async takeSnapshot(task: SnapshotTask & { files: readonly string[]; fromFiles?: true }): Promise<TakenSnapshot> {
+      const { id, files, fromFiles } = task;
       const phase = `etcd snapshot on ${task.machine.name}`;
       reportProgress({ phase });
       const onOutput = reportOutput(phase);
-      return snapshots.take(sshTarget(task), { id, attempt: currentAttempt(), files }, { signal: cancellationSignal(), onOutput });
+      return snapshots.take(
+        sshTarget(task),
+        { id, attempt: currentAttempt(), files, ...defined({ fromFiles }) },
+        { signal: cancellationSignal(), onOutput },
+      );
     },
 
     /**

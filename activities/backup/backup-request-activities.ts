@@ -6,9 +6,12 @@ import type { BackupFacts } from '../../domain/backup/backup-health.ts';
 import type { BackupKeyView, BackupList, ListedBackup, VerifiedBackup } from '../../domain/backup/backup-view.ts';
 import { findBackupRefusal } from '../../domain/backup/admit-backup.ts';
 import { leavingMachines } from '../../domain/backup/choose-member.ts';
+import { findNewest } from '../../domain/backup/newest-backup.ts';
 import { backupsToRemove } from '../../domain/backup/retention.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { lostMachines } from '../../domain/state/lost-machines.ts';
 import type { Machine } from '../../domain/state/machine.ts';
+import { hasRank } from '../../domain/state/operation-kinds.ts';
 import { damageKeyOf, writeDamage } from './damage-marks.ts';
 import { BackupDamagedError, BackupTruncatedError } from './errors.ts';
 import { unsealKeys } from './backup-key.ts';
@@ -27,6 +30,10 @@ export type BackupSource = {
   readonly machines: readonly Machine[];
   /** Names of the cluster's Machines that are being removed. */
   readonly leaving: readonly string[];
+  /** Names of the Machines that the health watch has found stopped or gone. */
+  readonly lost: readonly string[];
+  /** When the last recovery began, in epoch milliseconds. Undefined: the state remembers none. */
+  readonly recoveredAt?: number;
   /** Absolute paths to back up together with etcd's snapshot. */
   readonly files: readonly string[];
 };
@@ -44,7 +51,10 @@ export function createBackupRequestActivities(
     schedules,
     box,
     now,
-  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'box' | 'now'>,
+    records,
+  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'box' | 'now'> & {
+    readonly records: Pick<Services['records'], 'findByName'>;
+  },
   etcdTools: (kubernetesVersion: string) => EtcdTools,
 ) {
   /**
@@ -57,6 +67,7 @@ export function createBackupRequestActivities(
       reportProgress({ phase: `the backup could not be marked as damaged: ${String(problem)}` });
     });
   };
+  const uidOf = async (cluster: string) => (await records.findByName(cluster))?.identity.uid;
   const removeBackup = async (key: string, signal: AbortSignal): Promise<void> => {
     await destination.delete(key, signal);
     await destination.delete(damageKeyOf(key), signal);
@@ -81,12 +92,19 @@ export function createBackupRequestActivities(
         host: servingHost(state),
         machines: machines.filter(({ role }) => role === 'control-plane'),
         leaving: leavingMachines(steps),
+        lost: lostMachines(state).map(({ name }) => name),
+        ...defined({ recoveredAt: state.operations.findLast((operation) => hasRank(operation, 'recovery'))?.startedAt }),
         files: ['/etc/kubernetes', ...files.map(({ path }) => path).filter((path) => !path.startsWith('/etc/kubernetes/'))],
       };
     },
 
     async listBackups(request: { cluster: string }): Promise<BackupList> {
-      return catalog.list({ name: request.cluster }, cancellationSignal());
+      const list = await catalog.list({ name: request.cluster }, cancellationSignal());
+      const uid = (await uidOf(request.cluster)) ?? list.backups[0]?.cluster.uid;
+      return {
+        ...list,
+        backups: list.backups.map((backup) => (backup.cluster.uid === uid ? backup : { ...backup, ofFormerCluster: true })),
+      };
     },
 
     /**
@@ -109,7 +127,7 @@ export function createBackupRequestActivities(
       try {
         const { backups } = await catalog.list({ name: cluster, uid }, cancellationSignal());
         const good = backups.filter(({ damaged }) => damaged === undefined);
-        const [newest] = good;
+        const newest = findNewest(backups);
         const damaged = backups.filter(({ damaged: damage }) => damage !== undefined).map(({ id }) => id);
         return {
           ...common,
@@ -148,7 +166,8 @@ export function createBackupRequestActivities(
         throw error;
       });
       if (backup.damaged !== undefined) await destination.delete(damageKeyOf(backupKey), signal);
-      return verified;
+      const uid = await uidOf(cluster);
+      return uid === undefined || uid === backup.cluster.uid ? verified : { ...verified, ofFormerCluster: true };
     },
 
     async deleteBackup(request: { cluster: string; id: string }): Promise<void> {

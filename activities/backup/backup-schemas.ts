@@ -44,6 +44,10 @@ export const headerVersionSchema = z.looseObject({ formatVersion: z.number().int
 export const headerSchema: z.ZodType<BackupHeader> = z.object({
   ...common,
   origin: z.enum(['scheduled', 'manual']),
+  beforeRecovery: z.literal(true).exactOptional(),
+  survivor: z
+    .object({ withoutLog: z.literal(true).exactOptional(), behind: z.string().refine(isBackupId).exactOptional() })
+    .exactOptional(),
   writtenBy: z.string(),
   compression: z.literal('zstd'),
   recipient: z.object({ keyId: z.string().regex(/^[0-9a-f]{16}$/), sealedKey: z.string() }),

@@ -74,6 +74,17 @@ export class BackupNotFoundError extends Error {
   }
 }
 
+/** The cluster has no backup, but an earlier cluster with its name has one. */
+export class OnlyFormerBackupError extends Error {
+  override readonly name = 'OnlyFormerBackupError';
+
+  constructor(cluster: string, id: string) {
+    super(
+      `cluster ${cluster} has no backup of its own: backup ${id} is of an earlier cluster with that name. Nothing was changed. For its data in a new cluster, run: slipway recover cluster/NEW --from ${id}`,
+    );
+  }
+}
+
 /** No etcd member can provide a snapshot. */
 export class NoSnapshotMemberError extends Error {
   override readonly name = 'NoSnapshotMemberError';

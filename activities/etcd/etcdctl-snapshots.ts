@@ -4,13 +4,14 @@ import type { CommandResult, CommandRunner } from '../seams/command-runner.ts';
 import type { EtcdSnapshots } from '../seams/etcd-snapshots.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { SnapshotFailedError } from './errors.ts';
-import { parseSnapshotFacts } from './snapshot-facts.ts';
-import { discardSnapshotScript, snapshotFolder, snapshotOperation, takeSnapshotScript } from './snapshot-script.ts';
+import { parseSnapshotFacts, parseMemberState } from './snapshot-facts.ts';
+import { discardSnapshotScript, snapshotFolder, snapshotOperation, takeSnapshotScript, inspectMemberScript } from './snapshot-script.ts';
 
 type Announced = { readonly id: string; readonly sha256: string };
 
 /** Timeout for a snapshot: one hour, enough for the largest reasonable etcd on a very slow disk. */
 const takeTimeoutSeconds = 3600;
+const inspectTimeoutMs = 20_000;
 const discardTimeoutMs = 30_000;
 /** Timeout for computing the checksum of a large file. */
 const checkTimeoutMs = 120_000;
@@ -21,11 +22,17 @@ const checkTimeoutMs = 120_000;
  */
 export function createEtcdctlSnapshots(runner: CommandRunner): EtcdSnapshots {
   return {
-    async take(via, { id, attempt, files }, options) {
+    async inspect(via, { signal, reachWithinMs }) {
+      await runner.run(via, 'true', { signal, timeoutMs: reachWithinMs });
+      const result = await runner.run(via, inspectMemberScript, { signal, timeoutMs: inspectTimeoutMs });
+      requireSuccess(result, `etcd on Machine ${via.machine} cannot be inspected`);
+      return parseMemberState(result.stdout);
+    },
+    async take(via, { attempt, ...request }, options) {
       const command = {
-        operation: snapshotOperation(id),
+        operation: snapshotOperation(request.id),
         generation: attempt * 1000,
-        script: takeSnapshotScript({ id, files }),
+        script: takeSnapshotScript(request),
         timeoutSeconds: takeTimeoutSeconds,
       };
       const result = await runner.runDurable(via, command, options);

@@ -1,6 +1,8 @@
 import { z } from 'zod';
+import type { MemberState } from '../../domain/backup/survivor.ts';
 import type { TakenSnapshot } from '../seams/etcd-snapshots.ts';
 import { parseJson } from '../store/store-json.ts';
+import { parseAlarms, parseLeader, parseStatuses } from './etcdctl-output.ts';
 
 /** Output of `etcdutl snapshot status` of etcd 3.5 and 3.6. `hash` is a 32-bit number. */
 const statusSchema = z.object({ hash: z.number(), revision: z.number(), totalKey: z.number() });
@@ -28,6 +30,16 @@ export function parseSnapshotFacts(output: string, machine: string): TakenSnapsh
       bytes: Number(snapshot[0]),
       sha256: snapshot[1] ?? '',
     },
+    ...(facts.get('log') === 'missing' && { withoutLog: true }),
     files: { bytes: Number(files[0]), sha256: files[1] ?? '' },
   };
+}
+
+/** Parses the output of inspectMemberScript. */
+export function parseMemberState(output: string): MemberState {
+  const text = output.trim();
+  if (text === 'empty' || text === 'silent') return text;
+  if (parseLeader(text) !== undefined) return 'majority';
+  const own = parseStatuses(text);
+  return parseAlarms(text).some(({ memberId, alarm }) => alarm === 'CORRUPT' && own.has(memberId)) ? 'corrupt' : 'alone';
 }

@@ -1,5 +1,7 @@
 import { quote } from '../../domain/kubeadm/quote.ts';
+import type { SnapshotRequest } from '../seams/etcd-snapshots.ts';
 import { OPERATIONS_DIRECTORY } from '../ssh/durable-script.ts';
+import { copyMemberScript } from './copy-member.ts';
 import { etcdctl } from './etcdctl.ts';
 
 /**
@@ -15,8 +17,10 @@ export const snapshotOperation = (id: string): string => `etcd-snapshot-${id}`;
  * Returns a script that takes an etcd snapshot, archives the given files, and prints sizes, checksums and the snapshot's status. An
  * existing snapshot is reused. `etcdctl snapshot save` gets no --command-timeout, so that it can take as long as it needs.
  */
-export function takeSnapshotScript(request: { readonly id: string; readonly files: readonly string[] }): string {
+export function takeSnapshotScript(request: Omit<SnapshotRequest, 'attempt'>): string {
   const folder = snapshotFolder(request.id);
+  const save = `${etcdctl} snapshot save etcd-snapshot.new >&2
+  endpoint="$(${etcdctl} --command-timeout=5s endpoint status -w json)"`;
   return `set -eu
 umask 077
 export LC_ALL=C
@@ -27,9 +31,9 @@ find ${OPERATIONS_DIRECTORY} -mindepth 1 -maxdepth 1 -name 'etcd-snapshot-*' -mm
 mkdir -p ${folder}
 cd ${folder}
 if [ ! -e facts ]; then
-  rm -f etcd-snapshot.* control-plane-files.*
+  rm -f etcd-snapshot.* control-plane-files.* without-log
   echo "saving etcd's snapshot"
-  ${etcdctl} snapshot save etcd-snapshot.new >&2
+  ${request.fromFiles === true ? copyMemberScript : save}
   mv etcd-snapshot.new etcd-snapshot.db
   echo "packing the control plane's files"
   for path in ${request.files.map(quote).join(' ')}; do
@@ -39,11 +43,11 @@ if [ ! -e facts ]; then
   tar --create --file=control-plane-files.tar --directory=/ --null --files-from="$PWD/paths" || [ $? -eq 1 ]
   echo "measuring them"
   # Each answer first in a variable: a command that fails inside of another's argument, or before a pipe, ends nothing.
-  endpoint="$(${etcdctl} --command-timeout=5s endpoint status -w json)"
   status="$(etcdutl snapshot status etcd-snapshot.db -w json)"
   {
     printf 'endpoint %s\\n' "$endpoint"
     printf 'status %s\\n' "$status"
+    if [ -e without-log ]; then echo 'log missing'; fi
     for part in etcd-snapshot.db control-plane-files.tar; do
       bytes="$(stat -c %s "$part")"
       sum="$(sha256sum <"$part")"
@@ -59,3 +63,14 @@ cat facts
 export function discardSnapshotScript(id: string): string {
   return `rm -rf ${snapshotFolder(id)} ${OPERATIONS_DIRECTORY}/${snapshotOperation(id)}`;
 }
+
+/**
+ * Prints "empty", "silent", or the status of the Machine's etcd member, which needs no majority. A member remembers a lost leader until its
+ * election timeout, so a read confirms the leader, or outlasts that timeout.
+ */
+export const inspectMemberScript = `[ -e /var/lib/etcd/member/snap/db ] || { echo empty; exit 0; }
+ask() { ${etcdctl} --command-timeout=3s "$@"; }
+pgrep -x etcd >/dev/null && status=$(ask endpoint status -w json) || { echo silent; exit 0; }
+case "$status" in *'"leader":'[1-9]*) ask get health >/dev/null || status=$(ask endpoint status -w json) || status=silent ;; esac
+printf '%s\\n' "$status"
+`;

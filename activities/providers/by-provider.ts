@@ -98,6 +98,7 @@ export function byProvider<Name extends string>(
       remove: on(({ members }, ...args) => members.remove(...args)),
     },
     snapshots: {
+      inspect: on(({ snapshots }, ...args) => snapshots.inspect(...args)),
       take: on(({ snapshots }, ...args) => snapshots.take(...args)),
       read: on(({ snapshots }, ...args) => snapshots.read(...args)),
       deliver: on(({ snapshots }, ...args) => snapshots.deliver(...args)),

@@ -1,9 +1,10 @@
 import { defined } from '../../api/defined.ts';
+import { findNewest } from '../../domain/backup/newest-backup.ts';
 import type { CheckedBackup } from '../../domain/recovery/checked-backup.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import { backupIdOf } from '../backup/backup-catalog.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
-import { BackupNotFoundError } from '../backup/errors.ts';
+import { BackupNotFoundError, OnlyFormerBackupError } from '../backup/errors.ts';
 import { readBackup, type ReadBackup } from '../backup/read-backup.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { Services } from '../runtime/services.ts';
@@ -20,7 +21,7 @@ export type BackupCheck = {
 };
 
 /**
- * Reads a whole backup, so that damage is found before anything changes. Defaults to the newest backup that is not marked as damaged.
+ * Reads a whole backup, so that damage is found before anything changes. Defaults to the backup that findNewest chooses.
  * Imports the user's key file only after a successful read, because future backups may be encrypted with an imported key.
  * @throws the errors of openBackup, and BackupNotFoundError
  */
@@ -29,13 +30,17 @@ export async function readWholeBackup({ catalog, keys, box }: BackupCheckDeps, r
   const { cluster, uid, key, actor = '' } = request;
   const given = key === undefined ? [] : unsealKeys(box, key);
   const owner = { name: cluster, ...defined({ uid }) };
-  const findNewest = async (): Promise<string> => {
+  const newestId = async (): Promise<string> => {
     const { backups, unreadable, location } = await catalog.list(owner, signal);
-    const newest = backups.find(({ damaged }) => damaged === undefined);
-    if (newest === undefined) throw new BackupNotFoundError(undefined, cluster, location, backups.length + unreadable.length);
-    return newest.id;
+    const newest = findNewest(backups);
+    if (newest !== undefined) return newest.id;
+    const others = backups.length + unreadable.length;
+    const former = others === 0 ? findNewest((await catalog.list({ name: cluster }, signal)).backups) : undefined;
+    throw former === undefined
+      ? new BackupNotFoundError(undefined, cluster, location, others)
+      : new OnlyFormerBackupError(cluster, former.id);
   };
-  const id = request.id ?? (await findNewest());
+  const id = request.id ?? (await newestId());
   reportProgress({ phase: `reading and checking backup ${id}` });
   const read = await readBackup(await catalog.open({ ...owner, id }, [...(await keys.list()), ...given], signal));
   await keys.import(given, actor);

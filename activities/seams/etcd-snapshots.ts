@@ -1,4 +1,5 @@
 import type { SnapshotFacts } from '../../domain/backup/backup-manifest.ts';
+import type { MemberState } from '../../domain/backup/survivor.ts';
 import type { SshTarget } from './command-runner.ts';
 
 export type SnapshotRequest = {
@@ -8,10 +9,14 @@ export type SnapshotRequest = {
   readonly attempt: number;
   /** Absolute paths of files and folders to archive together with the snapshot. Missing paths are skipped. */
   readonly files: readonly string[];
+  /** Reads the member's files, because it serves no client. */
+  readonly fromFiles?: true;
 };
 
 export type TakenSnapshot = {
   readonly etcd: SnapshotFacts;
+  /** True if the snapshot is a member's database alone, because its log could not be applied. */
+  readonly withoutLog?: true;
   /** Size and hexadecimal SHA-256 of the tar archive with the requested files. */
   readonly files: { readonly bytes: number; readonly sha256: string };
 };
@@ -23,6 +28,8 @@ export type SnapshotPart = 'etcd-snapshot.db' | 'control-plane-files.tar';
  * `discard`.
  */
 export interface EtcdSnapshots {
+  /** Returns the state of this Machine's member. Rejects if the Machine does not answer within `reachWithinMs`. */
+  inspect(via: SshTarget, options: { readonly signal: AbortSignal; readonly reachWithinMs: number }): Promise<MemberState>;
   /** Takes a snapshot. A repeated call for the same backup returns the first snapshot. */
   take(
     via: SshTarget,

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
+import { defined } from '../../api/defined.ts';
 import type { EtcdSnapshots } from '../seams/etcd-snapshots.ts';
 import { at, type SimulatorClient } from './client.ts';
 import { succeeds } from './errors.ts';
@@ -16,8 +17,9 @@ export const simulatedEtcdVersion = 'simulated';
 /** Snapshots of the simulated etcd. They are JSON, padded and followed by a SHA-256 as etcd's own snapshots are. */
 export function createSimulatedEtcdSnapshots({ send }: SimulatorClient): EtcdSnapshots {
   return {
-    async take(via, { id }, { signal }) {
-      const taken = await send('takeSnapshot', { ...at(via), id }, signal);
+    inspect: (via, { signal }) => send('inspectMember', at(via), signal),
+    async take(via, { id, fromFiles }, { signal }) {
+      const taken = await send('takeSnapshot', { ...at(via), id, ...defined({ fromFiles }) }, signal);
       const bytes = encode(taken);
       const sha256 = digest(bytes);
       const etcd = {

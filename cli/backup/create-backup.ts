@@ -10,7 +10,7 @@ import { fetchCluster } from '../../client/temporal/clusters.ts';
 import { translateFailure } from '../../client/temporal/failures.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { makeBackupId } from '../../domain/backup/backup-id.ts';
-import type { BackupResult } from '../../domain/backup/backup-view.ts';
+import { survivorWarnings } from '../../domain/backup/survivor.ts';
 import type { BackupInput } from '../../workflows/contracts/backup-contracts.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import type { FollowFlags } from '../flags.ts';
@@ -29,37 +29,59 @@ export async function createBackup(cluster: string, flags: FollowFlags & { reado
     await fetchCluster(session, cluster);
     const id = makeBackupId({ at: Date.now(), random: randomUUID() });
     const workflowId = `${clusterWorkflowId(cluster)}/backup/${id}`;
-    const input: BackupInput = { cluster, id, origin: 'manual', actor: currentActor(), ...defined({ reason: flags.reason }) };
+    const input: BackupInput = {
+      cluster,
+      id,
+      origin: 'manual',
+      withoutMajority: 'also',
+      actor: currentActor(),
+      ...defined({ reason: flags.reason }),
+    };
     const startedAt = Date.now();
     await startBackup(session, workflowId, input);
     if (flags.detach === true) {
       writeStory(`backup ${id} of cluster ${cluster} is under way`);
       return writeData(id);
     }
-    const { backup } = await follow(session, { workflowId, id, cluster, timeoutMs: flags.timeout });
+    const { backup, skipped = [] } = await waitForBackup(session, { workflowId, id, cluster, timeoutMs: flags.timeout }, (signal) => {
+      void tellPhases(session, workflowId, signal);
+      return untilBackedUp(session, workflowId);
+    });
     writeSuccess(
       `backup ${id} of cluster ${cluster}: ${formatBytes(backup.bytes)} in ${formatDuration(Date.now() - startedAt)}, etcd revision ${backup.etcd.revision} from Machine ${backup.etcd.machine}`,
     );
+    for (const text of [...survivorWarnings(backup), ...skipped]) writeWarning(text);
     writeData(id);
     await remindOfKey(session, backup.keyId);
   });
 }
 
-async function follow(
+/** Waits for a backup's result until the timeout or Ctrl-C. `note` is added to what these errors say is unchanged. */
+export async function waitForBackup<Result>(
   session: TemporalSession,
-  target: { readonly workflowId: string; readonly id: string; readonly cluster: string; readonly timeoutMs: number | undefined },
-): Promise<BackupResult> {
-  const { workflowId, id, cluster, timeoutMs } = target;
+  target: {
+    readonly workflowId: string;
+    readonly id: string;
+    readonly cluster: string;
+    readonly timeoutMs: number | undefined;
+    readonly note?: string;
+  },
+  untilEnded: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const { workflowId, id, cluster, timeoutMs, note = '' } = target;
   const next = [`slipway backup list cluster/${cluster}`];
-  const detached = { what: `detached from backup ${id}`, unchanged: 'the backup continues in the background', next };
+  const detached = { what: `detached from backup ${id}`, unchanged: `the backup continues in the background${note}`, next };
   const abort = new AbortController();
   const timeOut = async (ms: number): Promise<never> => {
     await delay(ms, undefined, { signal: abort.signal });
-    throw new TimeoutError({ what: `backup ${id} was not complete within ${formatDuration(ms)}`, unchanged: 'the backup continues', next });
+    throw new TimeoutError({
+      what: `backup ${id} was not complete within ${formatDuration(ms)}`,
+      unchanged: `the backup continues${note}`,
+      next,
+    });
   };
   try {
-    void tellPhases(session, workflowId, abort.signal);
-    const waits = [untilBackedUp(session, workflowId), ...(timeoutMs === undefined ? [] : [timeOut(timeoutMs)])];
+    const waits = [untilEnded(abort.signal), ...(timeoutMs === undefined ? [] : [timeOut(timeoutMs)])];
     return await untilDetached(detached, (signal) =>
       Promise.race([...waits, once(signal, 'abort').then(() => Promise.reject(signal.reason))]),
     );
@@ -67,7 +89,7 @@ async function follow(
     throw translateFailure(error, {
       session,
       where: workflowId,
-      unchanged: 'earlier backups are unharmed',
+      unchanged: `earlier backups are unharmed${note}`,
       next: [`slipway describe cluster ${cluster}`],
     });
   } finally {

@@ -42,7 +42,14 @@ export function renderBackups({ backups }: BackupList, wide: boolean, now: numbe
       'BACKUP-KEY': ({ keyId }) => keyId,
       'CLUSTER-UID': ({ cluster }) => cluster.uid,
     }),
+    ...(backups.some((backup) => noteOf(backup) !== undefined) && { NOTE: (backup) => noteOf(backup) ?? '' }),
   });
+}
+
+function noteOf({ ofFormerCluster, cluster, beforeRecovery, survivor }: ListedBackup): string | undefined {
+  if (ofFormerCluster === true) return `of an earlier cluster (UID ${cluster.uid})`;
+  if (beforeRecovery === true) return 'before a recovery';
+  return survivor && `from a survivor${survivor.behind === undefined ? '' : `, behind ${survivor.behind}`}`;
 }
 
 export async function describeBackup(cluster: string, id: string, output: OutputFormat): Promise<void> {
@@ -54,6 +61,7 @@ export async function describeBackup(cluster: string, id: string, output: Output
     Backup: backup.id,
     Cluster: `${backup.cluster.name} (UID ${backup.cluster.uid})`,
     Taken: `${describeDateTime(backup.createdAt)}, ${formatAge(Date.now() - backup.createdAt)} ago, ${backup.origin}`,
+    Note: noteOf(backup),
     Kubernetes: backup.kubernetesVersion,
     etcd: `${etcd.version}, revision ${etcd.revision}, ${etcd.totalKeys} keys, hash ${etcd.hash}, from Machine ${etcd.machine}`,
     Snapshot: `${formatBytes(etcd.bytes)}, SHA-256 ${etcd.sha256}`,

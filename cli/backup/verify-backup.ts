@@ -4,7 +4,7 @@ import { isoTime } from '../../domain/status/cluster-view.ts';
 import { writeValue, type OutputFlags } from '../output.ts';
 import { formatAge, formatDuration } from '../render/age.ts';
 import { formatBytes } from '../render/bytes.ts';
-import { colorsFor, writeData, writeStory } from '../terminal.ts';
+import { colorsFor, writeData, writeStory, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { readKeyFile, sealKey } from './key-file.ts';
 
@@ -21,6 +21,11 @@ export async function verifyBackup(cluster: string, id: string | undefined, flag
     writeStory(`verifying backup ${backup} of cluster ${cluster}${flags.restore === true ? ', restoring it into a temporary etcd' : ''}`);
     return askBackups(session, 'verifyBackup', input);
   });
+  if (verified.ofFormerCluster === true) {
+    writeWarning(
+      `backup ${verified.id} is of an earlier cluster named ${cluster}, and cannot recover the present one. For its data in a new cluster, run: slipway recover cluster/NEW --from ${verified.id}`,
+    );
+  }
   const ageMs = Date.now() - verified.createdAt;
   if (flags.output === 'table') return writeData(renderVerified(verified, ageMs));
   return writeValue({ kind: 'VerifiedBackup', ...verified, createdAt: isoTime(verified.createdAt), dataAgeMs: ageMs }, flags.output);

@@ -16,7 +16,10 @@ export function register(command: Command): void {
         "With --from, creates a new cluster from another cluster's backup, with new Machines, network and endpoint.",
     )
     .argument('<cluster>', 'cluster/NAME', clusterArgument)
-    .option('--backup <id>', 'ID of the backup to restore, or "newest" (the default)')
+    .option(
+      '--backup <id>',
+      'ID of the backup to restore, or "newest" (the default), which may be a survivor\'s data if etcd has no majority',
+    )
     .option(
       '--from <cluster|backup>',
       "create a new cluster from a backup: give its ID, or cluster/OLD for that cluster's newest (--backup picks another)",

@@ -20,6 +20,7 @@ import { formatAge } from '../render/age.ts';
 import { renderPlanNotes, warning } from '../render/plan.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { backUpPresent, backUpSurvivor } from './present-backup.ts';
 
 export type RecoverFlags = FollowFlags &
   PlanOutputFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };
@@ -77,11 +78,14 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
     ...(key === undefined ? {} : { key: await sealKey(session, key), actor }),
   };
   const request = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
+  const target = state && { state, timeoutMs: flags.timeout };
+  const survivor = target !== undefined && input.id === undefined ? await backUpSurvivor(session, target) : undefined;
   const backup = await runWorkflow(session, { type: 'checkBackup', input, ...request });
   const changes = state === undefined ? lossesOfLost(backup) : decide(state, backup);
   tellOfBackup(backup, changes, flags);
   const question = `Recover cluster ${name} from backup ${backup.id}?`;
   if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
+  if (target !== undefined) await backUpPresent(session, target, { survivor, restoring: backup.id });
   const { etcdRevision: _revision, bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
   const answer: { readonly operationId: string; readonly message?: string } = await (state === undefined
     ? runWorkflow(session, {
@@ -92,7 +96,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
         unchanged: backup.pools === undefined ? 'no machine was touched' : 'no machine was made',
         next: ['run the same command again: it continues where it was interrupted'],
       }).catch((error: unknown) => {
-        throw adviseNewCluster(name, error);
+        throw adviseNewCluster(backup.id, error);
       })
     : sendCommand(session, {
         cluster: name,
@@ -104,11 +108,11 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
 }
 
 /** Adds to a DeletedClusterError the advice to recover the backup into a new cluster. Returns other errors unchanged. */
-export function adviseNewCluster(name: string, error: unknown): unknown {
+export function adviseNewCluster(backupId: string, error: unknown): unknown {
   if (!(error instanceof DeletedClusterError)) return error;
   return new DeletedClusterError({
     ...error.facts,
-    next: [`slipway recover cluster/NEW --from cluster/${name}   (the same data in a new cluster)`],
+    next: [`slipway recover cluster/NEW --from ${backupId}   (the same data in a new cluster)`],
   });
 }
 

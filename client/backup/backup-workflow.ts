@@ -1,16 +1,16 @@
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
-import type { BackupInput } from '../../workflows/contracts/backup-contracts.ts';
+import type { BackupInput, RecoveryBackupInput, RecoveryBackupResult } from '../../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import { backupQuery } from '../../workflows/contracts/messages.ts';
 import { translateFailure } from '../temporal/failures.ts';
 import { requestMetadata } from '../temporal/run-workflow.ts';
 import { withDeadline, type TemporalSession } from '../temporal/session.ts';
 
-export async function startBackup(session: TemporalSession, workflowId: string, input: BackupInput): Promise<void> {
+export async function startBackup(session: TemporalSession, workflowId: string, input: BackupInput | RecoveryBackupInput): Promise<void> {
   try {
     await withDeadline(session, () =>
-      session.client.start<(input: BackupInput) => Promise<BackupResult>>(workflowTypes.backup, {
+      session.client.start('of' in input ? workflowTypes.backupForRecovery : workflowTypes.backup, {
         taskQueue: controlTaskQueue,
         workflowId,
         args: [input],
@@ -20,6 +20,16 @@ export async function startBackup(session: TemporalSession, workflowId: string, 
   } catch (error) {
     throw translateFailure(error, { session, unchanged: 'no backup was started' });
   }
+}
+
+/** Takes a backup before a recovery. Waits without a deadline, also while the worker restarts. */
+export async function backUpForRecovery(
+  session: TemporalSession,
+  workflowId: string,
+  input: RecoveryBackupInput,
+): Promise<RecoveryBackupResult> {
+  await startBackup(session, workflowId, input);
+  return session.client.getHandle<() => Promise<RecoveryBackupResult>>(workflowId).result();
 }
 
 /** Waits for a backup to end, without a deadline. */

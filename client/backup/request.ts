@@ -1,5 +1,6 @@
 import { isBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupKeyView } from '../../domain/backup/backup-view.ts';
+import { countsAsNewest } from '../../domain/backup/newest-backup.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { NotFoundError, UsageError } from '../errors.ts';
 import { listClusterNames } from '../temporal/clusters.ts';
@@ -37,12 +38,12 @@ export async function fetchKeys(session: TemporalSession): Promise<readonly Back
  */
 export async function newestBackup(session: TemporalSession, cluster: string): Promise<string> {
   const { backups, location } = await askBackups(session, 'listBackups', { cluster });
-  const [newest] = backups;
+  const newest = backups.find(countsAsNewest);
   if (newest !== undefined) return newest.id;
   // Suggests `slipway backup create` only if Slipway manages the cluster, because the command would fail otherwise.
   const isManaged = (await listClusterNames(session)).includes(cluster);
   throw new NotFoundError({
-    what: `cluster ${cluster} has no backup`,
+    what: `cluster ${cluster} has no backup${backups.length === 0 ? '' : ' that is used without its ID'}`,
     where: location,
     next: [isManaged ? `slipway backup create cluster/${cluster}` : 'slipway get clusters'],
   });

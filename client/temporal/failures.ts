@@ -36,6 +36,7 @@ const byType: Readonly<Record<string, ErrorClass>> = {
   RecordConflict: ConflictError,
   ClusterNotFound: NotFoundError,
   BackupNotFound: NotFoundError,
+  OnlyFormerBackup: NotFoundError,
   BackupDamaged: BackupUnusableError,
   BackupTruncated: BackupUnusableError,
   BackupVersion: BackupUnusableError,

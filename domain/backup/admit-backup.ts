@@ -1,6 +1,7 @@
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
+import { isRecovering } from '../state/recovery.ts';
 
 /**
  * Returns why a cluster cannot be backed up now; undefined if it can. During a recovery the data is incomplete, and a
@@ -13,5 +14,6 @@ export function findBackupRefusal(state: ClusterState): string | undefined {
     return `cluster ${name} is being recovered (operation ${operation.id}), so it cannot be backed up until the recovery has ended`;
   }
   if (state.phase === 'Deleting') return `cluster ${name} is being deleted`;
+  if (isRecovering(state)) return `cluster ${name} has no data to back up, because its last recovery did not finish`;
   return isInitialized(state) ? undefined : `cluster ${name} has no control plane yet`;
 }

@@ -19,6 +19,15 @@ export type BackupHeader = {
   readonly formatVersion: typeof BACKUP_FORMAT_VERSION;
   readonly id: string;
   readonly origin: BackupOrigin;
+  /** True for the state that a recovery was about to replace. */
+  readonly beforeRecovery?: true;
+  /** Set if etcd had no majority. */
+  readonly survivor?: {
+    /** True if the member's log could not be applied to its database. */
+    readonly withoutLog?: true;
+    /** ID of an earlier backup that has newer data. */
+    readonly behind?: string;
+  };
   readonly cluster: ClusterIdentity;
   /** Time just before the etcd snapshot was taken, in epoch milliseconds. Later changes are not in the backup. */
   readonly createdAt: number;

@@ -8,6 +8,8 @@ export type ListedBackup = Omit<BackupHeader, 'recipient'> & {
   readonly bytes: number;
   /** Damage found when the backup was last verified; undefined if there was none. */
   readonly damaged?: BackupDamage;
+  /** True if the backup is of an earlier cluster with the same name. */
+  readonly ofFormerCluster?: true;
 };
 
 /** Report of damage. It is stored beside the backup, so that all installations that use the destination see it. */
@@ -50,6 +52,8 @@ export type BackupKeyView = {
 export type VerifiedBackup = {
   readonly id: string;
   readonly bytes: number;
+  /** True if the backup is of an earlier cluster with the same name. */
+  readonly ofFormerCluster?: true;
   readonly parts: readonly { readonly path: string; readonly bytes: number }[];
   readonly etcd: BackupHeader['etcd'];
   readonly createdAt: number;
@@ -73,6 +77,8 @@ export type BackupResult = {
   readonly removed: readonly string[];
   /** Why older backups could not be removed; the new backup is complete anyway. */
   readonly notRemoved?: string;
+  /** Errors of survivors whose snapshot failed. They may have newer data than the backup. */
+  readonly skipped?: readonly string[];
 };
 
 /** Progress of a running backup, as its workflow returns it to a query. */

@@ -24,7 +24,7 @@ export function findDrift(state: ClusterState, facts: Facts): readonly Drift[] {
   const workers = desired.machineDeployments.map((deployment) => lookAt(state, { role: 'worker', ...deployment }, facts));
   const { joined, away } = controlPlane;
   const isLost = joined.length > 0 && joined.length - away.filter(({ isOff }) => isOff).length < quorumOf(joined.length);
-  const recover = `slipway recover cluster/${identity.name}   (from its newest backup; without one, delete the cluster and apply again)`;
+  const recover = `slipway recover cluster/${identity.name}   (from a surviving control plane or the newest backup; without either, delete the cluster and apply again)`;
   return [controlPlane, ...workers]
     .filter((owner) => owner.away.length > 0)
     .map((owner) => ({

@@ -36,7 +36,7 @@ export function decideRecoverOnto(changeRequest: RecoverOntoRequest): RecoverOnt
   if (name === other) {
     return refuse(
       'Invalid',
-      `backup ${backup.id} belongs to cluster ${name} itself: leave out --from to recover it in place, or give another name for a second cluster`,
+      `backup ${backup.id} belongs to cluster ${name} itself: give another name, as in slipway recover cluster/NEW --from ${backup.id}. Only a cluster that was never deleted can be recovered in place, with --backup instead of --from`,
     );
   }
   const problems = nameProblems(backup.desired, name);

@@ -61,7 +61,7 @@ function lostControlPlanes({ state, infrastructure }: Seen): readonly Machine[] 
   return joinedControlPlanes(state.machines).filter(({ name }) => down.has(name));
 }
 
-/** Returns the command to suggest after etcd has lost its quorum. Unless the cluster has no backup, this is `slipway recover`. */
+/** Returns the command to suggest after etcd has lost its quorum. */
 function nextWithoutMajority(seen: Seen): string {
   const { identity } = seen.state;
   const recover = `slipway recover cluster/${identity.name}`;
@@ -70,7 +70,7 @@ function nextWithoutMajority(seen: Seen): string {
   }
   return seen.backups?.reason === 'NoBackup'
     ? nextWithoutBackup(seen)
-    : `${recover}   (restores the newest backup; use it if the machines cannot be started again)`;
+    : `${recover}   (restores a survivor's data or the newest backup; use it if the machines cannot be started again)`;
 }
 
 /**
@@ -83,16 +83,13 @@ function nextWithoutBackup({ state, infrastructure }: Seen): string {
   const stateOf = ({ name }: Machine) => down.get(name)?.state;
   const controlPlanes = joinedControlPlanes(machines);
   const stopped = controlPlanes.filter((machine) => stateOf(machine) === 'stopped').map(({ name }) => name);
-  const { startCommand, hasShell } = abilitiesOf(desired.controlPlane.infrastructure);
+  const { startCommand } = abilitiesOf(desired.controlPlane.infrastructure);
   if (startCommand !== undefined && stopped.length > 0) {
     return `${startCommand} ${stopped.join(' ')}   (there is no backup: the cluster restarts with the data on its machines)`;
   }
   const running = controlPlanes.find((machine) => stateOf(machine) === undefined);
-  if (running !== undefined && hasShell) {
-    return `slipway ssh ${running.name}   (there is no backup: its /var/lib/etcd is the only copy of the data)`;
-  }
-  if (running !== undefined && stopped.length === 0) {
-    return `slipway describe machine ${running.name}   (there is no backup: it still runs, and has the cluster's data)`;
+  if (running !== undefined) {
+    return `slipway recover cluster/${identity.name}   (there is no backup: it restores the data of ${running.name}; use it if the others cannot be started again)`;
   }
   return stopped.length > 0
     ? `slipway get machines --cluster ${identity.name}   (there is no backup: switch on ${stopped.join(', ')} again)`

@@ -1,12 +1,23 @@
 import { defined } from '../../api/defined.ts';
+import type { MemberState } from '../../domain/backup/survivor.ts';
 import type { RequestOf } from '../protocol.ts';
 import { findMachine, replaceMachine } from './machines.ts';
+import { hasQuorum, isConnected, memberOf } from './members.ts';
 import { answer, done, refuse, type Outcome } from './outcome.ts';
 import type { EtcdSnapshot, SimulatedCluster, SimulatedMachine } from './state.ts';
 
 /** A simulated etcd snapshot is stored on the Machine that took it, and is deleted with that Machine. */
 
 type Request = RequestOf<'takeSnapshot'>;
+
+/** Returns the state of a Machine's etcd member. All simulated members share one copy of the data, so no survivor lags. */
+export function inspectMember(cluster: SimulatedCluster, machine: SimulatedMachine): MemberState {
+  const member = memberOf(cluster, machine);
+  if (member === undefined) return 'empty';
+  if (!isConnected(cluster, member)) return 'silent';
+  if (hasQuorum(cluster)) return 'majority';
+  return cluster.etcd.alarms.some(({ memberId, alarm }) => memberId === member.id && alarm === 'CORRUPT') ? 'corrupt' : 'alone';
+}
 
 /** Takes a simulated etcd snapshot. A repeated call with the same ID returns the original snapshot. */
 export function takeSnapshot(cluster: SimulatedCluster, { id }: Request, machine: SimulatedMachine): Outcome<EtcdSnapshot> {

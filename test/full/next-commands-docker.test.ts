@@ -91,7 +91,7 @@ test('the commands that the CLI suggests work after a create, and after control 
   for (const name of others) await docker.getContainer(name).remove({ force: true });
   const { stdout } = await describe();
   expect(stdout).not.toContain('docker start');
-  const [, machine = ''] = / ssh (\S+) {3}\(there is no backup/.exec(stdout) ?? [];
+  const [, machine = ''] = / recover \S+ {3}\(there is no backup: it restores the data of ([^\s;]+)/.exec(stdout) ?? [];
   expect(await installation.succeed(['ssh', machine, '--', 'ls', '/var/lib/etcd'])).toContain('member');
 
   await docker.getContainer(last).remove({ force: true });

@@ -1,5 +1,6 @@
 import { ApplicationFailure } from '@temporalio/common';
 import { expect, test } from 'vitest';
+import type { SnapshotTask } from '../../activities/backup/backup-activities.ts';
 import { createBackupSchedules } from '../../activities/temporal/backup-schedules.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import { backupScheduleId, type BackupInput } from '../../workflows/contracts/backup-contracts.ts';
@@ -8,7 +9,7 @@ import { clusterNameKey } from '../../workflows/contracts/search-attributes.ts';
 import { createFakeWorld } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { env, startWorld } = useClusters();
+const { env, ask, startWorld } = useClusters();
 
 /** Fake activities with which taking a backup always succeeds. */
 const taking = {
@@ -50,4 +51,24 @@ test('a backup succeeds with a warning if the destination does not allow older b
   };
   const schedules = createBackupSchedules({ client: env().client, start });
   await expect.poll(() => schedules.findFailure('kept')).toMatchObject({ message: 'may not delete', isStored: true });
+});
+
+test('of several survivors, the one with the highest revision is backed up, one that fails is named, and no snapshot stays', async () => {
+  const revisions: Readonly<Record<string, number>> = { a: 7, b: 9, c: 8 };
+  const names = ['a', 'b', 'c', 'full'];
+  const discarded: string[] = [];
+  const host = {
+    chooseSnapshotMember: async () => ({ survivors: names.map((machine) => ({ machine })) }),
+    takeSnapshot: async ({ machine: { name } }: SnapshotTask) => {
+      if (name === 'full') throw ApplicationFailure.create({ type: 'SnapshotFailedError', message: 'no space' });
+      return { etcd: { revision: revisions[name] } };
+    },
+    uploadBackup: async ({ machine }: SnapshotTask) => ({ etcd: { machine: machine.name } }),
+    discardSnapshot: async ({ machine }: SnapshotTask) => discarded.push(machine.name),
+  };
+  const findBackupSource = async () => ({ ...(await asking.findBackupSource()), machines: names.map((name) => ({ name })) });
+  await using _world = await startWorld(createFakeWorld({ control: { findBackupSource }, host }));
+  const result = await ask('backupForRecovery', { cluster: 'kept', of: 'survivor', actor: 'tester' });
+  expect(result).toMatchObject({ backup: { etcd: { machine: 'b' } }, skipped: [expect.stringContaining('no space')] });
+  expect(discarded.toSorted()).toEqual(names);
 });

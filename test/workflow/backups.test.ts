@@ -124,6 +124,23 @@ test('a backup without a healthy etcd member fails, is not listed, and does not 
   await expect.poll(() => ask('observeBackups', { cluster: 'vanish', uid: identity.uid })).not.toHaveProperty('failure');
 });
 
+test('a recovery gets a backup of a survivor only without a majority, a schedule never, and a failure is an answer', async () => {
+  await using world = await startSimulation();
+  const { identity, machines } = await world.create(simulatedDesired('last', 1, 0));
+  const [request, name] = [{ cluster: 'last', actor: 'tester' }, machines[0]?.name ?? ''];
+  await send('last', 'pause', { paused: true });
+  expect(await ask('backupForRecovery', { ...request, of: 'survivor' })).toEqual({});
+  await partition(world, identity.uid, name, true);
+  const { backup } = await ask('backupForRecovery', { ...request, of: 'survivor' });
+  await ask('backupForRecovery', { ...request, of: 'present' });
+  expect(await causeOf(ask('backupCluster', { ...request, origin: 'scheduled' }))).toContain('NoServingMachineError');
+  expect((await list('last')).backups).toMatchObject([{ beforeRecovery: true, origin: 'manual' }, { survivor: {} }]);
+  expect(await ask('checkBackup', { cluster: 'last' })).toMatchObject({ id: backup?.id });
+  expect(await ask('observeBackups', { cluster: 'last', uid: identity.uid })).toMatchObject({ newest: { id: backup?.id } });
+  await world.power(identity.uid, name, false);
+  expect(await ask('backupForRecovery', { ...request, of: 'present' })).toEqual({ problem: expect.stringContaining('it is stopped') });
+});
+
 test("Temporal runs the manifest's backup schedule, which can be changed and removed, and old backups are deleted", async () => {
   await using world = await startSimulation();
   const desired = simulatedDesired('timed', 1, 0);

@@ -10,13 +10,13 @@ import {
   uuid4,
 } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import type { createBackupActivities } from '../../activities/backup/backup-activities.ts';
+import type { createBackupActivities, SnapshotTask, UploadTask } from '../../activities/backup/backup-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
 import { isBackupId, makeBackupId } from '../../domain/backup/backup-id.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { PhaseRecord } from '../../domain/state/step.ts';
-import { once, quick, remote, transfer } from '../contracts/activity-options.ts';
-import type { BackupInput } from '../contracts/backup-contracts.ts';
+import { once, quick, remote, transfer, finalErrors } from '../contracts/activity-options.ts';
+import type { BackupInput, RecoveryBackupInput, RecoveryBackupResult } from '../contracts/backup-contracts.ts';
 import { controlTaskQueue, hostTaskQueue } from '../contracts/contracts.ts';
 import { renderStepDetails } from '../details/step-details.ts';
 import { toEvidence } from '../details/evidence.ts';
@@ -33,6 +33,26 @@ type HostActivities = ReturnType<typeof createBackupActivities>;
  * is removing. Older backups are removed only after the new one is complete.
  */
 export async function backupCluster(input: BackupInput): Promise<BackupResult> {
+  const result = await backUp(input);
+  if (result !== undefined) return result;
+  throw ApplicationFailure.nonRetryable(`no Machine of cluster ${input.cluster} was chosen for the etcd snapshot`, 'MalformedStep');
+}
+
+/** Takes a backup before a recovery. Returns a failure instead of throwing it, because the recovery goes on without the backup. */
+export async function backupForRecovery({ of, ...input }: RecoveryBackupInput): Promise<RecoveryBackupResult> {
+  try {
+    return (await backUp({ ...input, origin: 'manual', withoutMajority: 'also' }, of)) ?? {};
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    return { problem: toEvidence(error, 'backup').message };
+  }
+}
+
+/** Retries while a recovery waits: enough for a killed worker or a lost connection, and none if the data cannot be had. */
+const hurried = { maximumAttempts: 3, nonRetryableErrorTypes: [...finalErrors, 'NoSnapshotMemberError', 'SnapshotFailedError'] };
+
+/** @returns undefined if only a survivor's backup is wanted, and etcd has a majority */
+async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of']): Promise<BackupResult | undefined> {
   const id = input.id ?? makeBackupId({ at: Date.now(), random: uuid4() });
   if (!isBackupId(id)) {
     throw ApplicationFailure.nonRetryable('the backup ID is not valid: an ID looks like 20260131-120000-3fa9c1', 'Invalid');
@@ -62,38 +82,49 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
       ...defined({ uid: input.uid }),
     }),
   );
-  const { identity: cluster, machines, leaving, files } = source;
-  const attempt = async (): Promise<BackupResult> => {
+  const { identity: cluster, machines, leaving, lost, files, recoveredAt } = source;
+  const withoutMajority = forRecovery === 'survivor' ? 'only' : input.withoutMajority;
+  const retry = forRecovery && hurried;
+  const attempt = async (): Promise<BackupResult | undefined> => {
     const taskQueue = hostTaskQueue(source.host);
     const chosen = await phase('choose a member', (summary) =>
-      proxyActivities<HostActivities>({ ...quick, retry: { ...quick.retry, maximumAttempts: 5 }, taskQueue, summary }).chooseSnapshotMember(
-        { cluster, machines, leaving },
-      ),
+      proxyActivities<HostActivities>({
+        ...quick,
+        retry: { ...quick.retry, maximumAttempts: 5, ...retry },
+        taskQueue,
+        summary,
+      }).chooseSnapshotMember({ cluster, machines, leaving, lost, ...defined({ withoutMajority } as const) }),
     );
-    const machine = machines.find(({ name }) => name === chosen.machine);
-    if (machine === undefined) {
-      throw ApplicationFailure.nonRetryable(
-        `Machine ${chosen.machine} was chosen for the etcd snapshot, but does not belong to cluster ${cluster.name}`,
-        'MalformedStep',
-      );
-    }
-    const task = { cluster, machine, id };
+    const tasks = machines.flatMap((machine) => {
+      const survivor = chosen.survivors?.find((candidate) => candidate.machine === machine.name);
+      return survivor !== undefined || machine.name === chosen.machine ? [{ ...survivor, cluster, machine, id }] : [];
+    });
+    if (tasks.length === 0) return undefined;
     try {
       // The backup's time is taken before the etcd snapshot, so the backup contains everything that was written until then.
       const createdAt = Date.now();
-      const taken = await phase(`etcd snapshot on ${machine.name}`, (summary) =>
-        proxyActivities<HostActivities>({ ...remote, startToCloseTimeout: '1 hour', taskQueue, summary }).takeSnapshot({ ...task, files }),
+      const { newest, ...rest } = await takeNewest(tasks, (task) =>
+        phase(`etcd snapshot on ${task.machine.name}`, (summary) =>
+          proxyActivities<HostActivities>({
+            ...remote,
+            retry: { ...remote.retry, ...retry },
+            startToCloseTimeout: '1 hour',
+            taskQueue,
+            summary,
+          }).takeSnapshot({ ...task, files }),
+        ),
       );
       const backup = await phase('stream to the destination', (summary) =>
         proxyActivities<HostActivities>({ ...transfer, taskQueue, summary }).uploadBackup({
-          ...task,
-          taken,
+          ...newest,
           createdAt,
           origin: input.origin,
+          ...(forRecovery === 'present' && { beforeRecovery: true }),
+          ...(chosen.survivors && { survivor: defined({ recoveredAt }) }),
         }),
       );
       const { keep } = input;
-      if (keep === undefined) return { backup, removed: [] };
+      if (keep === undefined) return { backup, removed: [], ...rest };
       try {
         const removed = await phase('remove expired backups', (summary) =>
           proxyActivities<Requests>({ ...quick, taskQueue: controlTaskQueue, summary }).pruneBackups({ cluster, keep }),
@@ -105,7 +136,7 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
         return { backup, removed: [], notRemoved: toEvidence(error, 'retention').message };
       }
     } finally {
-      await CancellationScope.nonCancellable(() => discard(taskQueue, task));
+      await CancellationScope.nonCancellable(() => Promise.all(tasks.map((task) => discard(taskQueue, task))));
     }
   };
   try {
@@ -115,8 +146,23 @@ export async function backupCluster(input: BackupInput): Promise<BackupResult> {
   }
 }
 
+/**
+ * Takes all snapshots and returns the one with the highest revision, which for a stopped member is only known once its log is applied.
+ * Fails only if all fail.
+ */
+async function takeNewest(tasks: readonly SnapshotTask[], take: (task: SnapshotTask) => Promise<UploadTask['taken']>) {
+  const results = await Promise.allSettled(tasks.map(async (task) => ({ ...task, taken: await take(task) })));
+  const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
+  const [newest] = results
+    .flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
+    .toSorted((a, b) => b.taken.etcd.revision - a.taken.etcd.revision);
+  if (newest === undefined) throw errors[0];
+  const skipped = errors.map((error) => `another survivor may have newer data: ${toEvidence(error, 'snapshot').message}`);
+  return { newest, ...(skipped.length > 0 && { skipped }) };
+}
+
 /** Removes the temporary etcd snapshot from the Machine. An error does not fail the backup, because a later backup removes the file too. */
-async function discard(taskQueue: string, task: Parameters<HostActivities['discardSnapshot']>[0]): Promise<void> {
+async function discard(taskQueue: string, task: SnapshotTask): Promise<void> {
   try {
     const summary = `${task.cluster.name}: remove the temporary snapshot from ${task.machine.name}`;
     await proxyActivities<HostActivities>({ ...quick, retry: { maximumAttempts: 2 }, taskQueue, summary }).discardSnapshot(task);

@@ -64,6 +64,7 @@ export const finalErrors: readonly string[] = [
   'BackupDestinationFullError',
   'BackupDestinationMissingError',
   'BackupNotFoundError',
+  'OnlyFormerBackupError',
   'WebhookRefusedError',
 ];
 

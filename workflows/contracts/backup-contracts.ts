@@ -1,5 +1,6 @@
 import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupOrigin } from '../../domain/backup/backup-manifest.ts';
+import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { Restorable } from '../../domain/recovery/accept-recovery.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
 
@@ -22,7 +23,20 @@ export type BackupInput = {
   readonly reason?: string;
   /** Retention rule for older backups, applied once this backup is complete. Only set for scheduled backups. */
   readonly keep?: BackupRetention;
+  /**
+   * Takes the backup from a survivor if etcd has no majority. Schedules do not set it, because copies of one survivor would displace
+   * good backups.
+   */
+  readonly withoutMajority?: 'also';
 };
+
+/** `survivor`: a backup for the recovery to restore, taken only if etcd has no majority. `present`: the state that it replaces. */
+export type RecoveryBackupInput = Pick<BackupInput, 'cluster' | 'id' | 'uid' | 'actor' | 'reason'> & {
+  readonly of: 'survivor' | 'present';
+};
+
+/** The backup, or why it failed. Neither is set if none was needed. */
+export type RecoveryBackupResult = Partial<BackupResult> & { readonly problem?: string };
 
 export type BackupLocation = ({ readonly kind: 'file'; readonly path: string } | { readonly kind: 'url'; readonly url: string }) & {
   readonly bytes: number;

@@ -84,6 +84,7 @@ export const workflowTypes = {
   pool: 'poolWorkflow',
   takeOver: 'takeOverClusters',
   backup: 'backupCluster',
+  backupForRecovery: 'backupForRecovery',
   scheduledPatch: 'startScheduledPatch',
   recoverLost: 'recoverLostCluster',
   recoverOnto: 'recoverOntoNew',

@@ -34,7 +34,16 @@ export async function openBackups() {
     findFailure: async () => undefined,
   };
   const [catalog, keys] = [createBackupCatalog(destination), createBackupKeys({ store, box, now })];
-  const services = { box, destination, catalog, keys, schedules, now, clusters: { find: async () => running(1, 0) } };
+  const services = {
+    box,
+    destination,
+    catalog,
+    keys,
+    schedules,
+    now,
+    records: { findByName: async () => undefined },
+    clusters: { find: async () => running(1, 0) },
+  };
   return {
     ...services,
     folder,

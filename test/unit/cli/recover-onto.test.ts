@@ -23,8 +23,8 @@ describe('slipway recover --from', () => {
 
 test('the error for recovering a deleted cluster suggests a recovery under a new name, not the same command again', () => {
   const refused = new DeletedClusterError({ what: 'was deleted here, for good', next: ['run the same command again'] });
-  expect(adviseNewCluster('old', refused)).toMatchObject({
+  expect(adviseNewCluster(one, refused)).toMatchObject({
     kind: 'conflict',
-    facts: { next: [expect.stringContaining('slipway recover cluster/NEW --from cluster/old')] },
+    facts: { next: [expect.stringContaining(`slipway recover cluster/NEW --from ${one}`)] },
   });
 });

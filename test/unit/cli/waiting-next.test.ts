@@ -105,7 +105,8 @@ describe('suggested commands when control-plane Machines are down', () => {
     }),
   });
   const replace = 'slipway delete machine demo-control-plane-a   (it does not run; a new Machine replaces it)';
-  const recover = 'slipway recover cluster/demo   (restores the newest backup; use it if the machines cannot be started again)';
+  const recover =
+    "slipway recover cluster/demo   (restores a survivor's data or the newest backup; use it if the machines cannot be started again)";
 
   it('Slipway suggests replacing a failed control plane if an operation is waiting for it, or if the cluster is idle', () => {
     expect(commands(without(['demo-control-plane-a'], held))).toEqual([replace]);
@@ -131,7 +132,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     ).toEqual([]);
   });
 
-  it("Slipway suggests a recovery only if a backup exists, and adds --key if it lacks the backup's encryption key", () => {
+  it("Slipway prefers starting stopped machines if no backup exists, and adds --key if it lacks the backup's encryption key", () => {
     const lost = without(['demo-control-plane-a', 'demo-control-plane-b']);
     const backups = (reason: string): Progress => ({ ...lost, backups: condition('BackupsHealthy', 'False', { reason, message: '' }) });
     expect(commands(backups('NoBackup'))).toEqual([
@@ -142,12 +143,12 @@ describe('suggested commands when control-plane Machines are down', () => {
   });
 
   it.each([
-    ['one Machine still runs and the other two are gone', 'absent', 2, 'ssh', 'show'],
+    ['one Machine still runs and the other two are gone', 'absent', 2, 'recover', 'started recover'],
     ['all Machines are gone', 'absent', 3, 'delete cluster', 'started delete'],
     ["the backups' encryption key is missing", 'stopped', 2, 'recover', 'started recover'],
   ] as const)('Slipway suggests a command that works without a usable backup if %s', async (_name, state, count, verb, result) => {
     const lost = without([], { health: { lost: names.slice(0, count).map((name) => ({ name, state, since: at(60) })) } });
-    const backups = condition('BackupsHealthy', 'False', { reason: verb === 'recover' ? 'NoKey' : 'NoBackup', message: '' });
+    const backups = condition('BackupsHealthy', 'False', { reason: state === 'stopped' ? 'NoKey' : 'NoBackup', message: '' });
     const [command = ''] = commands({ ...lost, backups });
     expect(command).toMatch(new RegExp(`^slipway ${verb} `));
     expect(await tryCommand(lost.state, command, lost.at)).toBe(result);

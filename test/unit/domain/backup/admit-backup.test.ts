@@ -12,6 +12,8 @@ const running: ClusterState = {
   machines: [machine('cp-1', 'Running'), machine('w-1', 'Running')],
 };
 
+const recovery = { backup: { id: 'b', createdAt: 0, kubernetesVersion: '' }, acceptedAt: now, lost: [] };
+
 function recovering(phase: OperationPhase): ClusterState {
   return inPhase(startOperation(running, { verb: 'recover', actor: 'tester', onFailure: 'block', changes: [], now }), phase);
 }
@@ -24,6 +26,7 @@ test('a cluster can be backed up while it runs, also before its create has finis
 test.for<readonly [string, ClusterState, RegExp]>([
   ['that is being recovered', recovering('Running'), /is being recovered \(operation demo-recover-\d+\)/],
   ['whose recovery is Blocked', recovering('Blocked'), /is being recovered/],
+  ['whose recovery was cancelled', { ...recovering('Cancelled'), recovery }, /its last recovery did not finish/],
   ['that is being deleted', { ...running, phase: 'Deleting' }, /is being deleted/],
   ['without a control plane', { ...running, machines: [machine('cp-1', 'Bootstrapping')] }, /has no control plane yet/],
 ])('refuses to back up a cluster %s', ([, state, reason]) => {
