@@ -57,6 +57,7 @@ export const slowParts = {
   ),
   'hosts-upgrades': full('hosts/first-cluster', 'hosts/data'),
   'hosts-in-place': full('hosts/upgrade-in-place'),
+  'hosts-recovery': full('hosts/recover-one', 'hosts/recover-three'),
   'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),
   'hosts-network': full('hosts/egress', 'hosts/jump-host'),
   'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),

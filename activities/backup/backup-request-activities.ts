@@ -133,7 +133,9 @@ export function createBackupRequestActivities(
           ...common,
           count: good.length,
           ...(damaged.length === 0 ? {} : { damaged }),
-          ...(newest === undefined ? {} : { newest: { id: newest.id, createdAt: newest.createdAt } }),
+          ...(newest === undefined
+            ? {}
+            : { newest: { id: newest.id, createdAt: newest.createdAt, kubernetesVersion: newest.kubernetesVersion } }),
         };
       } catch (error) {
         if (!(error instanceof Error)) throw error;

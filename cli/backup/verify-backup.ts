@@ -26,6 +26,8 @@ export async function verifyBackup(cluster: string, id: string | undefined, flag
       `backup ${verified.id} is of an earlier cluster named ${cluster}, and cannot recover the present one. For its data in a new cluster, run: slipway recover cluster/NEW --from ${verified.id}`,
     );
   }
+  for (const reason of verified.obstacles ?? []) writeWarning(`cluster ${cluster} could not be recovered from it as it stands: ${reason}`);
+  if (verified.notJudged !== undefined) writeWarning(`whether a recovery could finish is unknown: ${verified.notJudged}`);
   const ageMs = Date.now() - verified.createdAt;
   if (flags.output === 'table') return writeData(renderVerified(verified, ageMs));
   return writeValue({ kind: 'VerifiedBackup', ...verified, createdAt: isoTime(verified.createdAt), dataAgeMs: ageMs }, flags.output);

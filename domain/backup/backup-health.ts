@@ -7,13 +7,16 @@ import { condition, type Condition } from '../state/conditions.ts';
  */
 export type BackupFailure = { readonly at: number; readonly message: string; readonly isStored?: true };
 
+/** Whether a cluster could be recovered as it stands. `obstacles`: why not. `notJudged`: why that could not be checked. */
+export type RecoveryOutlook = { readonly obstacles?: readonly string[]; readonly notJudged?: string };
+
 /** Status of a cluster's backups, as `slipway describe` shows it. Times are in epoch milliseconds. */
-export type BackupFacts = {
+export type BackupFacts = RecoveryOutlook & {
   /**
    * Newest backup that is not known to be damaged. undefined if there is none, or if the destination could not be read;
    * `problem` then says why.
    */
-  readonly newest?: { readonly id: string; readonly createdAt: number };
+  readonly newest?: { readonly id: string; readonly createdAt: number; readonly kubernetesVersion?: string };
   readonly count: number;
   /** IDs of backups that `verify` found damaged, newest first. */
   readonly damaged?: readonly string[];
@@ -43,7 +46,8 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
   const type = 'BackupsHealthy';
   const { newest, schedule, failure, key, problem } = facts;
   const damaged = facts.damaged === undefined ? '' : `; damaged: ${facts.damaged.join(', ')}`;
-  const failed = `${damaged}${describeFailure(failure)}`;
+  const unsure = facts.notJudged === undefined ? '' : `; whether a recovery could finish is unknown: ${facts.notJudged}`;
+  const failed = `${damaged}${describeFailure(failure)}${unsure}`;
   // Backups count as unhealthy if the worker cannot reach their destination, because it could not recover from them.
   if (problem !== undefined) return condition(type, 'False', { reason: 'DestinationUnavailable', message: problem });
   if (newest === undefined) {
@@ -57,6 +61,10 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
       message: `there is no ${facts.damaged === undefined ? '' : 'good '}backup: ${advice}${failed}`,
       since: schedule?.since,
     });
+  }
+  if (facts.obstacles !== undefined) {
+    const message = `the cluster could not be recovered from backup ${newest.id} as it stands: ${facts.obstacles.join('; ')}`;
+    return condition(type, 'False', { reason: 'NotRecoverable', message });
   }
   const limit = schedule === undefined ? UNSCHEDULED_MAX_AGE_MS : limitOf(schedule);
   const age = now - newest.createdAt;

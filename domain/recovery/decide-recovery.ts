@@ -154,10 +154,10 @@ function whyNoNewControlPlane({ state, desired, backup }: Situation, { dropped, 
   const lost = dropped.filter(({ machine }) => machine.role === 'control-plane');
   const which = lost.map(({ machine, why }) => `${machine.name} at ${machine.address}: ${why}`).join('; ');
   const { host = 'ADDRESS', user = 'USER' } = lost[0]?.machine.ssh ?? {};
-  const advice = `Start the host. If its system is new, confirm its key: slipway host add ${host} --user ${user} --key-file FILE --fingerprint SHA256:…`;
+  const advice = `Start the host. If its system is new, confirm its key: slipway host add ${host} --user ${user} --key-file FILE --fingerprint SHA256`;
   if (isReachedAtMachine(state.desired)) {
     const anew = `run slipway delete cluster ${desired.name}, which keeps the backups, and slipway recover cluster/NEW --from ${backup.id}`;
-    return `the cluster's endpoint is the address of its only control plane (${which || 'it is gone'}). ${advice}\nIf no host can have that address again, ${anew}`;
+    return `the cluster's endpoint is the address of its only control plane (${which || 'it is gone'}). ${advice}. If no host can have that address again, ${anew}`;
   }
   if (fewerReplicas[describeOwner(ownerOfControlPlane(desired))] !== 0) return undefined;
   return `no control plane can be reused (${which || 'all are gone'}), and no host is free. ${advice}. The same command adds another host`;

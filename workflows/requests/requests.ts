@@ -9,6 +9,9 @@ import type { createRecoverOntoActivities } from '../../activities/recovery/reco
 import type { createRecoveryRequestActivities } from '../../activities/recovery/recovery-request-activities.ts';
 import type { createRequestActivities } from '../../activities/requests/request-activities.ts';
 import type { createSupportActivities } from '../../activities/support/support-activities.ts';
+import type { BackupFacts, RecoveryOutlook } from '../../domain/backup/backup-health.ts';
+import type { VerifiedBackup } from '../../domain/backup/backup-view.ts';
+import { judgeRecovery } from '../cluster/survey-recovery.ts';
 import { admission, interactive, once, quick, survey, transfer, transferOnce } from '../contracts/activity-options.ts';
 import { hostTaskQueue, waitingTaskQueue } from '../contracts/contracts.ts';
 import { onHost, type HostActivities } from '../contracts/host-activities.ts';
@@ -38,11 +41,25 @@ export const { listKubeconfigs, renderOidcKubeconfig, issueMachineAccess, readMa
 export const { admitCluster } = proxyActivities<Requests>(admission);
 export const { collectSupport } = proxyActivities<Requests>(once);
 
-export const { listBackups, describeBackup, observeBackups, locateBackup, listBackupKeys, exportBackupKeys, rotateBackupKey } = answering;
+export const { listBackups, describeBackup, locateBackup, listBackupKeys, exportBackupKeys, rotateBackupKey } = answering;
 export const { deleteBackup, confirmBackupKeyExport } = proxyActivities<Requests>(quick);
-export const { verifyBackup, checkBackup } = reading;
+export const { checkBackup } = reading;
 /** Changing a backup schedule gets a longer timeout than other requests, because it waits for the cluster workflow, which may be busy. */
 export const { changeBackupSchedule } = proxyActivities<Requests>({ ...interactive, startToCloseTimeout: '60 seconds' });
+
+export async function observeBackups(input: Parameters<Requests['observeBackups']>[0]): Promise<BackupFacts> {
+  const facts = await answering.observeBackups(input);
+  const { newest } = facts;
+  if (newest?.kubernetesVersion === undefined) return facts;
+  return { ...facts, ...(await judgeRecovery(input.cluster, { ...newest, kubernetesVersion: newest.kubernetesVersion })) };
+}
+
+export async function verifyBackup(input: Parameters<Requests['verifyBackup']>[0]): Promise<VerifiedBackup & RecoveryOutlook> {
+  const verified = await reading.verifyBackup(input);
+  if (verified.ofFormerCluster === true) return verified;
+  const { backup } = await answering.describeBackup({ cluster: input.cluster, id: input.id });
+  return { ...verified, ...(await judgeRecovery(input.cluster, backup)) };
+}
 
 export async function showBackupSchedule({ cluster }: { readonly cluster: string }) {
   return changeBackupSchedule({ cluster, change: { kind: 'show' }, actor: '' });

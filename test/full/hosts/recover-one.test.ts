@@ -44,6 +44,8 @@ test('the backup that an upgrade in place has taken brings the whole cluster bac
 test('a control plane whose disk is new is recovered at its address, once its new key is confirmed', async () => {
   const { host = '', address = '' } = house.controlPlanes[0] ?? {};
   await lent.reinstall(host);
+  expect(await installed().succeed(['describe', 'cluster', house.cluster])).toContain('NotRecoverable');
+  expect((await installed().run(['backup', 'verify', house.cluster])).stderr).toContain('its host shows another host key');
   const refused = await installed().run(['recover', house.cluster, '--yes']);
   expect([refused.code, refused.stderr]).toEqual([12, expect.stringContaining(`host add ${address}`)]);
   expect((await installed().run(house.addHost(address, '--trust-on-first-use'))).code).not.toBe(0);
