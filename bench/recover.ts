@@ -49,7 +49,9 @@ async function measure(installation: Installation): Promise<Round> {
   const since = (): number => (performance.now() - startedAt) / 1000;
   const [serving, threeMembers, all] = await Promise.all([
     untilTrue('the API server', isReady, polling).then(since),
-    untilTrue('three members', async () => (await members()).filter((name) => !old.includes(name)).length === 3, polling).then(since),
+    untilTrue('three members', async () => (await members()).filter((name) => !old.slice(1).includes(name)).length === 3, polling).then(
+      since,
+    ),
     slipway('recover', `cluster/${cluster}`, '--yes').then(since),
   ]);
   return { backup, serving, threeMembers, all };

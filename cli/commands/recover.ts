@@ -10,7 +10,7 @@ import { recoverOnto } from '../recover/recover-onto.ts';
 export function register(command: Command): void {
   addFollowFlags(command)
     .description(
-      'Restores a cluster from a backup, in place: a new control plane starts from the snapshot, with the same endpoint and keys.\n' +
+      'Restores a cluster from a backup, in place: the control planes that answer get the snapshot, and endpoint and keys stay.\n' +
         'Use it after a lost quorum, corrupted data or a mistake. Everything written after the backup is lost; the command lists that and asks.\n' +
         'If Temporal and the store have lost the cluster too, the backup and --key are enough.\n' +
         "With --from, creates a new cluster from another cluster's backup, with new Machines, network and endpoint.",

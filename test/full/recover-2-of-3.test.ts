@@ -24,6 +24,8 @@ let cluster = '';
 let kubectl: Kubectl;
 let port = 0;
 let backup = '';
+/** The control plane that survives the first loss. */
+let first = '';
 
 const controlPlane = async () =>
   (await getMachines(installed(), cluster)).filter(({ role }) => role === 'control-plane').map(({ name }) => name);
@@ -40,7 +42,7 @@ async function expectServing(): Promise<void> {
   expect(failed).toEqual([]);
 }
 
-/** Checks a cluster after its recovery; `lost` are its old control planes. */
+/** Checks a cluster after its recovery; `lost` are the control planes that were removed. */
 async function expectRecovered(lost: readonly string[], stayed: readonly string[]): Promise<void> {
   const { machines } = await expectSound(installed(), cluster);
   expect(machines.filter(({ name }) => lost.includes(name))).toEqual([]);
@@ -65,18 +67,20 @@ test('after two of three control planes are lost for good, the cluster is recove
     .parse(JSON.parse(await installation.succeed(['backup', 'describe', cluster, backup, '-o', 'json'])));
   await writeTooLate(kubectl);
   const seen = (await kubectl('get', 'configmap', 'too-late', '-o', 'jsonpath={.metadata.resourceVersion}')).trim();
-  const [lost, stayed] = [await controlPlane(), await workers()];
+  const [[survivor = '', ...lost], stayed] = [await controlPlane(), await workers()];
+  first = survivor;
   const client = askService({ kubeconfigFile, port, path: '/', timeoutMs: 5000 });
   onTestFinished(() => client.abort());
 
-  await removeMachines(lost.slice(1));
+  await removeMachines(lost);
   const recovered = await timeRecovery({ what: 'in place, 3 + 2', installation, cluster, kubectl, lost, members: 3 }, () =>
-    installation.run(['recover', `cluster/${cluster}`, '--yes', '--reason', 'two machines burnt', '-o', 'wide']),
+    installation.run(['recover', `cluster/${cluster}`, '--backup', backup, '--yes', '--reason', 'two machines burnt', '-o', 'wide']),
   );
   expect([recovered.code, recovered.stderr]).toEqual([0, expect.stringContaining(`backup ${backup} is intact`)]);
   const takenAt = createdAt.slice(0, 'YYYY-MM-DDTHH:MM:SS'.length).replace('T', ' ');
   expect(recovered.stderr).toContain(`everything written to the API after ${takenAt} UTC is lost (backup ${backup})`);
-  for (const name of lost) expect(recovered.stderr).toMatch(new RegExp(`control-plane Machines .*${name}.* are stopped and replaced`));
+  for (const name of lost) expect(recovered.stderr).toContain(`${name} is removed`);
+  expect(await controlPlane()).toContain(survivor);
   const { requests, failed, longestGapMs } = await client.stop();
   note(`the Service meanwhile: ${failed.length} of ${requests} requests failed, longest gap ${Math.round(longestGapMs)} ms`);
   await expectRecovered(lost, stayed);
@@ -112,9 +116,10 @@ test('a recovery completes although the Temporal worker is killed between and du
   const installation = installed();
   note(`seed ${seed} (SLIPWAY_TEST_SEED repeats it)`);
   await writeTooLate(kubectl);
-  const [lost, before] = [await controlPlane(), await workers()];
+  // The survivor is newer than the backup.
+  const [lost, before] = [[first, ...(await controlPlane()).filter((name) => name !== first)].slice(0, 2), await workers()];
   const nodes = (await kubectl('get', 'nodes', '-o', 'name')).trim().split('\n');
-  await removeMachines(lost.slice(0, 2));
+  await removeMachines(lost);
   const reached = await timeRecovery(
     { what: `with ${kills.length} killed workers`, installation, cluster, kubectl, lost, members: 3 },
     () =>

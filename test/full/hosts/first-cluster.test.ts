@@ -13,7 +13,7 @@ import { startTestHosts } from './test-hosts.ts';
 const installed = useInstallation('first-cluster');
 const checkout = fileURLToPath(new URL('../../..', import.meta.url));
 
-test('the commands of docs/first-cluster.md create, back up, upgrade and delete a cluster', { timeout: 30 * 60_000 }, async () => {
+test('the commands of docs/first-cluster.md create, back up, upgrade, recover and delete a cluster', { timeout: 30 * 60_000 }, async () => {
   const { hosts, user, key, remove } = await startTestHosts({ count: 2, label: 'guide' });
   onTestFinished(remove);
   const { env, home } = installed();
@@ -32,12 +32,12 @@ test('the commands of docs/first-cluster.md create, back up, upgrade and delete 
       .replace('ubuntu --key-file ~/.ssh/slipway', `${user} --key-file owner-key`)
       .replace(/^(npm|npx) /, '$1 --prefix "$CHECKOUT" ')
       // There is no terminal at which a person could answer.
-      .replace(/slipway (apply|delete) .*/, '$& --yes');
+      .replace(/slipway (apply|recover|delete) .*/, '$& --yes');
     note(adapted);
     const { stdout } = await promisify(execFile)('sh', ['-c', adapted], options);
-    if (command.startsWith('kubectl')) nodeLists.push(stdout);
+    if (command.endsWith('get nodes')) nodeLists.push(stdout);
   }
 
   const readyVersions = nodeLists.map((list) => [...list.matchAll(/ Ready .* (v\S+)$/gm)].map(([, version]) => version));
-  expect(readyVersions).toEqual([releaseBefore, newestRelease].map((version) => [version, version]));
+  expect(readyVersions).toEqual([releaseBefore, newestRelease, newestRelease].map((version) => [version, version]));
 });

@@ -107,10 +107,9 @@ test('an in-place upgrade of one control plane and one worker Node can be aborte
   const undone = await installation.run(['rollout', 'undo', `cluster/${cluster}`, '--yes']);
   expect(undone.stderr).toContain('the point of no return was the start of kubeadm upgrade');
 
-  // An upgrade cannot be rolled back once kubeadm has started. The test therefore deletes the cluster, and restores its pre-upgrade backup
-  // as a new cluster on the same hosts.
-  const { stderr: refusal } = await installation.run(['recover', `cluster/${cluster}`, '--yes']);
-  const [, backup = ''] = /recover cluster\/NEW --from (\S+)/.exec(refusal) ?? [];
+  // The backup from before the upgrade also makes a new cluster on the same hosts. Without --yes, `recover` only names it.
+  const { stderr: asked } = await installation.run(['recover', `cluster/${cluster}`]);
+  const [, backup = ''] = /backup (\S+) is intact/.exec(asked) ?? [];
   await installation.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(await installation.succeed(['host', 'list'])).not.toMatch(/in use|quarantined/);
   const restored = installation.clusterName('back');

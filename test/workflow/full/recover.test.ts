@@ -112,7 +112,8 @@ test('a cluster that Temporal and the store have lost is recovered from its back
     expect(held.machines.map(({ name }) => name).toSorted()).toEqual(names.toSorted());
     expect(held.nodes.map(({ name }) => name).toSorted()).toEqual(names.toSorted());
     expect(names).toContain(worker?.name);
-    for (const gone of [...controlPlanes, goneWorker?.name]) expect(names).not.toContain(gone);
+    expect(names).toContain(controlPlanes[0]);
+    for (const gone of [...controlPlanes.slice(1), goneWorker?.name]) expect(names).not.toContain(gone);
 
     // The recovered Machines count as up to date, although the new store refers to the same file contents by other secret IDs.
     expect(state.desired.controlPlane.bootstrap.files).not.toEqual(lost.desired.controlPlane.bootstrap.files);
