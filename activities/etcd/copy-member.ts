@@ -6,7 +6,8 @@ const etcdctl = 'etcdctl --endpoints=unix://client:1';
  * member's image, because Machines have no other. It listens only on Unix sockets, and has no certificate that a peer would accept.
  * If it fails, the snapshot is the database alone, and the file `without-log` says so.
  */
-export const copyMemberScript = `copy_member() {
+export const copyMemberScript = `# shellcheck disable=SC2034 # the rest of the snapshot's script reads $endpoint
+  copy_member() {
     rm -rf copy && mkdir copy && cp -a /var/lib/etcd/member copy/ &&
       [ "$(cksum </var/lib/etcd/member/snap/db)" = "$(cksum <copy/member/snap/db)" ]
   }

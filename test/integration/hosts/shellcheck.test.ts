@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { countEncryptedScript } from '../../../activities/etcd/count-encrypted.ts';
-import { discardSnapshotScript, takeSnapshotScript, inspectMemberScript } from '../../../activities/etcd/snapshot-script.ts';
+import { discardSnapshotScript, takeSnapshotScript } from '../../../activities/etcd/snapshot-script.ts';
 import { lastStartScript } from '../../../activities/ssh/durable-script.ts';
 import * as balancer from '../../../domain/hosts/balancer-scripts.ts';
 import { startEgressScript, tryConfigScript } from '../../../domain/hosts/egress-scripts.ts';
@@ -64,8 +64,6 @@ const rendered = {
   setUpNtpScript: setUpNtpScript(['time.example']),
   startEgressScript: startEgressScript(id, true),
   tryConfigScript: tryConfigScript(['[table]']),
-  inspectMemberScript,
-  copyMemberScript: takeSnapshotScript({ id, files: ['/etc/kubernetes/admin.conf'], fromFiles: true }),
   takeSnapshotScript: takeSnapshotScript({ id, files: ['/etc/kubernetes/admin.conf'] }),
   tryAddressScript: balancer.tryAddressScript({ address, port: 6443 }),
   unpackScript: unpackScript({ id }),
