@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { assert, expect, onTestFinished, test } from 'vitest';
 import { restoreThrowaway } from '../../../activities/backup/throwaway-etcd.ts';
 import { parseSnapshotFacts } from '../../../activities/etcd/snapshot-facts.ts';
 import { takeSnapshotScript } from '../../../activities/etcd/snapshot-script.ts';
@@ -45,7 +45,8 @@ test.for([
   );
   const input = `PATH=${quote(dirname(tools.etcd))}:$PATH\n${script}`;
   const env = fakePrograms({ ctr }, join(folder, 'programs'));
-  const taken = parseSnapshotFacts(execFileSync('sh', { input, env, encoding: 'utf8', stdio: 'pipe' }), 'cp-1') ?? expect.unreachable();
+  const taken = parseSnapshotFacts(execFileSync('sh', { input, env, encoding: 'utf8', stdio: 'pipe' }), 'cp-1');
+  assert(taken !== undefined);
   expect(taken.withoutLog).toBe(withoutLog);
   const request = { snapshot: join(folder, 'backups/b/etcd-snapshot.db'), folder, tools, kubernetesVersion: '', where: 'b' };
   const restored = await restoreThrowaway({ ...request, expected: taken.etcd, signal: AbortSignal.timeout(60_000) });
