@@ -12,6 +12,7 @@ import { createBackupScheduleActivities } from '../activities/backup/backup-sche
 import { createBootstrapActivities } from '../activities/kubeadm/bootstrap-activities.ts';
 import { byProvider } from '../activities/providers/by-provider.ts';
 import { createCertificateActivities } from '../activities/pki/certificate-activities.ts';
+import { createWebhookActivities } from '../activities/recovery/webhook-activities.ts';
 import { createCommandActivities } from '../activities/temporal/command-activities.ts';
 import { createDefragmentActivities } from '../activities/etcd/defragment-activities.ts';
 import { createDetectorActivities } from '../activities/remediation/detector-activities.ts';
@@ -241,6 +242,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createHelmActivities({ ...services, apiClients }),
     ...createSecretsKeyActivities(services),
     ...createRecoveryActivities(services),
+    ...createWebhookActivities(services),
     ...createBackupActivities({ ...services, ...hosts }, workerVersion),
   };
   const prober = createProber({ ...hosts, records, now });

@@ -6,6 +6,7 @@ export { fleetWorkflow } from './fleet/fleet.ts';
 export { admitClusters, planClusters, readFleet } from './requests/fleet-requests.ts';
 export { autoscaleCluster } from './cluster/autoscale-cluster.ts';
 export { awaitResourceSets } from './steps/await-resource-sets.ts';
+export { putWebhooksBack } from './steps/put-webhooks-back.ts';
 export { backupCluster } from './backup/backup-cluster.ts';
 export { clusterWorkflow } from './cluster/cluster.ts';
 export { poolWorkflow } from './pool/pool.ts';

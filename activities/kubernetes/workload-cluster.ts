@@ -9,6 +9,7 @@ import {
 } from '@kubernetes/client-node';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
+import { conditionPatch } from '../../domain/recovery/webhooks/condition.ts';
 import { type ObservedNode, awaitedController } from '../../domain/state/observation.ts';
 import { flannelPlace } from '../addons/flannel.ts';
 import type { WorkloadCluster } from '../seams/workload-cluster.ts';
@@ -180,6 +181,11 @@ export function createWorkloadCluster(clientsOf: ReturnType<typeof createApiClie
     },
 
     isServing,
+
+    async setWebhookCondition(access, { kind, configuration, name }, expression, signal) {
+      const head = { apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name: configuration } };
+      await ifThere((await clientsOf(access)).objects(signal).send({ ...head, ...conditionPatch(name, expression) }, 'strategicMerge'));
+    },
 
     async moveEndpoint(access, move, signal) {
       await moveEndpoint(await clientsOf(access), move, signal);

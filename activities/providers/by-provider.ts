@@ -125,6 +125,7 @@ export function byProvider<Name extends string>(
       findChanged: on(({ workload }, ...args) => workload.findChanged(...args)),
       isServing: onSpec(({ workload }, ...args) => workload.isServing(...args)),
       moveEndpoint: on(({ workload }, ...args) => workload.moveEndpoint(...args)),
+      setWebhookCondition: on(({ workload }, ...args) => workload.setWebhookCondition(...args)),
     },
     maintenance: {
       cordon: on(({ maintenance }, ...args) => maintenance.cordon(...args)),

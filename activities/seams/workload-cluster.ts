@@ -7,6 +7,7 @@ import type { AddonRollout } from '../../domain/addons/addon-rollout.ts';
 import type { WatchedNode } from '../../domain/health/judge-nodes.ts';
 import type { WantedNode } from '../../domain/node/node-update.ts';
 import type { ServingMachine } from '../../domain/node/serving-request.ts';
+import type { WebhookReference } from '../../domain/recovery/webhooks/condition.ts';
 import type { ObservedNode } from '../../domain/state/observation.ts';
 import type { ObservedComponent } from '../../domain/plan/plan-facts.ts';
 import type { RecoveryKeys } from '../../domain/state/recovery.ts';
@@ -120,4 +121,6 @@ export interface WorkloadCluster {
    * KUBERNETES_SERVICE_HOST. Idempotent.
    */
   moveEndpoint(access: ApiAccess, move: EndpointMove, signal: AbortSignal): Promise<void>;
+  /** Gives an admission webhook the match condition of a recovery, or removes it if `expression` is undefined. Idempotent. */
+  setWebhookCondition(access: ApiAccess, webhook: WebhookReference, expression: string | undefined, signal: AbortSignal): Promise<void>;
 }

@@ -4,6 +4,7 @@ import { longPoll, type SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
 import { makesNodesReady } from './pod-network.ts';
 import { readStoredObject, readWorkloadObject } from './read-objects.ts';
+import { withCondition } from './webhooks.ts';
 
 /** Accesses the simulated Kubernetes API. */
 export function createSimulatedWorkloadCluster({ send }: SimulatorClient): WorkloadCluster {
@@ -62,6 +63,13 @@ export function createSimulatedWorkloadCluster({ send }: SimulatorClient): Workl
         if (error instanceof SimulatedRefusalError) return false;
         throw error;
       }
+    },
+    async setWebhookCondition(access, { kind, configuration, name }, expression, signal) {
+      const all = await send('listObjects', { cluster: access.clusterUid, apiVersion: 'admissionregistration.k8s.io/v1', kind }, signal);
+      const changed = all
+        .filter(({ metadata }) => metadata.name === configuration)
+        .map((object) => withCondition(object, name, expression));
+      await apply(access, changed, signal);
     },
     async moveEndpoint({ clusterUid }, { to, keys }, signal) {
       await send('moveEndpoint', { cluster: clusterUid, to, keys }, signal);

@@ -1,6 +1,7 @@
 import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
 import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 import { acceptRecovery, lostWrites, type Restorable } from '../recovery/accept-recovery.ts';
+import { webhooksNote } from '../recovery/webhooks/put-back.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
 import { accept, operationFor, refuse, type Caller, type Decision, type CommandAccepted } from './command.ts';
@@ -48,6 +49,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
     lostWrites(backup),
     `control-plane Machines ${controlPlanes.join(', ')} are stopped and replaced`,
     ...compareDesired(state.desired, backup.desired).map((change) => `back to the backup: ${describeChange(change)}`),
+    webhooksNote,
     ...(paused === undefined
       ? []
       : [

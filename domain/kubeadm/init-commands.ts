@@ -9,8 +9,14 @@ import { waitForApiServer } from './wait-for-api-server.ts';
  * Returns the commands for `kubeadm init`, split into three runs for speed. In a single run the controllers would start with the API server
  * and make its start 50 % slower, and kubeadm would configure the cluster only after all components are healthy.
  * @param flags for the run that includes the preflight checks
+ * @param beforeWrites commands that run when the API server answers, before kubeadm writes to it
  */
-export function initCommands(machine: Machine, options: KubeadmOptions, flags = ''): readonly string[] {
+export function initCommands(
+  machine: Machine,
+  options: KubeadmOptions,
+  flags = '',
+  beforeWrites: readonly string[] = [],
+): readonly string[] {
   const { skipPhases, verbosity } = options;
   const run = (part: keyof typeof initRuns, more = ''): string => {
     const skip = [...new Set([...initRuns[part], ...skipPhases])].join(',');
@@ -19,6 +25,7 @@ export function initCommands(machine: Machine, options: KubeadmOptions, flags = 
   return [
     run('start', flags),
     waitForApiServer(machine, options, 'answers'),
+    ...beforeWrites,
     ...authorizeAdminConf(machine, options),
     run('configure'),
     ...finalizeKubelet(options),

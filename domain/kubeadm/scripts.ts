@@ -5,6 +5,7 @@ import { skipAllBut, type JoinPhase } from './join-phases.ts';
 import { tellLastWords } from './last-words.ts';
 import { makePrivate } from './private-files.ts';
 import { restoreDataScript } from './restore-data.ts';
+import { setWebhooksAsideScript } from './set-webhooks-aside.ts';
 import { waitForStaticPods } from './static-pods.ts';
 import { stopKubeVip } from './kube-vip.ts';
 import type { KubeadmOptions } from './kubeadm-options.ts';
@@ -75,6 +76,7 @@ function commands({ stage, machine, options, backup = '' }: StageRequest): reado
             machine,
             { ...options, skipPhases: ['addon', ...options.skipPhases] },
             ' --ignore-preflight-errors=DirAvailable--var-lib-etcd',
+            [setWebhooksAsideScript(machine, options)],
           ),
           // Uploads the configuration again, because kubeadm has recorded the skipped add-ons as disabled, and upgrades
           // would then ignore them.

@@ -1,3 +1,4 @@
+import { planPutWebhooksBack } from '../recovery/webhooks/put-back.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planAwaitSets } from '../rollout/await-sets.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -30,6 +31,10 @@ const stages: Readonly<Record<StageName, Stage>> = {
   specification: planLife,
   'images of all hosts': planImageUpdate,
   'images of new hosts': planImageUpdate,
+  webhooks: (state, operation, _facts, { waiting }) => {
+    const step = planPutWebhooksBack(state);
+    return step && toStepPlan(state, operation, { start: [step], waiting });
+  },
   'resource sets': (state, operation, _facts, { waiting }) => {
     const step = planAwaitSets(state, operation);
     return step && toStepPlan(state, operation, { start: [step], waiting });

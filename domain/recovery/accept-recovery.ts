@@ -9,6 +9,7 @@ import type { Machine } from '../state/machine.ts';
 import { wantedPublished } from '../rollout/published.ts';
 import { withoutReturn } from '../steps/take-back.ts';
 import type { Recovery } from '../state/recovery.ts';
+import { webhooksNote } from './webhooks/put-back.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 
@@ -63,6 +64,7 @@ export function lossesOfLost(
     `this installation does not manage cluster ${backup.cluster.name} yet, and takes it over from the backup (UID ${backup.cluster.uid}); make sure that no other installation still manages it`,
     lostWrites(backup),
     `the remaining control-plane Machines are stopped; the cluster gets ${controlPlane.replicas} new ones, and ${workers} workers, including those from the backup that still run`,
+    webhooksNote,
     ...(backup.pools ?? []).map(
       (pool) =>
         `if the store has lost the cluster's machines in pool ${pool}: those of control planes and of Machines that the backup lacks are wiped and used again, and those made after the backup are deleted with their disks`,

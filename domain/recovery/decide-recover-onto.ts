@@ -2,6 +2,7 @@ import type { CheckedSource } from './checked-backup.ts';
 import { lostWrites } from './accept-recovery.ts';
 import type { RecoveryKeys } from '../state/recovery.ts';
 import { nameProblems } from './rename-cluster.ts';
+import { webhooksNote } from './webhooks/put-back.ts';
 
 export type RecoverOntoRequest = {
   /** Name of the new cluster. */
@@ -65,6 +66,7 @@ function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest):
       ? `${other} answers at ${source.endpoint}, and is not touched`
       : `${other} does not answer at ${source.endpoint} nor on ${source.hostAddress}; Slipway cannot see whether it runs elsewhere`,
     `a backup contains no volumes; the PersistentVolumes of ${name} still point to those of ${other}`,
+    webhooksNote,
     ...(backup.pools ?? []).map(
       (pool) => `pool ${pool} makes new machines; those of ${other} stay, and your provider still charges for them`,
     ),

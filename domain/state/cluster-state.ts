@@ -50,6 +50,8 @@ export type ClusterState = {
   /** Helm releases that Slipway has installed or begun to install, in that order. Undefined: none. */
   readonly helmReleases?: readonly InstalledRelease[];
   readonly recovery?: Recovery;
+  /** True while admission webhooks may have the match condition of a recovery. */
+  readonly webhooksAside?: true;
   /** Problems of the control plane as the health watch last reported them. Undefined: none. */
   readonly health?: ControlPlaneHealth;
   /** Size of etcd's largest database after the last defragmentation. */

@@ -1,7 +1,7 @@
 import type { Evidence } from './evidence.ts';
 
 /** A background task of the cluster workflow: work that is not a step of an operation. */
-export type Chore = 'plan' | 'find steps' | 'keep the backup schedule' | 'keep the patch schedule';
+export type Chore = 'plan' | 'find steps' | 'keep the backup schedule' | 'keep the patch schedule' | 'put webhooks back';
 
 /**
  * A failed background task of the cluster workflow, such as recording its state. The workflow retries it without limit, so that

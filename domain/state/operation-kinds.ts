@@ -50,6 +50,7 @@ export type StageName =
   | 'specification'
   | 'images of all hosts'
   | 'images of new hosts'
+  | 'webhooks'
   | 'resource sets'
   | 'host patches'
   | 'certificates'
@@ -186,7 +187,7 @@ const kinds = {
     rank: 'recovery',
     goal: 'task',
     holds: ['pause'],
-    stages: ['specification', 'images of new hosts', 'resource sets'],
+    stages: ['specification', 'webhooks', 'images of new hosts', 'resource sets'],
     heldRollout: 'leaves',
     waysOut: {
       ...change.waysOut,

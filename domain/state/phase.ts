@@ -107,6 +107,8 @@ type OfCluster =
   | 'Nodes of lost Machines'
   | "API server's new address"
   | 'kubeconfigs'
+  | 'webhooks set aside'
+  | 'webhooks put back'
   | 'Services of type LoadBalancer'
   | 'tombstone'
   | 'machines, network and volumes'

@@ -17,6 +17,7 @@ export type Standing = Pick<
   | 'breakfix'
   | 'alerts'
   | 'helmReleases'
+  | 'webhooksAside'
 >;
 
 /**
@@ -30,6 +31,6 @@ export function userSettingsOf({ overrides, rollouts, paused, backupSchedule, pa
 }
 
 export function standingOf(state: ClusterState): Standing {
-  const { overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases } = state;
-  return defined({ overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases });
+  const { published, remediations, breakfix, alerts, helmReleases, webhooksAside } = state;
+  return { ...userSettingsOf(state), ...defined({ published, remediations, breakfix, alerts, helmReleases, webhooksAside }) };
 }

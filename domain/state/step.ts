@@ -15,6 +15,7 @@ export type StepKind =
   | 'JoinWorker'
   | 'InstallAddons'
   | 'AwaitResourceSets'
+  | 'PutWebhooksBack'
   | 'InstallRelease'
   | 'UninstallRelease'
   | 'TakeBackup'

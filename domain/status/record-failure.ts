@@ -35,6 +35,7 @@ const hinders: Readonly<Record<Chore, string>> = {
   'find steps': "the results of the cluster's steps cannot be read, and nothing new is started",
   'keep the backup schedule': 'its backups may not be scheduled as the manifest says',
   'keep the patch schedule': 'its hosts may not be patched at the scheduled times',
+  'put webhooks back': 'admission webhooks may still be set aside for the recovery',
 };
 
 /** Describes each failed background task of the cluster workflow in one line: its effect and its error. */

@@ -1,3 +1,4 @@
+import { recordWebhooksAside } from '../recovery/webhooks/put-back.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Recovery } from '../state/recovery.ts';
 import type { Step } from '../state/step.ts';
@@ -56,7 +57,12 @@ export const restoreControlPlaneStep = defineStep({
     const input = newMachineInput(state, planned);
     return input && state.recovery && { ...input, recovery: state.recovery };
   },
-  record: { joined: recordRestored, done: recordRestored },
+  record: {
+    started: (state) => recordWebhooksAside(state, true),
+    joined: recordRestored,
+    done: (state, _step, { webhooksAside = false }: { readonly webhooksAside?: boolean }) =>
+      recordWebhooksAside(recordRestored(state), webhooksAside),
+  },
   isObsolete: () => false,
 });
 

@@ -24,6 +24,7 @@ import {
   updateNodesStep,
   uploadConfigStep,
 } from './settings-steps.ts';
+import { putWebhooksBackStep } from './webhook-steps.ts';
 
 const definitions = {
   ProvisionMachine: provisionMachineStep,
@@ -46,6 +47,7 @@ const definitions = {
   RotateSecretsKey: rotateSecretsKeyStep,
   InstallAddons: installAddonsStep,
   AwaitResourceSets: awaitResourceSetsStep,
+  PutWebhooksBack: putWebhooksBackStep,
   UpgradeAddons: upgradeAddonsStep,
   InstallRelease: installReleaseStep,
   UninstallRelease: uninstallReleaseStep,

@@ -219,6 +219,8 @@ function hostActivities(act: Act): HostActivities {
     waitForWorkloads: answering('waitForWorkloads', { left: [] }),
     stopControlPlane: answering('stopControlPlane', { stopped: true }),
     deliverSnapshot: onMachine('deliverSnapshot'),
+    setWebhooksAside: answering('setWebhooksAside', { webhooksAside: false }),
+    putWebhooksBack: answering('putWebhooksBack', { unready: [] }),
     moveEndpoint: () => act('moveEndpoint'),
     isSourceServing: answering('isSourceServing', false),
     deleteLostNodes: answering('deleteLostNodes', { deleted: [] }),

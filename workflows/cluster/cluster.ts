@@ -45,6 +45,7 @@ import {
   type AnsweredUpdate,
 } from '../contracts/messages.ts';
 import { handleCommands } from './handle-commands.ts';
+import { putLeftWebhooksBack } from './left-webhooks.ts';
 import { PatchScheduleKeeper } from './patch-schedule.ts';
 import { BusyLoopDetector } from './busy-loop-detector.ts';
 import { ShortSteps } from './short-steps.ts';
@@ -133,7 +134,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
         await keeper.sync();
       });
     const scheduled = Promise.all([keep('keep the backup schedule', backupSchedule), keep('keep the patch schedule', patchSchedule)]);
-    const [plan] = await Promise.all([reconcile(inbox, { recorder, skips, shortSteps, failures }), scheduled, early]);
+    const webhooks = failures.attempt('put webhooks back', () => putLeftWebhooksBack(inbox));
+    const [plan] = await Promise.all([reconcile(inbox, { recorder, skips, shortSteps, failures }), scheduled, webhooks, early]);
     await recorder.keepUp();
     untilDue = {
       ...untilDue,

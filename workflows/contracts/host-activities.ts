@@ -20,6 +20,7 @@ import type { createRecoveryActivities } from '../../activities/recovery/recover
 import type { createSecretsKeyActivities } from '../../activities/secrets-key/secrets-key-activities.ts';
 import type { createSoftwareActivities } from '../../activities/providers/software-activities.ts';
 import type { createUpgradeActivities } from '../../activities/kubeadm/upgrade-activities.ts';
+import type { createWebhookActivities } from '../../activities/recovery/webhook-activities.ts';
 import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from './contracts.ts';
 
 /** Activities that need the Docker engine or the networks of a provider host. */
@@ -42,6 +43,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createRemediationActivities> &
   ReturnType<typeof createSecretsKeyActivities> &
   ReturnType<typeof createUpgradeActivities> &
+  ReturnType<typeof createWebhookActivities> &
   ReturnType<typeof createRecoveryActivities>;
 
 /**

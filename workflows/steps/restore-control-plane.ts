@@ -18,6 +18,8 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
     await beginBootstrap(input, run);
     const task = machineTask(input);
     const { recovery } = input;
+    const setWebhooksAside = () => run.phase('webhooks set aside', ({ quick }) => quick.setWebhooksAside(clusterScope(input)));
+    let result;
     if (task.machine.phase !== 'Joined') {
       const { backup, from } = recovery;
       await run.phase('snapshot delivered', ({ remote }) =>
@@ -26,7 +28,8 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
       await run.phase('load balancer backend', ({ quick }) => quick.setBackends(apiServerBackends(input, task.machine)));
       await bootstrapMachine(input, run, 'restore', { backup: backup.id });
       await run.phase('API server', ({ wait }) => wait.waitForApiServer(task));
-      // Skippable, because an admission webhook of the snapshot may refuse bindings until it has Pods. The health watch then catches up.
+      result = await setWebhooksAside();
+      // Skippable, because an admission policy of the snapshot may refuse bindings. The health watch then catches up.
       await run.skippable('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
       const known = input.machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
       await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...clusterScope(input), known }));
@@ -37,7 +40,10 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
       await updateFlannel(input, run, { machine: task.machine, isRestore: true, lost: recovery.lost });
       await run.joined('at once');
     }
+    // A step that continues after a cancel finds the webhooks put back.
+    result ??= await setWebhooksAside();
     await finishNode(input, run);
+    return result;
   });
 }
 

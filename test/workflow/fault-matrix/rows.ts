@@ -124,6 +124,8 @@ export const rows: Readonly<Record<Subject, Row>> = {
   isSourceServing: asked,
   seedNewCluster: recovering,
   concludeSeed: recovering,
+  setWebhooksAside: recovering,
+  putWebhooksBack: recovering,
   moveEndpoint: recovering,
   deleteLostNodes: recovering,
   restoreKubeconfigs: recovering,
