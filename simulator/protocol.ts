@@ -53,6 +53,7 @@ export const storedObject = z.object({
   metadata: z.looseObject({ name, namespace: z.string().exactOptional(), labels: labels.exactOptional() }),
   spec: z.unknown().exactOptional(),
   status: z.unknown().exactOptional(),
+  webhooks: z.unknown().exactOptional(),
   roleRef: z.unknown().exactOptional(),
   subjects: z.unknown().exactOptional(),
 });

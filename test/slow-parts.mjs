@@ -42,7 +42,7 @@ export const slowParts = {
   minors: full('upgrade-all-minors', 'fleet'),
   repairs: full('remediation', 'node-problems', 'maintenance'),
   backups: full('backup', 'backup-schedule', 'adopt', 'recover-refusals'),
-  recoveries: full('recover-2-of-3', 'recover-from', 'recover-from-nothing'),
+  recoveries: full('recover-2-of-3', 'recover-from', 'recover-from-nothing', 'hosts/clone'),
   safeguards: full('safeguards', 'safeguards-later', 'own-encryption'),
   workloads: full('helm', 'data', 'access'),
   advice: full('next-commands', 'next-commands-docker', 'hosts/next-commands'),

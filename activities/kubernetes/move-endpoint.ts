@@ -1,5 +1,6 @@
 import type { V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
 import { moveKubeconfig } from '../../domain/kubeadm/move-kubeconfig.ts';
+import { urlAddress } from '../../domain/network/reach.ts';
 import { moveContainers, type PodTemplateSpec } from '../../domain/recovery/move-containers.ts';
 import type { EndpointMove } from '../seams/workload-cluster.ts';
 import type { ApiClients } from './api-client.ts';
@@ -23,10 +24,10 @@ const movedAnnotation = 'slipway.dev/api-server';
 export async function moveEndpoint(clients: ApiClients, move: EndpointMove, signal: AbortSignal): Promise<void> {
   if (move.keys === 'own') await distrustOldKeys(clients, signal);
   await moveKubeProxy(clients, move, signal);
-  const [from, to] = [new URL(move.from).hostname, new URL(move.to).hostname];
+  const [from, to] = [urlAddress(move.from), urlAddress(move.to)];
   for (const { workload, kind } of await listWorkloads(clients, signal)) {
     const spec: PodTemplateSpec = workload.spec?.template.spec ?? {};
-    const moved = moveContainers(spec, { from, to });
+    const moved = moveContainers(spec, { from: from.host, to: to.host, ...(from.port === to.port ? {} : { port: to.port }) });
     if (moved !== undefined) {
       await patch(
         clients,

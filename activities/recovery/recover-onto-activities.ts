@@ -1,13 +1,18 @@
+import { randomUUID } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, DesiredEndpoint } from '../../api/desired-cluster.ts';
 import { collectSecrets } from '../../api/secrets/map-secrets.ts';
 import { apiAddress, describeAddress } from '../../domain/network/reach.ts';
+import { nameMissingMachines } from '../../domain/plan/name-machines.ts';
+import { findLackingHosts } from '../../domain/recovery/lacking-hosts.ts';
 import type { ClusterPlacement } from '../../domain/state/identity.ts';
 import { pendingRecovery, type RecoveryKeys } from '../../domain/state/recovery.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
 import { atVersions } from '../../domain/recovery/recovered-cluster.ts';
 import { renameCluster } from '../../domain/recovery/rename-cluster.ts';
+import type { ReadBackup } from '../backup/read-backup.ts';
 import type { Inventory } from '../hosts/inventory.ts';
+import { findAnnounced, withEndpoint } from './new-endpoint.ts';
 import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';
 import { checkImages } from '../requests/request-activities.ts';
 import { replaceReferences } from './seed-activities.ts';
@@ -25,6 +30,8 @@ export type SourceRequest = Omit<BackupCheck, 'cluster' | 'uid'> & {
    * looked up.
    */
   readonly from?: string;
+  /** Hosts for the new cluster's load balancer. Undefined: those that the backup names. */
+  readonly loadBalancerHosts?: readonly string[];
 };
 
 /** Request to prepare a new cluster from another cluster's backup. `of` is the backed-up cluster, and `uid` must be unused. */
@@ -34,6 +41,8 @@ export type NewSeedRequest = {
   readonly of: { readonly name: string; readonly uid: string };
   readonly id: string;
   readonly keys: RecoveryKeys;
+  /** Undefined: as in the backup. */
+  readonly endpoint?: DesiredEndpoint;
 };
 
 type SeededCluster = {
@@ -69,12 +78,13 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
      * @throws the errors of openBackup, BackupNotFoundError, VersionNotAvailableError
      */
     async checkSource(request: SourceRequest): Promise<CheckedSource> {
-      const { name, from, ...check } = request;
+      const { name, from, loadBalancerHosts, ...check } = request;
       const cluster = from ?? (await catalog.ownerOf(check.id ?? '', cancellationSignal()));
       const read = await readWholeBackup(deps, { ...check, cluster });
       const { endpoint, allocation, kubernetesVersion, desired, cluster: source } = read.manifest;
       await checkImages(provider, atVersions(desired, kubernetesVersion));
       const taken = await whyTaken(name);
+      const { lackingHosts, poolWithEndpoint } = await checkInventory(deps.inventory, read, loadBalancerHosts);
       return {
         backup: checkedBackup(read),
         source: {
@@ -82,9 +92,10 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
           hostAddress: describeAddress(apiAddress(allocation)),
           caCertificate: read.secrets.pki.ca.certificatePem,
           standing: await standingOf(source),
+          ...defined({ announced: findAnnounced({ desired, interned: read.secrets.interned }), poolWithEndpoint }),
         },
         host,
-        ...defined({ taken }),
+        ...defined({ taken, lackingHosts }),
       };
     },
 
@@ -101,11 +112,15 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       await clearAbandonedSeeds(deps);
       reportProgress({ phase: "storing the backup's contents" });
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
-      const { pki, interned, delivered, secretsKeys = {} } = read.secrets;
+      const { pki, delivered, secretsKeys = {} } = read.secrets;
+      const { desired: moved, interned } = withEndpoint(
+        { desired: read.manifest.desired, interned: read.secrets.interned },
+        request.endpoint,
+      );
       // The new cluster needs the old encryption keys to read the snapshot's Secrets, but derives later keys from its own random seed.
       const { seed: _seed, ...usedKeys } = secretsKeys;
       // If the new cluster gets its own keys, drops the certificate authorities that the backed-up cluster's manifest provides.
-      const { pki: provided, ...rest } = read.manifest.desired;
+      const { pki: provided, ...rest } = moved;
       const before: DesiredCluster = keys === 'own' || provided === undefined ? rest : { ...rest, pki: provided };
       const wanted = new Set(collectSecrets(before).flatMap(({ value }) => ('ref' in value ? [value.ref] : [])));
       const texts = { interned: pick(interned, wanted), delivered: pick(delivered, wanted) };
@@ -119,6 +134,24 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
     async concludeSeed(seed: { readonly name: string; readonly uid: string; readonly used: boolean }): Promise<void> {
       await concludeSeed(deps, seed);
     },
+  };
+}
+
+/** Checks what a new cluster on hosts needs of the inventory. A pool of the store wins over the backup's, as in `seedNewCluster`. */
+async function checkInventory(
+  inventory: Inventory,
+  { manifest: { desired }, secrets }: ReadBackup,
+  loadBalancerHosts = desired.endpoint?.loadBalancer?.hosts ?? [],
+) {
+  if (desired.controlPlane.infrastructure.ssh === undefined) return {};
+  const ofBackup = (secrets.pools ?? []).map(({ pool }) => ({ name: pool.name, parameters: pool.provisioner.parameters }));
+  const pools = [...(await inventory.pools.list()), ...ofBackup];
+  const pool = pools.find(({ name }) => name === desired.endpoint?.ordered?.pool);
+  const fixed = pool?.parameters['endpointFloatingIP'] ?? pool?.parameters['endpointFixedIP'];
+  const machines = nameMissingMachines({ desired, existing: [], newUid: randomUUID });
+  return {
+    lackingHosts: findLackingHosts({ machines, loadBalancerHosts, pools: pools.map(({ name }) => name), entries: await inventory.list() }),
+    poolWithEndpoint: fixed === undefined ? undefined : pool?.name,
   };
 }
 

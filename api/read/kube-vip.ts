@@ -44,14 +44,19 @@ const readKubeVip = (resources: readonly Resource[]): KubeVip | undefined => {
   for (const index of itemsAt(document, FILES).slice(0, LIMITS.files).keys()) {
     const path = [...FILES, index, 'path'];
     if (textAt(document, path)?.startsWith('/etc/kubernetes/manifests/') !== true) continue;
-    const text = readFile(resources, document, [...FILES, index]);
-    if (text.length > POD_LENGTH || !text.includes('kube-vip')) continue;
-    const pod = podSchema.safeParse(readEmbeddedYaml(fillHostName(text, 'name')).values[0]).data;
-    const container = pod?.spec.containers.find(servesControlPlane);
-    const mountsSuperAdmin = pod?.spec.volumes.some(({ hostPath }) => hostPath?.path === '/etc/kubernetes/super-admin.conf') === true;
-    if (container !== undefined) return { document, path, address: readAddress(container), mountsSuperAdmin };
+    const pod = readKubeVipPod(readFile(resources, document, [...FILES, index]));
+    if (pod !== undefined) return { document, path, ...pod };
   }
   return undefined;
+};
+
+/** Reads the text of a file. Returns undefined unless it is a Pod of kube-vip that holds an address for the API servers. */
+export const readKubeVipPod = (text: string): Omit<KubeVip, keyof Place> | undefined => {
+  if (text.length > POD_LENGTH || !text.includes('kube-vip')) return undefined;
+  const pod = podSchema.safeParse(readEmbeddedYaml(fillHostName(text, 'name')).values[0]).data;
+  const container = pod?.spec.containers.find(servesControlPlane);
+  const mountsSuperAdmin = pod?.spec.volumes.some(({ hostPath }) => hostPath?.path === '/etc/kubernetes/super-admin.conf') === true;
+  return container && { address: readAddress(container), mountsSuperAdmin };
 };
 
 const readFile = (resources: readonly Resource[], document: ManifestDocument, file: Path): string => {

@@ -1,8 +1,9 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { defined } from '../../api/defined.ts';
-import { UsageError } from '../../client/errors.ts';
+import { checkEndpointHost } from '../../api/validation/hosts.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
-import { addFollowFlags, reasonFlag } from '../flags.ts';
+import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
+import { addFollowFlags, reasonFlag, collectArgument, endpointArgument, refuseFlags } from '../flags.ts';
 import { planOutputOption } from '../output.ts';
 import { recoverCluster, type RecoverFlags } from '../recover/recover-cluster.ts';
 import { recoverOnto } from '../recover/recover-onto.ts';
@@ -13,7 +14,7 @@ export function register(command: Command): void {
       'Restores a cluster from a backup, in place: a new control plane starts from the snapshot, with the same endpoint and keys.\n' +
         'Use it after a lost quorum, corrupted data or a mistake. Everything written after the backup is lost; the command lists that and asks.\n' +
         'If Temporal and the store have lost the cluster too, the backup and --key are enough.\n' +
-        "With --from, creates a new cluster from another cluster's backup, with new Machines, network and endpoint.",
+        "With --from, creates a new cluster from another cluster's backup, with new Machines.",
     )
     .argument('<cluster>', 'cluster/NAME', clusterArgument)
     .option('--backup <id>', 'ID of the backup to restore, or "newest" (the default)')
@@ -26,17 +27,49 @@ export function register(command: Command): void {
       '--allow-clone',
       'with --from: the old cluster keeps running, and the new one gets its own certificate authorities and service-account keys',
     )
+    .option(
+      '--control-plane-endpoint <host[:port]>',
+      "with --from, on hosts: the new cluster's endpoint, if the old cluster's manifest names one",
+      newEndpointArgument,
+    )
+    .option(
+      '--load-balancer-host <name>',
+      'with --control-plane-endpoint: a free host that holds it, if the old cluster has loadBalancer.hosts (can be repeated)',
+      collectArgument,
+    )
     .option('--key <file>', 'import the backup key from this file (written by slipway backup key export), if this installation lacks it')
     .option('-y, --yes', 'do not ask for confirmation')
     .addOption(planOutputOption())
     .option(...reasonFlag)
-    .action((name: string, { from, allowClone, ...flags }: RecoverFlags & { readonly from?: string; readonly allowClone?: true }) => {
-      if (from !== undefined) return recoverOnto(name, { ...flags, from, ...defined({ allowClone }) });
-      if (allowClone === true) {
-        throw new UsageError({ what: '--allow-clone needs --from, which creates a new cluster', unchanged: 'nothing was sent' });
-      }
-      return recoverCluster(name, flags);
-    });
+    .action(run);
+}
+
+type Flags = RecoverFlags & {
+  readonly from?: string;
+  readonly allowClone?: true;
+  readonly controlPlaneEndpoint?: EndpointChoice;
+  readonly loadBalancerHost?: readonly string[];
+};
+
+function run(name: string, given: Flags): Promise<void> {
+  const { from, controlPlaneEndpoint, loadBalancerHost, ...flags } = given;
+  if (controlPlaneEndpoint === undefined) refuseFlags(given, ['loadBalancerHost'], 'needs --control-plane-endpoint');
+  if (from === undefined) {
+    refuseFlags(given, ['allowClone', 'controlPlaneEndpoint'], 'needs --from, which creates a new cluster');
+    return recoverCluster(name, flags);
+  }
+  const loadBalancerHosts = loadBalancerHost && [...new Set(loadBalancerHost)];
+  const endpoint = controlPlaneEndpoint && { ...controlPlaneEndpoint, ...defined({ loadBalancerHosts }) };
+  return recoverOnto(name, { ...flags, from, ...defined({ endpoint }) });
+}
+
+function newEndpointArgument(text: string): EndpointChoice {
+  const endpoint = endpointArgument(text.toLowerCase());
+  const { host, port = 1 } = endpoint;
+  const wrong = checkEndpointHost(host);
+  if (wrong !== undefined) throw new InvalidArgumentError(`${host} ${wrong.message}.`);
+  if (port < 1 || port > 65_535) throw new InvalidArgumentError('use a port from 1 to 65535.');
+  return endpoint;
 }
 
 /**

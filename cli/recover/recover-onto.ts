@@ -4,6 +4,7 @@ import { ConflictError, UsageError } from '../../client/errors.ts';
 import { runWorkflow, type InputOf } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { isBackupId } from '../../domain/backup/backup-id.ts';
+import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
 import { decideRecoverOnto } from '../../domain/recovery/decide-recover-onto.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
@@ -13,7 +14,7 @@ import { confirmOrRefuse } from '../confirm.ts';
 import { writeStory } from '../terminal.ts';
 import { CHECK_TIMEOUT_MS, followRecovery, tellOfBackup, type RecoverFlags, type Wanted } from './recover-cluster.ts';
 
-export type RecoverOntoFlags = RecoverFlags & { readonly from: string; readonly allowClone?: true };
+export type RecoverOntoFlags = RecoverFlags & { readonly from: string; readonly allowClone?: true; readonly endpoint?: EndpointChoice };
 type Source = Pick<InputOf<'checkSource'>, 'from' | 'id'>;
 
 const unchanged = 'nothing was created, and no cluster was touched';
@@ -78,7 +79,13 @@ async function begin(
 ): Promise<string | undefined> {
   const actor = currentActor();
   const common = { timeoutMs: CHECK_TIMEOUT_MS, where: `cluster ${name}` };
-  const input = { name, ...source, ...(key === undefined ? {} : { key: await sealKey(session, key), actor }) };
+  const { endpoint } = flags;
+  const input = {
+    name,
+    ...source,
+    ...defined({ loadBalancerHosts: endpoint?.loadBalancerHosts }),
+    ...(key === undefined ? {} : { key: await sealKey(session, key), actor }),
+  };
   const { checked, answers } = await runWorkflow(session, {
     type: 'checkSource',
     input,
@@ -87,7 +94,7 @@ async function begin(
     unchanged,
   });
   const allowClone = flags.allowClone === true;
-  const decision = decideRecoverOnto({ name, checked, answers, allowClone });
+  const decision = decideRecoverOnto({ name, checked, answers, allowClone, ...defined({ endpoint }) });
   const changes = decision.reasons;
   if (decision.action === 'refuse') {
     const facts = { what: changes.join('\n'), where: `cluster ${name}`, unchanged };
@@ -103,7 +110,7 @@ async function begin(
   if (!agreed) return undefined;
   const { operationId } = await runWorkflow(session, {
     type: workflowTypes.recoverOnto,
-    input: { name, checked, allowClone, changes, ...currentCaller() },
+    input: { name, checked, allowClone, changes, ...defined({ endpoint }), ...currentCaller() },
     ...common,
     idPrefix: `${clusterWorkflowId(name)}/recover-onto`,
     unchanged: 'no machine was created',

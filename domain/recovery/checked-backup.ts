@@ -25,9 +25,15 @@ export type CheckedSource = {
     readonly caCertificate: string;
     /** State of the backed-up cluster's workflow in this installation; 'unknown' if there is no such workflow. */
     readonly standing: 'unknown' | 'managed' | 'recovering';
+    /** Set if its control planes announce the endpoint themselves, as with kube-vip. `address` is undefined if no file or command has it. */
+    readonly announced?: { readonly address?: string };
+    /** Name of the pool that makes its load balancer, if the pool's parameters fix the address. */
+    readonly poolWithEndpoint?: string;
   };
   /** Provider host for the new cluster. */
   readonly host: string;
   /** Why the name of the new cluster is not available. Undefined: the name is free. */
   readonly taken?: string;
+  /** Why the inventory has too few hosts for the new cluster. Empty or undefined: it has enough. */
+  readonly lackingHosts?: readonly string[];
 };

@@ -1,6 +1,7 @@
 import type { CheckedSource } from './checked-backup.ts';
 import { lostWrites } from './accept-recovery.ts';
 import type { RecoveryKeys } from '../state/recovery.ts';
+import { type EndpointChoice, type EndpointDecision, decideEndpoint } from './decide-endpoint.ts';
 import { nameProblems } from './rename-cluster.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
 
@@ -12,6 +13,7 @@ export type RecoverOntoRequest = {
   readonly answers: boolean;
   /** True if the user wants a clone, so that the backed-up cluster continues to run beside the new one. */
   readonly allowClone: boolean;
+  readonly endpoint?: EndpointChoice;
 };
 
 /**
@@ -32,7 +34,7 @@ type RecoverOntoDecision =
  */
 export function decideRecoverOnto(changeRequest: RecoverOntoRequest): RecoverOntoDecision {
   const { name, checked, answers, allowClone } = changeRequest;
-  const { backup, source, taken } = checked;
+  const { backup, source, taken, lackingHosts = [] } = checked;
   const other = backup.cluster.name;
   if (name === other) {
     return refuse(
@@ -48,16 +50,28 @@ export function decideRecoverOnto(changeRequest: RecoverOntoRequest): RecoverOnt
   if (!allowClone && source.standing === 'recovering') {
     return refuse('Conflict', `cluster ${other} is being recovered in place, and will answer again: ${clone}`);
   }
-  return { action: 'recover', reasons: lossesOnto(changeRequest) };
+  const endpoint = decideEndpoint(changeRequest);
+  if (endpoint.action === 'refuse') return { action: 'refuse', refusal: 'Invalid', reasons: endpoint.reasons };
+  if (lackingHosts.length > 0) {
+    const orDelete =
+      allowClone || source.standing === 'unknown'
+        ? ''
+        : `, or free those of ${other} with slipway delete cluster ${other}, which keeps the backups`;
+    return refuse('Conflict', `${lackingHosts.join('; ')}. Add hosts with slipway host add${orDelete}`);
+  }
+  return { action: 'recover', reasons: lossesOnto(changeRequest, endpoint) };
 }
 
-function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest): readonly string[] {
+function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest, endpoint: EndpointDecision): readonly string[] {
   const { backup, source } = checked;
   const { controlPlane, machineDeployments } = backup.desired;
   const workers = machineDeployments.reduce((sum, { replicas }) => sum + replicas, 0);
   const other = `cluster ${backup.cluster.name}`;
+  const onHosts = endpoint.action === 'keep' ? 'on free hosts' : 'on free hosts, with an endpoint of its own';
+  const where = controlPlane.infrastructure.ssh === undefined ? 'with a network, an endpoint and SSH keys of its own' : onHosts;
   return [
-    `cluster ${name} is made from backup ${backup.id} of ${other} (UID ${backup.cluster.uid}): ${controlPlane.replicas} control-plane Machines and ${workers} workers, all new, with a network, an endpoint and SSH keys of its own`,
+    `cluster ${name} is made from backup ${backup.id} of ${other} (UID ${backup.cluster.uid}): ${controlPlane.replicas} control-plane Machines and ${workers} workers, all new, ${where}`,
+    ...endpoint.reasons,
     lostWrites(backup),
     allowClone
       ? `certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of ${other} do not work for ${name}, nor the other way round`

@@ -1,6 +1,9 @@
 import { CancellationScope, proxyActivities, uuid4 } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
 import type { createRecoverOntoActivities } from '../../activities/recovery/recover-onto-activities.ts';
+import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
+import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
+import { decideEndpoint } from '../../domain/recovery/decide-endpoint.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { decideRecoverOnto, keysFor } from '../../domain/recovery/decide-recover-onto.ts';
 import { recoveredCluster } from '../../domain/recovery/recovered-cluster.ts';
@@ -26,9 +29,11 @@ export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoverLo
   );
   const decision = decideRecoverOnto({ ...input, answers });
   if (decision.action === 'refuse') throw refusal(decision.refusal, decision.reasons);
+  const { endpoint } = decideEndpoint(input);
+  if (answers && endpoint !== undefined) await refuseAlias(checked, endpoint);
   const uid = uuid4();
   const state = await unlessGivenUp({ name, uid }, async () => {
-    const seeded = await seedState(input, uid);
+    const seeded = await seedState(input, uid, endpoint);
     // Starting the cluster workflow cannot be cancelled, because the clean-up after a cancel must know whether that workflow exists.
     await CancellationScope.nonCancellable(() =>
       startCluster({ state: seeded, how: 'recovered from a backup', from: `backup ${checked.backup.id}`, actor: input.actor }),
@@ -39,11 +44,32 @@ export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoverLo
   return { operationId: currentOperation(state)?.id ?? '' };
 }
 
-async function seedState({ name, checked, allowClone, changes, actor, reason }: RecoverOntoInput, uid: string): Promise<ClusterState> {
+/** Refuses a new endpoint that is only another name or port of the backed-up cluster. */
+async function refuseAlias(checked: CheckedSource, { host, port }: DesiredEndpoint): Promise<void> {
+  const source = { ...checked.source, endpoint: `https://${host}:${port}`, hostAddress: `${host}:${port}` };
+  const { quick } = onHost(checked.host, { summary: 'check whether the new endpoint leads to the backed-up cluster' });
+  if (!(await quick.isSourceServing({ ...checked, source }))) return;
+  throw refusal('Conflict', [
+    `cluster ${checked.backup.cluster.name} answers at ${source.endpoint}: give a --control-plane-endpoint that leads only to the new control planes`,
+  ]);
+}
+
+async function seedState(
+  { name, checked, allowClone, changes, actor, reason }: RecoverOntoInput,
+  uid: string,
+  endpoint: DesiredEndpoint | undefined,
+): Promise<ClusterState> {
   const { backup, source } = checked;
   const { etcdRevision: _revision, bytes: _bytes, cluster, ...restorable } = backup;
   const keys = keysFor({ allowClone });
-  const { desired, placement, backupSchedule, patchSchedule } = await seedNewCluster({ name, uid, of: cluster, id: backup.id, keys });
+  const { desired, placement, backupSchedule, patchSchedule } = await seedNewCluster({
+    name,
+    uid,
+    of: cluster,
+    id: backup.id,
+    keys,
+    ...defined({ endpoint }),
+  });
   return recoveredCluster({
     placement: { ...placement, host: checked.host },
     restorable: { ...restorable, desired },

@@ -2,6 +2,7 @@ import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupOrigin } from '../../domain/backup/backup-manifest.ts';
 import type { Restorable } from '../../domain/recovery/accept-recovery.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
+import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
 
 /**
  * Inputs and results of the workflows for backups and recoveries. The CLI, schedules and the cluster workflow start
@@ -55,6 +56,7 @@ export type RecoverOntoInput = {
   readonly name: string;
   readonly checked: CheckedSource;
   readonly allowClone: boolean;
+  readonly endpoint?: EndpointChoice;
   readonly changes: readonly string[];
   readonly actor: string;
   readonly reason?: string;

@@ -35,6 +35,19 @@ until curl --silent --show-error --max-time 5 --cacert /etc/kubernetes/pki/ca.cr
   if [ "$(date +%s)" -ge "$deadline" ]; then curl --silent --show-error --max-time 5 --cacert /etc/kubernetes/pki/ca.crt --cert /etc/kubernetes/pki/apiserver-kubelet-client.crt --key /etc/kubernetes/pki/apiserver-kubelet-client.key https://172.30.4.10:6443/readyz; exit 1; fi
   if [ $((deadline - $(date +%s))) -gt 210 ]; then sleep 0.2; else sleep 3; fi
 done
+kubeconfig=/etc/kubernetes/super-admin.conf
+[ -s "$kubeconfig" ] || kubeconfig=/etc/kubernetes/admin.conf
+set_webhooks_aside() {
+  webhooks=$(kubectl --kubeconfig "$kubeconfig" --server 'https://172.30.4.10:6443' --request-timeout=10s get MutatingWebhookConfiguration,ValidatingWebhookConfiguration --output 'go-template={{range $c := .items}}{{range $w := .webhooks}}{{if eq .failurePolicy "Fail"}}{{range .rules}}{{range .apiGroups}}{{if eq . "*" "" "apps" "certificates.k8s.io" "coordination.k8s.io" "discovery.k8s.io" "rbac.authorization.k8s.io" "storage.k8s.io"}}{{$c.kind}}/{{$c.metadata.name}} {{println $w.name}}{{end}}{{end}}{{end}}{{end}}{{end}}{{end}}') || return 1
+  printf '%s' "$webhooks" | sort -u | while read -r configuration webhook; do
+    kubectl --kubeconfig "$kubeconfig" --server 'https://172.30.4.10:6443' --request-timeout=10s patch "$configuration" --patch '{"webhooks":[{"name":"'"$webhook"'","matchConditions":[{"name":"slipway.dev/recovery","expression":"!(request.userInfo.?groups.orValue([]).exists(g, g in [\"system:nodes\"]) || (request.userInfo.?username.orValue(\"\") in [\"kubernetes-admin\",\"kubernetes-super-admin\"] && (request.resource.resource != \"pods\" || request.operation == \"DELETE\" || request.?subResource.orValue(\"\") in [\"binding\", \"status\"])) || ((request.userInfo.?username.orValue(\"\") in [\"system:apiserver\",\"system:kube-controller-manager\",\"system:kube-scheduler\"] || request.userInfo.?groups.orValue([]).exists(g, g in [\"system:bootstrappers\",\"system:serviceaccounts:kube-system\"])) && (request.?namespace.orValue(\"\") in [\"\",\"kube-public\",\"kube-node-lease\"] || (request.?namespace.orValue(\"\") in [\"kube-system\"] && ((request.resource.resource != \"pods\" || request.operation == \"DELETE\" || request.?subResource.orValue(\"\") in [\"binding\", \"status\"]) || (object.?spec.?hostNetwork.orValue(false) || object.?spec.?priorityClassName.orValue(\"\").startsWith(\"system-\")))) || request.resource.resource in [\"endpoints\", \"endpointslices\"] || (request.resource.resource == \"configmaps\" && request.?name.orValue(\"\") == \"kube-root-ca.crt\"))))"}]}]}' || exit 1
+  done
+}
+deadline=$(($(date +%s) + 240))
+until set_webhooks_aside; do
+  if [ "$(date +%s)" -ge "$deadline" ]; then echo "the admission webhooks of the backup could not be set aside" >&2; exit 1; fi
+  sleep 0.5
+done
 if [ -e /etc/kubernetes/super-admin.conf ] && [ -n "$(find /etc/kubernetes/manifests -mindepth 1 ! -name '.*' ! -name etcd.yaml ! -name kube-apiserver.yaml)" ]; then
 echo "[slipway] Waiting for the API server of this Machine"
 deadline=$(($(date +%s) + 240))

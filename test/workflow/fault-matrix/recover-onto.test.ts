@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import type { RecoverOntoInput } from '../../../workflows/contracts/backup-contracts.ts';
 import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { note } from '../../e2e/harness/note.ts';
+import { applyClosedWebhook, closedWebhook, readWebhooks } from '../closed-webhook.ts';
 import { operationEnded } from '../cluster-fixture.ts';
 import { applyDesired, simulatedDesired } from '../simulated-world.ts';
 import { useTemporal } from '../temporal.ts';
@@ -22,6 +23,8 @@ const own = [
   'deliverSnapshot',
   'runKubeadm restore',
   'moveEndpoint',
+  'setWebhooksAside',
+  'putWebhooksBack',
   'restoreKubeconfigs',
   'deleteLostNodes',
 ];
@@ -37,6 +40,7 @@ beforeAll(async () => {
   await applyDesired(env(), simulatedDesired(old, 1, 1));
   const { uid } = (await untilAnswered(world, old, operationEnded)).identity;
   await world.write(uid, 'before');
+  await applyClosedWebhook(world.simulator, uid);
   const { backup } = await ask(workflowTypes.backup, {
     cluster: old,
     origin: 'manual',
@@ -51,6 +55,7 @@ async function recoverOnto(name: string): Promise<void> {
   const input: RecoverOntoInput = { name, checked: source.checked, allowClone: true, changes: [], actor: 'tester' };
   const { operationId } = await Promise.race([ask(workflowTypes.recoverOnto, input), world.worker.broken]);
   const { uid } = (await expectRestored(world, name, operationId, 1)).identity;
+  expect(await readWebhooks(world.simulator, uid)).toEqual([closedWebhook]);
   // Only one cluster has this name, and a later apply finds its UID.
   expect((await world.records.listByName(name)).map((one) => one.uid)).toEqual([uid]);
   expect(await world.records.reserveUid(name)).toBe(uid);

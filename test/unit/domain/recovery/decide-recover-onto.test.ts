@@ -61,6 +61,7 @@ describe("making a new cluster from an old cluster's backup", () => {
       'certificate authorities and service-account keys are those of cluster demo, which must never run again: its credentials also work for new',
       'cluster demo does not answer at https://172.30.4.2:6443 nor on 127.0.0.1:22000; Slipway cannot see whether it runs elsewhere',
       'a backup contains no volumes; the PersistentVolumes of new still point to those of cluster demo',
+      expect.stringContaining('admission webhooks that fail closed'),
       'cluster demo is still managed here, unchanged: slipway delete cluster demo removes its remains',
     ]);
   });
@@ -77,6 +78,7 @@ describe("making a new cluster from an old cluster's backup", () => {
       'certificate authorities and service-account keys are new: kubeconfigs, certificates and tokens of cluster demo do not work for new, nor the other way round',
       'cluster demo answers at https://172.30.4.2:6443, and is not touched',
       expect.stringContaining('volumes'),
+      expect.stringContaining('admission webhooks that fail closed'),
       'the workloads of new use the same external systems (DNS, load balancers, databases, mail)',
     ]);
   });

@@ -1,0 +1,27 @@
+import { defined } from '../../api/defined.ts';
+import { chooseHosts, describeLack, whyUnavailable } from '../hosts/choose-hosts.ts';
+import type { HostEntry } from '../hosts/host.ts';
+import type { Machine } from '../state/machine.ts';
+
+/** Returns why the inventory cannot supply a new cluster. Empty: it can. */
+export function findLackingHosts(request: {
+  readonly machines: readonly Pick<Machine, 'name' | 'infrastructure' | 'failureDomain'>[];
+  readonly loadBalancerHosts: readonly string[];
+  /** Names of the pools whose provisioners make hosts on demand. */
+  readonly pools: readonly string[];
+  readonly entries: readonly HostEntry[];
+}): readonly string[] {
+  const { machines, loadBalancerHosts, pools, entries } = request;
+  const unusable = loadBalancerHosts.flatMap((name) => {
+    const entry = entries.find(({ host }) => host.name === name);
+    const why = entry === undefined ? 'not in the inventory' : whyUnavailable(entry);
+    return why === undefined ? [] : [`host ${name} of the load balancer is ${why}`];
+  });
+  const requests = machines.flatMap(({ name, failureDomain, infrastructure: { ssh } }) =>
+    ssh === undefined || pools.includes(ssh.pool ?? '') ? [] : [{ machine: name, requirements: ssh, ...defined({ failureDomain }) }],
+  );
+  const others = entries.filter(({ host }) => !loadBalancerHosts.includes(host.name));
+  const { without } = chooseHosts(requests, others);
+  const besides = others.length < entries.length ? ", not counting the load balancer's" : '';
+  return without.length === 0 ? unusable : [...unusable, `${describeLack(without)}${besides}`];
+}
