@@ -119,7 +119,7 @@ export function createFlannelActivities({ provider, workload }: Dependencies) {
 }
 
 function objectsOf({ podCIDR, allocation, apiServerPort }: Network, { flannel, policies }: FlannelImages) {
-  const apiServer = { address: allocation.loadBalancerAddress, port: apiServerPort };
+  const apiServer = { address: allocation.loadBalancerAddress, port: allocation.loadBalancerPort ?? apiServerPort };
   return flannelObjects({ podCIDR, image: flannel, apiServer, ...defined({ policiesImage: policies }) });
 }
 
