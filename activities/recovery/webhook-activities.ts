@@ -27,8 +27,9 @@ export function createWebhookActivities({ workload }: { readonly workload: Workl
       );
       // Slipway's flannel does not mount the CNI folder, and the snapshot may be older than its DaemonSet.
       const needed = { networkNamespaces: ['kube-flannel', ...networkNamespaces], services: await readServices(reading, webhooks) };
-      for (const webhook of webhooks)
+      for (const webhook of webhooks) {
         await workload.setWebhookCondition(reading.access, webhook, conditionExpression(needed), reading.signal);
+      }
       return { webhooksAside: true };
     },
 

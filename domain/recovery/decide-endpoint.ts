@@ -83,8 +83,9 @@ function whyUnusable(
     if (loadBalancerHosts === undefined) return "Slipway's load balancer needs hosts";
     return isAddress(host) ? undefined : "Slipway's load balancer cannot hold a DNS name";
   }
-  if (loadBalancerHosts !== undefined)
+  if (loadBalancerHosts !== undefined) {
     return `cluster ${backup.cluster.name} has no loadBalancer.hosts, so --load-balancer-host does not apply`;
+  }
   if (announced === undefined) return undefined;
   if (announced.address === undefined) return "Slipway cannot find kube-vip's address in the control plane's files";
   if (port !== old?.port) return `the control planes serve the endpoint themselves, on port ${old?.port}`;

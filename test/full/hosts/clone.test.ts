@@ -35,8 +35,8 @@ function webhook(name: string, group: string, resource: string) {
 }
 
 const head = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: 'policy' } };
-/** Lets the controllers keep their leases while the webhook is in force. */
-const matchConditions = [{ name: 'no-leases', expression: 'request.resource.resource != "leases"' }];
+/** Lets the controllers keep their leases, and the test get a kubeconfig, while the webhook is in force. */
+const matchConditions = [{ name: 'own', expression: '!(request.resource.resource in ["leases", "clusterrolebindings"])' }];
 const configurations = [
   {
     ...head,
@@ -54,8 +54,11 @@ test('a cluster on hosts with webhooks that fail closed is cloned to an endpoint
   const [prod, copy] = [installation.clusterName('prod'), installation.clusterName('copy')];
   const lent = await startTestHosts({ count: 2, label: 'clone' });
   onTestFinished(lent.remove);
-  // The load balancer of prod uses the first host whose API server was ready.
-  const [first, second] = [await startOwnersEndpoint(lent), await startOwnersEndpoint({ ...lent, hosts: lent.hosts.slice(1) })];
+  const ofProd = lent.hosts.slice(0, 1);
+  const [first, second] = [
+    await startOwnersEndpoint({ ...lent, hosts: ofProd }),
+    await startOwnersEndpoint({ ...lent, hosts: lent.hosts.slice(1) }),
+  ];
   for (const { close } of [first, second]) onTestFinished(close);
   const at = ({ host, port }: typeof first) => ['--control-plane-endpoint', `${host}:${port}`];
   const [keyFile, objects] = [join(home.root, 'key'), join(home.root, 'objects.json')];
@@ -115,5 +118,6 @@ test('a cluster on hosts with webhooks that fail closed is cloned to an endpoint
   expect((await getNodes(kubectl)).map(({ metadata }) => metadata.name)).toEqual([expect.stringContaining(prod)]);
   await succeed(['delete', 'cluster', copy, '--yes']);
 
+  ofProd.push(...lent.hosts.slice(1));
   await expectRecovered(prod, ['recover', `cluster/${prod}`, '--yes', '-o', 'wide']);
 }, 1_200_000);
