@@ -51,6 +51,7 @@ describe('a recovery from a backup is accepted', () => {
       'everything written to the API after 2026-11-20 13:00:00 UTC is lost (backup 20261120-130000-abcdef)',
       'control-plane Machines cp-1, cp-2, cp-3 are stopped and replaced',
       expect.stringMatching(/^back to the backup: .*replicas.*2.*5/),
+      expect.stringContaining('admission webhooks that fail closed'),
     ]);
   });
 });
