@@ -14,6 +14,7 @@ import { byProvider } from '../activities/providers/by-provider.ts';
 import { createCertificateActivities } from '../activities/pki/certificate-activities.ts';
 import { createReuseActivities } from '../activities/recovery/reuse-activities.ts';
 import { createSurveyActivities } from '../activities/recovery/survey-activities.ts';
+import { createWebhookActivities } from '../activities/recovery/webhook-activities.ts';
 import { createCommandActivities } from '../activities/temporal/command-activities.ts';
 import { createDefragmentActivities } from '../activities/etcd/defragment-activities.ts';
 import { createDetectorActivities } from '../activities/remediation/detector-activities.ts';
@@ -245,6 +246,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createSecretsKeyActivities(services),
     ...createRecoveryActivities(services),
     ...createReuseActivities(services),
+    ...createWebhookActivities(services),
     ...createBackupActivities({ ...services, ...hosts }, workerVersion),
   };
   const prober = createProber({ ...hosts, records, now });

@@ -2,6 +2,7 @@ import { compareDesired, describeChange } from '../../api/compare/compare-desire
 import { acceptRecovery, lostWrites } from '../recovery/accept-recovery.ts';
 import { type RecoverySurvey, decideRecovery } from '../recovery/decide-recovery.ts';
 import { type Restorable, atVersions } from '../recovery/restorable.ts';
+import { webhooksNote } from '../recovery/webhooks/put-back.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
 import { accept, operationFor, refuse, type Caller, type Decision, type CommandAccepted } from './command.ts';
@@ -45,6 +46,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
     lostWrites(backup),
     ...decision.reasons,
     ...changes.map((change) => `back to the backup: ${describeChange(change)}`),
+    webhooksNote,
     ...(paused === undefined
       ? []
       : [

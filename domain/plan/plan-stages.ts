@@ -1,4 +1,5 @@
 import { planRemoveFormerData } from '../recovery/plan-recovery.ts';
+import { planPutWebhooksBack } from '../recovery/webhooks/put-back.ts';
 import { planRestarts } from '../remediation/plan-restarts.ts';
 import { planAwaitSets } from '../rollout/await-sets.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -31,6 +32,7 @@ const stages: Readonly<Record<StageName, Stage>> = {
   specification: planLife,
   'images of all hosts': planImageUpdate,
   'images of new hosts': planImageUpdate,
+  webhooks: oneStep(planPutWebhooksBack),
   'resource sets': oneStep(planAwaitSets),
   'former data': oneStep(planRemoveFormerData),
   'host patches': planPatch,

@@ -16,6 +16,7 @@ import { wantedPublished, noDetector, noEgress, publishedBefore } from '../rollo
 import { withoutReturn } from '../steps/take-back.ts';
 import { type RecoveryLayout, isNewNode } from './decide-recovery.ts';
 import { type Restorable, atVersions } from './restorable.ts';
+import { webhooksNote } from './webhooks/put-back.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 
@@ -95,6 +96,7 @@ export function lossesOfLost(
     `this installation does not manage cluster ${backup.cluster.name} yet, and takes it over from the backup (UID ${backup.cluster.uid}); make sure that no other installation still manages it`,
     lostWrites(backup),
     `etcd is restored on the backup's control planes that still answer; the cluster gets ${controlPlane.replicas} in all, and ${workers} workers, including those from the backup that still run`,
+    webhooksNote,
     ...(backup.pools ?? []).map(
       (pool) =>
         `if the store has lost the cluster's machines in pool ${pool}: those of Machines that the backup lacks are wiped and used again, and those made after the backup are deleted with their disks`,

@@ -50,6 +50,7 @@ export type StageName =
   | 'specification'
   | 'images of all hosts'
   | 'images of new hosts'
+  | 'webhooks'
   | 'resource sets'
   | 'former data'
   | 'host patches'
@@ -187,7 +188,7 @@ const kinds = {
     rank: 'recovery',
     goal: 'task',
     holds: ['pause'],
-    stages: ['specification', 'images of new hosts', 'resource sets', 'former data'],
+    stages: ['specification', 'webhooks', 'images of new hosts', 'resource sets', 'former data'],
     heldRollout: 'leaves',
     waysOut: {
       ...change.waysOut,

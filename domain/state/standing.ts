@@ -18,6 +18,7 @@ export type Standing = Pick<
   | 'alerts'
   | 'helmReleases'
   | 'recovery'
+  | 'webhooksAside'
 >;
 
 /**
@@ -31,19 +32,6 @@ export function userSettingsOf({ overrides, rollouts, paused, backupSchedule, pa
 }
 
 export function standingOf(state: ClusterState): Standing {
-  const { overrides, published, rollouts, paused, backupSchedule, patchSchedule, remediations, breakfix, alerts, helmReleases, recovery } =
-    state;
-  return defined({
-    overrides,
-    published,
-    rollouts,
-    paused,
-    backupSchedule,
-    patchSchedule,
-    remediations,
-    breakfix,
-    alerts,
-    helmReleases,
-    recovery,
-  });
+  const { published, remediations, breakfix, alerts, helmReleases, recovery, webhooksAside } = state;
+  return { ...userSettingsOf(state), ...defined({ published, remediations, breakfix, alerts, helmReleases, recovery, webhooksAside }) };
 }

@@ -222,6 +222,8 @@ function hostActivities(act: Act): HostActivities {
     markNodeNotReady: onMachine('markNodeNotReady'),
     removeFormerData: onMachine('removeFormerData'),
     deliverSnapshot: onMachine('deliverSnapshot'),
+    setWebhooksAside: answering('setWebhooksAside', { webhooksAside: false }),
+    putWebhooksBack: answering('putWebhooksBack', { unready: [] }),
     moveEndpoint: () => act('moveEndpoint'),
     isSourceServing: answering('isSourceServing', false),
     deleteLostNodes: answering('deleteLostNodes', { deleted: [] }),

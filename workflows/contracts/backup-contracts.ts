@@ -2,6 +2,7 @@ import type { BackupRetention } from '../../api/backup-schedule.ts';
 import type { BackupOrigin } from '../../domain/backup/backup-manifest.ts';
 import type { BackupResult } from '../../domain/backup/backup-view.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
+import type { EndpointChoice } from '../../domain/recovery/decide-endpoint.ts';
 import type { Restorable } from '../../domain/recovery/restorable.ts';
 
 /**
@@ -69,6 +70,7 @@ export type RecoverOntoInput = {
   readonly name: string;
   readonly checked: CheckedSource;
   readonly allowClone: boolean;
+  readonly endpoint?: EndpointChoice;
   readonly changes: readonly string[];
   readonly actor: string;
   readonly reason?: string;
