@@ -58,6 +58,7 @@ export const slowParts = {
   'hosts-upgrades': full('hosts/first-cluster', 'hosts/data'),
   'hosts-in-place': full('hosts/upgrade-in-place'),
   'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),
+  'hosts-adopt': full('hosts/adopt-from-backup'),
   'hosts-network': full('hosts/egress', 'hosts/jump-host'),
   'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),
   'hosts-pools': full('hosts/provisioner', 'hosts/recover-pool', 'hosts/autoscaler', 'hosts/cloud-controller'),

@@ -2,6 +2,8 @@ import type { Client } from '@temporalio/client';
 import { Runtime } from '@temporalio/worker';
 import { createAdoptActivities } from '../activities/adopt/adopt-activities.ts';
 import { createAdoptKubeadmActivities } from '../activities/adopt/adopt-kubeadm-activities.ts';
+import { assertOwnHost, fenceBackups, fenceDeletion, fenceHosts } from '../activities/adopt/behind-fence.ts';
+import { createFence } from '../activities/adopt/fence.ts';
 import { createAlertTaker, type AlertTaker } from '../activities/alerts/take-alerts.ts';
 import { createAutoscalerActivities } from '../activities/autoscaler/autoscaler-activities.ts';
 import { createAutoscaler, type Autoscaler } from '../activities/autoscaler/autoscaler.ts';
@@ -113,25 +115,32 @@ export async function composeActivities({ config, client }: { readonly config: W
   const credentials = createCredentials({ secrets, now });
   // Records the Docker engine's address at connection time, because the user may switch to another Docker context later.
   const [docker, engine] = [connectEngine(), describeEndpoint(dockerEndpoint())];
-  const hosts = createHostAccess({ store, box, docker, onPoolSaved: (pool) => startPool(client.workflow, pool) });
-  const [ofCluster, apiProxy] = [createProviderLookup(records), createApiProxy(hosts.inventory)];
+  const direct = createHostAccess({ store, box, docker, onPoolSaved: (pool) => startPool(client.workflow, pool) });
+  const backups = await composeBackups(config.backups, client, store, box);
+  const fence = createFence({ ...direct, ...backups, store, records, secrets, now });
+  const hosts = { ...direct, runner: fenceHosts(fence, direct) };
+  const [findProvider, apiProxy] = [createProviderLookup(records), createApiProxy(hosts.inventory)];
+  // Every call of a provider and every API client passes here, so none reaches a cluster that another installation has taken over.
+  const ofCluster = (uid: string) => fence.assertOwn(uid).then(() => findProvider(uid));
   const apiClients = createApiClients({
     credentials,
     now,
     proxyFor: async (access) => ((await ofCluster(access.clusterUid)) === 'ssh' ? apiProxy.urlFor(access) : undefined),
   });
   const providers = createProviders({ config, docker, store, records, secrets, apiClients, hosts });
-  const provider = byProvider(providers, { ofCluster, ofSpec: providerOf });
+  const provider = fenceDeletion(fence, hosts.inventory, byProvider(providers, { ofCluster, ofSpec: providerOf }));
   const forgetNode = createForgetNode({ records, maintenance: provider.maintenance });
   const clusters = createClusterLookup(client.workflow, { workflowId: clusterWorkflowId, query: clusterQuery.name });
   const services: Services = {
     ...provider,
-    ...(await composeBackups(config.backups, client, store, box)),
+    ...backups,
+    destination: fenceBackups(fence, backups.destination),
     patchSchedules: createPatchSchedules({ client, start: patchStart }),
     provider,
     installation: store.id,
     host: config.host,
-    records,
+    // Looks for a take-over first, because pools delete a cluster's machines as soon as it has a tombstone.
+    records: { ...records, markDeleted: (uid, at) => fence.refresh(uid).then(() => records.markDeleted(uid, at)) },
     secrets,
     credentials,
     kubeconfigs: createIssuedKubeconfigs(store),
@@ -142,6 +151,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     now,
   };
 
+  const ofInventory = createInventoryActivities({ ...hosts, forgetNode, box, now });
   const local = {
     ...createRecordActivities(services, createStepLookup(client.workflow)),
     ...createRecoveryRequestActivities(services),
@@ -151,7 +161,7 @@ export async function composeActivities({ config, client }: { readonly config: W
       seeds: createClusterSeeds(store),
       isUnderWay: ({ workflowId, runId }) => isRunning(client.workflow, workflowId, runId),
     }),
-    ...createSeedActivities({ ...services, ...hosts, store }),
+    ...createSeedActivities({ ...services, ...hosts, store, fence }),
     ...createBackupRequestActivities(services, etcdTools),
     ...createBackupScheduleActivities(services),
     ...createPatchScheduleActivities(services),
@@ -180,14 +190,16 @@ export async function composeActivities({ config, client }: { readonly config: W
       count: countNotices(),
     }),
     ...createAdoptActivities(services),
-    ...createInventoryActivities({ ...hosts, forgetNode, box, now }),
+    ...ofInventory,
+    runReinstall: (request: { readonly name: string }) =>
+      assertOwnHost(fence, hosts.inventory, request.name).then(() => ofInventory.runReinstall(request)),
     ...createAdoptKubeadmActivities({
       ...services,
       ...hosts,
       addresses: providers.ssh.addresses,
       isServing: isServingOnHosts(hosts.inventory),
     }),
-    ...createProvisionerActivities({ ...hosts, store, records, now }),
+    ...createProvisionerActivities({ ...hosts, store, records, isTaken: fence.isTaken, now }),
     ...createCommandActivities({ client: client.workflow, start: clusterStart }),
     ...createTakeOverActivities({ older: createOlderWorkflows({ client, start: takeOverStart }) }),
   };
@@ -250,7 +262,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     host: config.host,
     met: autoscaler.meet,
     findCluster: clusters.find,
-    records,
+    records: { load: async (uid) => ((await fence.isTaken(uid)) ? undefined : records.load(uid)) },
     look: createControlPlaneLook({ ...services, measure: createMeasureControlPlane(services) }),
   });
   const { logger } = Runtime.instance();

@@ -1,5 +1,6 @@
 /** The one file that the worker bundles: every workflow type that it hosts. */
 export { adoptCluster } from './cluster/adopt-cluster.ts';
+export { adoptFromBackup } from './cluster/adopt-from-backup.ts';
 export { adoptKubeadm } from './cluster/adopt-kubeadm.ts';
 export { applyCluster } from './requests/apply-cluster.ts';
 export { fleetWorkflow } from './fleet/fleet.ts';

@@ -11,9 +11,9 @@ export function createAdoptActivities({ host, records, provider, workload }: Ser
     async findAdoptableCluster(request: { name: string }): Promise<AdoptableCluster> {
       const signal = cancellationSignal();
       const record = await records.findByName(request.name);
-      if (record === undefined) {
+      if (record === undefined || record.fromBackup !== undefined) {
         throw new ClusterNotFoundError(
-          `the store holds no cluster ${request.name} to adopt. For a cluster that was made with kubeadm, use: slipway adopt kubeadm`,
+          `the store holds no cluster ${request.name} to adopt. For a cluster of a lost installation, add --key FILE. For a cluster that was made with kubeadm, use: slipway adopt kubeadm`,
         );
       }
       const { identity, allocation } = record;

@@ -5,6 +5,7 @@ import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { backupKeyOf, toListed } from './backup-catalog.ts';
 import { collectContents } from './collect-contents.ts';
+import { collectHosts } from './collect-hosts.ts';
 import { collectPools } from './collect-pools.ts';
 import { NoSnapshotMemberError } from './errors.ts';
 import { decodeHeader, HEADER_LIMIT_BYTES } from './object-header.ts';
@@ -27,6 +28,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     const contents = await collectContents({
       records,
       secrets,
+      hosts: await collectHosts(deps.inventory, task.cluster),
       poolsOf: (record) => collectPools(deps, record),
       uid: task.cluster.uid,
       id,

@@ -8,6 +8,7 @@ import {
   type BackupManifest,
   type BackupPool,
   type BackupSecrets,
+  type BackupHost,
 } from '../../domain/backup/backup-manifest.ts';
 import { revisionSchema } from '../store/cluster-revisions.ts';
 import { pkiSchema, sshKeySchema } from '../store/secret-values.ts';
@@ -81,6 +82,8 @@ const texts = z.record(z.string(), z.string());
 
 const objectName = z.string().refine((name) => checkObjectName(name) === undefined);
 
+const hostEnvelope = z.looseObject({ host: z.looseObject({ name: objectName }), privateKey: z.string() });
+
 /** Checks the outer fields of a pool, and the names that become store keys. The rest was checked before the store took it. */
 const poolEnvelope = z.looseObject({
   pool: z.looseObject({ name: objectName, provisioner: z.looseObject({ command: z.string() }) }),
@@ -88,7 +91,7 @@ const poolEnvelope = z.looseObject({
   orders: z.array(
     z.looseObject({
       order: z.looseObject({ id: z.string() }),
-      entry: z.looseObject({ host: z.looseObject({ name: objectName }), privateKey: z.string() }).exactOptional(),
+      entry: hostEnvelope.exactOptional(),
     }),
   ),
 });
@@ -100,6 +103,7 @@ export const secretsSchema: z.ZodType<BackupSecrets> = z.object({
   secretsKeys: z.record(z.string().regex(/^(seed|[1-9]\d*)$/), z.string()).exactOptional(),
   interned: texts,
   delivered: texts,
+  hosts: z.array(z.custom<BackupHost>((value) => hostEnvelope.safeParse(value).success)).exactOptional(),
   pools: z.array(z.custom<BackupPool>((value) => poolEnvelope.safeParse(value).success)).exactOptional(),
 });
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { BackupManifest, BackupPart, BackupPool, BackupSecrets } from '../../domain/backup/backup-manifest.ts';
+import type { BackupManifest, BackupPart, BackupPool, BackupSecrets, BackupHost } from '../../domain/backup/backup-manifest.ts';
 import { BACKUP_FORMAT_VERSION } from '../../domain/backup/backup-manifest.ts';
 import { keepWhatFits } from '../../domain/backup/keep-what-fits.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
@@ -17,7 +17,7 @@ type HeldSecrets = Pick<ClusterSecrets, 'loadPki' | 'loadSshKey' | 'listReferenc
 export type BackupContents = { readonly manifest: BackupManifest; readonly revisions: Buffer; readonly secrets: Buffer };
 
 /**
- * Collects a cluster's record, revisions, secrets and pools for its backup, and builds the backup's manifest, which also lists the etcd snapshot
+ * Collects a cluster's record, revisions, secrets, hosts and pools for its backup, and builds the backup's manifest, which also lists the etcd snapshot
  * and the control plane's files.
  */
 export async function collectContents(request: {
@@ -28,9 +28,10 @@ export async function collectContents(request: {
   readonly taken: TakenSnapshot;
   readonly records: Pick<ClusterRecords, 'load' | 'listRevisions'>;
   readonly secrets: HeldSecrets;
+  readonly hosts: readonly BackupHost[];
   readonly poolsOf: (record: ClusterRecord) => Promise<readonly BackupPool[]>;
 }): Promise<BackupContents> {
-  const { uid, id, createdAt, taken } = request;
+  const { uid, id, createdAt, taken, hosts } = request;
   const record = await request.records.load(uid);
   if (record?.allocation === undefined) {
     throw new ClusterNotFoundError(`the store has no complete record of cluster ${uid}. No backup was taken.`);
@@ -38,7 +39,14 @@ export async function collectContents(request: {
   const [held, pools] = await Promise.all([collectSecrets(uid, record.machines, request.secrets), request.poolsOf(record)]);
   const { delivered, ...fitting } = keepWhatFits(record.desired, await request.records.listRevisions(uid), held.delivered);
   const revisions = Buffer.from(JSON.stringify(fitting.revisions));
-  const secrets = Buffer.from(JSON.stringify({ ...held, delivered, ...(pools.length === 0 ? {} : { pools }) } satisfies BackupSecrets));
+  const secrets = Buffer.from(
+    JSON.stringify({
+      ...held,
+      delivered,
+      ...(pools.length === 0 ? {} : { pools }),
+      ...(hosts.length === 0 ? {} : { hosts }),
+    } satisfies BackupSecrets),
+  );
   const { identity: cluster, desired, allocation, machines, revision, version: recordVersion, createdAt: clusterCreatedAt } = record;
   const sayings = userSettingsOf(record.standing ?? {});
   const parts: readonly BackupPart[] = [

@@ -141,7 +141,7 @@ function isWithin(cidr: string, address: string): boolean {
   return isIPv4(address) && networksOverlap(parseIpv4Network(cidr), parseIpv4Network(`${address}/32`));
 }
 
-function placeOn({ address, port, user, hostKey, facts, pool, ordered, reinstalledAt }: Host): MachinePlace {
+export function placeOn({ address, port, user, hostKey, facts, pool, ordered, reinstalledAt }: Host): MachinePlace {
   return {
     ...defined({ address: facts?.nodeAddress, ordered: ordered && orderedPlace(pool, ordered), hostImage: facts?.image, reinstalledAt }),
     sshPort: port,

@@ -50,6 +50,8 @@ export type Inventory = {
   findMoved(hostKey: string, before: HostAndPort): Promise<HostAndPort | undefined>;
   /** Removes the host and its SSH key. @throws HostInUseError */
   remove(name: string): Promise<void>;
+  /** Removes a host even if it is claimed. The claim goes last, so that the host is never free. */
+  drop(name: string): Promise<void>;
   /** Deletes a host, its SSH key and its claim after a provisioner removed the machine. Ignores hosts that `pool` did not create. */
   forget(name: string, pool: string): Promise<void>;
   /** Returns the text of an OpenSSH private key file. @throws HostNotFoundError */
@@ -184,6 +186,9 @@ export function createInventory({
       const { claim } = await find(name);
       if (claim !== undefined) throw new HostInUseError(name, claim);
       for (const key of [hostKey(name), secretKey(name), jumpSecretKey(name), hostKeysKey(name)]) await store.delete(key);
+    },
+    async drop(name) {
+      for (const key of [secretKey, jumpSecretKey, hostKeysKey, hostKey, claimKey]) await store.delete(key(name));
     },
     async forget(name, pool) {
       const host = (await findEntry(name))?.host;

@@ -1,5 +1,6 @@
 import { askServingScript } from '../../domain/hosts/balancer-scripts.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
+import { OwnedByAnotherError } from '../docker/errors.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import { SshError, SshJumpHostError } from '../ssh/errors.ts';
 import { hostTarget } from './host-target.ts';
@@ -27,6 +28,7 @@ export async function lookAtUsedHosts({ inventory, runner }: HostDeps, signal: A
     const isMachine = claim?.machine !== undefined;
     const found = await (isMachine ? findSilence : findOutage)(runner, host, signal).catch((error: unknown) => {
       if (error instanceof SshJumpHostError) return error.cause;
+      if (error instanceof OwnedByAnotherError) return undefined;
       throw error;
     });
     const isUnknown = typeof found === 'object';

@@ -71,6 +71,14 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
 
   const hasOthers = (hosts: readonly string[]): boolean => hosts.some((host) => host !== own);
 
+  const hostOfBackup = async (request: Input<'seedCluster'>): Promise<string> => {
+    const hosts = await listHosts();
+    if (!hasOthers(hosts)) return own;
+    const read = async () => readBackup(await catalog.open(request, await keys.list(), cancellationSignal()));
+    const host = (await hostOf(request.name)) ?? (await read()).manifest.allocation.host;
+    return hosts.includes(host) ? host : own;
+  };
+
   /** Counts the Docker clusters of each provider host, and sorts the hosts by that count, lowest first. */
   const countHosts = async (hosts: readonly string[]) => {
     const counted = await Promise.all(hosts.map(async (name) => ({ name, clusters: await deps.countClusters(name) })));
@@ -142,13 +150,8 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       return checked ?? onEmptiest(hosts, 'checkSource', request);
     },
 
-    async seedCluster(request) {
-      const hosts = await listHosts();
-      if (!hasOthers(hosts)) return local.seedCluster(request);
-      const read = async () => readBackup(await catalog.open(request, await keys.list(), cancellationSignal()));
-      const host = (await hostOf(request.name)) ?? (await read()).manifest.allocation.host;
-      return on(hosts.includes(host) ? host : own, 'seedCluster', request);
-    },
+    seedCluster: async (request) => on(await hostOfBackup(request), 'seedCluster', request),
+    seedRunningCluster: async (request) => on(await hostOfBackup(request), 'seedRunningCluster', request),
 
     async collectSupport(request) {
       const needsMachines = ['kubernetes', 'etcd', 'machine'].includes(request.part.kind) && hasOthers(await listHosts());

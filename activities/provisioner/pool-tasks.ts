@@ -7,6 +7,8 @@ import { untilOlderWorkersStop } from './older-workers.ts';
 
 type Deps = Pick<PoolContext, 'inventory' | 'records' | 'now'> & {
   readonly store: Store;
+  /** True if another installation has taken over the cluster with this UID. */
+  readonly isTaken: (uid: string) => Promise<boolean>;
   /** Milliseconds between two looks at the store. Defaults to a second. */
   readonly everyMs?: number;
 };
@@ -21,7 +23,7 @@ export type DueTasks = Pick<PoolRequest, 'idleSince'> & { readonly tasks: readon
 const wantedMs = 60_000;
 
 /** Finds out from the store what a pool has to do, and does it. */
-export function createPoolTasks({ inventory, store, records, now, everyMs = 1_000 }: Deps) {
+export function createPoolTasks({ inventory, store, records, isTaken, now, everyMs = 1_000 }: Deps) {
   // Idle and expiry times count from the worker's start at the earliest, because clusters could not renew their requests without a worker.
   const began = now();
 
@@ -35,6 +37,12 @@ export function createPoolTasks({ inventory, store, records, now, everyMs = 1_00
     const unclaimed = pool.orders.filter(({ id, phase }) => phase === 'ready' && hosts.get(id)?.claim === undefined);
     const idleSince = new Map(unclaimed.map(({ id }) => [id, Math.max(began, known[id] ?? now())]));
     return { pool, hosts, deleted: new Set(deleted.flat()), wanted: new Set(wanted.map(({ hash }) => hash)), idleSince, now: now() };
+  };
+
+  const ownTasks = async (facts: PoolFacts) => {
+    const tasks = decidePool(facts);
+    const taken = await Promise.all(tasks.map((task) => isTaken(('order' in task ? task.order : task.use).cluster.uid)));
+    return tasks.filter((_, index) => taken[index] === false);
   };
 
   return {
@@ -53,7 +61,7 @@ export function createPoolTasks({ inventory, store, records, now, everyMs = 1_00
         const facts = await readFacts({ ...request, idleSince });
         if (facts === undefined) return { tasks: [], idleSince, isRemoved: true };
         idleSince = Object.fromEntries(facts.idleSince);
-        const tasks = withinRoom([...listingIfDue(facts), ...decidePool(facts).map(nameTask)], running);
+        const tasks = withinRoom([...listingIfDue(facts), ...(await ownTasks(facts)).map(nameTask)], running);
         if (tasks.length > 0) return { tasks, idleSince };
       }
     },
@@ -71,7 +79,7 @@ export function createPoolTasks({ inventory, store, records, now, everyMs = 1_00
       if (facts === undefined || pool === undefined) return 'the pool is removed';
       const context = { inventory, records, installation: store.id, pool, state: facts.pool, signal, now, pauseMs: everyMs };
       if (action === 'list') return compareWithCloud(context);
-      const task = decidePool(facts).find((each) => each.action === action && nameTask(each).subject === subject);
+      const task = (await ownTasks(facts)).find((each) => each.action === action && nameTask(each).subject === subject);
       return task === undefined ? 'no longer needed' : ((await carryOut(task, context)) ?? 'done');
     },
   };

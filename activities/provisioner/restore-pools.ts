@@ -1,20 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../api/defined.ts';
-import type { ProvisionedPool } from '../../api/host-pool.ts';
-import type { BackupOrder, BackupPool } from '../../domain/backup/backup-manifest.ts';
-import type { HostEntry } from '../../domain/hosts/host.ts';
+import type { ProvisionedPool, JumpLogin } from '../../api/host-pool.ts';
+import type { BackupOrder, BackupPool, BackupHost } from '../../domain/backup/backup-manifest.ts';
 import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { isBastion, removalOrder, type NewStoredOrder } from '../../domain/hosts/order.ts';
-import { decideRestoredOrder, hasLostMachine, nodeNameScript, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
+import { decideRestoredOrder, hasLostMachine, withCurrentHash } from '../../domain/recovery/restore-orders.ts';
 import { namedCarriers, type ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { claimLoadBalancer } from '../hosts/claim-load-balancer.ts';
 import { cleanHost } from '../hosts/clean-host.ts';
-import { hostTarget } from '../hosts/host-target.ts';
 import type { HostDeps } from '../hosts/inventory.ts';
+import { readNodeName } from '../recovery/restore-hosts.ts';
 import type { Store } from '../seams/store.ts';
-import { SshError } from '../ssh/errors.ts';
 import { listOfCluster } from './carry-out.ts';
 import { NotProvisionedError, ProvisionerError } from './errors.ts';
 import { lead } from '../store/lead.ts';
@@ -26,6 +24,8 @@ type Request = Pick<Context, 'cluster' | 'signal'> & {
   readonly pools: readonly BackupPool[];
   readonly machines: readonly Machine[];
   readonly loadBalancer: ClusterAllocation['loadBalancer'];
+  /** True for an adoption, which has claimed its hosts already. No machine is cleaned or deleted then. */
+  readonly isRunning?: true;
 };
 
 const leaseMs = 15_000;
@@ -44,7 +44,7 @@ export async function restorePools({ store, ...deps }: RestoreDeps, request: Req
   await lead({ store, signal, leaseMs, prefix }, (led) => restore({ ...deps, cluster, signal: led }, request));
 }
 
-async function restore(context: Context, { pools, machines, loadBalancer }: Request): Promise<void> {
+async function restore(context: Context, { pools, machines, loadBalancer, isRunning }: Request): Promise<void> {
   const { inventory, cluster, signal } = context;
   const lost: { readonly saved: BackupPool; readonly listed: ReadonlySet<string> }[] = [];
   for (const saved of pools) {
@@ -69,6 +69,7 @@ async function restore(context: Context, { pools, machines, loadBalancer }: Requ
     const states = await inventory.pools.list();
     const stored = new Set(states.flatMap((state) => state.orders.map(({ id }) => id)));
     const left = orders.filter(({ order }) => !stored.has(order.id)).map((each) => withCurrentHash(each, machines, states));
+    if (isRunning) return { pool, use, known: await keepUsed(context, left), newer: [] };
     const bastion = orders.find(({ order }) => isBastion(order));
     const known = await settleAll(left.map((each) => restoreHost(context, each, { listed, bastion })));
     // Removes machines that were ordered after the backup, because their SSH keys were lost with the store.
@@ -105,7 +106,7 @@ async function findMachines({ inventory, cluster, signal }: Context, saved: Back
   const pool = (await inventory.pools.load(saved.pool.name)) ?? saved.pool;
   const refuse = (what: string): NotProvisionedError =>
     new NotProvisionedError(
-      `${what}. No machine of cluster ${cluster.name} was changed. Correct the program, or the pool with slipway host import -f FILE, and recover again.`,
+      `${what}. No machine of cluster ${cluster.name} was changed. Correct the program, or the pool with slipway host import -f FILE, and try again.`,
     );
   const listed = await list(pool);
   if (listed instanceof ProvisionerError) throw refuse(listed.message);
@@ -126,17 +127,13 @@ async function restoreHost(
   const { action } = decideRestoredOrder(saved, listed.has(id));
   if (action === 'delete' || saved.entry === undefined) return removalOrder(id);
   const { host, claim, privateKey } = saved.entry;
-  // Without a bastion in the backup, the host's own key is a stand-in. The host is unknown until the pool has made another bastion.
-  const jumpHost =
-    isBehindBastion === true
-      ? host.jumpHost && asJumpLogin(host.jumpHost, bastion?.entry?.privateKey ?? privateKey)
-      : (await inventory.pools.load(host.pool))?.jumpHost;
+  const jumpHost = jumpOf(saved, bastion, await inventory.pools.load(host.pool));
   const isBastionLost =
     isBehindBastion === true && (bastion === undefined || decideRestoredOrder(bastion, listed.has(bastion.order.id)).action === 'delete');
   await inventory.save(host, privateKey, jumpHost ?? 'none');
   // Stops the recovery if the jump host is away, because a host that cannot be cleaned is deleted. A lost bastion never returns.
   if (jumpHost !== undefined && !isBastionLost) await inventory.jumpHosts.through(jumpHost).check(checkTimeoutMs);
-  const isCleaned = action === 'clean' || (action === 'check' && (await runsOtherThanClaimed(context, saved.entry)));
+  const isCleaned = action === 'clean' || (action === 'check' && hasLostMachine(await readNodeName(context, host, signal), claim));
   const failure = isCleaned ? await cleanHost(runner, host, signal) : undefined;
   if (failure !== undefined) await discardHost(inventory, id, failure);
   // An old control plane that could not be cleaned keeps its claim, so that the recovery stops and removes it before new members join.
@@ -150,13 +147,35 @@ async function restoreHost(
   return { id, spec, phase: 'ready', ...defined({ machine, isBehindBastion }) };
 }
 
-/** True if the host runs another Machine than its claim names, or none. False if it does not answer, because it may only be off. */
-async function runsOtherThanClaimed({ runner, signal }: Context, { host, claim }: HostEntry): Promise<boolean> {
-  try {
-    const { stdout } = await runner.run(hostTarget(host), nodeNameScript, { signal, timeoutMs: checkTimeoutMs });
-    return hasLostMachine(stdout, claim?.machine);
-  } catch (error) {
-    if (error instanceof SshError) return false;
-    throw error;
+/** Returns the hosts of a backup's pools with their logins, except those whose removal had begun. */
+export function hostsOfPools(pools: readonly BackupPool[]): readonly BackupHost[] {
+  return pools.flatMap(({ pool, orders, probes }) => {
+    const bastion = orders.find(({ order }) => isBastion(order));
+    return orders.flatMap((saved) =>
+      saved.entry === undefined || decideRestoredOrder(saved, true).action === 'delete'
+        ? []
+        : [{ ...saved.entry, ...defined({ probes, jump: jumpOf(saved, bastion, pool) }) }],
+    );
+  });
+}
+
+function jumpOf({ order, entry }: BackupOrder, bastion: BackupOrder | undefined, pool: ProvisionedPool | undefined): JumpLogin | undefined {
+  if (order.isBehindBastion !== true) return pool?.jumpHost;
+  // Without a bastion in the backup, the host's own key is a stand-in. The host is unknown until the pool has made another bastion.
+  return entry?.host.jumpHost && asJumpLogin(entry.host.jumpHost, bastion?.entry?.privateKey ?? entry.privateKey);
+}
+
+/** Returns the orders whose hosts a running cluster uses. Forgets the other hosts, because the pool would delete them as idle. */
+async function keepUsed({ inventory, cluster }: Context, orders: readonly BackupOrder[]): Promise<readonly NewStoredOrder[]> {
+  const used = new Set((await inventory.listOf(cluster)).map(({ host }) => host.name));
+  const kept: NewStoredOrder[] = [];
+  for (const { order, entry } of orders) {
+    const { id, spec, machine, isBehindBastion } = order;
+    if (entry === undefined) continue;
+    if (used.has(id) || isBastion(order)) {
+      await inventory.update(id, (host) => ({ ...host, ...defined({ ordered: entry.host.ordered }) }));
+      kept.push({ id, spec, phase: 'ready', ...defined({ machine, isBehindBastion }) });
+    } else await inventory.forget(id, entry.host.pool);
   }
+  return kept;
 }

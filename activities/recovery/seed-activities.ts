@@ -1,24 +1,30 @@
+import { log } from '@temporalio/activity';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { mapSecrets } from '../../api/secrets/map-secrets.ts';
+import type { RunningCluster } from '../../domain/recovery/adopt-running.ts';
 import { keepTemplates } from '../../domain/recovery/keep-templates.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import { versionsAhead, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
+import { adoptRunning } from '../adopt/adopt-running.ts';
+import type { Fence } from '../adopt/fence.ts';
 import { BackupDamagedError } from '../backup/errors.ts';
 import { readBackup, type ReadBackup } from '../backup/read-backup.ts';
+import { AdmissionRefusedError } from '../requests/request-errors.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
-import { restorePools, type RestoreDeps } from '../provisioner/restore-pools.ts';
+import { restorePools, type RestoreDeps, hostsOfPools } from '../provisioner/restore-pools.ts';
 import type { Services } from '../runtime/services.ts';
 import type { ClusterRecord } from '../store/cluster-record.ts';
 import { ClusterDeletedError, RecordConflictError } from '../store/errors.ts';
+import { restoreHosts, setAsideChanged } from './restore-hosts.ts';
 
 /** Identifies the backup to restore from. `uid` is the cluster UID that was read from the backup when it was verified. */
 export type SeedRequest = { readonly name: string; readonly uid: string; readonly id: string };
 
-/** Restores a cluster's record, secrets and pools from a backup if the store or the cluster's workflow lost them. */
-export function createSeedActivities(deps: Services & RestoreDeps) {
-  const { host, catalog, keys, records, secrets, provider } = deps;
+/** Restores a cluster's record, secrets, hosts and pools from a backup if the store or the cluster's workflow lost them. */
+export function createSeedActivities(deps: Services & RestoreDeps & { readonly fence: Fence }) {
+  const { host, catalog, keys, records, secrets, provider, inventory, fence } = deps;
   const findRecord = async ({ name, uid }: SeedRequest): Promise<ClusterRecord | undefined> => {
     const live = await records.findByName(name);
     if (live !== undefined && live.identity.uid !== uid) {
@@ -31,61 +37,93 @@ export function createSeedActivities(deps: Services & RestoreDeps) {
         `cluster ${name} (UID ${uid}) was deleted in this installation, and a UID is never used again. Nothing was changed.`,
       );
     }
+    await fence.assertOwn(uid);
     return live;
   };
 
+  /**
+   * Writes a lost cluster's secrets from its backup to the store, then the record that refers to them. Keeps what the store already has,
+   * so that an interrupted run can be repeated.
+   */
+  const seed = async (request: SeedRequest, signal: AbortSignal) => {
+    const { name, uid, id } = request;
+    const where = `backup ${id} of cluster ${name}`;
+    reportProgress({ phase: `reading and checking ${where}` });
+    const read = await readBackup(await catalog.open(request, await keys.list(), signal));
+    const existing = await findRecord(request);
+    reportProgress({ phase: "storing the backup's contents" });
+    await records.takeOver(read.manifest.cluster);
+    const references = await secrets.restore(uid, read.secrets);
+    const refer = (desired: DesiredCluster): DesiredCluster => replaceReferences(desired, references, where);
+    const isKept = existing !== undefined && (existing.fromBackup === undefined || existing.version >= read.manifest.recordVersion);
+    const record = isKept ? existing : recordOf(read, { host, refer });
+    if (!isKept) await records.save(record);
+    for (const { revision, ...content } of read.revisions) {
+      await records.saveRevision(uid, revision, { ...content, desired: refer(content.desired) });
+    }
+    const { identity, allocation = { ...read.manifest.allocation, host }, machines, createdAt } = record;
+    const lost: LostCluster = {
+      identity,
+      host: allocation.host,
+      allocation,
+      desired: refer(read.manifest.desired),
+      revision: record.revision,
+      version: record.version + versionsAhead,
+      createdAt,
+      ...(record.standing === undefined ? {} : { sayings: userSettingsOf(record.standing) }),
+      machines,
+      found: [],
+    };
+    const { pools = [], hosts = [] } = read.secrets;
+    reportProgress({ phase: "looking for the cluster's machines" });
+    const saved = { cluster: identity, pools, hosts, machines, loadBalancer: allocation.loadBalancer, signal };
+    return { lost, saved, backupAt: read.manifest.createdAt, isTakeOver: record.fromBackup === true };
+  };
+
+  /** Returns the cluster's machines that exist, and reserves their addresses and ports. */
+  const findMachines = async ({ identity: cluster, allocation }: LostCluster, signal: AbortSignal): Promise<LostCluster['found']> => {
+    const found = await provider.machines.list(cluster, signal);
+    const places = Object.fromEntries(found.map((machine) => [machine.machine, { address: machine.address, ...sshReach(machine) }]));
+    await provider.addresses.restoreClaims({ cluster, allocation, places }, signal);
+    return found.map(({ machine, machineUid, state: _state, ...facts }) => ({ name: machine, uid: machineUid, ...facts }));
+  };
+
+  /** Fences the old installation off, and returns a warning for each place without the mark. */
+  const takeOver = async ({ identity }: LostCluster, signal: AbortSignal): Promise<readonly string[]> =>
+    (await fence.takeOver(identity, signal)).map((place) => `${place} could not be marked against the old installation`);
+
   return {
     /**
-     * Writes a lost cluster's secrets from its backup to the store, then the record that refers to them. Keeps what the store already has,
-     * so that an interrupted run can be repeated.
+     * Prepares the store for the recovery of a lost cluster.
      * @throws the errors of openBackup, RecordConflictError, ClusterDeletedError, AllocationError, NotProvisionedError
      */
     async seedCluster(request: SeedRequest): Promise<LostCluster> {
       const signal = cancellationSignal();
-      const { name, uid, id } = request;
-      const where = `backup ${id} of cluster ${name}`;
-      reportProgress({ phase: `reading and checking ${where}` });
-      const read = await readBackup(await catalog.open(request, await keys.list(), signal));
+      const { lost, saved, isTakeOver } = await seed(request, signal);
+      if (isTakeOver) await restoreHosts(inventory, saved);
+      await restorePools(deps, saved);
+      if (isTakeOver) await setAsideChanged(deps, lost.identity, signal);
+      const found = await findMachines(lost, signal);
+      if (isTakeOver) for (const warning of await takeOver(lost, signal)) log.warn(warning, { cluster: request.name });
+      return { ...lost, found };
+    },
+
+    /** Prepares the store for the adoption of a lost cluster that still runs. @throws as seedCluster, and AdmissionRefusedError */
+    async seedRunningCluster(request: SeedRequest & { readonly leavesUnknown: boolean }): Promise<RunningCluster> {
+      const signal = cancellationSignal();
+      const { name, leavesUnknown } = request;
       const existing = await findRecord(request);
-      reportProgress({ phase: "storing the backup's contents" });
-      await records.takeOver(read.manifest.cluster);
-      const references = await secrets.restore(uid, read.secrets);
-      const refer = (desired: DesiredCluster): DesiredCluster => replaceReferences(desired, references, where);
-      const record = existing ?? recordOf(read, { host, refer });
-      if (existing === undefined) await records.save(record);
-      for (const { revision, ...content } of read.revisions) {
-        await records.saveRevision(uid, revision, { ...content, desired: refer(content.desired) });
+      if (await deps.isManaged(name))
+        throw new AdmissionRefusedError(`Slipway already manages cluster ${name}: slipway describe cluster ${name}`);
+      if (existing !== undefined && existing.fromBackup === undefined) {
+        throw new AdmissionRefusedError(`the store still has cluster ${name}, so it needs no backup: slipway adopt cluster/${name}`);
       }
-      const { identity, allocation = { ...read.manifest.allocation, host }, machines, createdAt } = record;
-      reportProgress({ phase: "looking for the cluster's machines" });
-      await restorePools(deps, {
-        cluster: identity,
-        pools: read.secrets.pools ?? [],
-        machines,
-        loadBalancer: allocation.loadBalancer,
-        signal,
-      });
-      const found = await provider.machines.list(identity, signal);
-      await provider.addresses.restoreClaims(
-        {
-          cluster: identity,
-          allocation,
-          places: Object.fromEntries(found.map((machine) => [machine.machine, { address: machine.address, ...sshReach(machine) }])),
-        },
-        signal,
-      );
-      return {
-        identity,
-        host: allocation.host,
-        allocation,
-        desired: refer(read.manifest.desired),
-        revision: record.revision,
-        version: record.version + versionsAhead,
-        createdAt,
-        ...(record.standing === undefined ? {} : { sayings: userSettingsOf(record.standing) }),
-        machines,
-        found: found.map(({ machine, machineUid, state: _state, ...facts }) => ({ name: machine, uid: machineUid, ...facts })),
-      };
+      const { lost, saved, backupAt } = await seed(request, signal);
+      await restoreHosts(inventory, { ...saved, hosts: [...saved.hosts, ...hostsOfPools(saved.pools)] });
+      const { desired, machines, keptAside, reasons } = await adoptRunning(deps, { lost, backupAt, leavesUnknown, signal });
+      await findMachines(lost, signal);
+      await restorePools(deps, { ...saved, machines, isRunning: true });
+      return { ...lost, desired, machines, keptAside, changes: [...reasons, ...(await takeOver(lost, signal))] };
     },
   };
 }
@@ -98,6 +136,7 @@ function recordOf(
   const specifications = [manifest.desired, ...revisions.map(({ desired }) => desired)].map((before) => ({ before, now: refer(before) }));
   return {
     schemaVersion: 1,
+    fromBackup: true,
     version: manifest.recordVersion,
     identity: manifest.cluster,
     desired: refer(manifest.desired),

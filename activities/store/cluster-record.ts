@@ -21,6 +21,8 @@ export type ClusterRecord = {
   readonly machines: readonly Machine[];
   /** Cluster state that is not in the manifest, such as pauses and settings made with CLI commands. Undefined if there is none. */
   readonly standing?: Standing;
+  /** True while the record is a backup's copy that no cluster workflow has saved again. It may be far behind the cluster. */
+  readonly fromBackup?: true;
   /** When the cluster was created, in epoch milliseconds of workflow time. */
   readonly createdAt: number;
   /** Deletion time in epoch milliseconds. Always read from the cluster's tombstone; a saved value is ignored. */

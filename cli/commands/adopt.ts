@@ -21,12 +21,18 @@ export function register(command: Command): void {
   command
     .description(
       "Brings a cluster back under management if Temporal's database was lost or its workflow is stuck.\n" +
-        "Rebuilds its state from the store, the machines' labels and etcd's member list. No machine is touched.",
+        "Rebuilds its state from the store, the machines' labels and etcd's member list. No machine is touched.\n" +
+        'With --key, takes a running cluster of a lost installation back from its newest backup, and pauses it.',
     )
     .argument('<cluster...>', 'cluster/NAME or cluster NAME')
+    .option('--key <file>', 'the file that "slipway backup key export" wrote in the lost installation')
+    .option('--leave-unknown', 'with --key: let workers that Slipway cannot manage keep running without it')
     .option(...reasonFlag)
-    .action(async (args: readonly string[]) => {
+    .action(async (args: readonly string[], flags: { readonly key?: string; readonly leaveUnknown?: true }) => {
       const name = parseNameOf('cluster', args);
+      if (flags.key !== undefined) {
+        return (await import('../adopt/adopt-from-backup.ts')).adoptFromBackup(name, flags.key, flags.leaveUnknown === true);
+      }
       const input = { name, ...currentCaller() };
       const { machines } = await withTemporal(async (session) => {
         const adopt = () =>

@@ -20,6 +20,7 @@ import { formatAge } from '../render/age.ts';
 import { renderPlanNotes, warning } from '../render/plan.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { adviseAdoption } from './advise-adoption.ts';
 
 export type RecoverFlags = FollowFlags &
   PlanOutputFlags & { readonly backup?: string; readonly key?: string; readonly yes?: true; readonly reason?: string };
@@ -80,6 +81,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
   const backup = await runWorkflow(session, { type: 'checkBackup', input, ...request });
   const changes = state === undefined ? lossesOfLost(backup) : decide(state, backup);
   tellOfBackup(backup, changes, flags);
+  if (state === undefined) await adviseAdoption(session, backup);
   const question = `Recover cluster ${name} from backup ${backup.id}?`;
   if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
   const { etcdRevision: _revision, bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;

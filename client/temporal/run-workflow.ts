@@ -26,6 +26,7 @@ export type ResultOf<Type extends WorkflowType> = Awaited<ReturnType<(typeof wor
  */
 const listed: ReadonlySet<WorkflowType> = new Set([
   'adoptCluster',
+  'adoptFromBackup',
   'adoptKubeadm',
   'recoverLostCluster',
   'recoverOntoNew',

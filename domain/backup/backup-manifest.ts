@@ -1,5 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ProvisionedPool } from '../../api/host-pool.ts';
+import type { ProvisionedPool, JumpLogin } from '../../api/host-pool.ts';
 import type { Probe } from '../../api/probe.ts';
 import type { HostEntry } from '../hosts/host.ts';
 import type { Order, PoolUse } from '../hosts/order.ts';
@@ -66,7 +66,7 @@ export type BackupPart = {
 
 /**
  * - revisions.json: all specifications that were accepted (ClusterRevision[])
- * - secrets.json: certificates, SSH keys, the secrets of the manifest and provisioners' pools (BackupSecrets)
+ * - secrets.json: certificates, SSH keys, the secrets of the manifest, hosts and provisioners' pools (BackupSecrets)
  * - control-plane-files.tar: /etc/kubernetes and the manifest's files, from the Machine that made the snapshot
  * - etcd-snapshot.db: etcd's snapshot; the last and largest file
  */
@@ -123,7 +123,12 @@ export type BackupSecrets = {
   readonly delivered: Readonly<Record<string, string>>;
   /** Undefined if the cluster has no provisioner, or if the Slipway release that made the backup did not store pools. */
   readonly pools?: readonly BackupPool[];
+  /** The cluster's hosts that users added. Undefined if it has none, or if the release that made the backup did not store them. */
+  readonly hosts?: readonly BackupHost[];
 };
+
+/** A host with the SSH key that logs in there, the login of its jump host, and the liveness probes of its pool. */
+export type BackupHost = HostEntry & { readonly privateKey: string; readonly jump?: JumpLogin; readonly probes?: readonly Probe[] };
 
 /** A provisioner's pool with its credentials, and what the provisioner has made for the backed-up cluster. */
 export type BackupPool = Pick<PoolUse, 'prepared'> & {

@@ -47,7 +47,12 @@ export type HostFacts = {
   /**
    * Traces of a Kubernetes cluster on the host. `networks`: configuration files of its Pod network; `server`: address of its API server.
    */
-  readonly cluster: { readonly files: readonly string[]; readonly networks: readonly string[]; readonly server?: string };
+  readonly cluster: {
+    readonly files: readonly string[];
+    readonly networks: readonly string[];
+    readonly server?: string;
+    readonly isOfSlipway?: true;
+  };
   /** Those of `hostTools` and `machineTools` that the host lacks. */
   readonly missingTools: readonly string[];
   /** True if a firewall drops incoming packets by default. */
@@ -104,6 +109,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     cluster: {
       files: all('cluster-file'),
       networks: all('cluster-network'),
+      ...(text('cluster-manager') === 'slipway' && { isOfSlipway: true }),
       ...defined({ server: text('cluster-server').replaceAll(/["']/g, '') || undefined }),
     },
     missingTools: all('missing-tool'),

@@ -211,7 +211,7 @@ function* judgeKernel({ kernel, cgroups, modules, forwarding }: HostFacts, isCla
 }
 
 /** Reports traces of another Kubernetes cluster, because a Machine created over them would belong to both clusters. */
-function* judgeLeftovers({ cluster: { files, networks, server } }: HostFacts, { name }: Host): Iterable<HostFinding> {
+function* judgeLeftovers({ cluster: { files, networks, server, isOfSlipway } }: HostFacts, { name }: Host): Iterable<HostFinding> {
   if (files.length > 0) {
     const some = `${files.slice(0, 3).join(', ')}${files.length > 3 ? ` and ${files.length - 3} more` : ''}`;
     const reset = 'Remove its Node from that cluster if it still has one, then on the host: sudo kubeadm reset';
@@ -220,7 +220,9 @@ function* judgeLeftovers({ cluster: { files, networks, server } }: HostFacts, { 
       : fail(
           'cluster',
           `it belongs to another cluster, ${server} (${some})`,
-          `To take that cluster over unchanged: slipway adopt kubeadm. Otherwise: ${reset}`,
+          isOfSlipway
+            ? `Slipway manages that cluster. If its installation is lost, add its other hosts too, then: slipway adopt cluster/NAME --key FILE. If the cluster is no longer needed, wipe the host: slipway host check ${name} --clean`
+            : `To take that cluster over unchanged: slipway adopt kubeadm. Otherwise: ${reset}`,
         );
   } else if (networks.length > 0) {
     // `kubeadm reset` does not delete CNI configuration files, so they can outlive their cluster.

@@ -1,5 +1,6 @@
 import { lookAtFirewalld } from './firewalld.ts';
 import { machineTools } from './install-script.ts';
+import { clusterKeyPath } from './machine-scripts.ts';
 import { forEachNetwork } from './pod-networks.ts';
 import { namePackageManager } from './system/linux.ts';
 import { isUsrReadOnly } from './system/read-only-usr.ts';
@@ -84,6 +85,7 @@ ip -4 -o address show scope global 2>/dev/null | sed 's/^/link=/'
 ip -4 -o route get 198.51.100.1 2>/dev/null | sed 's/^/default-route=/'
 for file in ${clusterFiles}; do [ ! -e "$file" ] || say cluster-file "$file"; done
 ${forEachNetwork('say cluster-network "$file"')}
+[ ! -s ${clusterKeyPath} ] || say cluster-manager slipway
 say cluster-server "$(sed -n 's/^ *server: *//p' /etc/kubernetes/kubelet.conf 2>/dev/null | head -n 1)"
 ! { nft list chains; iptables -w 2 -S INPUT; } 2>/dev/null | grep -qE 'hook input .*policy drop|^-P INPUT DROP' || say firewall drops
 ${lookAtFirewalld}

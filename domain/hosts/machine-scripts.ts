@@ -4,7 +4,7 @@ import { guardAgainstUpdates, removeUpdateGuards, writeLines } from './system/li
 /** Folder in which Slipway stores data on a host: which cluster uses it, and which software was installed. */
 export const hostFolder = '/var/lib/slipway/host';
 /** File with a copy of the line that Slipway added to authorized_keys for the cluster. */
-const keyPath = `${hostFolder}/authorized-key`;
+export const clusterKeyPath = `${hostFolder}/authorized-key`;
 /** File with the ID of the installed software. */
 export const softwarePath = `${hostFolder}/software`;
 
@@ -26,9 +26,9 @@ install -d -m 0700 ${hostFolder}
 ${withKeysFile(user)}
 install -d -m 0700 -o ${quote(user)} "$home/.ssh"
 [ -e "$keys" ] || install -m 0600 -o ${quote(user)} /dev/null "$keys"
-printf '%s\\n' ${quote(authorizedKey)} >${keyPath}
+printf '%s\\n' ${quote(authorizedKey)} >${clusterKeyPath}
 # A last line may have no end.
-grep -qxF ${quote(authorizedKey)} "$keys" || { [ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"; cat ${keyPath} >>"$keys"; }
+grep -qxF ${quote(authorizedKey)} "$keys" || { [ -z "$(tail -c 1 "$keys")" ] || echo >>"$keys"; cat ${clusterKeyPath} >>"$keys"; }
 ${guardAgainstUpdates}
 if systemctl is-active --quiet NetworkManager; then
   ${writeLines(networkManagerPath, unmanagedLinks)}
@@ -41,18 +41,27 @@ fi
 export function removeClusterKeyScript(user: string): string {
   return `${removeUpdateGuards}
 ! rm ${networkManagerPath} 2>/dev/null || ! systemctl is-active --quiet NetworkManager || systemctl reload NetworkManager
-if [ -s ${keyPath} ]; then
+if [ -s ${clusterKeyPath} ]; then
 ${withKeysFile(user)}
 if [ -e "$keys" ]; then
-  grep -vxFf ${keyPath} "$keys" >"$keys.slipway" || [ $? -eq 1 ]
+  grep -vxFf ${clusterKeyPath} "$keys" >"$keys.slipway" || [ $? -eq 1 ]
   cat "$keys.slipway" >"$keys"
   rm -f "$keys.slipway"
 fi
-rm -f ${keyPath}
+rm -f ${clusterKeyPath}
 fi`;
 }
 
 function withKeysFile(user: string): string {
   return `home=$(getent passwd ${quote(user)} | cut -d: -f6)
 keys=$home/.ssh/authorized_keys`;
+}
+
+/** Folder with the marks of take-overs. Cleaning a host keeps it, because the old installation still has the host's login. */
+const marksOf = (clusterUid: string): string => `/var/lib/slipway-take-overs/${clusterUid}`;
+
+export const readMarksScript = (clusterUid: string): string => `ls ${quote(marksOf(clusterUid))} 2>/dev/null`;
+
+export function writeMarkScript(clusterUid: string, mark: string): string {
+  return `install -D -m 0600 /dev/null ${quote(`${marksOf(clusterUid)}/${mark}`)}`;
 }

@@ -22,3 +22,9 @@ export function writingKey(config: string): number {
   const [first] = providersOf(readEncryptionRules(config) ?? new Map(), 'secrets');
   return Number(/^secretbox:v1:key-(\d+)$/.exec(first?.prefix ?? '')?.[1] ?? 0);
 }
+
+/** Returns the keys in a file of `renderEncryptionConfig`. */
+export function readSecretsKeys(config: string): SecretsKeys {
+  const found = config.matchAll(/name: ["']?key-(\d+)["']?\s+secret: ["']?([\w+/=]+)/g);
+  return Object.fromEntries([...found].map(([, number = '', key = '']) => [number, key]));
+}

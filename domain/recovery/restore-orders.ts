@@ -1,4 +1,5 @@
 import type { BackupOrder } from '../backup/backup-manifest.ts';
+import type { HostClaim } from '../hosts/host.ts';
 import { findSpec, isBastion, type PoolState } from '../hosts/order.ts';
 import type { Machine } from '../state/machine.ts';
 
@@ -24,8 +25,7 @@ export function decideRestoredOrder(
   if (!isListed) return fate('delete', 'it was deleted after the backup');
   if (isBastion(order)) return fate('keep', 'it is the bastion');
   if (claim?.made === undefined) return fate('clean', 'a Machine may have used it after the backup');
-  if (claim.made.role === 'worker') return fate('check', 'a rollout may have given it to another Machine');
-  return fate('clean', 'the recovery replaces all control-plane Machines');
+  return fate('check', 'a rollout may have given it to another Machine');
 }
 
 function fate(action: RestoredOrderAction, reason: string) {
@@ -50,8 +50,10 @@ export const nodeNameScript = `flags=/var/lib/kubelet/kubeadm-flags.env
 [ -e $flags ] || [ -e /etc/kubernetes/kubelet.conf ] || { echo node=; exit; }
 sed -n 's/.*--hostname-override=\\([^ "]*\\).*/node=\\1/p' $flags`;
 
-/** True if the output of `nodeNameScript` proves that the host no longer runs this Machine. */
-export function hasLostMachine(output: string, machine: string | undefined): boolean {
-  const node = /^node=(.*)$/m.exec(output)?.[1];
-  return node !== undefined && node !== machine;
+/**
+ * True if the Node name from `nodeNameScript` proves that the host no longer runs the Machine of its claim. An empty host keeps a control
+ * plane, because a recovery restores that at its address.
+ */
+export function hasLostMachine(node: string | undefined, claim: HostClaim | undefined): boolean {
+  return node !== undefined && node !== claim?.machine && (node !== '' || claim?.made?.role !== 'control-plane');
 }

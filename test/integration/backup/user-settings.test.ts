@@ -36,6 +36,7 @@ const collect = (standing: ClusterRecord['standing'], machines?: ClusterRecord['
     taken: { etcd: manifest.etcd, files: { bytes: 0, sha256: manifest.etcd.sha256 } },
     records: { load: async () => recordWith(standing, machines), listRevisions: async () => [] },
     secrets,
+    hosts: [],
     poolsOf: async () => [],
   });
 

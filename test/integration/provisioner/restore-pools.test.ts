@@ -4,7 +4,9 @@ import { secretsSchema } from '../../../activities/backup/backup-schemas.ts';
 import { collectPools } from '../../../activities/backup/collect-pools.ts';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
 import { untilCleanedUp } from '../../../activities/provisioner/order-hosts.ts';
-import { restorePools } from '../../../activities/provisioner/restore-pools.ts';
+import { createPoolTasks } from '../../../activities/provisioner/pool-tasks.ts';
+import { restorePools, hostsOfPools } from '../../../activities/provisioner/restore-pools.ts';
+import { restoreHosts } from '../../../activities/recovery/restore-hosts.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import { createInventory } from '../../../activities/hosts/inventory.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
@@ -118,9 +120,13 @@ async function openNew() {
   return {
     inventory,
     store,
+    records,
     run,
     start: () => void (worker = tendPool({ inventory, store, records, now: Date.now }, signal)),
-    restore: (backup: Backup, { through = store, carriers = [] }: { through?: Store; carriers?: readonly string[] } = {}) => {
+    restore: (
+      backup: Backup & { isRunning?: true },
+      { through = store, carriers = [] }: { through?: Store; carriers?: readonly string[] } = {},
+    ) => {
       const loadBalancer = { hosts: carriers, virtualRouterID: 9, ...(!carriers.includes('owned') && { virtualAddress: '192.0.2.9' }) };
       return restorePools({ inventory: createInventory({ store: through, box }), runner, store }, { ...backup, loadBalancer, signal });
     },
@@ -153,6 +159,7 @@ test('a recovery reuses the servers that still exist, removes those that are new
   await cloud.inventory.probes.save(probed);
   const backup = await cloud.backUp();
   await Promise.all([rm(`${cloud.folder}/machines/prod-gone`), cloud.addServer('prod-newer'), lent.reused.become({ node: 'another' })]);
+  await lent.plane.become({ node: 'a newer control plane' });
 
   next.start();
   await next.restore(backup, { carriers: ['prod-balancer', 'prod-replaced'] });
@@ -181,7 +188,7 @@ test('a recovery reuses the servers that still exist, removes those that are new
 });
 
 test.for([
-  ['cleans the control plane through the bastion, and keeps both', true],
+  ['cleans a reused host through the bastion, and keeps both', true],
   ['keeps the workers although the bastion was deleted after the backup', false],
 ] as const)('a recovery %s', async ([_what, isKept]) => {
   const [cloud, next, gate] = await Promise.all([openCloud(), openNew(), serverOfTest({ forwards: 'inner.invalid' })]);
@@ -199,6 +206,7 @@ test.for([
   await cloud.inventory.pools.ensureOrders('cloud', prod, [{ id: 'prod-gate', spec, phase: 'ready' }]);
   await (isKept ? cloud.addServer('prod-gate') : gate.close());
 
+  await plane.become({ node: 'another' });
   await next.restore(await cloud.backUp());
   expect(await next.orders()).toEqual([`prod-gate ${isKept ? 'ready' : 'leaving'}`, 'prod-plane ready', 'prod-worker ready']);
   expect([await plane.cleaned(), (await next.hosts())['prod-worker']]).toEqual([isKept ? 1 : 0, 'on-prod-worker']);
@@ -288,10 +296,12 @@ test('a recovery that fails at any write can be repeated, and one that has ended
     await next.restore(backup);
     expect([await next.orders(), await next.hosts()]).toEqual([
       ['prod-a ready', 'prod-b ready', 'prod-c leaving'],
-      { 'prod-a': 'free', 'prod-b': 'on-prod-b' },
+      { 'prod-a': 'on-prod-a', 'prod-b': 'on-prod-b' },
     ]);
   }
 
+  expect(await plane.cleaned()).toBe(0);
+  await plane.become({ node: 'another' });
   const [next, before] = [await openNew(), await plane.cleaned()];
   await Promise.all([next.restore(backup), next.restore(backup)]);
   await next.claim('new-plane', 'control-plane');
@@ -307,4 +317,28 @@ test('a backup holds a pool that the cluster names before its first order, and n
   expect(pools).toEqual([{ pool: pool(), installation: 'lost', orders: [] }]);
   expect(secretsSchema.parse(sampleSecrets)).not.toHaveProperty('pools');
   expect(secretsSchema.safeParse({ ...sampleSecrets, pools: [{ ...pools[0], pool: { ...pool(), name: 'a/b' } }] }).success).toBe(false);
+});
+
+test('an adoption takes only the servers of its Machines, and neither cleans nor deletes the others', async () => {
+  const [cloud, next] = await Promise.all([openCloud(), openNew()]);
+  const lent = [await cloud.addHost('prod-a', 'control-plane'), await cloud.addHost('prod-idle')];
+  const backup = await cloud.backUp();
+  await cloud.addServer('prod-newer');
+  await restoreHosts(next.inventory, { ...backup, hosts: hostsOfPools(backup.pools), loadBalancer: undefined });
+  await next.restore({ ...backup, isRunning: true });
+  expect([await next.orders(), await next.hosts()]).toEqual([['prod-a ready'], { 'prod-a': 'on-prod-a' }]);
+  expect(await Promise.all(lent.map(({ cleaned }) => cleaned()))).toEqual([0, 0]);
+});
+
+test('a pool deletes no server of a cluster that another installation has taken over', async () => {
+  const [cloud, next] = await Promise.all([openCloud(), openNew()]);
+  await Promise.all([cloud.addHost('prod-a', 'worker'), cloud.addServer('prod-newer')]);
+  await next.restore(await cloud.backUp());
+  const due = async (isTaken: boolean) => {
+    const pool = createPoolTasks({ ...next, now: Date.now, isTaken: async () => isTaken });
+    return (await pool.awaitDue({ pool: 'cloud', idleSince: {}, running: [] }, AbortSignal.timeout(20_000))).tasks.map(
+      ({ action }) => action,
+    );
+  };
+  expect([await due(false), await due(true)]).toEqual([['list', 'delete'], ['list']]);
 });

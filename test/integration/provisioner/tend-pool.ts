@@ -3,8 +3,11 @@ import { createPoolTasks } from '../../../activities/provisioner/pool-tasks.ts';
 import type { NamedTask } from '../../../domain/hosts/named-task.ts';
 
 /** Does for the pool "cloud" what its workflow does, without Temporal. test/workflow/fault-matrix/pools.test.ts runs the real one. */
-export async function tendPool(deps: Omit<Parameters<typeof createPoolTasks>[0], 'everyMs'>, signal: AbortSignal): Promise<void> {
-  const tasks = createPoolTasks({ ...deps, everyMs: 10 });
+export async function tendPool(
+  deps: Omit<Parameters<typeof createPoolTasks>[0], 'everyMs' | 'isTaken'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const tasks = createPoolTasks({ ...deps, isTaken: async () => false, everyMs: 10 });
   const running = new Map<NamedTask, Promise<unknown>>();
   let request = { pool: 'cloud', idleSince: {} };
   while (!signal.aborted) {

@@ -1,0 +1,107 @@
+import { readdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readInside } from '../../e2e/harness/docker.ts';
+import { kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
+import { loseInstallation } from '../../e2e/harness/lose-installation.ts';
+import { note } from '../../e2e/harness/note.ts';
+import { untilTrue } from '../../e2e/harness/until.ts';
+import { useInstallation } from '../../e2e/harness/use-installation.ts';
+import { getMachines } from '../../e2e/harness/views.ts';
+import { applyObjects, makeLocalVolume, untilPodRuns, template } from '../../e2e/harness/workload.ts';
+import { startTestHosts, type TestHosts } from './test-hosts.ts';
+
+const installed = useInstallation('adopt-backup');
+let lent: TestHosts;
+beforeAll(async () => void (lent = await startTestHosts({ count: 2, label: 'adopt-backup' })));
+afterAll(() => lent.remove());
+
+/** Returns a Pod on the Machine, and its claim of the Machine's local volume. */
+function readerOn(name: string): readonly object[] {
+  const metadata = { name, labels: { app: name } };
+  const claim = {
+    storageClassName: 'local',
+    volumeName: name,
+    accessModes: ['ReadWriteOnce'],
+    resources: { requests: { storage: '1Mi' } },
+  };
+  const { spec } = template(name, { volumeMounts: [{ name: 'data', mountPath: '/data' }] });
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: name } }];
+  return [
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: claim },
+    { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, volumes, tolerations: [{ operator: 'Exists' }] } },
+  ];
+}
+
+const containers = () => Promise.all(lent.hosts.map(({ name }) => readInside(name, 'crictl ps --quiet | sort; pgrep -x kubelet')));
+
+test('a new installation adopts a cluster without a free host, nothing restarts, and the old installation changes nothing', async () => {
+  const lost = installed();
+  const cluster = lost.clusterName('own');
+  const [keyFile, manifest] = [join(lost.home.root, 'owner-key'), join(lost.home.root, 'cluster.yaml')];
+  await writeFile(keyFile, lent.key.privateKey, { mode: 0o600 });
+  const add = (address = '') => ['host', 'add', address, '--user', lent.user, '--key-file', keyFile, '--trust-on-first-use'];
+  for (const { address } of lent.hosts) await lost.succeed(add(address));
+  const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count'];
+  // The worker is newer than the only backup.
+  for (const workers of ['0', '1']) {
+    await writeFile(manifest, await lost.succeed([...generate, workers]));
+    await lost.succeed(['apply', '-f', manifest, '--yes']);
+    if (workers === '0') await lost.succeed(['backup', 'create', cluster]);
+  }
+  const [kubectl, machines] = [await kubectlFor(lost, cluster), await getMachines(lost, cluster)];
+  const worker = machines.find(({ role }) => role === 'worker');
+  const hostAt = (address: string): string => lent.hosts.find((host) => host.address === address)?.name ?? '';
+  for (const { name, address } of machines)
+    await applyObjects(lost, kubectl, [await makeLocalVolume(name, hostAt(address)), ...readerOn(name)]);
+  for (const { name } of machines) await untilPodRuns(kubectl, name, name);
+  const { installation: next, key } = await loseInstallation(lost);
+  const before = await containers();
+
+  const advised = await next.run(['recover', `cluster/${cluster}`, '--key', key]);
+  expect(advised.stderr).toMatch(/answers\. .*\n +slipway adopt cluster/);
+  const adopt = ['adopt', `cluster/${cluster}`, '--key', key];
+  const first = next.start(adopt);
+  const hasHosts = async () =>
+    (await readdir(next.home.root, { recursive: true }).catch(() => [])).some((path) => path.endsWith('/host.json'));
+  await untilTrue('the first restored host', hasHosts, { everyMs: 10 });
+  await killProcess(requireProcess(next.home, 'worker'));
+  await next.up();
+  note((await first.ended).stderr);
+  expect((await next.run(adopt)).stderr).toContain(`Machine ${worker?.name}, which is not in the backup, cannot be managed`);
+  const added = await next.run(add(worker?.address));
+  note(added.stdout + added.stderr);
+  expect((added.stdout + added.stderr).replaceAll(/\s+/g, ' ')).toContain('slipway adopt cluster/NAME --key FILE');
+  const adopted = await next.run(adopt);
+  note(adopted.stdout + adopted.stderr);
+  expect(adopted.stderr).toContain('replicas 0 → 1');
+  await next.succeed(['plan', '-f', manifest]);
+  await next.succeed(['resume', 'cluster', cluster]);
+  await next.succeed(['backup', 'create', cluster]);
+
+  // The old installation has its own copy of the backups, so it learns of the take-over from the hosts.
+  await lost.up();
+  for (const command of [
+    ['describe', 'cluster', cluster],
+    ['scale', `md/${cluster}-md-0`, '--replicas', '0', '--yes', '--allow-data-loss', '--timeout', '20s'],
+    ['backup', 'create', cluster],
+  ]) {
+    const { stdout, stderr } = await lost.run(command);
+    note(stdout + stderr);
+    expect.soft(stdout + stderr).toContain('another installation');
+  }
+  await lost.succeed(['delete', 'cluster', cluster, '--yes']);
+  expect(JSON.parse(await lost.succeed(['host', 'list', '-o', 'json']))).toMatchObject({ items: [] });
+
+  expect(await containers()).toEqual(before);
+  expect(await getMachines(next, cluster)).toMatchObject(machines.map(({ name, address }) => ({ name, address, phase: 'Running' })));
+  expect(await kubectl('get', 'nodes')).not.toMatch(/NotReady|SchedulingDisabled/);
+  for (const { name, address } of machines) {
+    await untilPodRuns(kubectl, name, name);
+    // Reads through the Pod's own mounts, because its image has no shell.
+    expect(await readInside(hostAt(address), 'cat /proc/[0-9]*/root/data/rows')).toContain(name);
+  }
+  await next.succeed(['delete', 'cluster', cluster, '--yes']);
+  await next.succeed(['host', 'check']);
+});

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest';
+import { readSecretsKeys, renderEncryptionConfig } from '../../../../domain/kubeadm/encryption-config.ts';
+import { breakfixTaint } from '../../../../domain/node/breakfix-taint.ts';
+import { nodeMetadata } from '../../../../domain/node/node-labels.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
+import { decideRunningAdoption, stateOfRunningCluster, type RunningNode } from '../../../../domain/recovery/adopt-running.ts';
+import { startOperation } from '../../../../domain/state/accept-command.ts';
+import { wholeCluster } from '../rollout/support/rolling.ts';
+import { allocation, now } from '../support/clusters.ts';
+
+const backup = wholeCluster(1, 2);
+const nodesOf = (controlPlanes: number, workers: number): readonly RunningNode[] =>
+  wholeCluster(controlPlanes, workers).machines.map((machine) => {
+    const { name, version, uid, address, sshPort } = machine;
+    return { name, version, ...nodeMetadata(backup.desired, machine), taints: [], place: { uid, address, sshPort } };
+  });
+const decide = (nodes: readonly RunningNode[], more = {}) => decideRunningAdoption({ backup, nodes, leavesUnknown: false, ...more });
+
+test.for([
+  ['is unchanged', nodesOf(1, 2), 0],
+  ['has grown', nodesOf(3, 3), 5],
+  ['has shrunk', nodesOf(1, 1), 2],
+  ['was upgraded', nodesOf(1, 2).map((node) => ({ ...node, version: 'v1.37.99' })), 2],
+] as const)('the planner has nothing to do for an adopted cluster that %s since its backup', ([_what, nodes, count]) => {
+  const { reasons: changes, ...adoption } = decide(nodes);
+  expect(changes).toHaveLength(count);
+  const caller = { actor: 'ada', now };
+  const { paused, ...state } = stateOfRunningCluster({ ...backup, ...adoption, allocation, found: [], changes }, caller);
+  expect(paused).toBeDefined();
+  expect(state.machines).toHaveLength(nodes.length);
+  expect(planSteps(startOperation(state, { verb: 'apply', onFailure: 'block', ...caller }))).toMatchObject({ action: 'finished' });
+});
+
+test('only workers can be left unknown', () => {
+  const unknown = (nodes: readonly RunningNode[]) =>
+    nodes.map(({ place: _place, ...node }) => nodesOf(1, 2).find(({ name }) => name === node.name) ?? node);
+  expect(decide(unknown(nodesOf(1, 3))).action).toBe('refuse');
+  expect(decide(unknown(nodesOf(1, 3)), { leavesUnknown: true })).toMatchObject({ action: 'adopt', desired: backup.desired });
+  expect(decide(unknown(nodesOf(3, 2)), { leavesUnknown: true }).action).toBe('refuse');
+});
+
+test('a Machine in breakfix stays there', () => {
+  const nodes = nodesOf(1, 3).map((node, index) => (index === 3 ? { ...node, taints: [breakfixTaint] } : node));
+  expect(decide(nodes)).toMatchObject({ keptAside: [{ name: nodes[3]?.name }], desired: backup.desired });
+});
+
+test("the API servers' keys for Secrets replace the backup's", () => {
+  const keys = { 1: `${'a/'.repeat(21)}A=`, 2: `+${'9'.repeat(42)}=` };
+  expect(readSecretsKeys(renderEncryptionConfig(keys, 2))).toEqual(keys);
+  expect(decide(nodesOf(1, 2), { secretsKey: 2 }).desired.controlPlane).toMatchObject({
+    secretsKey: 2,
+    safeguards: { secretsEncryption: true },
+  });
+});
