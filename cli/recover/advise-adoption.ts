@@ -8,7 +8,7 @@ import { writeStory } from '../terminal.ts';
 /** Points to `adopt` if the API of a cluster that this installation does not manage still answers, or if that check fails. */
 export async function adviseAdoption(session: TemporalSession, { id, cluster: { name } }: CheckedBackup): Promise<void> {
   const input = { name, from: name, id };
-  const source = await runWorkflow(session, { type: 'recoverOntoNew', idPrefix: `${clusterWorkflowId(name)}/check-source`, input }).catch(
+  const source = await runWorkflow(session, { type: 'checkSource', idPrefix: `${clusterWorkflowId(name)}/check-source`, input }).catch(
     onlyFor(CliError, () => undefined),
   );
   if (source?.answers === false) return;
