@@ -4,7 +4,7 @@ import type { Host } from '../../domain/hosts/host.ts';
 import { readSecretsKeys, writingKey } from '../../domain/kubeadm/encryption-config.ts';
 import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { findEncryptionFile } from '../../domain/kubeadm/storage-arguments.ts';
-import { decideRunningAdoption, roleOf, type RunningAdoption, type RunningNode } from '../../domain/recovery/adopt-running.ts';
+import { decideRunningAdoption, roleOf, type RunningAdoption, type RunningNode } from '../../domain/adopt/adopt-running.ts';
 import type { LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { askFirstServing } from '../etcd/ask-serving.ts';
 import { placeOn } from '../hosts/addresses.ts';

@@ -76,8 +76,9 @@ export async function claimHost(inventory: Inventory, name: string, cluster: Clu
   const claimant = { cluster, ...defined({ machine: machine?.name }) };
   const { claim } = await inventory.find(name);
   if (claim?.cluster.uid === cluster.uid && claim.machine !== machine?.name) await setAside(inventory, name, cluster, machine?.name);
-  if (!(await inventory.claim(name, claimant)))
+  if (!(await inventory.claim(name, claimant))) {
     throw new HostInUseError(name, (await inventory.find(name)).claim ?? { ...claimant, at: 0 });
+  }
   if (machine !== undefined) {
     const { uid, role, owner, version, failureDomain } = machine;
     await inventory.noteMade(name, claimant, { uid, role, owner, version, ...defined({ failureDomain }) });

@@ -2,7 +2,7 @@ import { log } from '@temporalio/activity';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { mapSecrets } from '../../api/secrets/map-secrets.ts';
-import type { RunningCluster } from '../../domain/recovery/adopt-running.ts';
+import type { RunningCluster } from '../../domain/adopt/adopt-running.ts';
 import { keepTemplates } from '../../domain/recovery/keep-templates.ts';
 import { sshReach } from '../../domain/network/reach.ts';
 import { versionsAhead, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
@@ -113,8 +113,9 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
       const signal = cancellationSignal();
       const { name, leavesUnknown } = request;
       const existing = await findRecord(request);
-      if (await deps.isManaged(name))
+      if (await deps.isManaged(name)) {
         throw new AdmissionRefusedError(`Slipway already manages cluster ${name}: slipway describe cluster ${name}`);
+      }
       if (existing !== undefined && existing.fromBackup === undefined) {
         throw new AdmissionRefusedError(`the store still has cluster ${name}, so it needs no backup: slipway adopt cluster/${name}`);
       }

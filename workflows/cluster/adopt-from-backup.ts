@@ -1,7 +1,7 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { createRecoveryRequestActivities } from '../../activities/recovery/recovery-request-activities.ts';
 import type { createSeedActivities } from '../../activities/recovery/seed-activities.ts';
-import { stateOfRunningCluster } from '../../domain/recovery/adopt-running.ts';
+import { stateOfRunningCluster } from '../../domain/adopt/adopt-running.ts';
 import { transfer } from '../contracts/activity-options.ts';
 import type { AdoptInput } from '../contracts/request-contracts.ts';
 import { startCluster } from './start-cluster.ts';

@@ -1,4 +1,4 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readInside } from '../../e2e/harness/docker.ts';
@@ -44,7 +44,6 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   const add = (address = '') => ['host', 'add', address, '--user', lent.user, '--key-file', keyFile, '--trust-on-first-use'];
   for (const { address } of lent.hosts) await lost.succeed(add(address));
   const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count'];
-  // The worker is newer than the only backup.
   for (const workers of ['0', '1']) {
     await writeFile(manifest, await lost.succeed([...generate, workers]));
     await lost.succeed(['apply', '-f', manifest, '--yes']);
@@ -53,10 +52,15 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   const [kubectl, machines] = [await kubectlFor(lost, cluster), await getMachines(lost, cluster)];
   const worker = machines.find(({ role }) => role === 'worker');
   const hostAt = (address: string): string => lent.hosts.find((host) => host.address === address)?.name ?? '';
-  for (const { name, address } of machines)
+  for (const { name, address } of machines) {
     await applyObjects(lost, kubectl, [await makeLocalVolume(name, hostAt(address)), ...readerOn(name)]);
+  }
   for (const { name } of machines) await untilPodRuns(kubectl, name, name);
   const { installation: next, key } = await loseInstallation(lost);
+  // Keeps only the first backup, which lacks the worker. The schedule may have made others.
+  const backups = join(next.home.root, 'backups');
+  const files = (await readdir(backups, { recursive: true })).filter((path) => path.endsWith('.slipway-backup'));
+  for (const path of files.toSorted().slice(1)) await rm(join(backups, path));
   const before = await containers();
 
   const advised = await next.run(['recover', `cluster/${cluster}`, '--key', key]);
@@ -72,7 +76,7 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   expect((await next.run(adopt)).stderr).toContain(`Machine ${worker?.name}, which is not in the backup, cannot be managed`);
   const added = await next.run(add(worker?.address));
   note(added.stdout + added.stderr);
-  expect((added.stdout + added.stderr).replaceAll(/\s+/g, ' ')).toContain('slipway adopt cluster/NAME --key FILE');
+  expect.soft((added.stdout + added.stderr).replaceAll(/\s+/g, ' ')).toContain('slipway adopt cluster/NAME --key FILE');
   const adopted = await next.run(adopt);
   note(adopted.stdout + adopted.stderr);
   expect(adopted.stderr).toContain('replicas 0 → 1');
@@ -94,7 +98,7 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   await lost.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(JSON.parse(await lost.succeed(['host', 'list', '-o', 'json']))).toMatchObject({ items: [] });
 
-  expect(await containers()).toEqual(before);
+  expect.soft(await containers()).toEqual(before);
   expect(await getMachines(next, cluster)).toMatchObject(machines.map(({ name, address }) => ({ name, address, phase: 'Running' })));
   expect(await kubectl('get', 'nodes')).not.toMatch(/NotReady|SchedulingDisabled/);
   for (const { name, address } of machines) {

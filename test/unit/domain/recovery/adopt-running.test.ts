@@ -3,7 +3,7 @@ import { readSecretsKeys, renderEncryptionConfig } from '../../../../domain/kube
 import { breakfixTaint } from '../../../../domain/node/breakfix-taint.ts';
 import { nodeMetadata } from '../../../../domain/node/node-labels.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
-import { decideRunningAdoption, stateOfRunningCluster, type RunningNode } from '../../../../domain/recovery/adopt-running.ts';
+import { decideRunningAdoption, stateOfRunningCluster, type RunningNode } from '../../../../domain/adopt/adopt-running.ts';
 import { startOperation } from '../../../../domain/state/accept-command.ts';
 import { wholeCluster } from '../rollout/support/rolling.ts';
 import { allocation, now } from '../support/clusters.ts';

@@ -11,7 +11,7 @@ import { controlPlanesOf, type Machine } from '../state/machine.ts';
 import { findOwner, kindOf, mapOwners } from '../state/owner.ts';
 import { newestVersion, oldestVersion } from '../version/oldest-version.ts';
 import { withoutReturn } from '../steps/take-back.ts';
-import { stateOfLostCluster, type LostCluster } from './lost-cluster.ts';
+import { stateOfLostCluster, type LostCluster } from '../recovery/lost-cluster.ts';
 
 /** A Node of the running cluster. `place` is where Slipway can log in to it; undefined if it knows no such host or has no key. */
 export type RunningNode = NamedNode & {
@@ -80,8 +80,9 @@ function machineOf(
   { desired, createdAt }: { readonly desired: DesiredCluster; readonly createdAt: number },
 ): Machine | string {
   const { name, version, place } = node;
-  if (place === undefined)
+  if (place === undefined) {
     return known?.ssh === undefined ? 'Slipway has no login for it' : `the inventory lacks its host ${known.ssh.host}`;
+  }
   const role = known?.role ?? roleOf(node);
   const owner = known?.owner ?? (role === 'worker' ? (node.annotations['cluster.x-k8s.io/owner-name'] ?? '') : desired.controlPlane.name);
   const infrastructure = findOwner(desired, { role, owner })?.infrastructure;
