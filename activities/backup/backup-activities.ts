@@ -9,6 +9,7 @@ import type { Machine } from '../../domain/state/machine.ts';
 import { backupKeyOf, toListed } from './backup-catalog.ts';
 import type { BackupSource } from './backup-request-activities.ts';
 import { collectContents } from './collect-contents.ts';
+import { collectHosts } from './collect-hosts.ts';
 import { collectPools } from './collect-pools.ts';
 import { NoSnapshotMemberError } from './errors.ts';
 import { inspectMembers } from './inspect-members.ts';
@@ -47,6 +48,7 @@ export function createBackupActivities(deps: Services & { readonly inventory: In
     const contents = await collectContents({
       records,
       secrets,
+      hosts: await collectHosts(deps.inventory, task.cluster),
       poolsOf: (record) => collectPools(deps, record),
       uid: task.cluster.uid,
       id,

@@ -22,6 +22,7 @@ import { formatAge } from '../render/age.ts';
 import { renderPlanNotes, warning } from '../render/plan.ts';
 import { colorsFor, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { adviseAdoption } from './advise-adoption.ts';
 import { backUpPresent, backUpSurvivor } from './present-backup.ts';
 
 export type RecoverFlags = FollowFlags &
@@ -86,6 +87,7 @@ async function begin(session: TemporalSession, { name, state, key }: Wanted, fla
   const managed = state && { state, survey: await survey(session, state, backup) };
   const changes = managed === undefined ? lossesOfLost(backup) : decide(managed.state, { backup, survey: managed.survey });
   tellOfBackup(backup, changes, flags);
+  if (state === undefined) await adviseAdoption(session, backup);
   const question = `Recover cluster ${name} from backup ${backup.id}?`;
   if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
   if (target !== undefined) await backUpPresent(session, target, { survivor, restoring: backup.id });

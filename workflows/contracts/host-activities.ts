@@ -45,8 +45,8 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createSecretsKeyActivities> &
   ReturnType<typeof createUpgradeActivities> &
   ReturnType<typeof createRecoveryActivities> &
-  ReturnType<typeof createReuseActivities>;
-ReturnType<typeof createWebhookActivities> & ReturnType<typeof createRecoveryActivities>;
+  ReturnType<typeof createReuseActivities> &
+  ReturnType<typeof createWebhookActivities>;
 
 /**
  * Text that Temporal's timeline shows for an activity. `activityId` is set if the workflow has to recognize the
