@@ -5,7 +5,6 @@ import { sshReach } from '../../domain/network/reach.ts';
 import type { RecoverySurvey } from '../../domain/recovery/decide-recovery.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
-import type { HeldData } from '../../domain/state/observation.ts';
 import { OwnersEndpointError } from '../hosts/errors.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { dataPatienceMs, readData } from '../kubernetes/read-data.ts';
@@ -51,13 +50,13 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
     }
   };
 
-  const readHeldData = async (scope: ClusterScope): Promise<readonly HeldData[] | undefined> => {
+  const askApi = async (scope: ClusterScope): Promise<Pick<RecoverySurvey, 'data' | 'kubelets'>> => {
     const access = apiAccess(scope);
     const nodes = await createObserver({ now, patienceMs: apiPatienceMs })((signal) => workload.listNodes(access, signal));
-    const data = nodes.known
-      ? await createObserver({ now, patienceMs: dataPatienceMs })((signal) => readData(workload, access, signal))
-      : nodes;
-    return data.known ? data.value : undefined;
+    if (!nodes.known) return {};
+    const data = await createObserver({ now, patienceMs: dataPatienceMs })((signal) => readData(workload, access, signal));
+    const kubelets = Object.fromEntries(nodes.value.map(({ name, kubeletVersion }) => [name, kubeletVersion]));
+    return { kubelets, ...(data.known && { data: data.value }) };
   };
 
   return {
@@ -73,16 +72,17 @@ export function createSurveyActivities({ provider, bootstrapper, workload, now }
       ]);
       const running = found.filter(({ state, unknown }) => state === 'running' && unknown === undefined);
       const controlPlanes = controlPlanesOf(running);
-      const [otherKeys, data] = await Promise.all([
+      const [otherKeys, inApi] = await Promise.all([
         Promise.all(controlPlanes.map(async (each) => ((await hasOtherKey(cluster, each)) ? each.machine : []))),
-        controlPlanes.length < quorum ? undefined : readHeldData(request),
+        controlPlanes.length < quorum ? {} : askApi(request),
       ]);
       return {
         answering: running.map((each) => ({ name: each.machine, ...sshReach(each) })),
         withOtherKey: otherKeys.flat(),
         freeHosts,
         ...endpoint,
-        ...defined({ data, lacksSoftware: software.known ? undefined : software.reason }),
+        ...inApi,
+        ...defined({ lacksSoftware: software.known ? undefined : software.reason }),
       };
     },
   };

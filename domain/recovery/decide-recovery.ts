@@ -7,7 +7,7 @@ import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { FreeHosts } from '../rollout/upgrade-way.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { claimsOf, dataOn, describeClaims } from '../state/machine-data.ts';
-import { type Machine, controlPlanesOf, isStaying, isUntouched } from '../state/machine.ts';
+import { type Machine, controlPlanesOf, isStaying, isUntouched, hasJoined } from '../state/machine.ts';
 import type { HeldData } from '../state/observation.ts';
 import { describeOwner, findDesired, findOwner, machinesOf, ownerOf, ownerOfControlPlane, ownersIn } from '../state/owner.ts';
 import { type Recovery, isReused } from '../state/recovery.ts';
@@ -23,6 +23,8 @@ export type RecoverySurvey = {
   readonly freeHosts: FreeHosts;
   /** The data on the Machines. Undefined: the API does not answer. */
   readonly data?: readonly HeldData[];
+  /** Version of each kubelet, if the API answers. The records of a lost installation may be older than an upgrade. */
+  readonly kubelets?: Readonly<Record<string, string>>;
   /** Why no Machine could get the backup's Kubernetes version. */
   readonly lacksSoftware?: string;
   /** Why the cluster's load balancer cannot be made to work. */
@@ -56,7 +58,11 @@ type Situation = {
 /** Decides which Machines a recovery reuses and which it drops, or that it could not finish. The reasons are for the user to confirm. */
 export function decideRecovery(state: ClusterState, backup: Restorable, survey: RecoverySurvey): RecoveryDecision {
   const situation = { state, backup, survey, desired: atVersions(backup.desired, backup.kubernetesVersion) };
-  const byOwner = Map.groupBy(state.machines, (machine) => describeOwner(ownerOf(machine)));
+  const machines = state.machines.map((machine) => {
+    const running = survey.kubelets?.[machine.name];
+    return running !== undefined && isOlder(machine.version, running) ? { ...machine, version: running } : machine;
+  });
+  const byOwner = Map.groupBy(machines, (machine) => describeOwner(ownerOf(machine)));
   const sorted = [...byOwner.values()].map((own) => sortMachines(situation, own));
   const [reused, dropped] = [sorted.flatMap((each) => each.reused), sorted.flatMap((each) => each.dropped)];
   const layout = { reused, dropped, fewerReplicas: countShortages(situation, { reused, dropped }) };
@@ -96,7 +102,7 @@ function needsReset({ state, backup, desired }: Situation, machine: Machine): bo
   if (machine.role === 'control-plane') return true;
   // A recovery that was cancelled has left its reused Machines in an early phase.
   if (isReused(state, machine.name) && machine.phase !== 'Running') return true;
-  if (isUntouched(machine)) return false;
+  if (isUntouched(machine) && isStaying(machine)) return false;
   const { version } = findOwner(desired, machine) ?? desired.controlPlane;
   return isNewNode(backup, machine) || isOlder(version, (machine.upgrading ?? machine).version) || isBehindBackup(backup, machine);
 }
@@ -109,12 +115,17 @@ function isBehindBackup({ nodes }: Restorable, { name, version }: Machine): bool
 function whyUnusable({ state, desired, survey }: Situation, machine: Machine): string | undefined {
   if (survey.withOtherKey.includes(machine.name)) return 'its host shows another host key';
   if (!survey.answering.some(({ name }) => name === machine.name)) return 'it does not answer';
-  if (machine.role === 'worker' && !isStaying(machine) && machine.deletion?.at !== state.recovery?.acceptedAt)
-    return 'its removal was requested';
+  // A control plane that was being removed may be the last one, and a cancelled recovery's verdict is made anew.
+  const mayReturn = machine.role === 'control-plane' ? !isUntouched(machine) : isDroppedBefore(state, machine);
+  if (!isStaying(machine) && !mayReturn) return machine.deletion?.reason ?? 'its removal had begun';
   const wanted = findOwner(desired, machine);
   if (wanted === undefined || abilitiesOf(machine.infrastructure).upgradesInPlace === true) return undefined;
   const isSame = machine.version === wanted.version && canonicalHash(machine.infrastructure) === canonicalHash(wanted.infrastructure);
   return isSame ? undefined : 'it has another image than the backup asks for';
+}
+
+function isDroppedBefore({ recovery }: ClusterState, machine: Machine): boolean {
+  return recovery !== undefined && machine.deletion?.at === recovery.acceptedAt && hasJoined(machine);
 }
 
 /** Returns how many Machines each owner can have that has too few hosts. Owners that ask for the same hosts share the free ones. */

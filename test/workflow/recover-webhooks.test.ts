@@ -9,7 +9,8 @@ const { ask, startSimulation, send, until } = useClusters();
 test("a recovery waits for a webhook's Pod, and a cancel puts the webhook back unchanged", async () => {
   const name = 'sim-hooked';
   await using world = await startSimulation(50);
-  const { uid } = (await world.create(simulatedDesired(name, 1, 0))).identity;
+  const created = await world.create(simulatedDesired(name, 1, 0));
+  const { uid } = created.identity;
   await applyClosedWebhook(world.client, uid);
   await applyObjects(world, uid, {
     apiVersion: 'v1',
@@ -18,7 +19,8 @@ test("a recovery waits for a webhook's Pod, and a cancel puts the webhook back u
     spec: { selector: { app: 'engine' } },
   });
   await ask(workflowTypes.backup, { cluster: name, origin: 'manual', actor: 'tester' });
-  const { operationId } = await send(name, 'recover', { backup: await ask('checkBackup', { cluster: name, uid }) });
+  const backup = await ask('checkBackup', { cluster: name, uid });
+  const { operationId } = await send(name, 'recover', { backup, survey: await ask('surveyRecovery', { ...created, backup }) });
   await until(name, ({ steps }) => steps.some(({ kind }) => kind === 'PutWebhooksBack'));
   const [closed, ...others] = closedWebhook.webhooks;
   const matchConditions = [{ name: 'slipway.dev/recovery', expression: expect.stringContaining('"engine"') }];

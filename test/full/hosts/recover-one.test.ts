@@ -12,6 +12,7 @@ import { type TestHosts, startTestHosts } from './test-hosts.ts';
 const installed = useInstallation('recover-one');
 let lent: TestHosts;
 let house: FullHouse;
+let wayBack = '';
 let nodes: readonly string[];
 beforeAll(async () => {
   lent = await startTestHosts({ count: 2, label: 'recover-one' });
@@ -24,7 +25,8 @@ test('a backup is restored in place, and no Pod restarts', async () => {
   const processes = await house.untilVolumesRead();
   await installed().succeed(['backup', 'create', house.cluster]);
   await writeTooLate(house.kubectl);
-  await house.recover(['resetForReuse']);
+  const said = await house.recover(['resetForReuse']);
+  [, wayBack = ''] = /to take this recovery back: .* --backup (\S+)/.exec(said) ?? [];
   await expectSentinels(house.kubectl);
   expect(await house.nodes()).toEqual(nodes);
   expect(await house.untilVolumesRead()).toEqual(processes);
@@ -55,4 +57,9 @@ test('a control plane whose disk is new is recovered at its address, once its ne
   await expectSentinels(house.kubectl);
   await untilTrue('the same Nodes to be Ready', async () => (await house.nodes()).join() === nodes.join());
   await house.untilVolumesRead(house.holders.slice(1));
+});
+
+test('the first recovery is taken back by the command that it has printed', async () => {
+  await house.recover([], '--backup', wayBack);
+  expect(await house.kubectl('get', 'configmap', 'too-late', '-o', 'name')).toContain('too-late');
 });

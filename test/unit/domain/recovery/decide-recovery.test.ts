@@ -111,6 +111,16 @@ describe('workers in a recovery', () => {
     ]);
   });
 
+  test('a new installation finds an upgrade and a volume that are newer than its backup', () => {
+    const unknown = machine('w-3', 'Provisioned', { ...onHosts, deletion: { actor: 'ada', at: now, reason: 'it is not in the backup' } });
+    const state = { ...hosts, machines: [...hosts.machines, unknown] };
+    const survey = surveyOf(state.machines, { ...holding('w-3'), kubelets: { 'w-1': 'v1.35.0' } });
+    expect(decideRecovery(state, backup({ desired: hosts.desired, nodes: nodesOf(hosts.machines) }), survey).reasons.slice(1)).toEqual([
+      expect.stringMatching(/^w-1 goes from v1.35.0 to v1.34.4/),
+      expect.stringMatching(/^w-3 is kept in breakfix/),
+    ]);
+  });
+
   test('of those that are newer than the backup, the one with data takes the free place', () => {
     const restorable = backup({ desired: desired(1, 1), nodes: { 'cp-1': current, 'w-0': current } });
     expect(decideRecovery(docker, restorable, surveyOf(docker.machines, holding('w-2'))).reasons.slice(1)).toEqual([
