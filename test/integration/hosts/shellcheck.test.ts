@@ -79,6 +79,7 @@ const inGoldenFiles = [
   'renderDurableScript',
   'resetScript',
   'restoreDataScript',
+  'setWebhooksAsideScript',
 ];
 
 /** Findings that are meant: a loop over a rendered list of one word, and `mkdir -p -m` for only the last folder. */
