@@ -81,7 +81,8 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       const { name, from, loadBalancerHosts, ...check } = request;
       const cluster = from ?? (await catalog.ownerOf(check.id ?? '', cancellationSignal()));
       const read = await readWholeBackup(deps, { ...check, cluster });
-      const { endpoint, allocation, kubernetesVersion, desired, cluster: source } = read.manifest;
+      const { endpoint, allocation, kubernetesVersion, cluster: source } = read.manifest;
+      const desired = specificationToRestore(read);
       await checkImages(provider, atVersions(desired, kubernetesVersion));
       const taken = await whyTaken(name);
       const { lackingHosts, poolWithEndpoint } = await checkInventory(deps.inventory, read, loadBalancerHosts);
@@ -114,7 +115,7 @@ export function createRecoverOntoActivities(deps: Services & SeedDeps & { readon
       await deps.seeds.begin({ uid, name, attempt: currentWorkflow() });
       const { pki, delivered, secretsKeys = {} } = read.secrets;
       const { desired: moved, interned } = withEndpoint(
-        { desired: read.manifest.desired, interned: read.secrets.interned },
+        { desired: specificationToRestore(read), interned: read.secrets.interned },
         request.endpoint,
       );
       // The new cluster needs the old encryption keys to read the snapshot's Secrets, but derives later keys from its own random seed.
