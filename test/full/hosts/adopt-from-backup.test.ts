@@ -107,5 +107,5 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
     expect(await readInside(hostAt(address), 'cat /proc/[0-9]*/root/data/rows')).toContain(name);
   }
   await next.succeed(['delete', 'cluster', cluster, '--yes']);
-  await next.succeed(['host', 'check']);
+  await next.succeed(['host', 'check', '--all']);
 });
