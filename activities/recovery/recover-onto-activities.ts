@@ -10,7 +10,7 @@ import type { ClusterPlacement } from '../../domain/state/identity.ts';
 import { pendingRecovery, type RecoveryKeys } from '../../domain/state/recovery.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
 import { renameCluster } from '../../domain/recovery/rename-cluster.ts';
-import type { ReadBackup } from '../backup/read-backup.ts';
+import { type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import type { Inventory } from '../hosts/inventory.ts';
 import { findAnnounced, withEndpoint } from './new-endpoint.ts';
 import { checkedBackup, readWholeBackup, type BackupCheck } from './recovery-request-activities.ts';

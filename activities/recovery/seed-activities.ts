@@ -10,7 +10,7 @@ import { userSettingsOf } from '../../domain/state/standing.ts';
 import { adoptRunning } from '../adopt/adopt-running.ts';
 import type { Fence } from '../adopt/fence.ts';
 import { BackupDamagedError } from '../backup/errors.ts';
-import { readBackup, type ReadBackup } from '../backup/read-backup.ts';
+import { readBackup, type ReadBackup, specificationToRestore } from '../backup/read-backup.ts';
 import { AdmissionRefusedError } from '../requests/request-errors.ts';
 import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import { restorePools, type RestoreDeps, hostsOfPools } from '../provisioner/restore-pools.ts';
@@ -77,7 +77,13 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
     const { pools = [], hosts = [] } = read.secrets;
     reportProgress({ phase: "looking for the cluster's machines" });
     const saved = { cluster: identity, pools, hosts, machines, loadBalancer: allocation.loadBalancer, signal };
-    return { lost, saved, backupAt: read.manifest.createdAt, isTakeOver: record.fromBackup === true };
+    return {
+      lost,
+      toRestore: refer(specificationToRestore(read)),
+      saved,
+      backupAt: read.manifest.createdAt,
+      isTakeOver: record.fromBackup === true,
+    };
   };
 
   /** Returns the cluster's machines that exist, and reserves their addresses and ports. */
@@ -99,13 +105,13 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
      */
     async seedCluster(request: SeedRequest): Promise<LostCluster> {
       const signal = cancellationSignal();
-      const { lost, saved, isTakeOver } = await seed(request, signal);
+      const { lost, toRestore, saved, isTakeOver } = await seed(request, signal);
       if (isTakeOver) await restoreHosts(inventory, saved);
       await restorePools(deps, saved);
       if (isTakeOver) await setAsideChanged(deps, lost.identity, signal);
       const found = await findMachines(lost, signal);
       if (isTakeOver) for (const warning of await takeOver(lost, signal)) log.warn(warning, { cluster: request.name });
-      return { ...lost, found };
+      return { ...lost, desired: toRestore, found };
     },
 
     /** Prepares the store for the adoption of a lost cluster that still runs. @throws as seedCluster, and AdmissionRefusedError */
