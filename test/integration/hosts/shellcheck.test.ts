@@ -12,7 +12,7 @@ import { pullScript } from '../../../domain/hosts/try-pull.ts';
 import { cleanScript } from '../../../domain/hosts/clean-script.ts';
 import { setUpDisksScript } from '../../../domain/hosts/disk-scripts.ts';
 import { installScript, unpackScript } from '../../../domain/hosts/install-script.ts';
-import { admitClusterScript, removeClusterKeyScript } from '../../../domain/hosts/machine-scripts.ts';
+import { admitClusterScript, removeClusterKeyScript, readMarksScript, writeMarkScript } from '../../../domain/hosts/machine-scripts.ts';
 import { moveNodeScript } from '../../../domain/hosts/move-node-script.ts';
 import { setUpNtpScript } from '../../../domain/hosts/ntp-scripts.ts';
 import { tcp, udp } from '../../../domain/hosts/reach-between.ts';
@@ -36,6 +36,8 @@ const [cluster, controlPlane] = [desired(), machine('cp-1')];
 
 /** Examples of the scripts that take arguments, by the name of their function. */
 const rendered = {
+  readMarksScript: readMarksScript('uid'),
+  writeMarkScript: writeMarkScript('uid', 'mark'),
   admitClusterScript: admitClusterScript({ user, authorizedKey: 'ssh-ed25519 AAAA' }),
   awaitListenersScript: awaitListenersScript(site),
   balancerStatusScript: balancer.balancerStatusScript(address),
