@@ -124,7 +124,9 @@ function stepEntryId({ operation, id, generation }: Step): string {
  */
 export function forgetJournaled(state: ClusterState, isJournaled: (id: string) => boolean): ClusterState {
   // The CLI has yet to show the steps of an operation that has just left the rest of its work to the newest one.
-  const justEnded = state.operations.filter(({ phase, endedAt }) => phase === 'Succeeded' && endedAt === state.operations.at(-1)?.startedAt);
+  const justEnded = state.operations.filter(
+    ({ phase, endedAt }) => phase === 'Succeeded' && endedAt === state.operations.at(-1)?.startedAt,
+  );
   const kept = new Set([...plannedOperations(state), ...justEnded, ...state.operations.slice(-1)].map(({ id }) => id));
   const steps = state.steps.filter((step) => step.state === 'Running' || kept.has(step.operation) || !isJournaled(stepEntryId(step)));
   return forgetSavedRequests(steps.length === state.steps.length ? state : { ...state, steps }, isJournaled);

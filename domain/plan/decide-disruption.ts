@@ -39,8 +39,9 @@ export type DisruptionFacts = {
 export function decideDisruption(state: ClusterState, step: PlannedStep, seen: DisruptionFacts): Disruption {
   const { machine, facts } = seen;
   const isRemoval = destroys(step, 'Machine');
-  if (isRemoval && isUntouched(machine) && !isReused(state, machine.name))
+  if (isRemoval && isUntouched(machine) && !isReused(state, machine.name)) {
     return (isMade(machine) ? forHooks(state, machine) : undefined) ?? go(step);
+  }
   if (facts === undefined) return { action: 'observe', reasons: ["the cluster's volumes and checks must be read first"] };
   if (!isRemoval) return forChecks(state, seen) ?? go(step);
   const data = decideData(state, { ...seen, facts });

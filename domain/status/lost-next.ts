@@ -88,6 +88,10 @@ function nextWithoutBackup({ state, infrastructure }: Seen): string {
     return `${startCommand} ${stopped.join(' ')}   (there is no backup: the cluster restarts with the data on its machines)`;
   }
   const running = controlPlanes.find((machine) => stateOf(machine) === undefined);
+  if (running !== undefined && controlPlanes.every((machine) => stateOf(machine) === undefined)) {
+    const last = `if they cannot reach each other again, slipway recover cluster/${identity.name} restores the newest data among them`;
+    return `slipway describe machine ${running.name}   (no control plane is known to be down; ${last})`;
+  }
   if (running !== undefined) {
     return `slipway recover cluster/${identity.name}   (there is no backup: it restores the data of ${running.name}; use it if the others cannot be started again)`;
   }

@@ -9,7 +9,7 @@ import type { Kubectl } from './kubectl.ts';
 import { until } from './until.ts';
 
 /** Every Machine's image contains this image, so that nothing is pulled. */
-export const template = (app: string, container: object) => ({
+const template = (app: string, container: object) => ({
   metadata: { labels: { app } },
   spec: {
     terminationGracePeriodSeconds: 1,

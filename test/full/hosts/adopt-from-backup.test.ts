@@ -9,30 +9,13 @@ import { note } from '../../e2e/harness/note.ts';
 import { untilTrue } from '../../e2e/harness/until.ts';
 import { useInstallation } from '../../e2e/harness/use-installation.ts';
 import { getMachines } from '../../e2e/harness/views.ts';
-import { applyObjects, makeLocalVolume, untilPodRuns, template } from '../../e2e/harness/workload.ts';
+import { applyObjects, makeLocalVolume, untilPodRuns, readerOf } from '../../e2e/harness/workload.ts';
 import { startTestHosts, type TestHosts } from './test-hosts.ts';
 
 const installed = useInstallation('adopt-backup');
 let lent: TestHosts;
 beforeAll(async () => void (lent = await startTestHosts({ count: 2, label: 'adopt-backup' })));
 afterAll(() => lent.remove());
-
-/** Returns a Pod on the Machine, and its claim of the Machine's local volume. */
-function readerOn(name: string): readonly object[] {
-  const metadata = { name, labels: { app: name } };
-  const claim = {
-    storageClassName: 'local',
-    volumeName: name,
-    accessModes: ['ReadWriteOnce'],
-    resources: { requests: { storage: '1Mi' } },
-  };
-  const { spec } = template(name, { volumeMounts: [{ name: 'data', mountPath: '/data' }] });
-  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: name } }];
-  return [
-    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec: claim },
-    { apiVersion: 'v1', kind: 'Pod', metadata, spec: { ...spec, volumes, tolerations: [{ operator: 'Exists' }] } },
-  ];
-}
 
 const containers = () => Promise.all(lent.hosts.map(({ name }) => readInside(name, 'crictl ps --quiet | sort; pgrep -x kubelet')));
 
@@ -53,7 +36,7 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   const worker = machines.find(({ role }) => role === 'worker');
   const hostAt = (address: string): string => lent.hosts.find((host) => host.address === address)?.name ?? '';
   for (const { name, address } of machines) {
-    await applyObjects(lost, kubectl, [await makeLocalVolume(name, hostAt(address)), ...readerOn(name)]);
+    await applyObjects(lost, kubectl, [await makeLocalVolume(name, hostAt(address)), ...readerOf(name)]);
   }
   for (const { name } of machines) await untilPodRuns(kubectl, name, name);
   const { installation: next, key } = await loseInstallation(lost);
@@ -106,6 +89,15 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
     // Reads through the Pod's own mounts, because its image has no shell.
     expect(await readInside(hostAt(address), 'cat /proc/[0-9]*/root/data/rows')).toContain(name);
   }
-  await next.succeed(['delete', 'cluster', cluster, '--yes']);
-  await next.succeed(['host', 'check', '--all']);
+
+  // The second installation is lost too, and this time etcd's data with it.
+  const { installation: third, key: again } = await loseInstallation(next);
+  await readInside(
+    hostAt(machines.find(({ role }) => role === 'control-plane')?.address ?? ''),
+    'rm -r /var/lib/etcd/member; pkill -KILL -x etcd',
+  );
+  await third.succeed(['recover', `cluster/${cluster}`, '--key', again, '--yes']);
+  for (const { name } of machines) await untilPodRuns(kubectl, name, name);
+  await third.succeed(['delete', 'cluster', cluster, '--yes']);
+  await third.succeed(['host', 'check', '--all']);
 });

@@ -143,6 +143,14 @@ test('an adopted kubeadm cluster can be scaled onto a free host and backed up', 
   await installation.succeed(['backup', 'verify', cluster]);
 });
 
+test('an adopted control plane is recovered in place', async () => {
+  const kubectl = await kubectlFor(installed(), cluster);
+  await kubectl('create', 'configmap', 'too-late');
+  await installed().succeed(['recover', cluster, '--yes']);
+  expect(await kubectl('get', 'configmaps')).not.toContain('too-late');
+  expect((await getMachines(installed(), cluster)).map(({ name }) => name)).toEqual(expect.arrayContaining([...names]));
+});
+
 test('a new control plane replaces the adopted one, whose host is then clean and free', async () => {
   const installation = installed();
   const [adopted = ''] = names;

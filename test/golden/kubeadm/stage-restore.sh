@@ -24,9 +24,11 @@ fi
 rm -f /var/lib/slipway/bootstrap/not-begun
 if [ ! -e /var/lib/slipway/bootstrap/kubeadm-done ]; then
 if [ ! -d /var/lib/etcd/member ]; then
-  rm -rf /var/lib/etcd.restored
-  etcdutl snapshot restore /var/lib/slipway/restore/b-1/etcd-snapshot.db --data-dir /var/lib/etcd.restored --name cp-1 --initial-cluster cp-1=https://172.30.4.10:2380 --initial-advertise-peer-urls https://172.30.4.10:2380 --initial-cluster-token slipway-b-1 --bump-revision 1000000000 --mark-compacted
-  mv -T /var/lib/etcd.restored /var/lib/etcd
+  rm -rf /var/lib/etcd/restored
+  mkdir -p -m 0700 /var/lib/etcd
+  etcdutl snapshot restore /var/lib/slipway/restore/b-1/etcd-snapshot.db --data-dir /var/lib/etcd/restored --name cp-1 --initial-cluster cp-1=https://172.30.4.10:2380 --initial-advertise-peer-urls https://172.30.4.10:2380 --initial-cluster-token slipway-b-1-1 --bump-revision 1000000000 --mark-compacted
+  mv -T /var/lib/etcd/restored/member /var/lib/etcd/member
+  rmdir /var/lib/etcd/restored
 fi
 kubeadm init --config /var/lib/slipway/bootstrap/kubeadm.yaml --skip-phases=control-plane/controller-manager,control-plane/scheduler,wait-control-plane,upload-config,upload-certs,mark-control-plane,bootstrap-token,kubelet-finalize,addon,show-join-command --skip-token-print --skip-certificate-key-print --ignore-preflight-errors=DirAvailable--var-lib-etcd
 echo "[slipway] Waiting for the API server of this Machine"

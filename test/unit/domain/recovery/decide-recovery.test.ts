@@ -83,13 +83,14 @@ describe('a recovery without a free host', () => {
   });
 });
 
+const beforeUpgrade = ({ desired: wanted, machines }: ClusterState) => ({
+  desired: wanted,
+  kubernetesVersion: older,
+  nodes: nodesOf(machines, older),
+});
+
 describe('workers in a recovery', () => {
   const [docker, hosts] = [running(1, 2), hosted(1, 2)];
-  const beforeUpgrade = ({ desired: wanted, machines }: ClusterState) => ({
-    desired: wanted,
-    kubernetesVersion: older,
-    nodes: nodesOf(machines, older),
-  });
 
   test('on hosts they go back to the version of the backup, one at a time', () => {
     const { rounds, state } = play(recovering(hosts, beforeUpgrade(hosts), surveyOf(hosts.machines, noFreeHost)));
@@ -137,7 +138,8 @@ test('the backup from before a rollout restores the templates that ran, not thos
   expect(specificationThatRan({ desired: asked, machines, kubernetesVersion: current }, [ran, asked])).toEqual(desired(1, 2));
 });
 
+const after = (etcdRevision: number, acceptedAt: number) => etcdRevision + revisionBump({ backup: backup({ etcdRevision }), acceptedAt });
+
 test("a second restore raises etcd's revision above that of the first, whichever backup it uses", () => {
-  const after = (etcdRevision: number, acceptedAt: number) => etcdRevision + revisionBump({ backup: backup({ etcdRevision }), acceptedAt });
   expect(after(500, now + 60_000)).toBeGreaterThan(after(9000, now) + 1_000_000);
 });
