@@ -20,6 +20,7 @@ import { awaitListenersScript, connectScript, listenScript } from '../../../doma
 import { receiveStagedScript } from '../../../domain/hosts/stage-script.ts';
 import { installTools } from '../../../domain/hosts/system/linux.ts';
 import { renewalScript } from '../../../domain/kubeadm/certificate-scripts.ts';
+import { reuseScript } from '../../../domain/kubeadm/reuse-machine.ts';
 import { nodeOptions, upgradeScript } from '../../../domain/kubeadm/upgrade-scripts.ts';
 import { waitForReloadScript } from '../../../domain/kubeadm/wait-for-api-server.ts';
 import { scratchOfTest } from '../../scratch.ts';
@@ -62,6 +63,7 @@ const rendered = {
   receiveStagedScript: receiveStagedScript({ id }),
   removeClusterKeyScript: removeClusterKeyScript(user),
   renewalScript: renewalScript({ part: 'kubernetes', desired: cluster, machine: controlPlane }),
+  reuseScript: reuseScript({ step: 1, version: 'v1.34.4', isNewNode: false }),
   setUpDisksScript: setUpDisksScript({ partitions: [], filesystems: [], mounts: [['LABEL=data', '/data']] }),
   setUpNtpScript: setUpNtpScript(['time.example']),
   startEgressScript: startEgressScript(id, true),

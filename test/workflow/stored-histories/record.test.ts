@@ -18,6 +18,7 @@ import { fileCloud } from '../../integration/provisioner/file-cloud.ts';
 import { poolOf } from '../../integration/provisioner/pool-of.ts';
 import { temporaryDirectory } from '../../integration/store/temporary-directory.ts';
 import { ofVersion } from '../agreed-plan.ts';
+import { applyClosedWebhook } from '../closed-webhook.ts';
 import { isBlocked, namesOf, operationOf } from '../cluster-fixture.ts';
 import { createFakeWorld } from '../fake-activities.ts';
 import { fetchHistories, isNewPath, replay } from '../replay-histories.ts';
@@ -105,8 +106,10 @@ async function repair(world: SimulatedWorld, name: string): Promise<void> {
 async function recover(world: SimulatedWorld, name: string): Promise<void> {
   const state = await succeed(name, world.apply(simulatedDesired(name, 3, 0)));
   const { uid } = state.identity;
+  await applyClosedWebhook(world.client, uid);
   const { id } = (await ask(workflowTypes.backup, { cluster: name, origin: 'manual', actor })).backup;
   for (const machine of namesOf(state, 'control-plane').slice(1)) await world.power(uid, machine, false);
+  await ask('backupForRecovery', { cluster: name, uid, of: 'present', actor });
   const backup = await ask('checkBackup', { cluster: name, uid, id });
   await succeed(name, send(name, 'recover', { backup, survey: await ask('surveyRecovery', { ...state, backup }) }));
   const { checked } = await ask('checkSource', { name: 'copy', from: name, id });

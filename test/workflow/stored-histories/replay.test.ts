@@ -19,6 +19,7 @@ test('the stored histories are of the current workflow generation, and replay', 
 const unrecorded = [
   'acceptReaders',
   'adoptCluster',
+  'adoptFromBackup',
   'adoptKubeadm',
   'answerReader',
   'autoscaleCluster',
