@@ -39,6 +39,7 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
   // keeps progress reports with the activity that called exec.
   const onStdout = AsyncResource.bind(request.onStdout);
   const onStderr = AsyncResource.bind(request.onStderr);
+  const stdinRest = request.stdinRest === undefined ? undefined : bindIterable(request.stdinRest);
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   const releases: (() => void)[] = [];
   let channel: ClientChannel | undefined;
@@ -154,8 +155,8 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
     opened.on('close', onClosed);
     opened.stderr.on('close', onClosed);
     opened.on('error', () => undefined);
-    if (request.stdinRest === undefined) opened.end(request.stdin);
-    else send(opened, request.stdinRest);
+    if (stdinRest === undefined) opened.end(request.stdin);
+    else send(opened, stdinRest);
   };
 
   try {
@@ -175,6 +176,15 @@ export function exec(connection: SshConnection, request: ExecRequest): Promise<n
     lost(asError(error).message);
   }
   return promise;
+}
+
+/** Returns an iterable that produces its values in the current async context, wherever they are read. */
+function bindIterable<T>(iterable: AsyncIterable<T>): AsyncIterable<T> {
+  const source = (async function* () {
+    yield* iterable;
+  })();
+  const bound = { next: AsyncResource.bind(() => source.next()), return: AsyncResource.bind(() => source.return()) };
+  return { [Symbol.asyncIterator]: () => bound };
 }
 
 /**

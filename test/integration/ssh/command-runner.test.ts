@@ -139,6 +139,16 @@ describe('the SSH connection', () => {
     expect({ heard, connections: server.accepted() }).toEqual({ heard: ['second'], connections: 1 });
   });
 
+  it("an SSH connection reads a command's input in the async context of the command's caller", async () => {
+    const caller = new AsyncLocalStorage<string>();
+    await caller.run('first', () => runner.run(server.target, 'true', options()));
+    const input = async function* (): AsyncGenerator<Uint8Array> {
+      for (let piece = 0; piece < 3; piece += 1) yield Buffer.from(`${caller.getStore()}\n`.repeat(500_000));
+    };
+    const { stdout } = await caller.run('second', () => runner.send(server.target, 'uniq', { signal: options().signal, input: input() }));
+    expect(stdout).toBe('second\n');
+  });
+
   it('an SSH connection is refused if the host key has changed', async () => {
     runner = makeRunner({ hostKey: createKeyPair() });
     const failure = await runner.run(server.target, 'true', options()).catch((error: unknown) => error);
