@@ -420,8 +420,9 @@ export function describeRunningCluster(create: () => Promise<ContractWorld>): vo
     test('another Machine restores the cluster from an etcd snapshot, with one etcd member and the Nodes that the snapshot has', async () => {
       await world.serve(third);
       await world.writeBootstrapData(third, 'init');
+      const restore = { backup: { id, createdAt: Date.now(), kubernetesVersion: third.version }, acceptedAt: Date.now() };
       for (const generation of [1001, 1002]) {
-        expect(await world.run(third, 'restore', generation, { backup: id })).toMatchObject({ exitCode: 0 });
+        expect(await world.run(third, 'restore', generation, { restore })).toMatchObject({ exitCode: 0 });
       }
       await world.untilApiAnswers();
       expect(await world.members.observe(world.target(third), world.signal)).toMatchObject([

@@ -17,6 +17,7 @@ import type { Infrastructure } from '../../../activities/seams/provider.ts';
 import type { ApiServerLocation } from '../../../activities/seams/workload-cluster.ts';
 import { sshTarget } from '../../../activities/ssh/ssh-target.ts';
 import { directoryAddress } from '../../../api/store-address.ts';
+import type { Restore } from '../../../domain/kubeadm/restore-data.ts';
 import { createUpgradeActivities } from '../../../activities/kubeadm/upgrade-activities.ts';
 import { defined } from '../../../api/defined.ts';
 import type { DesiredCluster, DesiredEndpoint } from '../../../api/desired-cluster.ts';
@@ -97,7 +98,7 @@ export async function createContractWorld(backend: Backend) {
   const target = (machine: Machine): SshTarget => sshTarget(task(machine));
   const access = apiAccess(scope);
   const options = (machine: Machine) => kubeadmOptions(desired, machine, 'join');
-  const run = (machine: Machine, stage: KubeadmStage, generation: number, more: { readonly backup?: string } = {}) =>
+  const run = (machine: Machine, stage: KubeadmStage, generation: number, more: { readonly restore?: Restore } = {}) =>
     outside.bootstrapper.run(
       target(machine),
       { stage, machine, options: options(machine), generation, ...more },

@@ -145,8 +145,9 @@ test('an adopted kubeadm cluster can be scaled onto a free host and backed up', 
 
 test('an adopted control plane is recovered in place', async () => {
   const kubectl = await kubectlFor(installed(), cluster);
+  const backup = (await installed().succeed(['backup', 'create', cluster])).trim();
   await kubectl('create', 'configmap', 'too-late');
-  await installed().succeed(['recover', cluster, '--yes']);
+  await installed().succeed(['recover', cluster, '--backup', backup, '--yes']);
   expect(await kubectl('get', 'configmaps')).not.toContain('too-late');
   expect((await getMachines(installed(), cluster)).map(({ name }) => name)).toEqual(expect.arrayContaining([...names]));
 });

@@ -78,10 +78,10 @@ test('a cluster on hosts with webhooks that fail closed is cloned to an endpoint
   await kubectl('rollout', 'status', 'deployment', '--timeout=55s');
   await apply(...configurations);
   const before = await readWebhooks(kubectl);
-  await succeed(['backup', 'create', prod]);
+  const backup = (await succeed(['backup', 'create', prod])).trim();
   await kubectl('delete', kinds, '--all');
 
-  const clone = ['recover', `cluster/${copy}`, '--from', `cluster/${prod}`, '--allow-clone', '--yes', '-o', 'wide'];
+  const clone = ['recover', `cluster/${copy}`, '--from', `cluster/${prod}`, '--backup', backup, '--allow-clone', '--yes', '-o', 'wide'];
   expect(await run(clone)).toMatchObject({ code: 2, stderr: expect.stringContaining('needs an endpoint of its own') });
   expect(await run([...clone, ...at(first)])).toMatchObject({ code: 2, stderr: expect.stringContaining('is the endpoint of') });
   expect(await run([...clone, ...at(second)])).toMatchObject({ code: 12, stderr: expect.stringContaining('1 Machine has no host') });
@@ -119,5 +119,5 @@ test('a cluster on hosts with webhooks that fail closed is cloned to an endpoint
   await succeed(['delete', 'cluster', copy, '--yes']);
 
   ofProd.push(...lent.hosts.slice(1));
-  await expectRecovered(prod, ['recover', `cluster/${prod}`, '--yes', '-o', 'wide']);
+  await expectRecovered(prod, ['recover', `cluster/${prod}`, '--backup', backup, '--yes', '-o', 'wide']);
 }, 1_200_000);

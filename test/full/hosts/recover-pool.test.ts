@@ -43,7 +43,7 @@ test("a new installation recovers a provisioner's cluster on the machines of its
   await lost.succeed(['apply', '-f', await writeManifest(lost, cluster), '--yes']);
   const kubectl = await kubectlFor(lost, cluster);
   await writeSentinels(kubectl);
-  await lost.succeed(['backup', 'create', cluster]);
+  const backup = (await lost.succeed(['backup', 'create', cluster])).trim();
   await writeTooLate(kubectl);
   const saved = await identifyContainers(await containers());
 
@@ -78,7 +78,7 @@ test("a new installation recovers a provisioner's cluster on the machines of its
   note('the clone has taken nothing');
 
   const requests = await readFile(join(lost.home.root, 'requests'), 'utf8');
-  const recover = ['recover', `cluster/${cluster}`, '--key', key, '--yes', '-o', 'wide'];
+  const recover = ['recover', `cluster/${cluster}`, '--backup', backup, '--key', key, '--yes', '-o', 'wide'];
   const first = installation.start(recover);
   await untilTrue('the first restored host', async () => (await listHosts(installation)).length > 0, { timeoutMs: 60_000 });
   first.kill('SIGKILL');
