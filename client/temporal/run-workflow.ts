@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { WorkflowHandle } from '@temporalio/client';
 import type { SearchAttributePair } from '@temporalio/common';
 import { hasPolledLately } from '../../domain/state/serving-host.ts';
 import type * as workflows from '../../workflows/all.ts';
@@ -86,7 +87,12 @@ export async function runWorkflow<Type extends WorkflowType>(
       return startAsReader<ResultOf<Type>>(session, type, input);
     });
     const result = withDeadline(session, () => session.connection.withAbortSignal(abort.signal, () => handle.result()), timeoutMs + 5_000);
-    return await Promise.race([result, failWithoutWorker(session, attempt, abort.signal)]).catch(async (error: unknown) => {
+    // A change that a worker has begun waits for the next worker, because ending it would leave it half done.
+    const withoutWorker = failWithoutWorker(session, attempt, abort.signal).catch(async (error: unknown) => {
+      if (!abort.signal.aborted && listed.has(type) && (await hasBegun(session, handle))) return result;
+      throw error;
+    });
+    return await Promise.race([result, withoutWorker]).catch(async (error: unknown) => {
       // Terminates the request's workflow, because the CLI no longer waits for its result.
       await withDeadline(session, () => handle.terminate('the caller has gone'), 2_000).catch(() => undefined);
       throw error;
@@ -105,6 +111,11 @@ async function startAsReader<Result>(session: TemporalSession, type: WorkflowTyp
   const read = { nonce: randomBytes(8).toString('hex'), type, input, actor: currentActor() };
   await withDeadline(session, () => session.client.getHandle(readersWorkflowId).query(readQuery, read));
   return session.client.getHandle<() => Promise<Result>>(readWorkflowId(read));
+}
+
+async function hasBegun(session: TemporalSession, handle: Pick<WorkflowHandle, 'fetchHistory'>): Promise<boolean> {
+  const { events } = await withDeadline(session, () => handle.fetchHistory());
+  return (events ?? []).some((event) => Boolean(event.workflowTaskCompletedEventAttributes));
 }
 
 async function failWithoutWorker(session: TemporalSession, attempt: Omit<Attempt, 'session'>, signal: AbortSignal): Promise<never> {

@@ -55,8 +55,7 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   await untilTrue('the first restored host', hasHosts, { everyMs: 10 });
   await killProcess(requireProcess(next.home, 'worker'));
   await next.up();
-  note((await first.ended).stderr);
-  expect((await next.run(adopt)).stderr).toContain(`Machine ${worker?.name}, which is not in the backup, cannot be managed`);
+  expect((await first.ended).stderr).toContain(`Machine ${worker?.name}, which is not in the backup, cannot be managed`);
   const added = await next.run(add(worker?.address));
   note(added.stdout + added.stderr);
   expect.soft((added.stdout + added.stderr).replaceAll(/\s+/g, ' ')).toContain('slipway adopt cluster/NAME --key FILE');
