@@ -5,15 +5,18 @@ const operations = '/var/lib/slipway/operations';
 
 export type KubeadmRun = { readonly operation: string; readonly generation: number; readonly verdict: string };
 
-/** Returns all kubeadm runs that a Machine has on record, with their results. */
+/** Returns a Machine's kubeadm runs with their results, except those from before a recovery has reset it. */
 export async function listKubeadmRuns(machine: string): Promise<readonly KubeadmRun[]> {
-  const script = `cd ${operations} 2>/dev/null && for d in kubeadm-*/[0-9]*; do [ -d "$d" ] && echo "$d $(head -n 1 "$d/status" 2>/dev/null)"; done; true`;
+  const script = `cd ${operations} 2>/dev/null && for d in kubeadm-*/[0-9]* reuse-*/[0-9]*; do [ -d "$d" ] && echo "$d $(head -n 1 "$d/status" 2>/dev/null)"; done; true`;
   const lines = (await readInside(machine, script)).split('\n').filter((line) => line !== '');
-  return lines.map((line) => {
+  const runs = lines.map((line) => {
     const [path = '', verdict = 'running'] = line.split(' ');
     const [operation = '', generation = ''] = path.split('/');
     return { operation, generation: Number(generation), verdict };
   });
+  const reset = Math.max(-1, ...runs.filter(({ operation }) => operation.startsWith('reuse-')).map(({ generation }) => generation));
+  // A step has ten generations for its attempts at kubeadm, but one for a reset.
+  return runs.filter(({ generation }) => generation > reset * 10);
 }
 
 /** Returns the fencing token that the Machine has recorded for the latest attempt to run a command, such as kubeadm init; 0 if none. */
