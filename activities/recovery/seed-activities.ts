@@ -5,7 +5,7 @@ import { mapSecrets } from '../../api/secrets/map-secrets.ts';
 import type { RunningCluster } from '../../domain/adopt/adopt-running.ts';
 import { keepTemplates } from '../../domain/recovery/keep-templates.ts';
 import { sshReach } from '../../domain/network/reach.ts';
-import { versionsAhead, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
+import { countersAfterLoss, type LostCluster } from '../../domain/recovery/lost-cluster.ts';
 import { userSettingsOf } from '../../domain/state/standing.ts';
 import { adoptRunning } from '../adopt/adopt-running.ts';
 import type { Fence } from '../adopt/fence.ts';
@@ -68,7 +68,7 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
       allocation,
       desired: refer(read.manifest.desired),
       revision: record.revision,
-      version: record.version + versionsAhead,
+      ...countersAfterLoss(record, deps.now()),
       createdAt,
       ...(record.standing === undefined ? {} : { sayings: userSettingsOf(record.standing) }),
       machines,

@@ -22,6 +22,7 @@ export type LostCluster = {
   readonly desired: DesiredCluster;
   readonly revision: number;
   readonly version: number;
+  readonly operationCount: number;
   /** When the cluster was created (epoch milliseconds). */
   readonly createdAt: number;
   readonly sayings?: UserSettings;
@@ -31,11 +32,20 @@ export type LostCluster = {
   readonly found: readonly FoundMachine[];
 };
 
+/** More versions and operations than a cluster is expected to have between its backup and its loss. */
+const margin = 100_000;
+
 /**
- * Added to the cluster state's version during the recovery of a lost cluster. Commands on Machines are numbered by that version, and must
- * not reuse numbers that were issued after the backup.
+ * Returns the counters with which a lost cluster goes on. Commands are numbered by the version, and a Machine skips a number that it has
+ * run. So the version follows the clock, faster than a cluster changes: another installation may have begun from the same record before.
  */
-export const versionsAhead = 100_000;
+export function countersAfterLoss(
+  { version, createdAt }: Pick<LostCluster, 'version' | 'createdAt'>,
+  now: number,
+): Pick<LostCluster, 'version' | 'operationCount'> {
+  const byClock = margin + Math.floor((now - createdAt) / 10);
+  return { version: byClock > version ? byClock : version + margin, operationCount: version + margin };
+}
 
 /**
  * Returns the state of a lost cluster before its recovery. Machines without infrastructure are left out and replaced by
@@ -69,7 +79,7 @@ export function stateOfLostCluster(lost: LostCluster, changeRequest: { readonly 
     addonsReady: true,
     machines: [...kept, ...unknown],
     operations: [],
-    operationCount: version,
+    operationCount: lost.operationCount,
     steps: [],
     version,
   };

@@ -41,7 +41,8 @@ const look = (done: (state: ClusterState) => boolean) => untilAnswered(world, cl
 
 beforeAll(async () => {
   world = await createMatrixWorld(env());
-});
+  await createCluster();
+}, lifeTimeoutMs);
 afterAll(async () => world.remove());
 
 async function createCluster(): Promise<void> {
@@ -93,12 +94,11 @@ async function strike(faults: readonly Fault[]): Promise<void> {
   await world.worker.arm(faults);
 }
 
-/** All recoveries run in a single test, because each one starts from the cluster that the previous one has left. */
+/** These recoveries run in a single test, because each one starts from the cluster that the previous one has left. */
 test(
   `a recovery completes even if the Temporal worker is killed in every activity, seed ${seed}`,
   { timeout: (killKinds.length + 1) * lifeTimeoutMs },
   async () => {
-    await createCluster();
     let old = await loseMember();
     await strike([]);
     await expectRecovered(await recoverInPlace(), old);
@@ -114,12 +114,15 @@ test(
       await expectRecovered(await recoverInPlace(), old);
       expect(world.worker.pending().map(({ subject }) => subject)).toEqual([]);
     }
-    for (const kind of killKinds) {
-      old = await loseMember();
-      note(`recovery of a cluster that nobody knows any more: ${kind}`);
-      await strike(['seedCluster', 'ensureInfrastructure', 'runKubeadm restore'].map((subject) => killIn(subject, kind, 20)));
-      await expectRecovered(await recoverLost(), old);
-      expect(world.worker.pending().map(({ subject }) => subject)).toEqual([]);
-    }
   },
 );
+
+test('a lost cluster is recovered from the same backup again and again, with killed workers', { timeout: lifeTimeoutMs }, async () => {
+  for (const kind of killKinds) {
+    const old = await loseMember();
+    note(`recovery of a cluster that nobody knows any more: ${kind}`);
+    await strike(['seedCluster', 'ensureInfrastructure', 'runKubeadm restore'].map((subject) => killIn(subject, kind, 20)));
+    await expectRecovered(await recoverLost(), old);
+    expect(world.worker.pending().map(({ subject }) => subject)).toEqual([]);
+  }
+});

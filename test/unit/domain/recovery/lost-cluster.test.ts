@@ -3,7 +3,7 @@ import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
 import { isInitialized } from '../../../../domain/state/cluster-state.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { keepTemplates } from '../../../../domain/recovery/keep-templates.ts';
-import { stateOfLostCluster, type FoundMachine, type LostCluster } from '../../../../domain/recovery/lost-cluster.ts';
+import { countersAfterLoss, stateOfLostCluster, type FoundMachine, type LostCluster } from '../../../../domain/recovery/lost-cluster.ts';
 import { controlPlaneTemplate, workerTemplate } from '../../../../domain/rollout/machine-template.ts';
 import { desired, machine, now, allocation } from '../support/clusters.ts';
 import { recoveredAt, running, recovering } from './recoveries.ts';
@@ -18,9 +18,21 @@ function found(name: string): FoundMachine {
 
 function lost(facts: Partial<LostCluster> = {}): LostCluster {
   const state = running(3, 2);
-  const { identity, host, revision, version, createdAt, machines } = state;
+  const { identity, host, revision, version, operationCount, createdAt, machines } = state;
   const there = machines.map(({ name }) => found(name));
-  return { identity, host, allocation, desired: state.desired, revision, version, createdAt, machines, found: there, ...facts };
+  return {
+    identity,
+    host,
+    allocation,
+    desired: state.desired,
+    revision,
+    version,
+    operationCount,
+    createdAt,
+    machines,
+    found: there,
+    ...facts,
+  };
 }
 
 describe('the state of a lost cluster, rebuilt from its backup', () => {
@@ -80,5 +92,22 @@ describe('template hashes of restored Machines', () => {
     expect(keepTemplates([made(older.before), made(newer.before)], [newer, older])).toEqual([made(older.now), made(newer.now)]);
     const unknown = machine(name, 'Running', { template: 'of nothing that is known' });
     expect(keepTemplates([unknown, machine(name)], [newer, older])).toEqual([unknown, machine(name)]);
+  });
+});
+
+describe('the version with which a lost cluster goes on', () => {
+  const createdAt = now - 86_400_000;
+  const { version: first } = countersAfterLoss({ version: 50, createdAt }, now);
+
+  test.for([
+    ['the same backup', 50],
+    ['an older backup', 20],
+    ["that installation's backup", first + 10],
+  ] as const)('is above all that another installation has used in the minute before, from %s', ([, version]) => {
+    expect(countersAfterLoss({ version, createdAt }, now + 60_000).version).toBeGreaterThan(first + 1000);
+  });
+
+  test("is above the backup's although the clock is behind", () => {
+    expect(countersAfterLoss({ version: first, createdAt }, 0).version).toBeGreaterThan(first + 1000);
   });
 });
