@@ -38,10 +38,19 @@ const unchanged = 'the cluster was not touched';
  */
 export async function recoverCluster(name: string, flags: RecoverFlags): Promise<void> {
   await followRecovery(name, flags, async (session, wanted) => {
-    const attached = wanted.state && attachToRecovery(wanted.state, { backupId: backupIdOf(flags), hasKey: wanted.key !== undefined });
-    if (attached === undefined) return begin(session, wanted, flags);
-    writeStory(attached.message);
-    return attached.operationId;
+    const attach = (state: ClusterState | undefined): string | undefined => {
+      const attached = state && attachToRecovery(state, { backupId: backupIdOf(flags), hasKey: wanted.key !== undefined });
+      if (attached !== undefined) writeStory(attached.message);
+      return attached?.operationId;
+    };
+    try {
+      return attach(wanted.state) ?? (await begin(session, wanted, flags));
+    } catch (error) {
+      // The request of an interrupted command goes on, and may have begun the same recovery meanwhile.
+      const begun = error instanceof ConflictError ? attach(await findCluster(session, name)) : undefined;
+      if (begun === undefined) throw error;
+      return begun;
+    }
   });
 }
 
