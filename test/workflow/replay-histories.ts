@@ -1,4 +1,6 @@
-import type { History } from '@temporalio/common/proto-utils';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { type History, historyToJSON } from '@temporalio/common/proto-utils';
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import { Worker } from '@temporalio/worker';
 import { workflowTypes } from '../../workflows/contracts/contracts.ts';
@@ -41,7 +43,17 @@ export function isNewPath({ history }: Recorded): boolean {
 export async function replay(histories: readonly Recorded[]): Promise<readonly string[]> {
   const failures: string[] = [];
   for await (const { workflowId, error } of Worker.runReplayHistories({ workflowBundle: workflowBundle() }, histories)) {
-    if (error !== undefined) failures.push(`${workflowId}: ${error.name}: ${error.message}`);
+    if (error === undefined) continue;
+    const kept = await keep(histories.filter((recorded) => recorded.workflowId === workflowId));
+    failures.push(`${workflowId}: ${error.name}: ${error.message} (its runs are in ${kept})`);
   }
   return failures;
+}
+
+/** Saves histories and returns their folder, because the order of events that broke a replay may not come again. */
+async function keep(histories: readonly Recorded[]): Promise<string> {
+  const folder = join(import.meta.dirname, '../../test-output', `replay-${Date.now()}`);
+  await mkdir(folder, { recursive: true });
+  for (const [index, { history }] of histories.entries()) await writeFile(join(folder, `${index}.json`), historyToJSON(history));
+  return folder;
 }
