@@ -54,6 +54,12 @@ export async function replay(histories: readonly Recorded[]): Promise<readonly s
 async function keep(histories: readonly Recorded[]): Promise<string> {
   const folder = join(import.meta.dirname, '../../test-output', `replay-${Date.now()}`);
   await mkdir(folder, { recursive: true });
-  for (const [index, { history }] of histories.entries()) await writeFile(join(folder, `${index}.json`), historyToJSON(history));
+  for (const [index, { history }] of histories.entries()) await writeFile(join(folder, `${index}.json`), toText(history));
   return folder;
+}
+
+/** A history that was read from a file is JSON already, and has its times as text. */
+function toText(history: History): string {
+  const time: unknown = history.events?.[0]?.eventTime;
+  return typeof time === 'string' ? JSON.stringify(history) : historyToJSON(history);
 }

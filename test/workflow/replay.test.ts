@@ -1,4 +1,4 @@
-import { historyFromJSON, historyToJSON } from '@temporalio/common/proto-utils';
+import { historyToJSON } from '@temporalio/common/proto-utils';
 import { expect, test } from 'vitest';
 import { desiredCluster, withWorkers } from './cluster-fixture.ts';
 import { createFakeWorld } from './fake-activities.ts';
@@ -7,8 +7,7 @@ import { useClusters } from './use-clusters.ts';
 
 const { env, create, handleOf } = useClusters();
 
-const replayed = (text: string): Promise<readonly string[]> =>
-  replay([{ workflowId: 'cluster/ordered', history: historyFromJSON(JSON.parse(text)) }]);
+const replayed = (text: string): Promise<readonly string[]> => replay([{ workflowId: 'cluster/ordered', history: JSON.parse(text) }]);
 
 test("replaying a workflow history with altered activities fails, which proves that the tests' replay check detects nondeterminism", async () => {
   const history = await withWorkers(env(), createFakeWorld(), async () => {
