@@ -43,8 +43,8 @@ const othersMs = 500;
 const askedHosts = 5;
 
 /**
- * Keeps two installations from managing one cluster (ADR 8). The new one leaves a mark on the cluster's hosts and beside its backups. The
- * old one looks there before it acts, and remembers a mark for good.
+ * Keeps two installations from managing one cluster (ADR 8). `takeOver` writes a mark to the cluster's hosts and beside its backups. The
+ * old installation checks for that mark before it changes the cluster, and refuses all changes once it has found it.
  */
 export function createFence({ store, records, secrets, destination, inventory, runner, now }: Deps) {
   const looks = new ClusterCache<Look>();

@@ -25,7 +25,7 @@ const timeoutMs = 15_000;
 
 /**
  * Adds a backup's hosts to the inventory, and claims the hosts of the cluster's Machines and load balancer. A host that the inventory
- * already has keeps its login and address, because they are newer. Changes nothing on a host.
+ * already has keeps its login and address, because those are newer than the backup's. Changes nothing on a host.
  * @throws RecordConflictError, HostInUseError
  */
 export async function restoreHosts(inventory: Inventory, { cluster, hosts, machines, loadBalancer }: Request): Promise<void> {

@@ -28,7 +28,7 @@ export type SnapshotPart = 'etcd-snapshot.db' | 'control-plane-files.tar';
  * `discard`.
  */
 export interface EtcdSnapshots {
-  /** Returns the state of this Machine's member. Rejects if the Machine does not answer within `reachWithinMs`. */
+  /** Returns the state of the etcd member on the Machine `via`. Rejects if the Machine does not answer within `reachWithinMs`. */
   inspect(via: SshTarget, options: { readonly signal: AbortSignal; readonly reachWithinMs: number }): Promise<MemberState>;
   /** Takes a snapshot. A repeated call for the same backup returns the first snapshot. */
   take(

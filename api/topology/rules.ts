@@ -49,8 +49,8 @@ const escapeName = (name: string): string =>
   KEYWORD.test(name) ? `__${name}__` : name.replaceAll(/__|[./-]/g, (part) => `__${ESCAPES[part]}__`);
 
 /**
- * Adds the names that Kubernetes gives to properties in CEL, such as `a__dash__b`. A field that the schema only preserves gets a name that
- * no rule can select, but still counts in `self == oldSelf`.
+ * Adds the names that Kubernetes gives to properties in CEL, such as `a__dash__b`. A field that the schema does not declare is renamed so
+ * that rules cannot read it. It is kept, because `self == oldSelf` must notice when it changes.
  */
 const withCelNames = (value: unknown, schema: unknown): unknown => {
   if (Array.isArray(value)) return value.map((item) => withCelNames(item, valueIn(schema, ['items'])));

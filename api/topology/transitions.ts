@@ -38,8 +38,8 @@ export type TransitionResult = { readonly reasons: readonly string[]; readonly w
 const TIMEOUT_SECONDS = 5;
 
 /**
- * Compares two texts of `writeTransitionVariables` by the rules of the second. As in Cluster API, an override is compared only with the
- * same member's override, and a value that is added or removed passes.
+ * Checks the `oldSelf` rules of `after` against the values of `before`; both come from `writeTransitionVariables`. As in Cluster API, an
+ * override is compared only with that of the same control plane or MachineDeployment. Added and removed values are not checked.
  */
 export const checkTransitions = (before: string, after: string): TransitionResult => {
   const [former, { schemas, values }] = [storedSchema.parse(JSON.parse(before)), storedSchema.parse(JSON.parse(after))];

@@ -3,7 +3,7 @@ import { chooseHosts, describeLack, whyUnavailable } from '../hosts/choose-hosts
 import type { HostEntry } from '../hosts/host.ts';
 import type { Machine } from '../state/machine.ts';
 
-/** Returns why the inventory cannot supply a new cluster. Empty: it can. */
+/** Returns messages about the hosts that the inventory lacks for a new cluster's Machines and load balancer; empty if it lacks none. */
 export function findLackingHosts(request: {
   readonly machines: readonly Pick<Machine, 'name' | 'infrastructure' | 'failureDomain'>[];
   readonly loadBalancerHosts: readonly string[];

@@ -31,8 +31,8 @@ function reusedMachines(state: ClusterState): readonly Machine[] {
 }
 
 /**
- * Plans the resets of reused Machines. Control planes go together. Workers wait for the API, and go one at a time in each pool if the
- * restored cluster has Pods on them.
+ * Plans the resets of reused Machines. All control planes are reset at once. Workers are reset once the API answers: one at a time in each
+ * MachineDeployment if the restored cluster has Pods on them.
  */
 export function planResets(state: ClusterState): readonly PlannedStep[] {
   const unfinished = reusedMachines(state).filter(({ phase }) => phase !== 'Running');

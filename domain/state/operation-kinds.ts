@@ -21,7 +21,7 @@ export type OperationKind = {
    * that it has superseded. `none`: it rolls nothing out.
    */
   readonly heldRollout: 'awaits' | 'awaits if taken over' | 'leaves' | 'none';
-  /** True if it waits for maintenance windows. Otherwise it ends, and leaves work that needs a window to a later operation. */
+  /** True if the operation waits for a maintenance window. If false, it ends and leaves steps that need a window to a later operation. */
   readonly keepsToWindows: boolean;
   /** True if it keeps to the confirmed plan of the operation that it supersedes. It must then change no template. */
   readonly inheritsPlan: boolean;

@@ -45,7 +45,7 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
       await updateFlannel(input, run, { machine: task.machine, isRestore: true, lost: recovery.lost });
       await run.joined('at once');
     }
-    // A step that continues after a cancel finds the webhooks put back.
+    // Sets the webhooks aside again if this step continues after a cancel, because `putLeftWebhooksBack` has restored them.
     result ??= await setWebhooksAside();
     await finishNode(input, run);
     return result;
