@@ -44,7 +44,9 @@ export async function recoverCluster(name: string, flags: RecoverFlags): Promise
       return attached?.operationId;
     };
     try {
-      return attach(wanted.state) ?? (await begin(session, wanted, flags));
+      const { state } = wanted;
+      if (state === undefined) return await beginLost(session, wanted, flags);
+      return attach(state) ?? (await beginManaged(session, { ...wanted, state }, flags));
     } catch (error) {
       // The request of an interrupted command goes on, and may have begun the same recovery meanwhile.
       const begun = error instanceof ConflictError ? attach(await findCluster(session, name)) : undefined;
@@ -76,49 +78,66 @@ export async function followRecovery(
   });
 }
 
-/**
- * Starts the recovery of a cluster from its own backup.
- * @returns the ID of its operation; undefined if the user declined
- */
-async function begin(session: TemporalSession, { name, state, key }: Wanted, flags: RecoverFlags): Promise<string | undefined> {
-  const where = `cluster ${name}`;
-  const actor = currentActor();
+/** Starts the recovery of a cluster whose workflow runs. Returns the ID of its operation; undefined if the user declined. */
+async function beginManaged(
+  session: TemporalSession,
+  wanted: Wanted & { readonly state: ClusterState },
+  flags: RecoverFlags,
+): Promise<string | undefined> {
+  const { name, state } = wanted;
+  const target = { state, timeoutMs: flags.timeout };
+  const survivor = backupIdOf(flags) === undefined ? await backUpSurvivor(session, target) : undefined;
+  const backup = await checkBackup(session, wanted, flags);
+  const found = await survey(session, state, backup);
+  tellOfBackup(backup, decide(state, { backup, survey: found }), flags);
+  if (!(await confirm(name, backup, flags))) return undefined;
+  await backUpPresent(session, target, { survivor, restoring: backup.id });
+  const request = { backup: restorable(backup), survey: found, seenRevision: state.revision, ...currentCaller() };
+  const { operationId, message } = await sendCommand(session, { cluster: name, command: 'recover', request });
+  writeStory(message);
+  return operationId;
+}
+
+/** Like `beginManaged`, for a cluster that has no workflow in this installation. */
+async function beginLost(session: TemporalSession, wanted: Wanted, flags: RecoverFlags): Promise<string | undefined> {
+  const { name } = wanted;
+  const backup = await checkBackup(session, wanted, flags);
+  const changes = lossesOfLost(backup);
+  tellOfBackup(backup, changes, flags);
+  await adviseAdoption(session, backup);
+  if (!(await confirm(name, backup, flags))) return undefined;
+  const { operationId } = await runWorkflow(session, {
+    type: workflowTypes.recoverLost,
+    input: { name, uid: backup.cluster.uid, backup: restorable(backup), changes, ...currentCaller() },
+    ...requestOptions(name, 'recover'),
+    unchanged: backup.pools === undefined ? 'no machine was touched' : 'no machine was made',
+    next: ['run the same command again: it continues where it was interrupted'],
+  }).catch((error: unknown) => {
+    throw adviseNewCluster(backup.id, error);
+  });
+  writeStory(`cluster ${name}: operation ${operationId} started`);
+  return operationId;
+}
+
+async function checkBackup(session: TemporalSession, { name, state, key }: Wanted, flags: RecoverFlags): Promise<CheckedBackup> {
   const input = {
     cluster: name,
-    ...(state === undefined ? {} : { uid: state.identity.uid }),
-    ...defined({ id: backupIdOf(flags) }),
-    ...(key === undefined ? {} : { key: await sealKey(session, key), actor }),
+    ...defined({ uid: state?.identity.uid, id: backupIdOf(flags) }),
+    ...(key === undefined ? {} : { key: await sealKey(session, key), actor: currentActor() }),
   };
-  const request = { idPrefix: `${clusterWorkflowId(name)}/check-backup`, timeoutMs: CHECK_TIMEOUT_MS, where, unchanged };
-  const target = state && { state, timeoutMs: flags.timeout };
-  const survivor = target !== undefined && input.id === undefined ? await backUpSurvivor(session, target) : undefined;
-  const backup = await runWorkflow(session, { type: 'checkBackup', input, ...request });
-  const managed = state && { state, survey: await survey(session, state, backup) };
-  const changes = managed === undefined ? lossesOfLost(backup) : decide(managed.state, { backup, survey: managed.survey });
-  tellOfBackup(backup, changes, flags);
-  if (state === undefined) await adviseAdoption(session, backup);
-  const question = `Recover cluster ${name} from backup ${backup.id}?`;
-  if (!(await confirmOrRefuse({ yes: flags.yes, question, what: `recovering cluster ${name} loses data` }))) return undefined;
-  if (target !== undefined) await backUpPresent(session, target, { survivor, restoring: backup.id });
-  const { bytes: _bytes, passedOver: _passedOver, ...restorable } = backup;
-  const answer: { readonly operationId: string; readonly message?: string } = await (managed === undefined
-    ? runWorkflow(session, {
-        type: workflowTypes.recoverLost,
-        input: { name, uid: backup.cluster.uid, backup: restorable, changes, ...currentCaller() },
-        ...request,
-        idPrefix: `${clusterWorkflowId(name)}/recover`,
-        unchanged: backup.pools === undefined ? 'no machine was touched' : 'no machine was made',
-        next: ['run the same command again: it continues where it was interrupted'],
-      }).catch((error: unknown) => {
-        throw adviseNewCluster(backup.id, error);
-      })
-    : sendCommand(session, {
-        cluster: name,
-        command: 'recover',
-        request: { backup: restorable, survey: managed.survey, seenRevision: managed.state.revision, ...currentCaller() },
-      }));
-  writeStory(answer.message ?? `cluster ${name}: operation ${answer.operationId} started`);
-  return answer.operationId;
+  return runWorkflow(session, { type: 'checkBackup', input, ...requestOptions(name, 'check-backup') });
+}
+
+function requestOptions(name: string, task: string) {
+  return { idPrefix: `${clusterWorkflowId(name)}/${task}`, timeoutMs: CHECK_TIMEOUT_MS, where: `cluster ${name}`, unchanged };
+}
+
+function confirm(name: string, { id }: CheckedBackup, { yes }: RecoverFlags): Promise<boolean> {
+  return confirmOrRefuse({ yes, question: `Recover cluster ${name} from backup ${id}?`, what: `recovering cluster ${name} loses data` });
+}
+
+function restorable({ bytes: _bytes, passedOver: _passedOver, ...backup }: CheckedBackup) {
+  return backup;
 }
 
 /** Adds to a DeletedClusterError the advice to recover the backup into a new cluster. Returns other errors unchanged. */
@@ -138,10 +157,7 @@ function survey(
   return runWorkflow(session, {
     type: 'surveyRecovery',
     input: { identity, ...defined({ allocation }), backup, members: joinedControlPlanes(machines).length },
-    idPrefix: `${clusterWorkflowId(identity.name)}/survey`,
-    timeoutMs: CHECK_TIMEOUT_MS,
-    where: `cluster ${identity.name}`,
-    unchanged,
+    ...requestOptions(identity.name, 'survey'),
   });
 }
 

@@ -1,3 +1,5 @@
+import { defined } from '../../api/defined.ts';
+import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
 import type { CheckedSource } from './checked-backup.ts';
 import { lostWrites } from './accept-recovery.ts';
 import type { RecoveryKeys } from '../state/recovery.ts';
@@ -25,7 +27,7 @@ export function keysFor({ allowClone }: Pick<RecoverOntoRequest, 'allowClone'>):
 }
 
 type RecoverOntoDecision =
-  | { readonly action: 'recover'; readonly reasons: readonly string[] }
+  | { readonly action: 'recover'; readonly reasons: readonly string[]; readonly endpoint?: DesiredEndpoint }
   | { readonly action: 'refuse'; readonly refusal: 'Conflict' | 'Invalid'; readonly reasons: readonly string[] };
 
 /**
@@ -59,7 +61,7 @@ export function decideRecoverOnto(changeRequest: RecoverOntoRequest): RecoverOnt
         : `, or free those of ${other} with slipway delete cluster ${other}, which keeps the backups`;
     return refuse('Conflict', `${lackingHosts.join('; ')}. Add hosts with slipway host add${orDelete}`);
   }
-  return { action: 'recover', reasons: lossesOnto(changeRequest, endpoint) };
+  return { action: 'recover', reasons: lossesOnto(changeRequest, endpoint), ...defined({ endpoint: endpoint.endpoint }) };
 }
 
 function lossesOnto({ name, checked, answers, allowClone }: RecoverOntoRequest, endpoint: EndpointDecision): readonly string[] {

@@ -3,7 +3,6 @@ import { defined } from '../../api/defined.ts';
 import type { createRecoverOntoActivities } from '../../activities/recovery/recover-onto-activities.ts';
 import type { DesiredEndpoint } from '../../api/desired-cluster.ts';
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
-import { decideEndpoint } from '../../domain/recovery/decide-endpoint.ts';
 import { currentOperation, type ClusterState } from '../../domain/state/cluster-state.ts';
 import { decideRecoverOnto, keysFor } from '../../domain/recovery/decide-recover-onto.ts';
 import { recoveredCluster } from '../../domain/recovery/recovered-cluster.ts';
@@ -29,7 +28,7 @@ export async function recoverOntoNew(input: RecoverOntoInput): Promise<RecoverLo
   );
   const decision = decideRecoverOnto({ ...input, answers });
   if (decision.action === 'refuse') throw refusal(decision.refusal, decision.reasons);
-  const { endpoint } = decideEndpoint(input);
+  const { endpoint } = decision;
   if (answers && endpoint !== undefined) await refuseAlias(checked, endpoint);
   const uid = uuid4();
   const state = await unlessGivenUp({ name, uid }, async () => {
