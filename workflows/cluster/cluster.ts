@@ -113,10 +113,8 @@ async function keepCluster(input: ClusterWorkflowInput, { inbox, answered, short
         ),
       );
     }
-    // Takes no signal right after the cluster workflow has started a step itself. Nothing was awaited since, so whether a signal has
-    // arrived depends on timing, and a replay could differ (ADR 12).
     const isChanged = inbox.current().version !== untilDue.seen;
-    const report = shortSteps.hasJustStarted() ? undefined : inbox.signals.takeNext();
+    const report = inbox.signals.takeNext({ isChanged });
     if (!isChanged && report !== undefined && isForLater(inbox.current(), report)) {
       untilDue = { ...untilDue, seen: inbox.current().version };
       await untilChanged(inbox, untilDue);

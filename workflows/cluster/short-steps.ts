@@ -27,7 +27,6 @@ type Running = { readonly scope: CancellationScope; readonly progress: StepProgr
 export class ShortSteps {
   readonly #signals: Pick<ClusterSignals, 'report' | 'reserve'>;
   readonly #running = new Map<string, Running>();
-  #hasStarted = false;
 
   constructor(signals: Pick<ClusterSignals, 'report' | 'reserve'>) {
     this.#signals = signals;
@@ -47,7 +46,6 @@ export class ShortSteps {
     const progress = new StepProgress();
     const scope = new CancellationScope();
     this.#running.set(stepId, { scope, progress });
-    this.#hasStarted = true;
     let tell = (report: StepReport): void => this.#signals.report(report);
     // Results of child workflows arrive one microtask late. This step's result gets the same delay, so that all results are queued in the
     // order in which the steps ended.
@@ -73,13 +71,6 @@ export class ShortSteps {
 
   has(stepId: string): boolean {
     return this.#running.has(stepId);
-  }
-
-  /** True if the cluster workflow has started a step itself, without a child workflow, since the last call. */
-  hasJustStarted(): boolean {
-    const hasStarted = this.#hasStarted;
-    this.#hasStarted = false;
-    return hasStarted;
   }
 
   isBusy(): boolean {

@@ -8,6 +8,9 @@ type Change = (state: ClusterState) => ClusterState;
 type Place = { change?: Change; /** The step's report, if the signal came from a step. */ report?: StepReport };
 type Holder = { readonly hasState: () => boolean; readonly current: () => ClusterState; readonly update: (change: Change) => void };
 
+/** Every so many passes of the main loop take a signal in any case, so that a state that never settles cannot starve them. */
+const mostPassesWithout = 10;
+
 /**
  * Queues the cluster workflow's signals, so that its main loop handles them strictly one at a time. This keeps replays deterministic:
  * Temporal may batch the same signals differently in a replay, so nothing may depend on which signals arrive together.
@@ -15,6 +18,7 @@ type Holder = { readonly hasState: () => boolean; readonly current: () => Cluste
 export class ClusterSignals {
   readonly #holder: Holder;
   #waiting: readonly Place[] = [];
+  #passesWithout = 0;
 
   constructor(holder: Holder) {
     this.#holder = holder;
@@ -48,8 +52,15 @@ export class ClusterSignals {
     return this.#waiting[0]?.change !== undefined;
   }
 
-  /** Applies the next queued signal to the cluster's state. Returns the signal's content if it was a step's report. */
-  takeNext(): StepReport | undefined {
+  /**
+   * Applies the next queued signal to the cluster's state. Returns the signal's content if it was a step's report.
+   *
+   * Takes none if the state `isChanged` since the last pass began. Such a pass has not waited for a signal, so a replay could find one that
+   * the first run did not (ADR 12).
+   */
+  takeNext({ isChanged }: { readonly isChanged: boolean }): StepReport | undefined {
+    this.#passesWithout = isChanged ? (this.#passesWithout + 1) % mostPassesWithout : 0;
+    if (this.#passesWithout > 0) return undefined;
     const [next, ...later] = this.#waiting;
     if (next?.change === undefined) return undefined;
     this.#waiting = later;

@@ -68,8 +68,8 @@ test("a cluster's workflow handles queued messages one by one, and passes the re
     ['Provisioning', 'Provisioning'],
     ['Provisioned', 'Provisioned'],
   ]);
-  inbox.signals.takeNext();
+  inbox.signals.takeNext({ isChanged: false });
   expect(phases(inbox.current())).toEqual(['Provisioned', 'Provisioning']);
-  inbox.signals.takeNext();
+  inbox.signals.takeNext({ isChanged: false });
   expect([phases(inbox.current()), inbox.signals.isWaiting()]).toEqual([['Provisioned', 'Provisioned'], false]);
 });
