@@ -73,3 +73,11 @@ test("a cluster's workflow handles queued messages one by one, and passes the re
   inbox.signals.takeNext({ isChanged: false });
   expect([phases(inbox.current()), inbox.signals.isWaiting()]).toEqual([['Provisioned', 'Provisioned'], false]);
 });
+
+test('a signal waits until the state has settled, but not for ever', () => {
+  const state = clusterWith([machine('w-1', 'Provisioning')], { steps: [step('ProvisionMachine', { machine: 'w-1' })] });
+  const { signals } = new ClusterInbox({ name: 'demo', state });
+  for (const { id, generation } of state.steps) signals.report({ stepId: id, generation, outcome: { kind: 'done' }, phases: [] });
+  const passes = Array.from({ length: 20 }, () => signals.takeNext({ isChanged: true }));
+  expect(passes.findIndex((report) => report !== undefined)).toBe(9);
+});

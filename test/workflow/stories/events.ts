@@ -1,0 +1,231 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ClusterOperation } from '../../../simulator/operations.ts';
+import type { RequestOf } from '../../../simulator/protocol.ts';
+import { autoscaleSignal, clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
+import { localVolume } from '../../volumes.ts';
+import { byCi } from './fleet-judge.ts';
+import { followAdviceOnce } from './follow-advice.ts';
+import { checkedObject, versions, type Group, type Manifest } from './manifest.ts';
+import type { StoryCluster } from './story-cluster.ts';
+import { isRefusal, type Story } from './story.ts';
+import { serving } from './world.ts';
+
+/** `choice` is a random number from which the event takes its Machine, pool or amount. */
+type Turn = { readonly story: Story; readonly cluster: StoryCluster; readonly choice: number };
+type Event = (turn: Turn) => Promise<unknown>;
+
+const choose = <Thing>(things: readonly Thing[], choice: number): Thing | undefined => things[choice % things.length];
+
+const edit =
+  (change: (manifest: Manifest, turn: Turn) => Partial<Manifest>): Event =>
+  async (turn) => {
+    const { story } = turn;
+    const manifest = { ...story.manifest, ...change(story.manifest, turn) };
+    const ended = await story.commit(manifest);
+    if (isRefusal(ended) && ended.stderr.includes('--force')) await story.commit(manifest, '--force');
+  };
+
+const editPool = (change: (pool: Group, choice: number) => readonly Group[]): Event =>
+  edit(({ pools }, { choice }) => ({ pools: pools.flatMap((pool) => (pool === choose(pools, choice) ? change(pool, choice) : pool)) }));
+
+const otherReplicas = (replicas: number, choice: number): number => (replicas + 1 + (choice % 3)) % 4;
+
+const commits = {
+  upgrade: edit(({ version }) => ({ version: versions.find((each) => each > version) ?? version })),
+  'change a pool': editPool((pool) => [{ ...pool, template: pool.template + 1 }]),
+  'change the control plane': edit(({ controlPlane }) => ({ controlPlane: { ...controlPlane, template: controlPlane.template + 1 } })),
+  'rename a pool': editPool((pool) => [{ ...pool, name: `${pool.name}x` }]),
+  revert: edit((_manifest, { story }) => story.earlier),
+  'apply unchanged': async ({ story }) => {
+    if ((await story.commit(story.manifest, '--timeout 1s')).code !== 0) return;
+    const [difference] = story.clusters.flatMap(({ judge, simulated, isAutoscaled }) =>
+      isAutoscaled ? [] : judge.differences(simulated, story.manifest),
+    );
+    if (difference !== undefined) throw new Error(`rule 6: the apply has ended with 0, but there are ${difference}`);
+  },
+} satisfies Record<string, Event>;
+
+const settings = {
+  'resize a pool': editPool((pool, choice) => [{ ...pool, replicas: otherReplicas(pool.replicas, choice) }]),
+  'resize the control plane': edit(({ controlPlane }) => ({ controlPlane: { ...controlPlane, replicas: 4 - controlPlane.replicas } })),
+  'add a pool': edit(({ pools }, { story }) => ({
+    pools: [...pools, { name: `p${story.transcript.length}`, replicas: 1, template: 1 }].slice(0, 2),
+  })),
+  'drop a pool': editPool(() => []),
+  'swap the sizes of pools': edit(({ pools }) => ({
+    pools: pools.map((pool, index) => ({ ...pool, replicas: pools.at(index - 1)?.replicas ?? 0 })),
+  })),
+  'change the strategy': edit(({ maxUnavailable }) => ({ maxUnavailable: maxUnavailable === 0 ? 1 : 0 })),
+  'change a label': edit(({ nodeLabel }) => ({ nodeLabel: nodeLabel + 1 })),
+  'change the window': edit(({ isWindowClosed }) => ({ isWindowClosed: !isWindowClosed })),
+  'change the gate': edit((_manifest, { choice }) => ({ gate: choose(['control-plane', 'after-canary', undefined] as const, choice) })),
+  'change the check': edit(({ hasCheck }) => ({ hasCheck: !hasCheck })),
+} satisfies Record<string, Event>;
+
+const run =
+  (command: (name: string) => string): Event =>
+  ({ story, cluster }) =>
+    story.slipway(command(cluster.name));
+
+/** Runs an event on a pool or, as the last choice, on the control plane. */
+const onOwner =
+  (event: (turn: Turn, owner: { readonly name: string; readonly replicas: number; readonly target: string }) => Promise<unknown>): Event =>
+  (turn) => {
+    const { controlPlane, machineDeployments } = turn.cluster.view;
+    const owner = choose([...machineDeployments, ...machineDeployments, controlPlane], turn.choice) ?? controlPlane;
+    return event(turn, { ...owner, target: `${owner === controlPlane ? 'kcp' : 'md'}/${owner.name}` });
+  };
+
+/** Runs an event on a Machine that serves. Control planes are the first choices. */
+const onMachine =
+  (event: (turn: Turn, machine: string) => Promise<unknown>): Event =>
+  async (turn) => {
+    const machine = choose(
+      serving(turn.cluster.simulated).toSorted((a, b) => a.role.localeCompare(b.role)),
+      turn.choice,
+    );
+    return machine && event(turn, machine.name);
+  };
+
+const commands = {
+  scale: onOwner(async ({ story, cluster, choice }, { name, replicas: before, target }) => {
+    const replicas = target.startsWith('kcp') ? 4 - before : otherReplicas(before, choice);
+    if (isRefusal(await story.slipway(`scale ${target} --replicas ${replicas}`))) return;
+    const scaled = (group: Group): Group => (`${cluster.name}-${group.name}` === name ? { ...group, replicas } : group);
+    cluster.asked &&= { ...cluster.asked, controlPlane: scaled(cluster.asked.controlPlane), pools: cluster.asked.pools.map(scaled) };
+    // A change that was planned before may now replace more Machines.
+    cluster.judge.allowDrains(Math.max(0, replicas - before));
+  }),
+  cancel: async ({ story, cluster, choice }) => {
+    const { id, scope } = choose(cluster.view.operations, choice) ?? {};
+    if (id === undefined || isRefusal(await story.slipway(`cancel ${id}`))) return;
+    await story.look();
+    if (cluster.view.operations.some((other) => other.id !== id)) return;
+    cluster.judge.hold(`cancel of ${id}`, ({ owner }) => scope?.some((part) => part.endsWith(`/${owner}`)) ?? true);
+  },
+  undo: onOwner(({ story }, { target }) => story.slipway(`rollout undo ${target}`)),
+  'follow some advice': ({ story, choice }) => followAdviceOnce(story, choice),
+} satisfies Record<string, Event>;
+
+const rareCommands = {
+  pause: async ({ story, cluster }) => {
+    const isRecovering = cluster.view.operations.some(({ verb }) => verb === 'recover');
+    if (!isRefusal(await story.slipway(`pause cluster ${cluster.name}`)) && !isRecovering)
+      cluster.judge.hold('pause', undefined, { isStrict: true });
+  },
+  resume: run((name) => `resume cluster ${name}`),
+  'pause a rollout': onOwner(async ({ story, cluster }, { name, target }) => {
+    const exists = (): boolean => [cluster.view.controlPlane, ...cluster.view.machineDeployments].some((owner) => owner.name === name);
+    if (!isRefusal(await story.slipway(`rollout pause ${target}`)))
+      cluster.judge.hold(`rollout pause of ${name}`, ({ owner }) => owner === name && exists());
+  }),
+  restart: onOwner(({ story }, { target }) => story.slipway(`rollout restart ${target}`)),
+  'undo all': run((name) => `rollout undo cluster/${name}`),
+  abort: run((name) => `resume cluster ${name} --abort`),
+  retry: run((name) => `resume cluster ${name} --retry`),
+  skip: run((name) => `resume cluster ${name} --skip`),
+  'delete a Machine': onMachine(({ story }, machine) => story.slipway(`delete machine ${machine}`)),
+  'delete a Machine with its data': onMachine(({ story }, machine) => story.slipway(`delete machine ${machine} --allow-data-loss`)),
+  'restart a Machine': onMachine(({ story }, machine) => story.slipway(`remediate ${machine} --action restart`)),
+  'set a Machine aside': onMachine(({ story }, machine) => story.slipway(`remediate ${machine} --action breakfix`)),
+  'set a hook': onMachine(async ({ story, cluster, choice }, machine) => {
+    const hook = choice % 2 === 0 ? 'pre-drain' : 'pre-terminate';
+    const ended = await story.slipway(`annotate machine/${machine} ${hook}.delete.hook.machine.cluster.x-k8s.io/story=on`);
+    if (!isRefusal(ended) && hook === 'pre-drain' && !cluster.keepsMachines)
+      cluster.judge.hold(`hook of ${machine}`, ({ name }) => name === machine, { isStrict: true });
+  }),
+  patch: ({ story, cluster }) => {
+    cluster.keepMachines();
+    return story.slipway(`host patch cluster/${cluster.name}`);
+  },
+  'renew certificates': run((name) => `certs renew cluster/${name}`),
+  defragment: run((name) => `etcd defrag cluster/${name}`),
+  'back up': run((name) => `backup create ${name}`),
+  recover: run((name) => `recover cluster/${name}`),
+} satisfies Record<string, Event>;
+
+function simulate<O extends ClusterOperation>({ story }: Turn, operation: O, request: RequestOf<O>): Promise<unknown> {
+  story.note(`# ${operation} ${JSON.stringify({ ...request, cluster: undefined }).slice(0, 140)}`);
+  return story.installation.world.call(operation, request);
+}
+
+/** Lets a Machine fail, and waits for the two health checks that confirm it. */
+const fail = (harm: (turn: Turn, cluster: string, machine: string) => Promise<unknown>): Event =>
+  onMachine(async (turn, machine) => {
+    const { story, cluster } = turn;
+    cluster.judge.excuse(machine);
+    await harm(turn, cluster.simulated.uid, machine);
+    story.installation.checkHealth(cluster.name);
+    await delay(2000);
+  });
+
+const failing =
+  (operation: string): Event =>
+  (turn) =>
+    simulate(turn, 'control/addFault', {
+      cluster: turn.cluster.simulated.uid,
+      id: operation,
+      operation,
+      effect: { kind: 'fail' },
+      times: 'always',
+    });
+
+const surroundings = {
+  'a kernel hangs': fail((turn, cluster, node) =>
+    simulate(turn, 'control/setCondition', { cluster, node, type: 'KernelDeadlock', status: 'True', reason: 'Hung', message: 'hung' }),
+  ),
+  'a Machine loses power': fail((turn, cluster, machine) => simulate(turn, 'control/setPower', { cluster, machine, on: false })),
+  'a Node is deleted': fail((turn, cluster, node) => simulate(turn, 'deleteNode', { cluster, node })),
+  'joins fail': failing('kubeadm/discovery'),
+  'volumes cannot be listed': failing('listObjects'),
+  'the check fails': (turn) =>
+    simulate(turn, 'apply', { cluster: turn.cluster.simulated.uid, objects: [], stored: [checkedObject(false)] }),
+  'faults end': ({ cluster }) => cluster.heal(),
+  'a volume is bound': onMachine((turn, machine) =>
+    simulate(turn, 'apply', { cluster: turn.cluster.simulated.uid, objects: [], stored: [...localVolume(machine, machine)] }),
+  ),
+  'no machine is free': (turn) => {
+    turn.cluster.keepMachines();
+    return simulate(turn, 'control/setFreeMachines', { cluster: turn.cluster.simulated.uid, count: 0 });
+  },
+  // The simulator has no scheduler, so the story makes the autoscaler's decision.
+  'the autoscaler scales': async ({ story, cluster, choice }) => {
+    const { name: group = '', replicas: from = 0 } = choose(cluster.view.machineDeployments, choice) ?? {};
+    const changes = [{ group, from, to: from > 2 ? from - 1 : from + 1, reason: 'load' }];
+    story.note(`# the autoscaler wants ${JSON.stringify(changes)}`);
+    cluster.isAutoscaled = true;
+    cluster.judge.allowDrains(2);
+    await story.installation.session.client
+      .getHandle(clusterWorkflowId(cluster.name))
+      .signal(autoscaleSignal, { uid: cluster.view.uid, changes });
+  },
+} satisfies Record<string, Event>;
+
+const ofFleets = {
+  'approve the wave': ({ story }) => story.slipway(`approve fleet ${story.name} --wave production --reason fine`),
+  'pause the fleet': ({ story }) => story.slipway(`pause fleet ${story.name}`),
+  'cancel the fleet': ({ story }) => story.slipway(`cancel fleet ${story.name}`),
+  'resume the fleet': ({ story }) => story.slipway(`resume fleet ${story.name}`),
+  "apply without the Fleet's file": async ({ story }) =>
+    story.fleet?.isComplete === false &&
+    story.slipway(`apply --reason ${byCi} -f ${story.clusters.map((cluster) => story.path(cluster)).join(' ')}`),
+} satisfies Record<string, Event>;
+
+const ofInstallation = {
+  'the worker is killed': ({ story }) => story.installation.killWorker(),
+} satisfies Record<string, Event>;
+
+export const events = { ...commits, ...settings, ...commands, ...rareCommands, ...surroundings, ...ofFleets, ...ofInstallation };
+export type EventName = keyof typeof events;
+
+export function isEventName(name: string): name is EventName {
+  return name in events;
+}
+
+const namesOf = (group: object): readonly EventName[] => Object.keys(group).filter(isEventName);
+
+export const eventNames = {
+  common: namesOf({ ...commits, ...commands }),
+  others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
+  ofFleets: namesOf(ofFleets),
+};

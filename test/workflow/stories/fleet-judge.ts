@@ -1,0 +1,44 @@
+import type { FleetView } from '../../../domain/fleet/view-fleet.ts';
+import type { ClusterView } from '../../../domain/status/cluster-view.ts';
+
+/** The reason that CI gives its applies, by which their operations can be told from those of people. */
+export const byCi = 'CI';
+
+/** Judges when production gets a change, by what `slipway status fleet` and `slipway get cluster` show. */
+export class FleetJudge {
+  readonly faults: string[] = [];
+  readonly #seen = new Set<string>();
+  /** The phase that the fleet had at its last rest, if only a person or a changed manifest may end it. */
+  #stop: FleetView['phase'] | undefined;
+  /** Why staging was no proof for the waiting change at the last rest. */
+  #doubt: string | undefined;
+
+  /** @param doubt why staging is no proof now */
+  look(
+    fleet: FleetView,
+    production: ClusterView,
+    { doubt, isAtRest }: { readonly doubt: string | undefined; readonly isAtRest: boolean },
+  ): void {
+    const { id = '', reason } = production.operation ?? {};
+    if (reason === byCi && !this.#seen.has(id)) {
+      if (this.#stop !== undefined) this.faults.push(`rule 4: ${id} began although the fleet was ${this.#stop}`);
+      if (this.#doubt !== undefined && doubt !== undefined) this.faults.push(`rule 4: ${id} began although staging has ${doubt}`);
+    }
+    for (const operation of [{ id }, ...production.operations]) this.#seen.add(operation.id);
+    const isStopped = ['Stopped', 'Paused', 'Cancelled'].includes(fleet.phase);
+    if (this.#stop !== undefined && !isStopped) this.faults.push(`rule 4: the fleet was ${this.#stop}, and went on without a person`);
+    if (doubt === undefined) this.#doubt = undefined;
+    if (!isAtRest) return;
+    this.#stop = isStopped ? fleet.phase : undefined;
+    this.#doubt = fleet.phase === 'Running' && fleet.wave === 'production' ? undefined : doubt;
+  }
+
+  resume(): void {
+    this.#stop = undefined;
+  }
+
+  changeManifest(): void {
+    if (this.#stop === 'Stopped') this.#stop = undefined;
+    this.#doubt = undefined;
+  }
+}

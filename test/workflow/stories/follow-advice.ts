@@ -1,0 +1,86 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { z } from 'zod';
+import type { StoryCluster } from './story-cluster.ts';
+import { isRefusal, type Story } from './story.ts';
+import { serving } from './world.ts';
+
+const description = z.object({ waits: z.array(z.object({ next: z.array(z.string()) })) });
+
+/** Longer than any delay of a remediation, and than the retries of a step. */
+const patienceMs = 150_000;
+const mostCommands = 30;
+
+/** Returns the advice that changes something, without its explanation. A cancel only leads to another wait. */
+function actions(next: readonly string[]): readonly string[] {
+  const commands = next.map((line) => line.replace(/^slipway /, '').replace(/ {2,}\(.*/, ''));
+  return commands.filter((command) => !/^(?:describe|get|status|logs|host list|backup list|cancel)\b/.test(command));
+}
+
+/** Returns the commands that `describe` advises, for each wait. */
+async function adviceFor({ installation }: Story, { name }: StoryCluster): Promise<readonly (readonly string[])[]> {
+  const { code, stdout } = await installation.slipway(['describe', 'cluster', name, '-o', 'json']);
+  return code === 0 ? description.parse(JSON.parse(stdout)).waits.map(({ next }) => actions(next)) : [[]];
+}
+
+/**
+ * Runs one of the advised commands. Returns `waits` if something waits that no command is advised for.
+ * @throws if Slipway refuses its own advice
+ */
+export async function followAdviceOnce(story: Story, choice: number): Promise<'followed' | 'waits' | 'done'> {
+  let isWaiting = false;
+  for (const cluster of story.clusters) {
+    const { version } = cluster;
+    const waits = await adviceFor(story, cluster);
+    const advised = waits.filter(({ length }) => length > 0);
+    const ways = advised[choice % advised.length] ?? [];
+    const command = ways[Math.floor(choice / 2) % ways.length]?.replace('FILE', story.path(cluster));
+    isWaiting ||= waits.length > 0;
+    if (command === undefined) continue;
+    let ended = await story.slipway(command);
+    const flag = isRefusal(ended) ? /--force|--allow-data-loss/.exec(ended.stderr)?.[0] : undefined;
+    if (flag !== undefined) ended = await story.slipway(`${command} ${flag}`);
+    if (command.startsWith('apply') && !isRefusal(ended)) cluster.asked = story.manifest;
+    await story.look();
+    if (isRefusal(ended) && cluster.version === version) throw new Error(`rule 5: Slipway refuses its own advice\n${ended.stderr}`);
+    return 'followed';
+  }
+  const next = actions(story.fleet?.next ?? []);
+  if (next[0] === undefined) return isWaiting || story.fleet?.isComplete === false ? 'waits' : 'done';
+  if (isWaiting) return 'waits';
+  if (next[0].startsWith('apply')) await story.commit(story.manifest, '--force');
+  else await story.slipway(next[0]);
+  return 'followed';
+}
+
+/** Ends the faults, and does what Slipway advises until nothing runs or waits. */
+async function followAdvice(story: Story, firstChoice: number): Promise<void> {
+  let [commands, seen, changedAt] = [0, '', Date.now()];
+  for (;;) {
+    for (const cluster of story.clusters) await cluster.heal();
+    await story.settle();
+    // After some tries the person takes the first advice of a wait, which is meant to be the most useful.
+    const result = await followAdviceOnce(story, commands < 3 ? firstChoice : 12 * commands + (commands % 2));
+    if (result === 'done' && (await story.look()) && story.clusters.every(isWell)) return;
+    if (result === 'followed' && (commands += 1) > mostCommands) throw new Error('rule 5: the advice does not lead out');
+    const now = story.clusters.map(({ version }) => version).join();
+    if (now !== seen) [seen, changedAt] = [now, Date.now()];
+    if (Date.now() - changedAt > patienceMs)
+      throw new Error(`rule 5: nothing happens, and ${result === 'done' ? 'no wait is shown' : 'no advice leads out'}`);
+    if (result !== 'followed') await delay(2000 + (Date.now() - changedAt) / 4);
+  }
+}
+
+function isWell({ view, simulated }: StoryCluster): boolean {
+  const isSick = simulated.machines.some(({ power }) => !power.on) || simulated.nodes.some(({ conditions = [] }) => conditions.length > 0);
+  return view.operations.length === 0 && !isSick && serving(simulated).length === simulated.machines.length;
+}
+
+/** Ends a story: the advice must lead to what was last asked for. */
+export async function finish(story: Story, choice: number): Promise<void> {
+  story.note('# the faults end, and a person follows the advice');
+  await followAdvice(story, choice);
+  for (const { judge, simulated, asked, isAutoscaled } of story.clusters) {
+    const [difference] = asked === undefined || isAutoscaled ? [] : judge.differences(simulated, asked, { isExact: true });
+    if (difference !== undefined) throw new Error(`rule 3: the last wish does not stand, because there are ${difference}`);
+  }
+}

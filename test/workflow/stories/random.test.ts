@@ -1,0 +1,31 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { howMany, seed as firstSeed } from '../../how-many.ts';
+import { startInstallation } from './installation.ts';
+import { anyStoryEndsRight } from './tell-story.ts';
+
+const count = Number(process.env['SLIPWAY_TEST_STORIES'] ?? howMany(3, 500));
+const sideBySide = Number(process.env['LANES'] ?? 12);
+const output = join(import.meta.dirname, '../../../test-output/stories');
+
+test(`${count} random stories end right (seed ${firstSeed})`, { timeout: (10 + count) * 60_000 }, async () => {
+  await using installation = await startInstallation(Math.min(4, Math.ceil(count / 3)));
+  const seeds = Array.from({ length: count }, (_, index) => firstSeed + index).values();
+  const failures: string[] = [];
+  const lane = async (): Promise<void> => {
+    for (const seed of seeds) {
+      // Shrinking tells a story dozens of times, so only a story that runs alone is shrunk.
+      const options = { seed, numRuns: 1, unbiased: true, endOnFailure: count > 1, includeErrorInReport: true };
+      const report = await fc.asyncDefaultReportMessage(await fc.check(anyStoryEndsRight(installation, seed), options));
+      process.stderr.write(`story ${seed} ${report === undefined ? 'ends right' : 'FAILS'}\n`);
+      if (report === undefined) continue;
+      await mkdir(output, { recursive: true });
+      await writeFile(join(output, `${seed}.txt`), report);
+      failures.push(`${join(output, `${seed}.txt`)}; SLIPWAY_TEST_SEED=${seed} SLIPWAY_TEST_STORIES=1 shrinks it`);
+    }
+  };
+  await Promise.all(Array.from({ length: sideBySide }, lane));
+  expect(failures).toEqual([]);
+});

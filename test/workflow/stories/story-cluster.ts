@@ -1,0 +1,109 @@
+import { findCluster } from '../../../client/temporal/clusters.ts';
+import type { ClusterState } from '../../../domain/state/cluster-state.ts';
+import { runningSteps } from '../../../domain/state/plan-parts.ts';
+import { viewCluster, type ClusterView } from '../../../domain/status/cluster-view.ts';
+import type { SimulatedCluster } from '../../../simulator/rules/state.ts';
+import type { Installation } from './installation.ts';
+import { Judge } from './judge.ts';
+import { checkedObject, type Manifest } from './manifest.ts';
+
+/** A cluster of a story. It reads the workflow's state only to know when steps run; the judge gets what a user sees. */
+export class StoryCluster {
+  readonly name: string;
+  readonly judge = new Judge();
+  /** What was last asked for. Undefined after a command that returns to an earlier specification. */
+  asked: Manifest | undefined;
+  /** True if nothing has run or changed between the last two looks. */
+  isAtRest = false;
+  /** True once the autoscaler may have chosen other replicas than people have. */
+  isAutoscaled = false;
+  /** True once Machines may be drained without being replaced. */
+  keepsMachines = false;
+  readonly #installation: Installation;
+  #state: ClusterState | undefined;
+
+  constructor(installation: Installation, name: string) {
+    this.name = name;
+    this.#installation = installation;
+    installation.world.witnesses.set(name, (deed) => this.judge.witness(deed));
+  }
+
+  get simulated(): SimulatedCluster {
+    const found = this.#installation.world.find(this.name);
+    if (found === undefined) throw new Error(`the simulator has no cluster ${this.name}`);
+    return found;
+  }
+
+  get view(): ClusterView {
+    if (this.#state === undefined) throw new Error(`Slipway has no cluster ${this.name}`);
+    return viewCluster(this.#state);
+  }
+
+  get version(): number | undefined {
+    return this.#state?.version;
+  }
+
+  async look(): Promise<void> {
+    const before = this.version;
+    await this.judge.look(async () => {
+      this.#state = await findCluster(this.#installation.session, this.name);
+      return this.view;
+    });
+    const { operations, rollout, paused } = this.view;
+    const isHeld =
+      paused !== undefined ||
+      this.#state?.holdUps !== undefined ||
+      this.#state?.operations.some(({ phase, supersededBy }) => supersededBy === undefined && ['Blocked', 'Cancelled'].includes(phase)) ===
+        true;
+    const isIdle = this.#state !== undefined && runningSteps(this.#state).length === 0;
+    this.isAtRest = isIdle && (operations.length === 0 || (isHeld && before === this.version));
+    if (this.isAtRest) this.judge.rest(this.simulated, { isWhole: operations.length === 0 && rollout === null && !isHeld });
+  }
+
+  /** Ends the faults that no command of Slipway can end. */
+  async heal(): Promise<void> {
+    const [{ world }, cluster] = [this.#installation, this.simulated.uid];
+    await world.call('control/clearFaults', { cluster });
+    await world.call('apply', { cluster, objects: [], stored: [checkedObject(true)] });
+  }
+
+  /** Expects patches or upgrades in place. They drain one Machine of each pool without a replacement, and hooks do not hold them. */
+  keepMachines(): void {
+    this.keepsMachines = true;
+    this.judge.allowUnavailable(3);
+    this.judge.release('hook');
+  }
+
+  /** Tells the judge what a command allows, before Slipway can act on it. */
+  announce(command: string): void {
+    const { judge } = this;
+    const named = /^(?:delete machine|remediate|breakfix \w+) (\S+)/.exec(command)?.[1];
+    if (named !== undefined) judge.excuse(named);
+    if (named !== undefined && command.includes('--allow-data-loss')) judge.giveUpData(named);
+    if (command.startsWith('recover')) judge.beginRecovery();
+    if (/^recover|^rollout undo|--abort/.test(command)) this.asked = undefined;
+    for (const [pattern, ...holds] of releases) if (pattern.test(command)) judge.release(...holds);
+  }
+
+  /** Tells the judge what the plan of an accepted command has shown. */
+  accept(command: string, output: string): void {
+    const drains = output.match(/^ *[-~] \S+(?: \d+\))? {2}/gm)?.length ?? 0;
+    // Such a plan says that it cannot show all steps, and a retry accepts a plan that has changed.
+    const isOpenEnded = /(?<!first) waits?: /.test(output) || /--retry|^resume fleet/.test(command);
+    this.judge.allowDrains(isOpenEnded ? Infinity : drains);
+    if (/continues operation \S+, which \S+ cancelled/.test(output)) this.judge.release('cancel');
+  }
+}
+
+/** Commands, and the holds that each may end. */
+const releases = [
+  [/^resume cluster \S+$/, 'pause'],
+  [/^rollout (?:resume|undo)/, 'rollout pause'],
+  [/^approve cluster/, 'gate'],
+  [/--outside-window/, 'window'],
+  [/^annotate .*-$/, 'hook'],
+  [/--skip/, 'check'],
+  [/^host patch/, 'gate', 'rollout pause', 'cancel'],
+  [/^rollout (?:restart|undo)|--abort|^resume fleet|^apply -f \S+\.yaml/, 'cancel'],
+  [/^rollout undo cluster|--abort/, 'window', 'gate', 'check', 'rollout pause'],
+] as const;

@@ -1,0 +1,208 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { exitCodeOf } from '../../../cli/exit-codes.ts';
+import { CliError } from '../../../client/errors.ts';
+import { fetchFleet } from '../../../client/fleet/ask-fleet.ts';
+import type { FleetView } from '../../../domain/fleet/view-fleet.ts';
+import { byCi, FleetJudge } from './fleet-judge.ts';
+import type { Installation } from './installation.ts';
+import { plainManifest, renderCluster, renderFleet, type Manifest } from './manifest.ts';
+import { StoryCluster } from './story-cluster.ts';
+import type { Ended } from './terminal-thread.ts';
+import { serving } from './world.ts';
+
+/** How a story begins. `fleet`: it has staging and production, and this lies between their waves. */
+export type Opening = Partial<Manifest> & { readonly fleet?: 'approval' | 'soak' | undefined };
+
+/** Flags that a story adds to the commands that have them, so that no command asks or waits. */
+const addedFlags = [
+  [/^(?:apply|scale|delete|rollout (?:restart|undo)|recover|host patch)\b|--abort/, '--yes -o wide'],
+  [
+    /^(?:apply|scale|delete|rollout (?:restart|undo)|recover|host patch|resume|cancel|remediate|breakfix|certs|etcd|backup create)\b(?!.*--timeout)/,
+    '--detach',
+  ],
+] as const;
+
+let count = 0;
+
+/** One cluster or a small fleet, with its files and with all that was done to it. */
+export class Story {
+  readonly name = `s${(count += 1)}`;
+  readonly installation: Installation;
+  readonly clusters: readonly [StoryCluster, ...StoryCluster[]];
+  readonly transcript: string[] = [];
+  /** The manifest that was last accepted, and the one before it. */
+  manifest: Manifest;
+  earlier: Manifest;
+  fleet: FleetView | undefined;
+  readonly #opening: Opening;
+  readonly #fleetJudge = new FleetJudge();
+  readonly #startedAt = Date.now();
+
+  constructor(installation: Installation, opening: Opening) {
+    const { fleet, ...settings } = opening;
+    const cluster = (stage: string) => new StoryCluster(installation, `${this.name}-${stage}`);
+    this.installation = installation;
+    this.clusters = fleet === undefined ? [cluster('lab')] : [cluster('staging'), cluster('prod')];
+    this.manifest = this.earlier = { ...plainManifest, ...settings };
+    this.#opening = opening;
+  }
+
+  /** Returns the path of a cluster's file, or of the folder with all files. */
+  path(cluster?: StoryCluster): string {
+    return join(this.installation.home, this.name, cluster === undefined ? '' : `${cluster.name}.yaml`);
+  }
+
+  async begin(): Promise<void> {
+    const { fleet } = this.#opening;
+    await mkdir(this.path());
+    await this.#write(this.manifest);
+    for (const cluster of this.clusters) await this.must(`apply -f ${this.path(cluster)} --on-failure block`);
+    while (!(await this.settle()));
+    if (fleet !== undefined) {
+      await writeFile(join(this.path(), 'fleet.yaml'), renderFleet(this.name, { approval: fleet === 'approval' }));
+    }
+    for (const cluster of this.clusters) this.#noteApplied(cluster);
+    await this.look();
+  }
+
+  note(line: string): void {
+    this.transcript.push(
+      `${((Date.now() - this.#startedAt) / 1000).toFixed(1).padStart(6)}  ${line.replaceAll(`${this.installation.home}/`, '')}`,
+    );
+  }
+
+  /** Runs a command as a person would. A refusal is no fault, but a crash is. */
+  async slipway(command: string): Promise<Ended> {
+    const named = this.clusters.filter(({ name }) => command.includes(name));
+    const concerned = named.length > 0 ? named : this.clusters;
+    for (const cluster of concerned) cluster.announce(command);
+    if (command.startsWith('resume fleet')) this.#fleetJudge.resume();
+    const flags = addedFlags.filter(([pattern]) => pattern.test(command)).map(([, flag]) => flag);
+    const ended = await this.installation.slipway([command, ...flags].join(' ').split(' '));
+    const { code, stderr } = ended;
+    const isAccepted = !isRefusal(ended);
+    const answer = isAccepted ? stderr.split('\n').findLast((line) => /^(?:cluster|fleet|✓)/.test(line)) : /^Error.*/m.exec(stderr)?.[0];
+    this.note(`slipway ${command}   # ${code}: ${answer ?? ''}`);
+    if (code === exitCodeOf('usage') || code === exitCodeOf('invalidManifest') || stderr.includes('TypeError')) throw new Error(stderr);
+    if (isAccepted) for (const cluster of concerned) cluster.accept(command, stderr);
+    return ended;
+  }
+
+  async must(command: string): Promise<void> {
+    const { code, stderr } = await this.slipway(command);
+    if (code !== 0) throw new Error(stderr);
+  }
+
+  /** Commits a manifest, and lets CI apply it. A commit that is refused is taken out again. */
+  async commit(manifest: Manifest, flags = ''): Promise<Ended> {
+    const isChanged = !isDeepStrictEqual(manifest, this.manifest);
+    const isFleet = this.#opening.fleet !== undefined;
+    await this.#write(manifest);
+    for (const { judge } of this.clusters) {
+      if (!manifest.isWindowClosed) judge.release('window');
+      if (manifest.gate !== this.manifest.gate) judge.release('gate');
+      if (!manifest.hasCheck) judge.release('check');
+      judge.allowUnavailable(manifest.maxUnavailable * Math.max(manifest.pools.length, this.manifest.pools.length));
+    }
+    if (isChanged || flags.includes('--force')) this.#fleetJudge.changeManifest();
+    const ended = await this.slipway(`apply -f ${this.path(isFleet ? undefined : this.clusters[0])} --reason ${byCi} ${flags}`.trim());
+    if (isFleet && (this.fleet !== undefined || (isChanged && !isRefusal(ended)))) await this.#readFleet();
+    if (isRefusal(ended)) {
+      const goesOn =
+        this.fleet?.clusters.some(({ phase }) => phase === 'Pending') === true &&
+        ['Running', 'WaitingForApproval'].includes(this.fleet.phase);
+      if (isChanged && goesOn && !/(?:pause|cancel) fleet/.test(ended.stderr))
+        throw new Error('rule 3: the fleet goes on with the earlier commit, and the refusal does not say so');
+      await this.#write(this.manifest);
+      return ended;
+    }
+    if (isChanged) [this.earlier, this.manifest] = [this.manifest, manifest];
+    // A fleet's cluster gets its manifest at an unknown time, so people's commands may come before or after it.
+    for (const cluster of this.clusters) cluster.asked = undefined;
+    if (!isFleet) this.#noteApplied(this.clusters[0]);
+    return ended;
+  }
+
+  #noteApplied(cluster: StoryCluster): void {
+    const { judge, view } = cluster;
+    const { isWindowClosed, gate, maxUnavailable, pools } = (cluster.asked = this.manifest);
+    judge.allowUnavailable(maxUnavailable * pools.length);
+    // An approval or --outside-window may still count for a rollout that was under way.
+    if (view.operations.length > 0 || view.rollout !== null) return;
+    if (isWindowClosed && !this.#hasSaid('--outside-window')) judge.hold('window');
+    if (gate === 'control-plane' && !this.#hasSaid('approve cluster')) judge.hold('gate', ({ role }) => role === 'control-plane');
+  }
+
+  #hasSaid(words: string): boolean {
+    return this.transcript.some((line) => line.includes(words));
+  }
+
+  async #write(manifest: Manifest): Promise<void> {
+    for (const cluster of this.clusters) await writeFile(this.path(cluster), renderCluster(cluster.name, manifest));
+  }
+
+  async #readFleet(): Promise<void> {
+    this.fleet = await fetchFleet(this.installation.session, this.name, Number.MAX_SAFE_INTEGER).catch((error: unknown) => {
+      if (!(error instanceof CliError && error.kind === 'notFound')) throw error;
+      return undefined;
+    });
+  }
+
+  /**
+   * Shows the judges the clusters. Returns true if they are all at rest.
+   * @throws the first fault that a judge has found
+   */
+  async look(): Promise<boolean> {
+    const [staging, production] = this.clusters;
+    const before = JSON.stringify(this.fleet);
+    try {
+      if (this.fleet !== undefined) await this.#readFleet();
+      for (const cluster of this.clusters) await cluster.look();
+    } catch (error) {
+      // Another story may have killed the worker.
+      if (error instanceof CliError && error.kind === 'noWorker') return false;
+      throw error;
+    }
+    const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet);
+    if (this.fleet !== undefined && production !== undefined)
+      this.#fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), isAtRest });
+    const [fault] = [...this.clusters.flatMap(({ judge }) => judge.faults), ...this.#fleetJudge.faults];
+    if (fault !== undefined) throw new Error(fault);
+    return isAtRest;
+  }
+
+  #doubt({ simulated, name }: StoryCluster): string | undefined {
+    const { version, controlPlane, pools } = this.manifest;
+    const other = serving(simulated).find(
+      (machine) =>
+        machine.version !== version ||
+        ![controlPlane, ...pools].some((group) => machine.owner === `${name}-${group.name}` && machine.timing.node === group.template),
+    );
+    return other && `${other.name}, which lacks the change`;
+  }
+
+  /** Waits until the clusters rest. Returns false if they do not within 20 s, as when a step is being retried. */
+  async settle(): Promise<boolean> {
+    for (const end = Date.now() + 20_000; Date.now() < end;) {
+      const askedAt = Date.now();
+      if (await this.look()) return true;
+      await delay(Math.min(3000, 500 + 5 * (Date.now() - askedAt)));
+    }
+    return false;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const { name } of this.clusters) {
+      this.installation.world.witnesses.delete(name);
+      await this.installation.slipway(['delete', 'cluster', name, '--yes', '--detach']);
+    }
+  }
+}
+
+/** True if a command has changed nothing. The exit codes from 30 on tell how accepted work has ended. */
+export function isRefusal({ code }: Ended): boolean {
+  return code > exitCodeOf('differs') && code < exitCodeOf('operationBlocked');
+}
