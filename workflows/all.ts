@@ -4,7 +4,7 @@ export { adoptFromBackup } from './cluster/adopt-from-backup.ts';
 export { adoptKubeadm } from './cluster/adopt-kubeadm.ts';
 export { applyCluster } from './requests/apply-cluster.ts';
 export { fleetWorkflow } from './fleet/fleet.ts';
-export { admitClusters, planClusters, readFleet } from './requests/fleet-requests.ts';
+export { admitClusters, findFleets, planClusters, readFleet } from './requests/fleet-requests.ts';
 export { autoscaleCluster } from './cluster/autoscale-cluster.ts';
 export { awaitResourceSets } from './steps/await-resource-sets.ts';
 export { putWebhooksBack } from './steps/put-webhooks-back.ts';

@@ -1,11 +1,10 @@
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { compareManifest, type Comparison } from '../../domain/fleet/fleet-plan.ts';
-import type { FleetState } from '../../domain/fleet/fleet-state.ts';
+import { compareManifest, type Comparison, whyUnfinished } from '../../domain/fleet/fleet-plan.ts';
+import { type FleetState, membersOf } from '../../domain/fleet/fleet-state.ts';
 import { judgeHealth, judgeState, type Verdict } from '../../domain/fleet/judge-member.ts';
 import type { MemberReport } from '../../domain/fleet/record-progress.ts';
-import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { operationKind } from '../../domain/state/operation-kinds.ts';
 import { createMemberWatch, type WatchRequest } from './watch-members.ts';
 import type { createObserveActivities } from '../watch/observe-activities.ts';
@@ -16,6 +15,10 @@ import type { Services } from '../runtime/services.ts';
 import { encodeJson, readJson } from '../store/store-json.ts';
 import type { RestingCluster } from '../temporal/lookups.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
+import { summarizeCluster } from '../../domain/status/summarize-cluster.ts';
+import { hasSpecification } from '../../domain/commands/apply.ts';
+import type { OwningFleet } from '../../domain/fleet/other-fleets.ts';
+import { viewFleet } from '../../domain/fleet/view-fleet.ts';
 
 type Deps = Pick<Services, 'records' | 'clusters' | 'now'> & {
   readonly store: Store;
@@ -40,14 +43,16 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     return resting !== undefined && record?.revision === resting.summary.cluster.revision ? { ...resting, record } : undefined;
   };
 
-  const readSpecification = async (name: string): Promise<Pick<ClusterState, 'identity' | 'desired' | 'overrides'> | undefined> => {
-    const { record } = (await readResting(name)) ?? {};
-    return record === undefined ? clusters.find(name) : { ...record, ...record.standing };
+  const readSpecification = async (name: string) => {
+    const resting = await readResting(name);
+    if (resting !== undefined) return { ...resting.record, ...resting.record.standing, unfinished: whyUnfinished(resting.summary) };
+    const state = await clusters.find(name);
+    return state && { ...state, unfinished: whyUnfinished(summarizeCluster(state)) };
   };
 
-  const judge = async (name: string, since: number): Promise<Verdict> => {
+  const judge = async (name: string, since: number, specification?: string): Promise<Verdict> => {
     const state = await clusters.find(name);
-    const verdict = judgeState(state, since);
+    const verdict = judgeState(state, since, specification);
     if (verdict !== undefined || state?.allocation === undefined) return verdict ?? { action: 'changing', reasons: [] };
     const { identity, allocation, machines, desired } = state;
     const [observation, facts] = await Promise.all([
@@ -57,9 +62,10 @@ export function createFleetActivities({ store, records, clusters, findResting, r
     return judgeHealth(state, observation, facts?.checks ?? []);
   };
 
-  const seemsHealthy = async (name: string, since: number): Promise<boolean> => {
+  const seemsHealthy = async (name: string, since: number, specification?: string): Promise<boolean> => {
     const resting = await readResting(name);
     if (resting?.isHealthy !== true || resting.record.desired.checks !== undefined) return false;
+    if (!hasSpecification(resting.record.desired, specification)) return false;
     return resting.summary.operations.every(
       ({ phase, verb, startedAt }) => phase !== 'Blocked' && (operationKind({ verb }).goal !== 'cure' || Date.parse(startedAt) < since),
     );
@@ -75,7 +81,7 @@ export function createFleetActivities({ store, records, clusters, findResting, r
         const manifest = await routed.previewManifest({ desired, ...defined({ uid: cluster?.identity.uid }) }).catch((error: unknown) => {
           throw error instanceof Error ? Object.assign(error, { message: `cluster ${desired.name}: ${error.message}` }) : error;
         });
-        return compareManifest(manifest, cluster);
+        return { ...compareManifest(manifest, cluster), ...defined({ unfinished: cluster?.unfinished }) };
       });
     },
 
@@ -89,6 +95,20 @@ export function createFleetActivities({ store, records, clusters, findResting, r
       return state === undefined
         ? { names: (await store.list(PREFIX)).map((key) => key.slice(PREFIX.length, -'.json'.length)) }
         : { state };
+    },
+
+    /** Returns the fleets that have any of these clusters. */
+    async findFleets(request: { readonly clusters: readonly string[] }): Promise<readonly OwningFleet[]> {
+      const named = new Set(request.clusters);
+      const fleets = await inBatches(await store.list(PREFIX), 10, (key) => readJson(store, key, fleetSchema));
+      return fleets
+        .filter((state) => state !== undefined)
+        .flatMap((state) => {
+          const own = membersOf(state)
+            .map(({ identity }) => identity.name)
+            .filter((name) => named.has(name));
+          return own.length === 0 ? [] : [{ name: state.name, phase: viewFleet(state).phase, clusters: own }];
+        });
     },
 
     /** Saves the state of a fleet, unless the store has a later one. */

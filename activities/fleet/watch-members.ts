@@ -12,14 +12,16 @@ export type WatchRequest = {
   /** Names of the Healthy clusters. */
   readonly healthy: readonly string[];
   readonly others: readonly (MemberProgress & { readonly name: string })[];
+  /** The hash that each cluster's specification must have, by name. */
+  readonly specifications?: Readonly<Record<string, string>>;
   /** When to look at all clusters a last time, and return. */
   readonly soakEnd?: number;
 };
 
 type Looks = {
-  readonly judge: (name: string, since: number) => Promise<Verdict>;
+  readonly judge: (name: string, since: number, specification?: string) => Promise<Verdict>;
   /** True if the worker's health watch has found nothing wrong with the cluster, and it has no checks. Needs no answer from its workflow. */
-  readonly seemsHealthy: (name: string, since: number) => Promise<boolean>;
+  readonly seemsHealthy: (name: string, since: number, specification?: string) => Promise<boolean>;
   readonly now: () => number;
 };
 
@@ -33,30 +35,32 @@ export function createMemberWatch({ judge, seemsHealthy, now }: Looks) {
 
   const look = async (
     member: WatchRequest['others'][number],
-    since: number,
+    { since, specifications = {} }: WatchRequest,
     isLast: boolean,
     signal: AbortSignal,
   ): Promise<readonly MemberReport[]> => {
     const { name, phase } = member;
-    const isQuiet = phase === 'Healthy' && !isLast && (await seemsHealthy(name, since));
-    const verdict = isQuiet ? undefined : await judge(name, since).catch((error: unknown) => judgeUnseen(scrub(String(error))));
+    const isQuiet = phase === 'Healthy' && !isLast && (await seemsHealthy(name, since, specifications[name]));
+    const verdict = isQuiet
+      ? undefined
+      : await judge(name, since, specifications[name]).catch((error: unknown) => judgeUnseen(scrub(String(error))));
     signal.throwIfAborted();
     // An operation that has run for an hour, or waits for a window, need not be asked about every second.
     const pauseMs = phase === 'Healthy' ? healthyPauseMs : Math.min(healthyPauseMs, (now() - member.since) / 20);
     const progress = verdict && progressAfter(member, verdict, now());
     if (progress === undefined || progress.phase === 'Healthy') due.set(name, now() + pauseMs);
     else due.delete(name);
-    return progress === undefined
-      ? []
-      : [{ ...progress, name, ...defined({ hasStopped: verdict?.action === 'failed' ? verdict.hasStopped : undefined }) }];
+    const { hasStopped, needsApply } = verdict?.action === 'failed' ? verdict : {};
+    return progress === undefined ? [] : [{ ...progress, name, ...defined({ hasStopped, needsApply }) }];
   };
 
-  return async ({ since, healthy, others, soakEnd = Infinity }: WatchRequest, signal: AbortSignal): Promise<readonly MemberReport[]> => {
+  return async (request: WatchRequest, signal: AbortSignal): Promise<readonly MemberReport[]> => {
+    const { since, healthy, others, soakEnd = Infinity } = request;
     const members = [...others, ...healthy.map((name) => ({ name, phase: 'Healthy' as const, since, reasons: [] }))];
     for (;;) {
       const isLast = now() >= soakEnd;
       const asked = members.filter(({ name }) => isLast || (due.get(name) ?? 0) <= now());
-      const reports = (await inBatches(asked, sideBySide, (member) => look(member, since, isLast, signal))).flat();
+      const reports = (await inBatches(asked, sideBySide, (member) => look(member, request, isLast, signal))).flat();
       if (isLast || reports.length > 0) return reports;
       await delay(shortestPauseMs, undefined, { signal });
     }

@@ -25,8 +25,9 @@ import { renderNext } from '../render/next.ts';
 import { renderPlan, renderPlanNotes } from '../render/plan.ts';
 import { canAsk, colorsFor, writeStory, writeSuccess } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
-import { followAnswer } from './carry-out.ts';
+import { followAnswer, followOthers } from './carry-out.ts';
 import { requestPlan, agreeToLose } from './change-after-plan.ts';
+import { heedOtherFleets } from '../fleet/other-fleets.ts';
 
 /** Safety fields of an apply request: the revision and plan that the user saw, and whether --force was given. */
 type ChangeRequest = Pick<ApplyRequest, 'force' | 'seenRevision' | 'plan' | 'mayLose'>;
@@ -49,6 +50,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
     if (flags.plan !== undefined && plan.order?.hash !== flags.plan) {
       throw otherPlan(`cluster ${desired.name}`, { wanted: flags.plan, now: plan.order?.hash });
     }
+    if (plan.action === 'change') await heedOtherFleets(session, [desired.name], {});
     const agreement = agreeToLose(plan, flags);
     const changesCluster = hasChanges(plan) || agreement.mayLose !== undefined;
     if (changesCluster || inventory.changes.length > 0) {
@@ -65,6 +67,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
       }
     }
     await inventory.carryOut();
+    const startedAt = Date.now();
     const applied = await carryOut(session, {
       desired: sealed,
       flags,
@@ -75,6 +78,7 @@ export async function applyAfterPlan(manifest: ParsedManifest, flags: ConfirmedA
       writeStory(renderPlan(plan, colorsFor(process.stderr), flags));
       process.exitCode = exitCodeOf('differs');
     }
+    if (plan.action !== 'create' && applied.result !== 'unchanged') await followOthers(session, desired.name, { ...flags, startedAt });
     return applied;
   });
 }

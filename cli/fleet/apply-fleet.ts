@@ -6,7 +6,7 @@ import { fetchFleet, sendToFleet } from '../../client/fleet/ask-fleet.ts';
 import { planInventory } from '../../client/hosts/plan-inventory.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
-import type { AppliedMember } from '../../domain/fleet/fleet-commands.ts';
+import type { AppliedMember } from '../../domain/fleet/merge-member.ts';
 import { fleetWorkflowId } from '../../workflows/contracts/messages.ts';
 import { otherPlan } from '../change/apply-cluster.ts';
 import { agreeToLose } from '../change/change-after-plan.ts';
@@ -15,51 +15,90 @@ import type { ConfirmedApplyFlags } from '../flags.ts';
 import { terminalDialog } from '../hosts/terminal-dialog.ts';
 import { renderFleetPlan } from '../render/fleet.ts';
 import { renderPlanNotes } from '../render/plan.ts';
-import { colorsFor, writeStory, writeSuccess } from '../terminal.ts';
+import { colorsFor, writeStory, writeSuccess, writeProblem, writeWarning } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { followFleet } from './follow-fleet.ts';
 import { inParts, planFleet, requestTimeoutMs, type FleetManifests, type FleetPlan } from './plan-fleet.ts';
+import { DEFAULT_FLEET, type DesiredFleet } from '../../api/fleet.ts';
+import type { FleetView } from '../../domain/fleet/view-fleet.ts';
+import type { FleetOptions } from '../../domain/fleet/fleet-state.ts';
+import { asTyped, renderNext } from '../render/next.ts';
+import { exitCodeOf } from '../exit-codes.ts';
 
 /**
  * Prints the plan of a fleet, asks for confirmation, hands the manifests to the fleet's workflow and shows the progress.
  * @throws UsageError if confirmation is needed but there is no terminal and no --yes
  */
 export async function applyFleet(read: FleetManifests, flags: ConfirmedApplyFlags, source: string): Promise<void> {
-  const { fleet, manifests } = read;
-  const where = `fleet ${fleet.name}`;
   if (flags.host !== undefined) throw new UsageError({ what: '--host applies to one cluster', next: ['choose it with --cluster NAME'] });
   await withTemporal(async (session) => {
-    const inventory = await planInventory(session, manifests, source, terminalDialog());
-    await startSimulatorFor(session, ...manifests.map(({ cluster }) => cluster));
-    const [plan, before] = await Promise.all([
-      planFleet(session, read, flags),
-      fetchFleet(session, fleet.name).catch(onlyFor(NotFoundError, () => undefined)),
-    ]);
-    const { members, hash } = plan;
-    if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
-    if (hash !== undefined || inventory.changes.length > 0) {
-      const shown = { ...fleet, plans: members.map((member) => member.plan), hash: hash ?? null };
-      writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
-      for (const text of inventory.changes) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
-      const what = hash === undefined ? 'the inventory would change' : `${where} would change`;
-      if (!(await confirmOrRefuse({ yes: flags.yes, question: 'Apply these changes?', what }))) return writeStory('nothing was changed');
-    }
-    await inventory.carryOut();
-    if (before?.isComplete !== false && members.every(({ result }) => result === 'matches')) {
-      return writeSuccess(`${where} is unchanged: all clusters match their manifests`);
-    }
-    // Without --on-failure, a failed create is kept even without a terminal, because a fleet never deletes a cluster.
-    const failure =
-      flags.onFailure === undefined ? ({ onFailure: 'block', onFailureByDefault: true } as const) : { onFailure: flags.onFailure };
-    const options = { ...currentCaller(), ...failure, ...defined({ force: flags.force, outsideWindow: flags.outsideWindow }) };
-    const { message, event } = await sendToFleet(session, fleet.name, 'apply', {
-      ...options,
-      fleet,
-      members: await admit(session, fleet.name, plan, flags),
+    const { fleet } = read;
+    const before = await fetchFleet(session, fleet.name).catch(onlyFor(NotFoundError, () => undefined));
+    const plan = await agreeOnPlan(session, read, flags, source).catch((error: unknown) => {
+      if (before !== undefined) warnOfEarlierManifests(before);
+      throw error;
     });
-    writeStory(message);
-    if (flags.detach !== true) await followFleet(session, { name: fleet.name, after: event, timeoutMs: flags.timeout });
+    if (plan === undefined) return writeStory('nothing was changed');
+    const isUnchanged = before?.isComplete !== false && plan.members.every(({ result }) => result === 'matches');
+    if (!isUnchanged || hasOtherClusters(fleet, before)) {
+      const request = { ...optionsOf(flags), fleet, members: await admit(session, fleet.name, plan, flags) };
+      const { message, event } = await sendToFleet(session, fleet.name, 'apply', request);
+      if (!isUnchanged) writeStory(message);
+      if (!isUnchanged && flags.detach !== true) await followFleet(session, { name: fleet.name, after: event, timeoutMs: flags.timeout });
+    }
+    if (isUnchanged) concludeUnchanged(fleet, plan, flags);
   });
+}
+
+/** Shows the plan, and changes the inventory once the user has agreed. Undefined: the user has declined. */
+async function agreeOnPlan(
+  session: TemporalSession,
+  read: FleetManifests,
+  flags: ConfirmedApplyFlags,
+  source: string,
+): Promise<FleetPlan | undefined> {
+  const { fleet, manifests } = read;
+  const where = `fleet ${fleet.name}`;
+  const inventory = await planInventory(session, manifests, source, terminalDialog());
+  await startSimulatorFor(session, ...manifests.map(({ cluster }) => cluster));
+  const plan = await planFleet(session, read, flags);
+  const { members, hash } = plan;
+  if (flags.plan !== undefined && hash !== flags.plan) throw otherPlan(where, { wanted: flags.plan, now: hash });
+  if (hash !== undefined || inventory.changes.length > 0) {
+    const shown = { ...fleet, plans: members.map((member) => member.plan), hash: hash ?? null };
+    writeStory(renderFleetPlan(shown, colorsFor(process.stderr), flags));
+    for (const text of inventory.changes) writeStory(renderPlanNotes([{ lead: '', text }], colorsFor(process.stderr), flags));
+    const what = hash === undefined ? 'the inventory would change' : `${where} would change`;
+    if (!(await confirmOrRefuse({ yes: flags.yes, question: 'Apply these changes?', what }))) return undefined;
+  }
+  await inventory.carryOut();
+  return plan;
+}
+
+/** A refused apply may have been the revert of what the fleet is rolling out, so this is printed even with --quiet. */
+function warnOfEarlierManifests({ name, phase }: FleetView): void {
+  if (phase !== 'Running' && phase !== 'WaitingForApproval') return;
+  writeProblem(asTyped(`! fleet ${name} goes on with the manifests of the earlier apply. To hold it: slipway pause fleet ${name}`));
+}
+
+/** True if a Fleet has to learn which clusters it has, so that its pause covers them. */
+function hasOtherClusters({ name, waves }: DesiredFleet, before: FleetView | undefined): boolean {
+  const known = before?.clusters.map((cluster) => cluster.name);
+  return name !== DEFAULT_FLEET && waves.flatMap(({ clusters }) => clusters).join() !== known?.join();
+}
+
+function optionsOf({ onFailure, force, outsideWindow }: ConfirmedApplyFlags): FleetOptions {
+  // Without --on-failure, a failed create is kept even without a terminal, because a fleet never deletes a cluster.
+  const failure = onFailure === undefined ? ({ onFailure: 'block', onFailureByDefault: true } as const) : { onFailure };
+  return { ...currentCaller(), ...failure, ...defined({ force, outsideWindow }) };
+}
+
+function concludeUnchanged({ name }: DesiredFleet, { members }: FleetPlan, { detach }: ConfirmedApplyFlags): void {
+  const behind = members.filter(({ unfinished }) => unfinished !== undefined);
+  if (behind[0] === undefined) return writeSuccess(`fleet ${name} is unchanged: all clusters match their manifests`);
+  for (const { plan, unfinished } of behind) writeWarning(`cluster ${plan.cluster} does not match its manifest yet: ${unfinished}`);
+  writeStory(`fleet ${name} is unchanged\n${renderNext([`slipway describe cluster ${behind[0].plan.cluster}`])}`);
+  if (detach !== true) process.exitCode = exitCodeOf('differs');
 }
 
 /** Has the worker store the secrets and charts of the manifests that are to be sent. */
@@ -84,7 +123,8 @@ async function admit(
   const admitted = new Map(answers.map((answer) => [answer.desired.name, answer]));
   return members.flatMap(({ plan, result, hash, identity, seenSpecification }): readonly AppliedMember[] => {
     const { desired, placement } = admitted.get(plan.cluster) ?? {};
-    if (desired === undefined || placement === undefined) return identity === undefined ? [] : [{ identity }];
+    const hashes = { manifest: hash, ...(result !== 'differs' && { specification: seenSpecification }) };
+    if (desired === undefined || placement === undefined) return identity === undefined ? [] : [{ identity, ...hashes }];
     const change = {
       desired,
       hash,
@@ -92,6 +132,6 @@ async function admit(
       ...agreeToLose(plan, flags),
       ...(result === 'idle' && { isIdle: true as const }),
     };
-    return [{ identity: identity ?? { name: plan.cluster, uid: placement.uid, installation: placement.installation }, change }];
+    return [{ identity: identity ?? { name: plan.cluster, uid: placement.uid, installation: placement.installation }, change, ...hashes }];
   });
 }

@@ -16,6 +16,7 @@ import { renderFleetPlan } from '../render/fleet.ts';
 import { renderPlanNotes } from '../render/plan.ts';
 import { colorsFor, writeData, writeStory } from '../terminal.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { heedOtherFleets } from './other-fleets.ts';
 
 export type FleetManifests = { readonly fleet: DesiredFleet; readonly manifests: readonly ParsedManifest[] };
 
@@ -59,7 +60,11 @@ export async function planFleet(
     writeStory(renderPlanNotes([{ lead: '! ', text, style: 'yellow' }], colorsFor(process.stderr), flags));
   }
   const refused = plans.filter(({ action }) => action === 'refuse');
-  if (refused[0] === undefined) return { members, sealed, hash: hashOfPlans(fleet, members) };
+  if (refused[0] === undefined) {
+    const changed = plans.filter(({ action }) => action === 'change').map(({ cluster }) => cluster);
+    await heedOtherFleets(session, changed, { fleet: fleet.name, force });
+    return { members, sealed, hash: hashOfPlans(fleet, members) };
+  }
   const reasons = refused.flatMap(({ cluster, reasons: own }) => own.map((reason) => `cluster ${cluster}: ${reason}`));
   throw explainRefusedPlan({ ...refused[0], reasons });
 }

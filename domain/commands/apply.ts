@@ -15,13 +15,14 @@ import { mergeApply, type ApplyConflict, type MergedApply } from './merge-apply.
 import { type AgreedPlan, type OnFailure, type Operation, type PlanOrder, isStopped } from '../state/operation.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 import type { Scope } from '../state/scope.ts';
-import { scopeOfChanges, changeDesired, mayChange, currentChange } from './change-cluster.ts';
+import { scopeOfChanges, changeDesired, mayChange, currentChange, hasRolloutLeft } from './change-cluster.ts';
 import { bump } from '../state/update-state.ts';
 import { checkCoreDns } from '../version/check-coredns.ts';
 import { decideClusterVersions } from '../version/decide-cluster-versions.ts';
 import { checkGrowth } from './check-growth.ts';
 import { accept, operationFor, refuse, refuseStale, type Caller, type Decision } from './command.ts';
 import { checkEncryption, settleSafeguards } from './settle-safeguards.ts';
+import { goOn } from './go-on.ts';
 
 export type ApplyRequest = Caller & {
   /** The validated specification of the cluster, with its secrets replaced by references. */
@@ -40,26 +41,45 @@ export type ApplyRequest = Caller & {
    * change that is sent days later.
    */
   readonly seenSpecification?: string;
+  /** When a change that is sent later was asked for (epoch milliseconds). `force` overwrites nothing that a command has set since. */
+  readonly askedAt?: number;
   /** True if no person is behind this apply. It then continues no stopped operation. */
   readonly keepsStopped?: true;
 };
 
-/** Returns a hash of a specification without its replicas. A cluster that does not exist has a hash too. */
+/** Returns a hash of a specification without what `scale` and `rollout restart` set. A cluster that does not exist has a hash too. */
 export function specificationHash(desired: DesiredCluster | undefined): string {
+  return hashWithoutReplicas(desired && mapOwners(desired, (wanted) => ({ ...wanted, rollout: { ...wanted.rollout, after: 0 } })));
+}
+
+/** True if the specification has this hash, or no hash is given. The hashes that 0.2.0 has stored leave out only the replicas. */
+export function hasSpecification(desired: DesiredCluster | undefined, hash: string | undefined): boolean {
+  return hash === undefined || hash === specificationHash(desired) || hash === hashWithoutReplicas(desired);
+}
+
+function hashWithoutReplicas(desired: DesiredCluster | undefined): string {
   return canonicalHash(desired && mapOwners(desired, (wanted) => ({ ...wanted, replicas: 0 })));
 }
 
 /** Creates the cluster that a manifest describes, changes it, or resumes a stopped operation. */
 export function apply(state: ClusterState | undefined, request: ApplyRequest, now: number): Decision {
+  const decision = decideApply(state, request, now);
+  if (decision.action === 'refuse' || request.seenSpecification === undefined) return decision;
+  return { ...decision, answer: { ...decision.answer, specification: specificationHash(decision.state.desired) } };
+}
+
+function decideApply(state: ClusterState | undefined, request: ApplyRequest, now: number): Decision {
   if (state === undefined) {
-    return isAsPlanned(state, request) ? create(request, now) : refuse('NotFound', 'the cluster was deleted after the plan was made');
+    return hasSpecification(undefined, request.seenSpecification)
+      ? create(request, now)
+      : refuse('NotFound', 'the cluster was deleted after the plan was made');
   }
   const stale = refuseStale(state, request);
   if (stale !== undefined) return stale;
   if (state.phase === 'Deleting') {
     return refuse('Conflict', `cluster ${state.identity.name} is being deleted; apply again when it is gone`);
   }
-  const { desired: manifest, force = false, plan } = request;
+  const { desired: manifest, force = false, askedAt = Infinity, plan } = request;
   const merged = mergeApply({ current: state.desired, overrides: state.overrides ?? [], manifest });
   const { changes, conflicts, desired } = merged;
   const kept = request.keepsStopped === true ? unfinishedOperations(state).filter(isStopped) : [];
@@ -71,11 +91,12 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   // A changed manifest may be the remedy for a Blocked operation, but it would also continue what a person has cancelled.
   const cancelled = kept.find(({ phase }) => phase === 'Cancelled');
   if (cancelled !== undefined) return refuse('Conflict', `operation ${cancelled.id} was cancelled, and this change would continue it`);
-  if (!isAsPlanned(state, request)) return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
+  if (!hasSpecification(state.desired, request.seenSpecification))
+    return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
   const impossible = changes.filter(({ effect }) => effect === 'immutable');
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const taken = [...conflicts.map(describeConflict), ...scheduleConflicts(state, manifest)];
-  if (taken.length > 0 && !force) return refuse('Conflict', ...taken);
+  if (taken.length > 0 && (!force || conflicts.some(({ override }) => override.at > askedAt))) return refuse('Conflict', ...taken);
   const tooLarge = checkGrowth(state, desired);
   if (tooLarge !== undefined) return refuse('ChangeNotSupported', `${tooLarge} (replicas that the manifest leaves out stay as they are)`);
   const unreachable = mayReach(state, changes, desired);
@@ -89,10 +110,6 @@ export function apply(state: ClusterState | undefined, request: ApplyRequest, no
   const reasons = [...changes.map(describeChange), ...(versions.action === 'chain' ? versions.reasons : [])];
   const start = { ...operationFor(request, reasons, now), ...defined({ plan }) };
   return accept(withOverrides(withoutTakenOver(changeDesired(state, { verb: 'apply', desired }, start)), merged), 'started', { reasons });
-}
-
-function isAsPlanned(state: ClusterState | undefined, { seenSpecification }: ApplyRequest): boolean {
-  return seenSpecification === undefined || seenSpecification === specificationHash(state?.desired);
 }
 
 function create({ desired: manifest, placement, actor, reason, onFailure }: ApplyRequest, now: number): Decision {
@@ -109,6 +126,9 @@ function withOverrides({ overrides: _before, ...state }: ClusterState, { overrid
 
 /** Handles an apply of an unchanged manifest: attaches the caller to the running operation, or resumes a stopped one. */
 function applySame(state: ClusterState, request: ApplyRequest, now: number): Decision {
+  const reasons = ['a rollout is not finished'];
+  const continued = hasRolloutLeft(state) ? goOn(state, operationFor(request, reasons, now)) : state;
+  if (continued !== state) return accept(continued, 'attached', { reasons });
   const operation = unfinishedOperations(state).findLast(({ phase }) => phase !== 'Running') ?? currentChange(state);
   if (operation === undefined) return accept(resumeStopped(state, request, now), 'resumed', { reasons: ['nothing has been done yet'] });
   const { id, phase } = operation;

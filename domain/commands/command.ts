@@ -33,6 +33,8 @@ export type CommandAccepted = {
    */
   readonly result: 'started' | 'changed' | 'unchanged' | 'attached' | 'resumed';
   readonly revision: number;
+  /** `specificationHash` after an apply that has named the one before it. */
+  readonly specification?: string;
   /** Summary of the command's result, which the CLI prints. */
   readonly message: string;
 };

@@ -1,5 +1,15 @@
 import { hasFailed } from './fleet-commands.ts';
-import { awaitsApproval, currentWave, isChanged, membersOf, soakEnd, type FleetState, type FleetWave, type Member } from './fleet-state.ts';
+import {
+  awaitsApproval,
+  currentWave,
+  isChanged,
+  membersOf,
+  soakEnd,
+  type FleetState,
+  type FleetWave,
+  type Member,
+  isDue,
+} from './fleet-state.ts';
 
 /**
  * finish  all waves are done
@@ -29,7 +39,7 @@ export function decideFleet(state: FleetState): FleetStep {
   if (held !== undefined) {
     return changing.length === 0 ? { action: 'wait', reasons: [held] } : { action: 'watch', members: changing, reasons: [held] };
   }
-  const next = chooseNext(wave, changing.length);
+  const next = chooseNext(wave);
   if (next.length > 0) return { action: 'begin', members: next, reasons: [`it is the turn of wave ${wave.name}`] };
   const end = soakEnd(wave);
   const members = [...changing, ...wave.members.filter(({ phase }) => phase === 'Checking' || phase === 'Healthy')];
@@ -46,8 +56,11 @@ function findHeld(state: FleetState, wave: FleetWave): string | undefined {
 }
 
 /** Begins nothing while the health of a cluster is in doubt, and only clusters that had failed until those are healthy. */
-function chooseNext({ members, maxConcurrency }: FleetWave, changing: number): readonly Member[] {
+function chooseNext({ members, maxConcurrency }: FleetWave): readonly Member[] {
   const first = members.filter(({ goesFirst, phase }) => goesFirst === true && phase !== 'Healthy');
   if (members.some(({ phase }) => phase === 'Checking')) return [];
-  return (first.length > 0 ? first : members).filter(({ phase }) => phase === 'Pending').slice(0, Math.max(0, maxConcurrency - changing));
+  const changing = members.filter(({ phase }) => phase === 'Changing');
+  const pending = (first.length > 0 ? first : members).filter(({ phase }) => phase === 'Pending');
+  // A cluster that is Changing has its place already, so it gets a newer change at once.
+  return [...changing.filter(isDue), ...pending.slice(0, Math.max(0, maxConcurrency - changing.length))];
 }

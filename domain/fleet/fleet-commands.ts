@@ -1,7 +1,6 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredFleet } from '../../api/fleet.ts';
 import { refuse, type Caller, type Refusal } from '../commands/command.ts';
-import type { ClusterIdentity } from '../state/identity.ts';
 import {
   awaitsApproval,
   currentWave,
@@ -14,12 +13,10 @@ import {
   type FleetOptions,
   type FleetState,
   type FleetWave,
-  type Member,
-  type MemberChange,
+  isDue,
+  manifestOf,
 } from './fleet-state.ts';
-
-/** A cluster as a fleet's apply names it. It has no `change` if it matches its manifest. */
-export type AppliedMember = { readonly identity: ClusterIdentity; readonly change?: MemberChange };
+import { hasSameManifest, mergeMember, type AppliedMember } from './merge-member.ts';
 
 export type ApplyFleetRequest = FleetOptions & { readonly fleet: DesiredFleet; readonly members: readonly AppliedMember[] };
 
@@ -27,47 +24,45 @@ export type FleetDecision = { readonly action: 'accept'; readonly state: FleetSt
 
 type Person = Pick<Caller, 'actor' | 'reason'>;
 
-/** Replaces the fleet's manifests. What is under way goes on, and a person's pause or cancel stays. */
+/** Replaces the fleet's manifests. What is under way goes on, a person's pause or cancel stays, and so does a stop without a remedy. */
 function apply(before: FleetState | undefined, { fleet, members, ...options }: ApplyFleetRequest, now: number): FleetDecision {
   const old = new Map((before === undefined ? [] : membersOf(before)).map((member) => [member.identity.name, member]));
   const isBusy = before !== undefined && currentWave(before) !== undefined;
   if (isBusy && !members.some(({ identity }) => old.has(identity.name))) {
     return refuse('Conflict', `fleet ${fleet.name} is still changing other clusters; give these a Fleet with a name of its own`);
   }
-  const merged = new Map(members.map((member) => [member.identity.name, merge(old.get(member.identity.name), member, now)]));
+  const merged = new Map(members.map((member) => [member.identity.name, mergeMember(old.get(member.identity.name), member, now)]));
   const waves = fleet.waves.map(({ clusters, ...wave }) => ({ ...wave, members: clusters.flatMap((name) => merged.get(name) ?? []) }));
   const { history = [], version = 0, hold, since = now, told } = before ?? {};
+  const isRepeated = isBusy && members.every((member) => hasSameManifest(old.get(member.identity.name), member));
   const state: FleetState = {
     schemaVersion: 1,
     name: fleet.name,
-    options,
-    waves: reopen(waves, now),
+    options: { ...(isRepeated && defined({ outsideWindow: before.options.outsideWindow })), ...options, askedAt: now },
+    waves: reopen(withDropped(waves, before?.waves ?? []), now),
     since: before !== undefined && isBusy && !hasFailed(before) ? since : now,
     ...defined({ hold, told }),
     history,
     version,
   };
-  const count = membersOf(state).filter((member) => member.phase === 'Pending' && isChanged(member)).length;
-  const held = hold === undefined ? '' : `; it stays ${hold.phase.toLowerCase()} by ${hold.actor}`;
+  const count = membersOf(state).filter((member) => isDue(member) && isChanged(member)).length;
+  const stopped = hasFailed(state) ? `; it stays stopped until slipway resume fleet ${fleet.name}` : '';
+  const held = hold === undefined ? stopped : `; it stays ${hold.phase.toLowerCase()} by ${hold.actor}`;
   return said(state, `applied: ${count} of ${members.length} clusters are to be changed${held}`, options, now);
 }
 
-function merge(old: Member | undefined, { identity, change }: AppliedMember, now: number): Member {
-  const fresh: Member = { identity, phase: 'Done', since: now, reasons: [] };
-  if (old === undefined || old.phase === 'Done') return change === undefined ? fresh : { ...fresh, phase: 'Pending', change };
-  const goesFirst = old.phase === 'Failed' || undefined;
-  if (change === undefined || (change.isIdle === true && old.phase !== 'Pending')) {
-    // Somebody has applied the manifest by hand, or the change was taken out of it.
-    if (old.phase === 'Pending' && old.operation === undefined) return fresh;
-    return goesFirst ? inPhase(old, 'Checking', now) : old;
-  }
-  const isApproved = (old.change?.hash === change.hash && old.isApproved) || undefined;
-  return {
-    ...fresh,
-    phase: 'Pending',
-    change,
-    ...defined({ isApproved, goesFirst: goesFirst ?? old.goesFirst, hasStopped: old.hasStopped }),
-  };
+/** Keeps the clusters that an apply leaves out in the middle of their wave, so that a missing file ends no soak and no stop. */
+function withDropped(waves: readonly FleetWave[], before: readonly FleetWave[]): readonly FleetWave[] {
+  const named = new Set(membersOf({ waves }).map(({ identity }) => identity.name));
+  return before.reduceRight((all, wave) => {
+    const dropped = wave.members
+      .filter(({ identity, phase }) => !named.has(identity.name) && phase !== 'Done' && phase !== 'Pending')
+      .map(({ isOvertaken: _overtaken, ...member }) => ({ ...member, isDropped: true as const }));
+    if (dropped.length === 0) return all;
+    return all.some(({ name }) => name === wave.name)
+      ? all.map((each) => (each.name === wave.name ? { ...each, members: [...each.members, ...dropped] } : each))
+      : [{ ...wave, members: dropped }, ...all];
+  }, waves);
 }
 
 /** Has all waves up to the last one with work checked, so that no apply gets past an unhealthy cluster of an earlier wave. */
@@ -97,14 +92,15 @@ function cancel(state: FleetState, person: Person, now: number): FleetDecision {
 function resume(state: FleetState, person: Person, now: number): FleetDecision {
   const { hold, told: _told, ...rest } = state;
   if (hold === undefined && !hasFailed(state)) return { action: 'accept', state, reasons: [`fleet ${state.name} is not stopped`] };
-  if (hold?.phase === 'Cancelled' && membersOf(state).some(({ phase }) => phase === 'Changing')) {
+  if (hold?.phase === 'Cancelled' && membersOf(state).some(({ phase, operation }) => phase === 'Changing' && operation !== undefined)) {
     return refuse('Conflict', `operations of fleet ${state.name} are still being cancelled; try again when they have ended`);
   }
-  const resumed = mapMembers({ ...rest, since: now }, (member) => {
-    const { hasStopped, ...others } = member;
+  const waves = state.waves.map((wave) => ({ ...wave, members: wave.members.filter(({ isDropped }) => isDropped !== true) }));
+  const resumed = mapMembers({ ...rest, waves, since: now }, (member) => {
+    const { hasStopped, isOvertaken, needsApply: _needed, ...others } = member;
     const { phase, change, operation } = member;
-    const wasRefused = phase === 'Failed' && operation === undefined;
-    if (change !== undefined && (hasStopped === true || wasRefused)) {
+    const isUnsent = phase === 'Failed' && (operation === undefined || isOvertaken === true);
+    if (change !== undefined && change.hash === manifestOf(member) && (hasStopped === true || isUnsent)) {
       return inPhase({ ...others, goesFirst: true, mayResume: true }, 'Pending', now);
     }
     return phase === 'Failed' || phase === 'Healthy' ? inPhase(others, 'Checking', now) : member;

@@ -6,6 +6,9 @@ import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
+import type { ClusterSummary } from '../status/summarize-cluster.ts';
+import { followsSpecification } from '../state/operation-kinds.ts';
+import { isAwaited } from '../state/operation.ts';
 
 /** How a manifest compares with its cluster. `identity` is undefined for a new cluster. */
 export type Comparison = {
@@ -15,6 +18,8 @@ export type Comparison = {
   readonly hash: string;
   readonly identity?: ClusterIdentity;
   readonly seenSpecification: string;
+  /** Why a cluster is not yet as its specification says. */
+  readonly unfinished?: string;
 };
 
 /** The plan of one cluster of a fleet. */
@@ -40,4 +45,13 @@ export function hashOfPlans(fleet: DesiredFleet, plans: readonly MemberPlan[]): 
     .filter(({ result }) => result === 'differs')
     .map(({ plan, hash, seenSpecification }) => [plan.cluster, [hash, seenSpecification, plan.order?.hash]]);
   return changes.length === 0 ? undefined : canonicalHash({ fleet, changes: Object.fromEntries(changes) });
+}
+
+/** Returns why a cluster is not yet as its specification says. What Slipway or the autoscaler is doing by itself does not count. */
+export function whyUnfinished({ cluster: { rollout }, operations }: Pick<ClusterSummary, 'cluster' | 'operations'>): string | undefined {
+  const left = operations
+    .filter((operation) => operation.supersededBy === undefined && followsSpecification(operation))
+    .findLast((operation) => operation.phase !== 'Succeeded' && (operation.phase !== 'Running' || isAwaited(operation)));
+  if (left !== undefined) return `operation ${left.id} is ${left.phase}`;
+  return rollout === null || rollout === 'RollingOut' ? undefined : `its rollout is held (${rollout})`;
 }

@@ -39,6 +39,16 @@ export type Member = MemberProgress & {
   readonly identity: ClusterIdentity;
   /** The manifest to send. Undefined if the cluster already matched it at the apply, and once its wave is done. */
   readonly change?: MemberChange;
+  /** Hash of its newest manifest. */
+  readonly manifest?: string;
+  /** `specificationHash` of the cluster with that manifest. Undefined until the change has been sent. */
+  readonly specification?: string;
+  /** True if `change` has not been sent, although the cluster is Changing: its operation belongs to an earlier apply. */
+  readonly isOvertaken?: true;
+  /** True if the last apply did not name the cluster. It stays until its wave is done, or until a resume. */
+  readonly isDropped?: true;
+  /** True if only another apply can end the cluster's failure. */
+  readonly needsApply?: true;
   readonly isApproved?: true;
   /** True if the cluster had stopped the fleet. No other begins until it is healthy. */
   readonly goesFirst?: true;
@@ -95,13 +105,22 @@ export function isChanged({ change }: Pick<Member, 'change'>): boolean {
   return change !== undefined && change.isIdle !== true;
 }
 
+/** True if the cluster's change waits to be sent. */
+export function isDue({ phase, isOvertaken }: Member): boolean {
+  return phase === 'Pending' || (phase === 'Changing' && isOvertaken === true);
+}
+
+export function manifestOf({ manifest, change }: Pick<Member, 'manifest' | 'change'>): string | undefined {
+  return manifest ?? change?.hash;
+}
+
 export function awaitsApproval({ approval, members }: FleetWave): boolean {
-  return approval && members.some((member) => member.phase === 'Pending' && isChanged(member) && member.isApproved !== true);
+  return approval && members.some((member) => isDue(member) && isChanged(member) && member.isApproved !== true);
 }
 
 /** Returns when the wave's clusters will have been healthy for long enough. Undefined: some are not healthy yet. */
 export function soakEnd({ members, soakMs }: FleetWave): number | undefined {
-  if (members.some(({ phase }) => phase !== 'Healthy')) return undefined;
+  if (members.some(({ phase }) => phase !== 'Healthy' && phase !== 'Done')) return undefined;
   return Math.max(...members.map(({ since }) => since)) + (members.some(isChanged) ? soakMs : 0);
 }
 
@@ -120,4 +139,10 @@ export function withEvent(state: FleetState, event: Omit<FleetEvent, 'number'>):
 
 export function toBeSaved(state: FleetState): FleetState {
   return { ...state, version: state.version + 1 };
+}
+
+/** Returns the clusters of the waves before the current one. */
+export function earlierMembers(state: FleetState): readonly Member[] {
+  const wave = currentWave(state);
+  return wave === undefined ? [] : membersOf({ waves: state.waves.slice(0, state.waves.indexOf(wave)) });
 }

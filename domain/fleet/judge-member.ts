@@ -9,12 +9,13 @@ import { runningStepsOf, unfinishedOperations } from '../state/operations-of.ts'
 import { describePause } from '../state/pause-cluster.ts';
 import { clusterConditions } from '../status/cluster-conditions.ts';
 import type { MemberProgress } from './fleet-state.ts';
+import { hasSpecification } from '../commands/apply.ts';
 
 /** What one look at a cluster means for its fleet. `hasStopped`: the failure is an operation that has stopped. */
 export type Verdict = { readonly reasons: readonly string[] } & (
   | { readonly action: 'changing' | 'healthy' }
   | { readonly action: 'unhealthy'; readonly patienceMs: number }
-  | { readonly action: 'failed'; readonly hasStopped?: true }
+  | { readonly action: 'failed'; readonly hasStopped?: true; readonly needsApply?: true }
 );
 
 /** How long a cluster may take to become available after its operation. Kubelets need over a minute to find a new API server. */
@@ -26,10 +27,18 @@ const confirmedAfterMs = 10_000;
 /**
  * Judges a cluster by the state of its workflow. Undefined: that depends on its health.
  * @param since remediations that began before this time, or before the cluster's last apply, do not count
+ * @param specification hash that the cluster's specification must have
  */
-export function judgeState(state: ClusterState | undefined, since: number): Verdict | undefined {
+export function judgeState(state: ClusterState | undefined, since: number, specification?: string): Verdict | undefined {
   if (state === undefined || state.phase === 'Deleting') return { action: 'failed', reasons: ['it was deleted'] };
   const { operations, remediations = [], health, paused, holdUps = [], windows } = state;
+  if (!hasSpecification(state.desired, specification)) {
+    return {
+      action: 'failed',
+      reasons: ["it no longer has the fleet's manifest, because it was changed outside the fleet"],
+      needsApply: true,
+    };
+  }
   const stopped = unfinishedOperations(state).filter(isStopped);
   if (stopped.length > 0) return { action: 'failed', reasons: stopped.map(describeStopped), hasStopped: true };
   const appliedAt = operations.findLast((operation) => operationKind(operation).goal === 'manifest')?.startedAt ?? 0;

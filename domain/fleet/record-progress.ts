@@ -12,21 +12,44 @@ import {
   type FleetState,
   type Member,
   type MemberProgress,
+  inPhase,
+  isDue,
 } from './fleet-state.ts';
 import { nextForFleet } from './view-fleet.ts';
 
 /** News about one cluster of a fleet. */
-export type MemberReport = MemberProgress & Pick<Member, 'operation' | 'hasStopped'> & { readonly name: string };
+export type MemberReport = MemberProgress &
+  Pick<Member, 'operation' | 'hasStopped' | 'needsApply' | 'specification'> & { readonly name: string };
 
 export function recordReport(state: FleetState, { name, ...report }: MemberReport): FleetState {
   const before = membersOf(state).find(({ identity }) => identity.name === name);
   if (before === undefined) return state;
-  const { deadline: _deadline, mayResume: _used, hasStopped, ...kept } = before;
-  const after = { ...kept, ...(report.phase === 'Changing' && before.phase === 'Changing' && defined({ hasStopped })), ...report };
+  const { deadline: _deadline, mayResume: _used, hasStopped, isOvertaken, ...kept } = before;
+  const reported = { ...kept, ...(report.phase === 'Changing' && before.phase === 'Changing' && defined({ hasStopped })), ...report };
+  const after = isOvertaken === true && report.operation === undefined ? stillDue(reported) : reported;
   const recorded = mapMembers(state, (member) => (member === before ? after : member));
   const message = describeNews(before, after);
   const told = message === undefined ? recorded : withEvent(recorded, { at: report.since, message: `cluster ${name} ${message}` });
   return after.phase === 'Failed' ? toBeSaved(told) : told;
+}
+
+/** Records a cluster's answer to the change with this hash. If an apply has replaced or removed that change meanwhile, its operation is still watched. */
+export function recordSent(state: FleetState, hash: string, report: MemberReport): FleetState {
+  const { name, specification, operation, since } = report;
+  const member = membersOf(state).find(({ identity }) => identity.name === name);
+  if (member?.change?.hash === hash) return recordReport(state, report);
+  if (member === undefined || operation === undefined) return state;
+  const due = member.change && {
+    change: { ...member.change, ...defined({ seenSpecification: specification }) },
+    isOvertaken: true as const,
+  };
+  return mapMembers(state, (each) => (each === member ? inPhase({ ...member, ...due, operation }, 'Changing', since) : each));
+}
+
+/** Keeps the unsent change of a cluster whose earlier operation has news. */
+function stillDue(member: Member): Member {
+  if (member.phase === 'Changing' || member.phase === 'Failed') return { ...member, isOvertaken: true };
+  return inPhase({ ...member, goesFirst: true }, 'Pending', member.since);
 }
 
 function describeNews(before: Member, after: Member): string | undefined {
@@ -34,7 +57,7 @@ function describeNews(before: Member, after: Member): string | undefined {
   if (phase === 'Failed') return `has failed: ${reasons.join('; ')}`;
   if (phase === 'Checking') return `is not healthy: ${reasons.join('; ')}`;
   if (phase === 'Healthy') return isChanged(after) || before.reasons.length > 0 ? 'is healthy' : undefined;
-  if (before.phase === 'Pending') return isChanged(after) ? `begins operation ${operation}` : undefined;
+  if (isDue(before) && !isDue(after)) return isChanged(after) ? `begins operation ${operation}` : undefined;
   return reasons.length === 0 ? undefined : `waits: ${reasons.join('; ')}`;
 }
 
@@ -42,11 +65,16 @@ function describeNews(before: Member, after: Member): string | undefined {
 export function passWave(state: FleetState, now: number): FleetState {
   const { told: _told, ...rest } = state;
   const done = currentWave(state);
-  const passed = mapMembers(rest, (member, wave) =>
-    wave === done
-      ? { identity: member.identity, phase: 'Done', since: now, reasons: [], ...defined({ operation: member.operation }) }
-      : member,
-  );
+  const members = (done?.members ?? [])
+    .filter(({ isDropped }) => isDropped !== true)
+    .map(({ identity, operation, manifest, specification }): Member => ({
+      identity,
+      phase: 'Done',
+      since: now,
+      reasons: [],
+      ...defined({ operation, manifest, specification }),
+    }));
+  const passed = { ...rest, waves: rest.waves.map((wave) => (wave === done ? { ...wave, members } : wave)) };
   return toBeSaved(withEvent({ ...passed, since: now }, { at: now, message: `wave ${done?.name} is done` }));
 }
 

@@ -53,7 +53,11 @@ export function nextForFleet(state: FleetState): readonly string[] {
   switch (phaseOf(state)) {
     case 'Stopped': {
       const failed = membersOf(state).find(({ phase }) => phase === 'Failed');
-      return [`slipway describe cluster ${failed?.identity.name}`, `${resume}   (after the repair)`];
+      const apply =
+        failed?.needsApply === true && failed.isDropped !== true
+          ? ['slipway apply -f FOLDER   (with the manifests that all clusters should get)']
+          : [];
+      return [`slipway describe cluster ${failed?.identity.name}`, ...apply, `${resume}   (after the repair)`];
     }
     case 'Paused':
     case 'Cancelled':

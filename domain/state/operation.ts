@@ -1,5 +1,5 @@
 import type { Evidence } from './evidence.ts';
-import { type OperationVerb, followsSpecification, hasRank, isOperationVerb, operationKind } from './operation-kinds.ts';
+import { type OperationVerb, followsSpecification, hasRank, isOperationVerb, operationKind, isRollout } from './operation-kinds.ts';
 import type { Scope } from './scope.ts';
 import type { StepKind } from './step.ts';
 
@@ -93,6 +93,8 @@ export type Operation = {
   readonly mayLose?: readonly string[];
   /** Who let the operation run outside of maintenance windows, when (epoch milliseconds, workflow time) and why. */
   readonly outsideWindow?: { readonly actor: string; readonly at: number; readonly reason: string };
+  /** True if a user has let the operation go on although ClusterChecks fail (`resume --skip`). */
+  readonly skipsChecks?: true;
   /** Name of the backup taken before the first control-plane Machine was replaced. */
   readonly snapshot?: string;
   /** When the operation began (epoch milliseconds, workflow time). */
@@ -119,6 +121,11 @@ export const autoscaler = 'autoscaler';
 
 export function isAutomatic({ actor }: Pick<Operation, 'actor'>): boolean {
   return actor === automatic || actor === autoscaler;
+}
+
+/** True if a cluster is not as it was asked for until this operation ends. Remediations and autoscaling come and go at any time. */
+export function isAwaited(operation: Pick<Operation, 'actor' | 'verb'>): boolean {
+  return !isAutomatic(operation) || isRollout(operation);
 }
 
 export const openPhases: readonly OperationPhase[] = ['Running', 'Blocked', 'Cancelling', 'Undoing'];

@@ -12,20 +12,20 @@ import {
   workflowInfo,
 } from '@temporalio/workflow';
 import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
-import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { decideFleet, type FleetStep } from '../../domain/fleet/decide-fleet.ts';
-import { currentWave, membersOf, toBeSaved, type FleetState, type Member } from '../../domain/fleet/fleet-state.ts';
-import { noticeToSend, passWave, recordReport, type MemberReport } from '../../domain/fleet/record-progress.ts';
+import { currentWave, toBeSaved, type Member } from '../../domain/fleet/fleet-state.ts';
+import { noticeToSend, passWave, recordReport, recordSent } from '../../domain/fleet/record-progress.ts';
 import { viewFleet } from '../../domain/fleet/view-fleet.ts';
 import { tellPeople } from '../cluster/tell-people.ts';
-import { quick, watching } from '../contracts/activity-options.ts';
+import { quick } from '../contracts/activity-options.ts';
 import { fleetWorkflowId } from '../contracts/messages.ts';
 import { clusterNameKey } from '../contracts/search-attributes.ts';
 import { renderFleetDetails } from '../details/fleet-details.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { applyCluster } from '../requests/apply-cluster.ts';
 import { FleetInbox } from './fleet-inbox.ts';
+import { EarlierWaves, watch } from './watch.ts';
 
 /**
  * Changes the clusters of a fleet, wave after wave, and ends when all waves are done. Its state is in the store, so a later command starts
@@ -37,6 +37,7 @@ export async function fleetWorkflow(input: { readonly name: string }): Promise<v
   void CancellationScope.current().cancelRequested.catch(() => inbox.cancelFromOutside());
   return CancellationScope.nonCancellable(async () => {
     await inbox.open();
+    const earlier = new EarlierWaves(inbox);
     for (;;) {
       const state = inbox.state;
       const step = state && decideFleet(state);
@@ -48,17 +49,17 @@ export async function fleetWorkflow(input: { readonly name: string }): Promise<v
         await condition(() => inbox.isSaved() && allHandlersFinished());
         if (!isOver) await continueAsNew<typeof fleetWorkflow>(input);
         if (inbox.commands === commands) return;
-      } else if (!(await sendNotice(inbox))) await perform(inbox, step);
+      } else if (!(await sendNotice(inbox))) await perform(inbox, step, earlier);
     }
   });
 }
 
-async function perform(inbox: FleetInbox, step: FleetStep): Promise<void> {
+async function perform(inbox: FleetInbox, step: FleetStep, earlier: EarlierWaves): Promise<void> {
   const { commands } = inbox;
   const isCommanded = (): boolean => inbox.commands !== commands;
   switch (step.action) {
     case 'begin':
-      await Promise.all(step.members.map((member) => begin(inbox, member)));
+      if (await earlier.areWell()) await Promise.all(step.members.map((member) => begin(inbox, member)));
       return;
     case 'cancel':
       await Promise.all(step.members.map((member) => cancel(inbox, member)));
@@ -92,11 +93,11 @@ async function begin(inbox: FleetInbox, { identity: { name }, change, mayResume 
     typedSearchAttributes: [{ key: clusterNameKey, value: name }],
     staticSummary: `wave ${currentWave(state)?.name}: apply ${name}`,
   }).then(
-    ({ operationId }) => ({ phase: 'Changing', operation: operationId, reasons: [] }) as const,
-    (error: unknown) => ({ phase: 'Failed', reasons: [reasonOf(error)] }) as const,
+    ({ operationId, specification }) =>
+      ({ phase: 'Changing', operation: operationId, reasons: [], ...defined({ specification }) }) as const,
+    (error: unknown) => ({ phase: 'Failed', reasons: [reasonOf(error)], needsApply: true }) as const,
   );
-  const isStillWanted = membersOf(inbox.current()).some((member) => member.identity.name === name && member.change?.hash === hash);
-  if (isStillWanted) inbox.update((now) => recordReport(now, { name, since: Date.now(), ...outcome }));
+  inbox.update((now) => recordSent(now, hash, { name, since: Date.now(), ...outcome }));
 }
 
 async function cancel(inbox: FleetInbox, member: Member): Promise<void> {
@@ -108,27 +109,6 @@ async function cancel(inbox: FleetInbox, member: Member): Promise<void> {
   const refused = await sendCommand({ cluster: identity.name, command: 'cancel', request }).then(() => undefined, reasonOf);
   const report = { name: identity.name, phase: 'Changing', since, reasons: refused === undefined ? reasons : [refused] } as const;
   inbox.update((state) => toBeSaved(recordReport(state, { ...report, hasStopped: true })));
-}
-
-function watch(
-  { since }: FleetState,
-  { members, soakEnd, reasons }: Extract<FleetStep, { action: 'watch' }>,
-): Promise<readonly MemberReport[]> {
-  const { watchMembers } = proxyActivities<ReturnType<typeof createFleetActivities>>({
-    ...watching,
-    summary: summaryLine(reasons.join('; ')),
-  });
-  const healthy = members.filter(({ phase }) => phase === 'Healthy').map(({ identity }) => identity.name);
-  const others = members
-    .filter(({ phase }) => phase !== 'Healthy')
-    .map((member) => ({
-      name: member.identity.name,
-      phase: member.phase,
-      since: member.since,
-      reasons: member.reasons,
-      ...defined({ deadline: member.deadline }),
-    }));
-  return watchMembers({ since, healthy, others, ...defined({ soakEnd }) });
 }
 
 /** Tells people that the fleet has stopped or waits for approval. Returns false if they know already. */

@@ -14,6 +14,7 @@ import { admitCluster } from './requests.ts';
 type Activities = ReturnType<typeof createFleetActivities>;
 const { compareManifests } = proxyActivities<Activities>({ ...admission, retry: { maximumAttempts: 2 } });
 const { loadFleet } = proxyActivities<Activities>(interactive);
+export const { findFleets } = proxyActivities<Activities>(interactive);
 
 type Manifests = { readonly manifests: readonly DesiredCluster[] };
 

@@ -52,6 +52,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   listCloudMachines: ofPool,
   cleanUpCloud: ofPool,
   changeOrders: ofPool,
+  findFleets: ofFleet,
   loadFleet: ofFleet,
   recordFleet: ofFleet,
   watchMembers: ofFleet,

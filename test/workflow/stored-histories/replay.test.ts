@@ -24,6 +24,7 @@ const unrecorded = [
   'answerReader',
   'autoscaleCluster',
   'ensureInfrastructure',
+  'findFleets',
   'issueKubeconfig',
   'planClusters',
   'readFleet',

@@ -9,7 +9,10 @@ import { autoscaler, type Operation } from '../../../../domain/state/operation.t
 import type { Remediation } from '../../../../domain/state/remediation.ts';
 import { atRest } from '../support/at-rest.ts';
 import { desired, firstPool, now, placement, withOperations } from '../support/clusters.ts';
-import { actor, scaled } from '../support/commands.ts';
+import { actor, scaled, restarted } from '../support/commands.ts';
+import type { DesiredCluster } from '../../../../api/desired-cluster.ts';
+import { mapOwners } from '../../../../domain/state/owner.ts';
+import { decideBesideFleets } from '../../../../domain/fleet/other-fleets.ts';
 
 const rested = atRest(desired());
 const pool = { role: 'worker', name: firstPool(desired()).name } as const;
@@ -96,4 +99,30 @@ test('a planned create does not overwrite a cluster that somebody has made since
 test('a manifest that catches up with a scale must be sent, although it changes nothing', () => {
   const results = [rested, scaled(rested, pool, 2), undefined].map((state) => compareManifest(desired(1, 2), state).result);
   expect([compareManifest(desired(), rested).result, ...results]).toEqual(['matches', 'differs', 'idle', 'differs']);
+});
+
+test.for<readonly [string, DesiredCluster, Verdict['action'] | undefined]>([
+  ['another template fails', mapOwners(rested.desired, (wanted) => ({ ...wanted, version: 'v1.34.1' })), 'failed'],
+  ['other replicas do not', scaled(rested, pool, 2).desired, undefined],
+  ['a restart does not', restarted(rested, pool).desired, undefined],
+])("a cluster must keep its fleet's manifest: %s", ([, specification, action]) => {
+  expect(judgeState({ ...rested, desired: specification }, now, specificationHash(rested.desired))?.action).toBe(action);
+});
+
+test("a fleet's --force overwrites only what was set before it", () => {
+  const request = { desired: desired(), placement, actor, onFailure: 'block', force: true } as const;
+  const results = [now + 1, now - 1].map((askedAt) => resultOf(apply(scaled(rested, pool, 2), { ...request, askedAt }, now + 2)));
+  expect(results).toEqual(['started', 'refused']);
+});
+
+test.for([
+  ['Paused', { fleet: 'default' }, 'refuse', 1],
+  ['Running', { fleet: 'renamed' }, 'refuse', 1],
+  ['Paused', { fleet: 'renamed', force: true }, 'go', 1],
+  ['Paused', {}, 'go', 1],
+  ['Paused', { fleet: 'shop' }, 'go', 0],
+  ['Succeeded', { fleet: 'default' }, 'go', 1],
+  ['Succeeded', { fleet: 'renamed' }, 'go', 0],
+] as const)('a cluster of the %s fleet shop is applied with %j: %s', ([phase, how, action, length]) => {
+  expect(decideBesideFleets([{ name: 'shop', phase, clusters: ['a'] }], how)).toMatchObject({ action, reasons: { length } });
 });

@@ -23,9 +23,15 @@ function accepted(decision: FleetDecision): FleetState {
 }
 
 /** Applies manifests of which those of `changed` differ from their clusters. */
-function applying(state: FleetState | undefined, changed: Iterable<string>, hash = 'first'): FleetDecision {
-  const members = names.map((name) => ({
+function applying(
+  state: FleetState | undefined,
+  changed: Iterable<string>,
+  hash = 'first',
+  named: Iterable<string> = names,
+): FleetDecision {
+  const members = [...named].map((name) => ({
     identity: { name, uid: name, installation: 'here' },
+    manifest: [...changed].includes(name) ? hash : 'first',
     ...([...changed].includes(name) && { change: { desired: specification, hash } }),
   }));
   return fleetCommands.apply(state, { actor, onFailure: 'block', fleet: { name: 'shop', waves }, members }, now);
@@ -52,6 +58,8 @@ const failed = seen(seen(begun, 'Healthy', 'a'), 'Failed', 'b');
 const blocked = seen(failed, 'Failed', 'b', { hasStopped: true });
 const second = passWave(seen(begun, 'Healthy', 'abc'), now);
 const approved = accepted(fleetCommands.approve(second, { actor, wave: 'two' }, now));
+const overtaken = applied(seen(seen(begun, 'Healthy', 'a'), 'Changing', 'c'), 'abcde', 'second');
+const withoutB = applied(failed, 'cde', 'first', 'acde');
 
 describe("a fleet's next step", () => {
   test.for<readonly [string, FleetState, string]>([
@@ -63,7 +71,16 @@ describe("a fleet's next step", () => {
     ['what has begun is still watched after a failure', seen(begun, 'Failed', 'b'), 'watch a'],
     ['a resume checks the wave again', commanded(failed, 'resume'), 'watch ab'],
     ['a resume retries a stopped operation before anything else', seen(commanded(blocked, 'resume'), 'Healthy', 'a'), 'begin b'],
-    ['an apply only looks at a stopped operation again', applied(blocked, 'cde'), 'watch ab'],
+    ['an unchanged apply does not end a stop', applied(blocked, 'cde'), 'wait'],
+    ['nor does a new manifest for another cluster', applied(blocked, 'cde', 'second'), 'wait'],
+    ['nor does the same manifest for a cluster that has lost it', applied(failed, 'bcde'), 'wait'],
+    ['a resume sends that manifest again', seen(commanded(applied(failed, 'bcde'), 'resume'), 'Healthy', 'a'), 'begin b'],
+    ['a missing file does not end a stop', withoutB, 'wait'],
+    ['a resume lets the missing cluster go', commanded(withoutB, 'resume'), 'watch a'],
+    ['a second apply gives no place away that an operation has', overtaken, 'begin bc'],
+    ['and those operations can still be cancelled', commanded(overtaken, 'cancel'), 'cancel bc'],
+    ['a problem opens an earlier wave again', seen(approved, 'Checking', 'b'), 'watch b'],
+    ['which is done when that cluster is healthy', seen(approved, 'Healthy', 'b'), 'pass'],
     ['a new manifest for the failed cluster goes first', applied(blocked, 'bcde', 'second'), 'begin b'],
     ['a pause lets operations finish', commanded(begun, 'pause'), 'watch ab'],
     ['a cancel cancels them', commanded(begun, 'cancel'), 'cancel ab'],
@@ -128,7 +145,8 @@ function findBroken(events: readonly Event[]): ReadonlySet<string> {
         broken.add(rules.order);
       }
       state = seen(state, 'Changing', step.members.map(({ identity }) => identity.name).join(''));
-      if (membersOf(state).filter((member) => member.phase === 'Changing').length > (wave?.maxConcurrency ?? 0)) broken.add(rules.room);
+      if (state.waves.some((each) => each.members.filter((member) => member.phase === 'Changing').length > each.maxConcurrency))
+        broken.add(rules.room);
     } else if (step.action === 'pass' || 'soakEnd' in step) state = passWave(state, now);
     else if ('members' in step) {
       state = seen(state, phase, step.members[0]?.identity.name ?? '', phase === 'Failed' && index % 2 === 0 && { hasStopped: true });

@@ -1,0 +1,60 @@
+import { proxyActivities } from '@temporalio/workflow';
+import type { createFleetActivities } from '../../activities/fleet/fleet-activities.ts';
+import { defined } from '../../api/defined.ts';
+import type { FleetStep } from '../../domain/fleet/decide-fleet.ts';
+import { type FleetState, earlierMembers } from '../../domain/fleet/fleet-state.ts';
+import { recordReport, type MemberReport } from '../../domain/fleet/record-progress.ts';
+import { watching } from '../contracts/activity-options.ts';
+import { summaryLine } from '../details/markdown.ts';
+import type { FleetInbox } from './fleet-inbox.ts';
+
+/** Waits for news about clusters. Returns no report if they are all healthy at `soakEnd`. */
+export function watch(
+  { since }: FleetState,
+  { members, soakEnd, reasons }: Extract<FleetStep, { action: 'watch' }>,
+): Promise<readonly MemberReport[]> {
+  const { watchMembers } = proxyActivities<ReturnType<typeof createFleetActivities>>({
+    ...watching,
+    summary: summaryLine(reasons.join('; ')),
+  });
+  const healthy = members.filter(({ phase }) => phase === 'Healthy').map(({ identity }) => identity.name);
+  const others = members
+    .filter(({ phase }) => phase !== 'Healthy')
+    .map((member) => ({
+      name: member.identity.name,
+      phase: member.phase,
+      since: member.since,
+      reasons: member.reasons,
+      ...defined({ deadline: member.deadline }),
+    }));
+  const specifications = Object.fromEntries(
+    members.flatMap(({ identity, specification }) => (specification === undefined ? [] : [[identity.name, specification]])),
+  );
+  return watchMembers({ since, healthy, others, specifications, ...defined({ soakEnd }) });
+}
+
+/** Time between two looks at the earlier waves, for each of their clusters. Without it, the looks would grow with the square of a fleet. */
+const lookEveryMs = 500;
+
+/** Looks at the waves that are done before a later cluster begins, because they may have lost the change or their health since. */
+export class EarlierWaves {
+  readonly #inbox: FleetInbox;
+  #last = { version: -1, at: 0 };
+
+  constructor(inbox: FleetInbox) {
+    this.#inbox = inbox;
+  }
+
+  /** Returns false if the fleet has to decide again. A cluster with a problem has then opened its wave again. */
+  async areWell(): Promise<boolean> {
+    const [state, { commands }] = [this.#inbox.current(), this.#inbox];
+    const members = earlierMembers(state).map((member) => ({ ...member, phase: 'Healthy' as const }));
+    const isRecent = this.#last.version === state.version && Date.now() < this.#last.at + members.length * lookEveryMs;
+    if (members.length === 0 || isRecent) return true;
+    const reports = await watch(state, { action: 'watch', members, soakEnd: 0, reasons: ['the earlier waves must still be healthy'] });
+    if (this.#inbox.commands !== commands) return false;
+    this.#inbox.update((now) => reports.reduce(recordReport, now));
+    if (reports.length === 0) this.#last = { version: state.version, at: Date.now() };
+    return reports.length === 0;
+  }
+}
