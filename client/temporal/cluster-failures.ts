@@ -107,10 +107,10 @@ export async function terminateStuck(session: TemporalSession, cluster: string):
 
 function stuckCluster(cluster: string, cause: unknown): ClusterUnreadableError {
   return new ClusterUnreadableError({
-    what: `the workflow of cluster "${cluster}" is stuck: its history does not match the workers' code`,
+    what: `the workflow of cluster "${cluster}" is stuck: its history does not match the workers' code, or they are overloaded`,
     where: `workflow ${clusterWorkflowId(cluster)}`,
     unchanged: 'the cluster keeps running; other clusters are not affected',
-    next: waysOut(cluster),
+    next: ["if the worker's host is overloaded: try again when it is not", ...waysOut(cluster)],
     cause,
   });
 }

@@ -33,8 +33,6 @@ const otherReplicas = (replicas: number, choice: number): number => (replicas + 
 const commits = {
   upgrade: edit(({ version }) => ({ version: versions.find((each) => each > version) ?? version })),
   'change a pool': editPool((pool) => [{ ...pool, template: pool.template + 1 }]),
-  'change the control plane': edit(({ controlPlane }) => ({ controlPlane: { ...controlPlane, template: controlPlane.template + 1 } })),
-  'rename a pool': editPool((pool) => [{ ...pool, name: `${pool.name}x` }]),
   revert: edit((_manifest, { story }) => story.earlier),
   'apply unchanged': async ({ story }) => {
     if ((await story.commit(story.manifest, '--timeout 1s')).code !== 0) return;
@@ -46,6 +44,8 @@ const commits = {
 } satisfies Record<string, Event>;
 
 const settings = {
+  'change the control plane': edit(({ controlPlane }) => ({ controlPlane: { ...controlPlane, template: controlPlane.template + 1 } })),
+  'rename a pool': editPool((pool) => [{ ...pool, name: `${pool.name}x` }]),
   'resize a pool': editPool((pool, choice) => [{ ...pool, replicas: otherReplicas(pool.replicas, choice) }]),
   'resize the control plane': edit(({ controlPlane }) => ({ controlPlane: { ...controlPlane, replicas: 4 - controlPlane.replicas } })),
   'add a pool': edit(({ pools }, { story }) => ({
@@ -225,7 +225,7 @@ export function isEventName(name: string): name is EventName {
 const namesOf = (group: object): readonly EventName[] => Object.keys(group).filter(isEventName);
 
 export const eventNames = {
-  common: namesOf({ ...commits, ...commands }),
+  common: [...namesOf({ ...commits, ...commands }), 'a kernel hangs'] as const,
   others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
   ofFleets: namesOf(ofFleets),
 };

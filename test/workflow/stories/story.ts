@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { exitCodeOf } from '../../../cli/exit-codes.ts';
-import { CliError } from '../../../client/errors.ts';
+import { ClusterUnreadableError, NoWorkerError, NotFoundError, onlyFor } from '../../../client/errors.ts';
 import { fetchFleet } from '../../../client/fleet/ask-fleet.ts';
 import type { FleetView } from '../../../domain/fleet/view-fleet.ts';
 import { byCi, FleetJudge } from './fleet-judge.ts';
@@ -145,10 +145,9 @@ export class Story {
   }
 
   async #readFleet(): Promise<void> {
-    this.fleet = await fetchFleet(this.installation.session, this.name, Number.MAX_SAFE_INTEGER).catch((error: unknown) => {
-      if (!(error instanceof CliError && error.kind === 'notFound')) throw error;
-      return undefined;
-    });
+    this.fleet = await fetchFleet(this.installation.session, this.name, Number.MAX_SAFE_INTEGER).catch(
+      onlyFor(NotFoundError, () => undefined),
+    );
   }
 
   /**
@@ -163,7 +162,7 @@ export class Story {
       for (const cluster of this.clusters) await cluster.look();
     } catch (error) {
       // Another story may have killed the worker.
-      if (error instanceof CliError && error.kind === 'noWorker') return false;
+      if (error instanceof NoWorkerError || error instanceof ClusterUnreadableError) return false;
       throw error;
     }
     const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet);

@@ -52,16 +52,16 @@ const sometimes = <Value>(usual: Value, ...others: Value[]) =>
   fc.oneof({ withCrossShrink: true }, { arbitrary: fc.constant(usual), weight: 3 }, fc.constantFrom(...others));
 
 /**
- * Returns the property that a random story ends right. Its seed chooses a quarter of the rarer events, because few kinds of events meet each
+ * Returns the property that a random story ends right. Its seed chooses a fifth of the rarer events, because few kinds of events meet each
  * other more often than many. A killed worker hits all stories that run, so few have one.
  */
 export function anyStoryEndsRight(installation: Installation, seed: number) {
-  const [others = []] = fc.sample(fc.shuffledSubarray([...eventNames.others], { minLength: 10, maxLength: 10 }), {
+  const [others = []] = fc.sample(fc.shuffledSubarray([...eventNames.others], { minLength: 8, maxLength: 8 }), {
     seed,
     numRuns: 1,
     unbiased: true,
   });
-  const isFleet = seed % 5 === 0;
+  const isFleet = seed % 4 === 0;
   const names = [
     ...eventNames.common,
     ...others,
@@ -69,7 +69,7 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     ...(seed % 29 === 0 ? (['the worker is killed'] as const) : []),
   ];
   const command = fc
-    .tuple(fc.constantFrom(...names), fc.nat(11), sometimes(false, true))
+    .tuple(fc.constantFrom(...names), fc.nat(11), fc.boolean())
     .map(([event, choice, isAtOnce]) => toCommand(isAtOnce ? [event, choice, 'at once'] : [event, choice]));
   const opening = fc.record<Opening>({
     fleet: isFleet ? sometimes<Opening['fleet']>('approval', 'soak') : fc.constant(undefined),
