@@ -21,7 +21,7 @@ export function register(command: Command): void {
   addFollowFlags(command)
     .description(
       'Resumes a paused cluster. With a flag, decides about a Blocked operation: retry the failed phase, skip it, or abort the operation.\n' +
-        "Only waits, drains and add-ons can be skipped, never changes of etcd's membership or of infrastructure.\n" +
+        "Only waits, checks, drains and add-ons can be skipped, never changes of etcd's membership or of infrastructure.\n" +
         '--skip also ends the drain or the wait for volumes of a running removal, including a remediation beside a Blocked operation.\n' +
         'A fleet goes on after a pause, a cancel or a failure, and retries the operations that have stopped it.',
     )

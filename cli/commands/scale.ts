@@ -22,7 +22,7 @@ export function register(command: Command): void {
       await withTemporal(async (session) => {
         const cluster = await findOwnerCluster(session, owner, flags.cluster);
         const request = { owner, replicas: flags.replicas, ...currentCaller() };
-        return changeAfterPlan(session, { cluster, command: 'scale', request, what: 'scaling down' }, flags);
+        return changeAfterPlan(session, { cluster, command: 'scale', request, what: `scaling to ${flags.replicas}` }, flags);
       });
     });
 }

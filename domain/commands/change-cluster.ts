@@ -14,6 +14,7 @@ import { pendingRecovery } from '../state/recovery.ts';
 import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
+import { findHandOvers } from '../rollout/hand-over.ts';
 
 export type ChangeRequest = Omit<OperationStart, 'verb' | 'scope' | 'unpatched'>;
 
@@ -111,7 +112,7 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
   // change and would not re-encrypt the Secrets.
   const isOtherKey = (desired.controlPlane.secretsKey ?? 0) !== (state.desired.controlPlane.secretsKey ?? 0);
   const published = { ...before, ...(isOtherKey && { secretsKey: 'changing' }) };
-  const words = wordsThatCount({ ...state, desired });
+  const words = wordsThatCount({ ...withHandOvers(state, desired), desired });
   const { skipped = [], ...rest } = state;
   const leaving = new Set(state.machines.filter((machine) => machine.phase === 'Deleting').map(({ name }) => name));
   const stillSkipped = skipped.filter(({ step }) =>
@@ -136,6 +137,13 @@ export function wholeBefore(state: ClusterState): Pick<ClusterState, 'previous' 
   // If an earlier change is still unfinished, its rollback point is kept, so that an abort reverts both changes.
   if (!isWhole && previous !== undefined) return {};
   return { previous: desired, previousSettings: defined({ overrides, backupSchedule }) };
+}
+
+function withHandOvers(state: ClusterState, desired: DesiredCluster): ClusterState {
+  const handOvers = findHandOvers(state, desired);
+  return handOvers.length === 0 && state.rollouts?.handOvers === undefined
+    ? state
+    : { ...state, rollouts: { ...state.rollouts, handOvers } };
 }
 
 /** Drops the rollout pauses of deleted MachineDeployments, and the approvals and in-place upgrade choices of earlier rollouts. */

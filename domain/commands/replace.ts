@@ -6,10 +6,10 @@ import { startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Machine, MachineDeletion } from '../state/machine.ts';
 import { isOpen } from '../state/operation.ts';
-import { operationOfOwner } from '../state/operations-of.ts';
+import { operationOfOwner, cancelOf } from '../state/operations-of.ts';
 import { ownerOf } from '../state/owner.ts';
 import type { Scope } from '../state/scope.ts';
-import { agreedBefore, mayBeSideBySide, mayChange, wholeBefore } from './change-cluster.ts';
+import { agreedBefore, mayBeSideBySide, mayChange, wholeBefore, keepAgreed } from './change-cluster.ts';
 import { accept, operationFor, refuse, type Caller, type Decision } from './command.ts';
 import { changeMachine } from '../state/update-state.ts';
 
@@ -43,7 +43,7 @@ export function replace(state: ClusterState, request: ReplaceRequest, now: numbe
       ]
     : [`Machine ${name} will be replaced`];
   const scope = scopeOfReplace(state, machine);
-  const marked = { ...markToGo(state, name, { actor, at: now, ...defined({ reason }) }), ...wholeBefore(state) };
+  const marked = { ...markToGo(keepAgreed(state), name, { actor, at: now, ...defined({ reason }) }), ...wholeBefore(state) };
   // Replacing a Machine does not change the specification, so the plan that the user confirmed stays valid.
   const start = {
     verb: 'replace',
@@ -61,7 +61,9 @@ function scopeOfReplace(state: ClusterState, machine: Machine): Scope {
   if (!mayBeSideBySide(state)) return undefined;
   const owner = ownerOf(machine);
   const operation = operationOfOwner(state, owner);
-  const isBeside = operation === undefined || operation.phase === 'Running' || isReplaceableBeside(state, operation, machine);
+  const staysCancelled = machine.deletion === undefined && cancelOf(state, owner, 'surplus') === operation;
+  const isBeside =
+    operation === undefined || operation.phase === 'Running' || staysCancelled || isReplaceableBeside(state, operation, machine);
   return isBeside ? [{ ...owner, machine: machine.name }] : operation.scope;
 }
 

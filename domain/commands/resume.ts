@@ -12,6 +12,7 @@ import { draining, skippablePhase } from '../steps/step-kinds.ts';
 import { abort, refuseNotBlocked } from './abort.ts';
 import { accept, refuse, type Caller, type Decision, type Refusal } from './command.ts';
 import { continueOperation, withDecision } from './continue-operation.ts';
+import { touchesOwner } from '../state/scope.ts';
 
 /**
  * What `slipway resume` does with an operation:
@@ -38,6 +39,10 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
   if (operation === undefined) return refuseNotBlocked(state, operation);
   const decision: OperationDecision = { actor, at: now, how, ...defined({ reason }) };
   if (how === 'abort') return abort(state, operation, decision);
+  if (how === 'skip' && running.length === 0 && isHeldByCheck(state, operation)) {
+    const message = `cluster ${state.identity.name}: operation ${operation.id} continues without its ClusterChecks`;
+    return accept(continueOperation(state, { ...operation, skipsChecks: true }, decision), 'resumed', { operation: operation.id, message });
+  }
   const isAboutRemovals = operation.phase === 'Running' || (operation.phase === 'Blocked' && running.length > 0);
   if (how === 'skip' && isAboutRemovals) return endWaits(state, operation, running, decision);
   if (operation.phase !== 'Blocked') return refuseNotBlocked(state, operation);
@@ -58,6 +63,11 @@ export function resume(state: ClusterState, request: ResumeRequest, now: number)
     reasons: how === 'skip' ? skips.map(({ phase }) => `${phase} is skipped`) : [`${id} continues where it stopped`],
     message: `cluster ${state.identity.name}: operation ${id} continues`,
   });
+}
+
+function isHeldByCheck({ holdUps = [] }: ClusterState, { phase, evidence, scope }: Operation): boolean {
+  if (phase !== 'Running') return phase === 'Blocked' && evidence?.ofCheck === true;
+  return holdUps.some(({ cause, subject: name, role = 'worker' }) => cause?.type === 'check' && touchesOwner(scope, { role, name }));
 }
 
 const decidable: Readonly<Record<ResumeHow, readonly OperationPhase[]>> = {

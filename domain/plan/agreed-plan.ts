@@ -11,7 +11,7 @@ import { includesOwner } from '../state/scope.ts';
 import type { PlannedStep } from '../state/plan-parts.ts';
 import { stepKinds } from '../steps/step-kinds.ts';
 import { projectStep, type ProjectedStep } from './project-step.ts';
-import { controlPlaneRollout } from '../rollout/control-plane-rollout.ts';
+import { controlPlaneRollout, templateWhileHeld } from '../rollout/control-plane-rollout.ts';
 import { poolHeldUp } from '../rollout/plan-pool.ts';
 import { etcdReasons, outdatedControlPlanes, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { wantedTemplates } from '../rollout/wanted-templates.ts';
@@ -142,7 +142,9 @@ function isHeld(state: ClusterState, { role }: Machine, deployment: DesiredMachi
  * Tells whether a Machine's replacement would get the same template, as after `slipway restart`. Returns 'for good' if that template is
  * final, 'for now' if the rollout changes it later, and undefined if the template would differ.
  */
-function comesBack({ desired, machines }: ClusterState, machine: Machine): 'for now' | 'for good' | undefined {
+function comesBack(state: ClusterState, machine: Machine): 'for now' | 'for good' | undefined {
+  const { desired, machines } = state;
+  if (machine.role === 'control-plane' && machine.deletion !== undefined && templateWhileHeld(state) !== undefined) return 'for now';
   const [now, inTheEnd] = [machines, []].map((of) => {
     const { controlPlane, workers } = wantedTemplates({ desired, machines: of });
     return machine.role === 'control-plane' ? controlPlane : workers.get(machine.owner);

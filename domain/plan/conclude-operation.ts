@@ -11,7 +11,7 @@ import { forgetDrift } from '../state/forget-health.ts';
 import { type Operation, type OperationPhase, onFailureOf } from '../state/operation.ts';
 import { operationOfOwner, ownerOfStep, runningStepsOf, unfinishedOperations } from '../state/operations-of.ts';
 import { findDesired, mapOwners, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
-import { touchesOwner, withScopeOf } from '../state/scope.ts';
+import { touchesOwner, withScopeOf, includesOwner, type Scope } from '../state/scope.ts';
 import { lacksMachines } from './name-machines.ts';
 import type { ClusterStepPlan } from './plan-steps.ts';
 import type { StepPlan } from './step-plan.ts';
@@ -52,7 +52,7 @@ export function concludeOperation(state: ClusterState, id: string, plan: StepPla
     return onFailure === 'undo' ? undo() : { ...end('Failed'), phase: 'Failed' };
   }
   if (phase === 'Cancelling' && !stillRunning) return onFailure === 'undo' ? undo() : end('Cancelled');
-  if (plan.action === 'stuck') return blockOperation(state, id, stuckEvidence(state, plan.reasons));
+  if (plan.action === 'stuck') return blockOperation(state, id, stuckEvidence(state, plan));
   if (plan.action !== 'finished') return state;
   if (phase === 'Undoing') return end('Undone');
   if (phase !== 'Running') return state;
@@ -84,7 +84,7 @@ function succeed(state: ClusterState, { scope }: Operation, plan: StepPlan): Clu
   return {
     ...settled,
     ...defined({
-      previous: previous === undefined ? undefined : withReplicasOf(withScopeOf(previous, done.desired, whole), done.desired),
+      previous: previous === undefined ? undefined : withReplicasOf(withScopeOf(previous, done.desired, whole), done.desired, scope),
       previousSettings,
       recovery: scope === undefined ? undefined : recovery,
     }),
@@ -92,9 +92,11 @@ function succeed(state: ClusterState, { scope }: Operation, plan: StepPlan): Clu
   };
 }
 
-/** Copies the current replicas into the specification that an abort restores, so that a later abort does not undo a finished scale. */
-function withReplicasOf(previous: DesiredCluster, desired: DesiredCluster): DesiredCluster {
-  return mapOwners(previous, (before, owner) => ({ ...before, replicas: (findDesired(desired, owner) ?? before).replicas }));
+/** Copies the current replicas within a scope into the specification that an abort restores, so that a later abort does not undo a finished scale. */
+function withReplicasOf(previous: DesiredCluster, desired: DesiredCluster, scope: Scope): DesiredCluster {
+  return mapOwners(previous, (before, owner) =>
+    includesOwner(scope, owner) ? { ...before, replicas: (findDesired(desired, owner) ?? before).replicas } : before,
+  );
 }
 
 /**
@@ -114,7 +116,14 @@ function withPoolsOf({ controlPlane, machineDeployments }: DesiredCluster, previ
 }
 
 /** Evidence for an operation that blocks although no step failed: no safe step is possible. */
-function stuckEvidence(state: ClusterState, reasons: readonly string[]): Evidence {
+function stuckEvidence(state: ClusterState, { reasons, waiting }: StepPlan): Evidence {
+  const ofCheck = waiting.some(({ cause }) => cause?.type === 'check');
   const { name } = state.desired.controlPlane;
-  return { at: `cluster/${state.identity.name}: control plane ${name}`, error: noSafeStepError, message: reasons.join('\n'), attempts: 1 };
+  return {
+    at: `cluster/${state.identity.name}: control plane ${name}`,
+    error: noSafeStepError,
+    message: reasons.join('\n'),
+    attempts: 1,
+    ...(ofCheck && { ofCheck }),
+  };
 }

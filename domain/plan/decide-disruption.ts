@@ -12,6 +12,10 @@ import { isGivenUp } from '../state/remediation.ts';
 import type { RemovalData } from '../state/step.ts';
 import { destroys } from '../steps/step-kinds.ts';
 import { isGone, type PlanFacts, type CheckResult } from './plan-facts.ts';
+import { onlyOperationOf } from '../state/operation-kinds.ts';
+import { isOpen } from '../state/operation.ts';
+import { touchesOwner } from '../state/scope.ts';
+import { ownerOf } from '../state/owner.ts';
 
 /**
  * Whether a step that drains a Machine may start.
@@ -43,10 +47,10 @@ export function decideDisruption(state: ClusterState, step: PlannedStep, seen: D
     return (isMade(machine) ? forHooks(state, machine) : undefined) ?? go(step);
   }
   if (facts === undefined) return { action: 'observe', reasons: ["the cluster's volumes and checks must be read first"] };
-  if (!isRemoval) return forChecks(state, seen) ?? go(step);
+  if (!isRemoval) return forChecks(state, step, seen) ?? go(step);
   const data = decideData(state, { ...seen, facts });
   if (data.action === 'wait') return data;
-  return forHooks(state, machine) ?? forChecks(state, seen) ?? go(withData(state, machine, step, data.data));
+  return forHooks(state, machine) ?? forChecks(state, step, seen) ?? go(withData(state, machine, step, data.data));
 }
 
 function go(step: PlannedStep): Disruption {
@@ -114,12 +118,17 @@ function forHooks(state: ClusterState, machine: Machine): Disruption | undefined
  * check cannot see the effect of a drain that has only begun. A Machine that a user or a remediation removes by name may be the reason why
  * a check fails, so it does not wait.
  */
-function forChecks({ desired }: ClusterState, { machine, facts, disrupted }: DisruptionFacts): Disruption | undefined {
+function forChecks(state: ClusterState, step: PlannedStep, { machine, facts, disrupted }: DisruptionFacts): Disruption | undefined {
+  const { desired, operations } = state;
   if (desired.checks === undefined || !isStaying(machine) || machine.upgrading !== undefined) return undefined;
   const [other] = disrupted;
   if (other !== undefined) {
     return { action: 'wait', cause: 'turn', reasons: [`${other} goes first: ClusterChecks allow one Machine at a time`] };
   }
+  const only = onlyOperationOf(step.kind);
+  const skipping = operations.filter((operation) => operation.skipsChecks === true && isOpen(operation));
+  if (skipping.some(({ verb, scope }) => (only === undefined ? touchesOwner(scope, ownerOf(machine)) : verb === only.verb)))
+    return undefined;
   const reasons = failingChecks(desired, facts).map(({ name, problems }) => `ClusterCheck ${name}: ${problems.join('; ')}`);
   return reasons.length === 0 ? undefined : { action: 'wait', cause: 'check', reasons };
 }

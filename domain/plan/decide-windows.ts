@@ -5,7 +5,7 @@ import { startAutomatic } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { estimateSteps, type Estimate } from '../progress/durations.ts';
 import { describeEnd, renewAtLatest } from '../state/expiring.ts';
-import { isStaying } from '../state/machine.ts';
+import { isStaying, controlPlanesOf } from '../state/machine.ts';
 import { openMaintenance } from '../state/maintenance.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import { automatic, type Operation } from '../state/operation.ts';
@@ -25,6 +25,8 @@ import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
 import { disturbsCluster, stepKinds } from '../steps/step-kinds.ts';
 import { planLanes } from './lifecycle.ts';
+import { replacedPools } from '../rollout/hand-over.ts';
+import { waysBack } from '../rollout/point-of-no-return.ts';
 
 /** The next Machine of a rollout or patch, or steps that disturb the whole cluster. It must fit into a maintenance window. */
 export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing' | 'ofClusterSteps'> & { readonly estimate: Estimate };
@@ -54,6 +56,9 @@ export function findWork(state: ClusterState, ahead?: readonly PlannedStep[]): r
   const rollouts = ownersIn(state.desired).filter((owner) => isToRollOut(state, owner) && !isOutsideWindow(state, owner));
   return [
     ...rollouts.map((owner) => nextOfRollout(state, owner)),
+    ...replacedPools(state)
+      .filter((owner) => !isOutsideWindow(state, owner))
+      .map((owner) => ({ subject: owner.name, role: owner.role, estimate: estimateSteps(state, owner, ['RemoveMachine']) })),
     ...plannedOperations(state).flatMap((operation) => [...nextOwnStep(state, operation), ...nextImage(state, operation)]),
     ...nextClusterSteps(state, ahead),
   ];
@@ -92,6 +97,8 @@ function nextImage(state: ClusterState, operation: Operation): readonly WindowWo
 function isToRollOut(state: ClusterState, owner: Owner): boolean {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined || pauseOf(state, owner) !== undefined) return false;
+  // The only control plane counts even while it is being remediated, because its replacement keeps the version until a window opens.
+  if (owner.role === 'control-plane' && waysBack(state).size > 0 && !controlPlanesOf(state.machines).some(isStaying)) return true;
   return !('nodeRegistration' in wanted && wanted.rollout?.strategy === 'OnDelete') && behindTemplate(state, wanted).size > 0;
 }
 

@@ -24,6 +24,7 @@ import { planWorkerLanes } from './worker-lanes.ts';
 import { planLogin } from './plan-login.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
+import { cancelOf } from '../state/operations-of.ts';
 
 /**
  * A part of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
@@ -58,7 +59,7 @@ const life: readonly Part[] = [
 
 /** Plans all steps that bring the cluster to its desired state and that belong to this operation. */
 export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
-  const lanes = keepToWindow(state, operation, planLanes(state, operation, facts));
+  const lanes = keepToWindow(state, operation, keepToCancel(state, planLanes(state, operation, facts)));
   const withheld = withheldMachines(state, operation, { isBlind: facts === undefined });
   const wanted = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
   const { start, lanes: held } = guardSteps(state, wanted, facts);
@@ -69,6 +70,12 @@ export function planLife(state: ClusterState, operation: Operation, facts: PlanF
 /** Returns what each part of the cluster's life would start now, before windows, data, hooks and checks hold anything. */
 export function planLanes(state: ClusterState, operation: Operation, facts?: PlanFacts): readonly LanePlan[] {
   return life.flatMap(({ after, plan }) => (after === undefined || after(state) ? plan(state, operation, facts) : []));
+}
+
+/** Leaves the steps of a cancelled change that would disturb the whole cluster, or change a Helm release. */
+function keepToCancel(state: ClusterState, lanes: readonly LanePlan[]): readonly LanePlan[] {
+  if (cancelOf(state, ownerOfControlPlane(state.desired)) === undefined) return lanes;
+  return lanes.map((lane) => ({ ...lane, start: lane.start.filter((step) => !disturbsCluster(step) && step.release === undefined) }));
 }
 
 function keepToWindow(state: ClusterState, { scope }: Operation, lanes: readonly LanePlan[]): readonly LanePlan[] {

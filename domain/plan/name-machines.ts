@@ -9,6 +9,7 @@ import { resolveAmounts } from '../state/resolve-amount.ts';
 import type { Outdated } from '../rollout/rollout-turn.ts';
 import { wantedTemplates } from '../rollout/wanted-templates.ts';
 import { controlPlaneDomains, nextFailureDomains } from '../scale/failure-domains.ts';
+import type { MachineTemplate } from '../rollout/machine-template.ts';
 
 /** A Machine to create, with its name. It has no address yet. */
 export type NamedMachine = Pick<
@@ -38,11 +39,13 @@ export function nameMissingMachines(request: {
   readonly existing: readonly Machine[];
   /** Control-plane Machines that will be replaced. They do not count when a failure domain is chosen for a new one. */
   readonly outdated?: Outdated;
+  /** Template of new control-plane Machines, if it is not the wanted one. */
+  readonly held?: MachineTemplate | undefined;
   /** Surge Machines that rollouts create in addition to the replicas. */
   readonly surge?: readonly Pick<PlannedSurge, 'owner' | 'role' | 'count'>[];
   readonly newUid: () => string;
 }): readonly NamedMachine[] {
-  const { desired, existing, outdated, surge = [], newUid } = request;
+  const { desired, existing, outdated, held, surge = [], newUid } = request;
   const taken = new Set(existing.map((machine) => machine.name));
   const owners = [
     { ...desired.controlPlane, role: 'control-plane' as const },
@@ -55,7 +58,7 @@ export function nameMissingMachines(request: {
     // Returns before hashing the templates, which is slow, because usually no Machine is missing.
     if (missing === 0) return [];
     const templates = wantedTemplates({ desired, machines: existing });
-    const template = (owner.role === 'control-plane' ? undefined : templates.workers.get(owner.name)) ?? templates.controlPlane;
+    const template = (owner.role === 'control-plane' ? held : templates.workers.get(owner.name)) ?? templates.controlPlane;
     const placed = peers.map((peer) => ({ ...peer, outdated: outdated?.has(peer.name) ?? false }));
     const places = owner.role === 'worker' ? [] : nextFailureDomains(controlPlaneDomains(desired), placed, missing);
     return Array.from({ length: missing }, (_, index) => {

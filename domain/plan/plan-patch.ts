@@ -71,7 +71,7 @@ function planNextHost(
     lanes: [lane],
   } = guardSteps(state, [{ ...step, machine: next.name, reasons }], facts);
   if (lane === undefined) return { action: 'start', start, waiting: [], reasons: [] };
-  if (lane.stuck !== undefined) return { action: 'stuck', start: [], waiting: [], reasons: lane.stuck };
+  if (lane.stuck !== undefined) return { action: 'stuck', start: [], waiting: lane.waiting, reasons: lane.stuck };
   return { ...waitingPlan(lane.waiting, 'a ClusterCheck does not pass'), recheckMs: recheckEveryMs };
 }
 

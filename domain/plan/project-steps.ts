@@ -20,6 +20,7 @@ import { gatesAhead, withGatesOpen } from '../rollout/hold-rollout.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
 import { recordUpgradeWays } from '../rollout/upgrade-way.ts';
 import { recordWindows } from './decide-windows.ts';
+import { templateWhileHeld } from '../rollout/control-plane-rollout.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 
@@ -114,7 +115,14 @@ function nameNewMachines(state: ClusterState, surge: readonly PlannedSurge[] = [
       .padStart(10, '0')
       .padEnd(32, '0');
   const { desired, machines: existing } = state;
-  const missing = nameMissingMachines({ desired, existing, outdated: outdatedControlPlanes(state), surge, newUid });
+  const missing = nameMissingMachines({
+    desired,
+    existing,
+    outdated: outdatedControlPlanes(state),
+    held: templateWhileHeld(state),
+    surge,
+    newUid,
+  });
   let count = newNamesSoFar(state);
   const named = missing.map((machine): Machine => {
     count += 1;

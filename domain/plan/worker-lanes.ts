@@ -16,6 +16,8 @@ import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
 import { restsUntilWindow } from '../state/windows.ts';
+import { cancelWait } from '../rollout/hold-rollout.ts';
+import { limitHandOver } from '../rollout/hand-over.ts';
 
 /** Plans the steps of each MachineDeployment separately, including removed ones that still have Machines. */
 export function planWorkerLanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
@@ -59,6 +61,8 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   const excess = staying.length - (deployment?.replicas ?? 0) - (keepsSurge ? begunSurge(staying, deployment, outdated) : 0);
   const isBack = state.recovery?.restored === true;
   if (excess <= 0 && (!isRolling || heldUp !== undefined) && !isBack) return { start, waiting };
+  const cancelled = cancelWait(state, { role: 'worker', name: owner }, 'surplus');
+  if (cancelled !== undefined) return { start, waiting: [cancelled] };
   if (facts === undefined) return { start, waiting, needsFacts: true };
   // Removes no worker while the Nodes cannot be read, because a healthy Machine might be removed and a broken one kept.
   if (!facts.nodes.known) {
@@ -85,7 +89,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
     if ((remove.length > 0 || pool.start.length > 0) && held.length > 0) {
       return { ...pool, start, waiting: [...pool.waiting, { subject: owner, role: 'worker', reasons: held, cause: { type: 'turn' } }] };
     }
-    const removals = removeUnlessBusy(state, remove);
+    const removals = removeInTurn(state, { pool: owner, removals: remove }, facts.nodes);
     return { ...pool, start: [...start, ...pool.start, ...removals.start], waiting: [...pool.waiting, ...removals.waiting] };
   }
   // A Node that became Ready less than minReadySeconds ago counts as not Ready, so that it is removed before established Nodes.
@@ -103,7 +107,7 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
     })),
     { count: excess, deletePolicy: deployment?.deletePolicy ?? 'Random' },
   );
-  const removals = removeUnlessBusy(state, selected.map(toRemoval));
+  const removals = removeInTurn(state, { pool: owner, removals: selected.map(toRemoval) }, facts.nodes);
   return { start: [...start, ...removals.start], waiting: [...waiting, ...removals.waiting] };
 }
 
@@ -113,13 +117,15 @@ function begunSurge(staying: readonly Machine[], deployment: DesiredMachineDeplo
   return resolveAmounts(deployment.replicas, deployment.rollout ?? {}).maxSurge;
 }
 
-function removeUnlessBusy(state: ClusterState, victims: readonly PoolRemoval[]): LanePlan {
+/** Plans the removals that wait neither for the workers of another pool nor for the end of their own join. */
+function removeInTurn(...wanted: Parameters<typeof limitHandOver>): LanePlan {
+  const [state] = wanted;
+  const { remove, waiting } = limitHandOver(...wanted);
   const isBusy = ({ machine: name }: PoolRemoval): boolean => isBusyJoining(state, { name });
+  const reasons = ['the Machine will be removed once its join has ended'];
   return {
-    start: victims.filter((victim) => !isBusy(victim)).map((victim): PlannedStep => ({ kind: 'RemoveMachine', ...victim })),
-    waiting: victims
-      .filter(isBusy)
-      .map(({ machine }) => ({ subject: machine, reasons: ['the Machine will be removed once its join has ended'] })),
+    start: remove.filter((victim) => !isBusy(victim)).map((victim): PlannedStep => ({ kind: 'RemoveMachine', ...victim })),
+    waiting: [...waiting, ...remove.filter(isBusy).map(({ machine }) => ({ subject: machine, reasons }))],
   };
 }
 

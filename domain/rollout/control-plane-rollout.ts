@@ -1,16 +1,20 @@
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine, mayHaveJoined } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, runningSteps, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
-import { windowWait } from '../state/windows.ts';
-import { pauseReasons, gateWait } from './hold-rollout.ts';
+import { windowWait, closedWindow } from '../state/windows.ts';
+import { holdReasons, gateWait, needsApproval } from './hold-rollout.ts';
 import { etcdStuckReasons, etcdToBeSeen } from './etcd-versions.ts';
 import { publishedBefore, wantedPublished } from './published.ts';
 import { outdatedControlPlanes, type Outdated } from './rollout-turn.ts';
 import { nextVersion, wantedTemplates } from './wanted-templates.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
+import { controlPlaneTemplate, type MachineTemplate } from './machine-template.ts';
+import { isOlder } from '../version/oldest-version.ts';
+import { ownerOfControlPlane } from '../state/owner.ts';
+import { waysBack } from './point-of-no-return.ts';
 
 /** What the control plane's rollout may replace or upgrade now, or why it cannot continue. */
 export type ControlPlaneRollout = {
@@ -31,7 +35,7 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
   const { name: subject } = state.desired.controlPlane;
   const role = 'control-plane';
   const gate = gateWait(state, 'control-plane', { role, name: subject });
-  const reasons = [...pauseReasons(state, { role, name: subject }), ...(gate?.reasons ?? [])];
+  const reasons = [...holdReasons(state, { role, name: subject }), ...(gate?.reasons ?? [])];
   if (reasons.length > 0) return { outdated: new Map(), heldUp: { ...gate, subject, role, reasons, person: true } };
   const upgrades = controlPlanesOf(state.machines)
     .filter(({ name }) => outdated.has(name))
@@ -55,17 +59,35 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
 }
 
 /**
+ * Returns the template that new control-plane Machines get while an upgrade waits for a person or a window and has not begun, so that no
+ * remediation or scale begins it. Undefined also if more than the version changes, because only the newest settings are known.
+ */
+export function templateWhileHeld(state: ClusterState): MachineTemplate | undefined {
+  const { desired, machines, published, steps } = state;
+  const [first, ...others] = controlPlanesOf(machines);
+  if (first === undefined || !isOlder(first.version, desired.controlPlane.version)) return undefined;
+  const owner = ownerOfControlPlane(desired);
+  const isHeld = holdReasons(state, owner).length > 0 || needsApproval(state, 'control-plane') || closedWindow(state, owner) !== undefined;
+  if (!isHeld) return undefined;
+  const template = controlPlaneTemplate(desired.controlPlane, first.version);
+  const isUploaded =
+    published?.config !== wantedPublished(desired, template).config ||
+    steps.some((step) => step.kind === 'UploadConfig' && step.state !== 'Done');
+  return isUploaded || [first, ...others].some((machine) => machine.template !== template.hash) ? undefined : template;
+}
+
+/**
  * Plans a backup before the first control-plane Machine is replaced or upgraded, once for each operation. A person may
  * skip it. An upgrade that has stopped halfway is finished without another backup.
  */
-export function planBackup(
-  state: ClusterState,
-  operation: Operation,
-  { outdated, upgrades }: ControlPlaneRollout,
-): PlannedStep | undefined {
+export function planBackup(state: ClusterState, operation: Operation, rollout: ControlPlaneRollout): PlannedStep | undefined {
+  const { outdated, upgrades } = rollout;
   const isHalfway = controlPlanesOf(state.machines).some(({ upgrading }) => upgrading !== undefined);
-  if (outdated.size === 0 && (upgrades === undefined || isHalfway)) return undefined;
-  const risk = outdated.size === 0 ? 'kubeadm upgrade' : 'the removal of the last old member';
+  // A remediation or a scale can bring the first Machine of the next minor version, although the rollout replaces none.
+  const isBegunByOthers = upgrades === undefined && waysBack(state).size > 0 && planUploadConfig(state, rollout) !== undefined;
+  const isReplacing = outdated.size > 0 || isBegunByOthers;
+  if (!isReplacing && (upgrades === undefined || isHalfway)) return undefined;
+  const risk = isReplacing ? 'the removal of the last old member' : 'kubeadm upgrade';
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
   return isTaken ? undefined : { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`] };
 }
@@ -81,7 +103,8 @@ export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: Cont
   // running upload has ended.
   const isUnderWay = runningSteps(state).some(({ kind }) => kind === 'UploadConfig');
   if (publishedBefore(state).config === config && !isUnderWay) return undefined;
-  if (heldUp !== undefined && controlPlanesOf(state.machines).every(hasJoined)) return undefined;
+  if (templateWhileHeld(state) !== undefined) return undefined;
+  if (heldUp !== undefined && controlPlanesOf(state.machines).every(mayHaveJoined)) return undefined;
   const { olderEtcd, reasons } = nextVersion(state);
   const reader =
     upgrades === undefined

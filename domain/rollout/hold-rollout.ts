@@ -6,6 +6,7 @@ import { bump } from '../state/update-state.ts';
 import { type Wait, causeOf } from '../state/wait.ts';
 import { rolloutId } from './wanted-templates.ts';
 import { describePause } from '../state/pause-cluster.ts';
+import { cancelOf } from '../state/operations-of.ts';
 
 /**
  * Returns why no Machine of this owner is replaced now. Empty: its rollout is not paused. Remediations and scaling continue
@@ -15,6 +16,18 @@ export function pauseReasons(state: ClusterState, owner: Owner): readonly string
   const pause = pauseOf(state, owner);
   if (pause === undefined) return [];
   return [`its rollout is ${describePause(pause)}`];
+}
+
+/** Like `pauseReasons`, and also if a person has cancelled the rollout. */
+export function holdReasons(state: ClusterState, owner: Owner): readonly string[] {
+  return [...pauseReasons(state, owner), ...(cancelWait(state, owner)?.reasons ?? [])];
+}
+
+export function cancelWait(state: ClusterState, owner: Owner, work?: 'surplus'): Wait | undefined {
+  const id = cancelOf(state, owner, work)?.id;
+  return id === undefined
+    ? undefined
+    : { subject: owner.name, role: owner.role, reasons: [`operation ${id} stays cancelled`], person: true };
 }
 
 export function pauseOf({ rollouts }: Pick<ClusterState, 'rollouts'>, { role, name }: Owner): RolloutPause | undefined {

@@ -20,7 +20,7 @@ import {
   type PoolGoal,
   type PoolRemoval,
 } from './decide-worker-rollout.ts';
-import { pauseReasons, gateWait } from './hold-rollout.ts';
+import { holdReasons, gateWait } from './hold-rollout.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import { laterReasons, turnReasons, type Outdated } from './rollout-turn.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
@@ -46,7 +46,7 @@ export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeploy
   const subject = deployment.name;
   const turn = turnReasons(state, deployment);
   if (turn.length > 0) return { subject, role: 'worker', reasons: turn, cause: { type: 'turn' } };
-  const paused = pauseReasons(state, { role: 'worker', name: subject });
+  const paused = holdReasons(state, { role: 'worker', name: subject });
   return paused.length === 0
     ? windowWait(state, { role: 'worker', name: subject })
     : { subject, role: 'worker', reasons: paused, person: true };

@@ -6,7 +6,7 @@ import type { Observed, ObservedNode } from '../state/observation.ts';
 import { isOpen } from '../state/operation.ts';
 import { kindOf, machinesOf, type OwnerKind, type Owner } from '../state/owner.ts';
 import { concerns } from '../state/wait.ts';
-import { pauseReasons } from './hold-rollout.ts';
+import { holdReasons } from './hold-rollout.ts';
 import { isLoginOutdated, noDetector, publishedBefore, wantedPublished, noEgress } from './published.ts';
 import { isAvailable } from '../scale/view-worker.ts';
 import { addonsFirst, behindTemplate, turnReasons } from './rollout-turn.ts';
@@ -61,7 +61,7 @@ function ownerRollout(state: ClusterState, wanted: Wanted, nodes: Observed<reado
   const canary = outdated.size > 0 && !available.some((machine) => fresh.includes(machine)) ? fresh[0]?.name : undefined;
   const complete = nodes.known && [machines, fresh, available].every(({ length }) => length === replicas);
   const waitsFor = [
-    ...(outdated.size > 0 ? pauseReasons(state, owner) : []),
+    ...(outdated.size > 0 ? holdReasons(state, owner) : []),
     ...(state.holdUps ?? []).filter((each) => concerns(each, owner)).flatMap(({ reasons }) => reasons),
     ...(outdated.size > 0 && pool !== undefined ? poolReasons(state, pool) : []),
     ...(nodes.known

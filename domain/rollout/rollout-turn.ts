@@ -6,7 +6,7 @@ import { isStaying, type Machine } from '../state/machine.ts';
 import { isTooOld, firstSafeRelease } from '../version/etcd-upgrade.ts';
 import type { MachineTemplate } from './machine-template.ts';
 import { certificateDaysOf, outdatedReasons, rolloutDatesOf } from './outdated.ts';
-import { pauseReasons } from './hold-rollout.ts';
+import { holdReasons } from './hold-rollout.ts';
 import { publishedBefore, wantedPublished } from './published.ts';
 import { oldestServing, wantedTemplates, type WantedTemplates } from './wanted-templates.ts';
 import { isOlder } from '../version/oldest-version.ts';
@@ -83,7 +83,7 @@ export function addonsFirst(state: ClusterState, deployment: DesiredMachineDeplo
 
 function goesBesidePaused(state: ClusterState, deployment: DesiredMachineDeployment): boolean {
   const controlPlane = ownerOfControlPlane(state.desired);
-  const isPaused = pauseReasons(state, controlPlane).length > 0;
+  const isPaused = holdReasons(state, controlPlane).length > 0;
   const isOverridden = windowWait(state, controlPlane) !== undefined && isOutsideWindow(state, { role: 'worker', name: deployment.name });
   return (isPaused || isOverridden) && !needsNewer(state, deployment);
 }

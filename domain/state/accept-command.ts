@@ -48,11 +48,11 @@ export function startOperation(state: ClusterState, start: OperationStart): Clus
 
 /**
  * True if a rollout is not superseded by a new operation of this kind. In a cluster with maintenance windows a scale or repair ends without
- * waiting for a window, so the rollout needs its own operation afterwards.
+ * waiting for a window, so the rollout needs its own operation afterwards. A cancelled rollout stays cancelled.
  */
 export function continuesBeside({ desired }: ClusterState, operation: Operation, next: OperationVerb): boolean {
-  if (desired.maintenanceSchedule === undefined) return false;
-  return operation.phase === 'Running' && isRollout(operation) && hasRank({ verb: next }, 'urgent');
+  const isKept = operation.phase === 'Cancelled' || (operation.phase === 'Running' && desired.maintenanceSchedule !== undefined);
+  return isKept && isRollout(operation) && hasRank({ verb: next }, 'urgent');
 }
 
 /** Starts an operation that no person has asked for. Without `changes`, the operation lists its reason as its only change. */

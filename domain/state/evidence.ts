@@ -9,4 +9,6 @@ export type Evidence = {
   readonly error: string;
   readonly message: string;
   readonly attempts: number;
+  /** True if a ClusterCheck has not passed in time. */
+  readonly ofCheck?: true;
 };

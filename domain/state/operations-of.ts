@@ -1,6 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import { once } from './once.ts';
-import { followsSpecification, onlyOperationOf } from './operation-kinds.ts';
+import { followsSpecification, onlyOperationOf, isRollout, operationKind } from './operation-kinds.ts';
 import { isOpen, isUnfinished, type Operation } from './operation.ts';
 import { ownerOfControlPlane, ownerOf, type Owner } from './owner.ts';
 import { includesOwner, touchesOwner } from './scope.ts';
@@ -25,11 +25,31 @@ export function operationsToTell(state: Pick<ClusterState, 'operations'>): reado
 
 /**
  * Returns the newest unfinished operation on a control plane or MachineDeployment, if any. Operations that change only single Machines have
- * lower priority.
+ * lower priority, unless the other one was cancelled.
  */
 export function operationOfOwner(state: Pick<ClusterState, 'operations'>, owner: Owner): Operation | undefined {
   const unfinished = unfinishedOperations(state);
-  return unfinished.findLast(({ scope }) => includesOwner(scope, owner)) ?? unfinished.findLast(({ scope }) => touchesOwner(scope, owner));
+  const whole = unfinished.findLast(({ scope }) => includesOwner(scope, owner));
+  const ofMachines = unfinished.filter(({ scope }) => touchesOwner(scope, owner) && !includesOwner(scope, owner));
+  return isCancelledChange(whole) ? (ofMachines.findLast(isOpen) ?? whole) : (whole ?? ofMachines.at(-1));
+}
+
+/**
+ * Returns the cancelled operation that holds an owner's rollout, or the removal of its surplus Machines. Remediations and scaling run beside
+ * it and leave its work alone.
+ */
+export function cancelOf(
+  state: Pick<ClusterState, 'operations'>,
+  owner: Owner,
+  work: 'rollout' | 'surplus' = 'rollout',
+): Operation | undefined {
+  const own = unfinishedOperations(state).filter(({ scope }) => includesOwner(scope, owner));
+  const newest = (work === 'rollout' ? own.findLast(isRollout) : undefined) ?? own.at(-1);
+  return isCancelledChange(newest) ? newest : undefined;
+}
+
+function isCancelledChange(operation: Operation | undefined): boolean {
+  return operation?.phase === 'Cancelled' && operationKind(operation).scope === 'owners';
 }
 
 /** Returns when the newest operation on an owner began (epoch milliseconds), whatever its result. */

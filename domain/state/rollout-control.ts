@@ -44,6 +44,8 @@ export type RolloutControl = {
    * for an upgrade in place. `ways` is undefined until free hosts are counted.
    */
   readonly ways?: { readonly rollout: string; readonly inPlace: readonly string[]; readonly preferred?: readonly string[] };
+  /** Names of the pools whose surplus workers stay until those of other pools are available; see hand-over.ts. */
+  readonly handOvers?: readonly string[];
   /** Users' commands to pause, resume, approve or annotate: `count` is their number so far, `unsaved` lists those not yet in the journal. */
   readonly said?: { readonly count: number; readonly unsaved: readonly RolloutRequest[] };
 };

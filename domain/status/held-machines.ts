@@ -32,7 +32,9 @@ export function explainHeld(state: ClusterState, wait: DatedWait, owner: Owner):
     return { ...held, waitsFor: 'the hook to be removed', next: [...next, ...cancel], tellAt: since + patienceMs };
   }
   // A check sends no notice, because its operation is Blocked after the time limit.
-  return { ...held, waitsFor: 'the checks to pass', next: cancel };
+  const skip =
+    operation?.phase === 'Running' ? [`slipway resume operation ${operation.id} --skip   (continues without the ClusterChecks)`] : [];
+  return { ...held, waitsFor: 'the checks to pass', next: [...cancel, ...skip] };
 }
 
 /** Returns the commands that end the waits for data and hooks, with the owners that wait. */

@@ -10,7 +10,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { hasStage } from '../state/operation-kinds.ts';
 import { automatic, isUnfinished, type Operation, onFailureOf } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { operationOfOwner, runningStepsOf } from '../state/operations-of.ts';
+import { operationOfOwner, runningStepsOf, cancelOf, unfinishedOperations } from '../state/operations-of.ts';
 import { describeOwner, type Owner } from '../state/owner.ts';
 import { beforePatch, machinesToPatch, openPatch } from '../state/patch.ts';
 import { describePause } from '../state/pause-cluster.ts';
@@ -23,6 +23,8 @@ import { patienceMs, type ExplainedWait } from './waiting.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
 import { explainTicket } from '../state/breakfix.ts';
 import { windowWaits } from './window-status.ts';
+import { isReplaceableBeside } from '../plan/beside-blocked.ts';
+import { isStepRunning } from '../state/plan-parts.ts';
 
 /**
  * How long failing preflight checks may delay a control-plane change before users are notified. MachineDeployments use
@@ -47,6 +49,7 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp)),
     ...windowWaits(state),
     ...patchWaits(state),
+    ...waitsBehindBlocked(state),
     ...breakfixWaits(state),
     ...cancelledWaits(state),
   ];
@@ -194,6 +197,8 @@ function holdUpWaits(seen: Seen, holdUp: DatedWait): readonly ExplainedWait[] {
   if (pauseOf(state, owner) !== undefined) {
     return [{ ...wait, reasons, person: true, next: [`slipway rollout resume ${describeOwner(owner)}   (resumes it)`] }];
   }
+  // The cancelled operation has a wait of its own.
+  if (holdUp.recheck !== true && (cancelOf(state, owner) ?? cancelOf(state, owner, 'surplus')) !== undefined) return [];
   const lost = isControlPlane ? nextForLost(seen).map(({ command }) => command) : [];
   const named = state.machines.find(({ name }) => reasons.some((reason) => reason.includes(name)));
   const general =
@@ -210,6 +215,20 @@ function patchWaits(state: ClusterState): readonly ExplainedWait[] {
   if (patch?.phase !== 'Running' || other === undefined || runningStepsOf(state, patch).length > 0) return [];
   const next = [`slipway cancel ${patch.id}   (patches no more hosts)`];
   return [{ kind: 'HeldUp', subject: patch.id, what: `operation ${patch.id}`, reasons: [`operation ${other.id} has to end first`], next }];
+}
+
+/** Returns the waits of operations on single Machines that cannot be replaced or removed while their owner's operation is Blocked. */
+function waitsBehindBlocked(state: ClusterState): readonly ExplainedWait[] {
+  return unfinishedOperations(state).flatMap(({ id, phase, scope: [part] = [] }) => {
+    const machine = state.machines.find(({ name }) => name === part?.machine);
+    const other = part && operationOfOwner(state, part);
+    if (phase !== 'Running' || machine?.deletion === undefined || other?.phase !== 'Blocked') return [];
+    if (isReplaceableBeside(state, other, machine) || isStepRunning(state, machine, ['RemoveMachine'])) return [];
+    const reasons = [`operation ${other.id} is Blocked, and has to go on first`];
+    return [
+      { kind: 'HeldUp', subject: id, what: `the removal of Machine ${machine.name}`, reasons, person: true, next: waysOutOf(state, other) },
+    ];
+  });
 }
 
 function breakfixWaits(state: ClusterState): readonly ExplainedWait[] {

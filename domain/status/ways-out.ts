@@ -78,6 +78,7 @@ export function nextForBlocked(
     ...(lacksHost(evidence) ? ['slipway host list   (the operation continues by itself once a host is free)'] : []),
     `${resume} --retry   (tries again from where it stopped)`,
     ...(phase === undefined ? [] : [`${resume} --skip   (skips the phase: ${phase})`]),
+    ...(evidence?.ofCheck === true ? [`${resume} --skip   (continues without the ClusterChecks)`] : []),
   ];
   const { abort, undo } = operationKind({ verb }).waysOut;
   const advice = mayAbort && abort.action !== 'refuse' ? abort.advice : undefined;

@@ -23,6 +23,7 @@ import { supportWarning } from '../../domain/version/support.ts';
 import { interactive, once } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
+import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -45,6 +46,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
   const unsupported = isNew ? supportWarning(input.request.desired.controlPlane.version, { now: Date.now() }) : undefined;
   const warnings = [
     ...rules.warnings,
+    ...(state !== undefined && decision.action === 'accept' ? warnOfContinuedCancels(state, decision.state) : []),
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),
