@@ -17,7 +17,9 @@ declare module 'vitest' {
  */
 export async function setup(project: TestProject): Promise<() => Promise<void>> {
   const [uiPort = 0] = await findFreePorts(1);
-  const files = globSync(join(import.meta.dirname, '**/*.test.ts'));
+  const { config, state } = project.vitest;
+  // Each namespace costs the server time, so only the files of this run get one.
+  const files = globSync(join(import.meta.dirname, '**/*.test.ts')).filter((file) => config.watch || state.getPaths().includes(file));
   const env = await startTemporal({ uiPort, namespaces: files.map(namespaceOf) });
   project.provide('temporal', { address: env.address, webUi: `http://127.0.0.1:${uiPort}` });
   return () => env.teardown();

@@ -76,13 +76,14 @@ const onOwner =
     return event(turn, { ...owner, target: `${owner === controlPlane ? 'kcp' : 'md'}/${owner.name}` });
   };
 
-/** Runs an event on a Machine that serves. Control planes are the first choices. */
+/** Runs an event on a Machine that serves: a control plane if the choice is even. */
 const onMachine =
   (event: (turn: Turn, machine: string) => Promise<unknown>): Event =>
   async (turn) => {
+    const role = turn.choice % 2 === 0 ? 'control-plane' : 'worker';
     const machine = choose(
-      serving(turn.cluster.simulated).toSorted((a, b) => a.role.localeCompare(b.role)),
-      turn.choice,
+      serving(turn.cluster.simulated).filter((each) => each.role === role),
+      Math.floor(turn.choice / 2),
     );
     return machine && event(turn, machine.name);
   };
@@ -129,7 +130,7 @@ const rareCommands = {
   'restart a Machine': onMachine(({ story }, machine) => story.slipway(`remediate ${machine} --action restart`)),
   'set a Machine aside': onMachine(({ story }, machine) => story.slipway(`remediate ${machine} --action breakfix`)),
   'set a hook': onMachine(async ({ story, cluster, choice }, machine) => {
-    const hook = choice % 2 === 0 ? 'pre-drain' : 'pre-terminate';
+    const hook = choice < 8 ? 'pre-drain' : 'pre-terminate';
     const ended = await story.slipway(`annotate machine/${machine} ${hook}.delete.hook.machine.cluster.x-k8s.io/story=on`);
     if (!isRefusal(ended) && hook === 'pre-drain' && !cluster.keepsMachines)
       cluster.judge.hold(`hook of ${machine}`, ({ name }) => name === machine, { isStrict: true });
@@ -225,7 +226,7 @@ export function isEventName(name: string): name is EventName {
 const namesOf = (group: object): readonly EventName[] => Object.keys(group).filter(isEventName);
 
 export const eventNames = {
-  common: [...namesOf({ ...commits, ...commands }), 'a kernel hangs'] as const,
+  common: [...namesOf({ ...commits, ...commands }), 'change a pool', 'cancel', 'undo', 'a kernel hangs'] as const,
   others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
   ofFleets: namesOf(ofFleets),
 };

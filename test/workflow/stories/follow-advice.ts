@@ -58,10 +58,11 @@ async function followAdvice(story: Story, firstChoice: number): Promise<void> {
   for (;;) {
     for (const cluster of story.clusters) await cluster.heal();
     await story.settle();
-    // After some tries the person takes the first advice of a wait, which is meant to be the most useful.
-    const result = await followAdviceOnce(story, commands < 3 ? firstChoice : 12 * commands + (commands % 2));
+    // After one free choice the person takes the first advice, which is meant to be the most useful.
+    const result = await followAdviceOnce(story, commands === 0 ? firstChoice : 0);
     if (result === 'done' && (await story.look()) && story.clusters.every(isWell)) return;
-    if (result === 'followed' && (commands += 1) > mostCommands) throw new Error('rule 5: the advice does not lead out');
+    if (result === 'followed' && ((commands += 1) > mostCommands || (commands > 3 && new Set(story.commands.slice(-4)).size === 1)))
+      throw new Error('rule 5: the advice does not lead out');
     const now = story.clusters.map(({ version }) => version).join();
     if (now !== seen) [seen, changedAt] = [now, Date.now()];
     if (Date.now() - changedAt > patienceMs)

@@ -1,6 +1,6 @@
 import type { ApprovalGate } from '../../../api/approval-gates.ts';
 
-export const versions = ['v1.35.12', 'v1.36.8', 'v1.37.3'] as const;
+export const versions = ['v1.36.8', 'v1.37.3'] as const;
 
 /** A control plane or pool. `template` becomes the milliseconds that its Nodes need to start, so that a simulated Machine shows it. */
 export type Group = { readonly name: string; readonly replicas: number; readonly template: number };

@@ -33,6 +33,7 @@ export class Story {
   readonly installation: Installation;
   readonly clusters: readonly [StoryCluster, ...StoryCluster[]];
   readonly transcript: string[] = [];
+  readonly commands: string[] = [];
   /** The manifest that was last accepted, and the one before it. */
   manifest: Manifest;
   earlier: Manifest;
@@ -76,6 +77,7 @@ export class Story {
 
   /** Runs a command as a person would. A refusal is no fault, but a crash is. */
   async slipway(command: string): Promise<Ended> {
+    this.commands.push(command);
     const named = this.clusters.filter(({ name }) => command.includes(name));
     const concerned = named.length > 0 ? named : this.clusters;
     for (const cluster of concerned) cluster.announce(command);
@@ -137,7 +139,7 @@ export class Story {
   }
 
   #hasSaid(words: string): boolean {
-    return this.transcript.some((line) => line.includes(words));
+    return this.commands.some((line) => line.includes(words));
   }
 
   async #write(manifest: Manifest): Promise<void> {
@@ -188,7 +190,7 @@ export class Story {
     for (const end = Date.now() + 20_000; Date.now() < end;) {
       const askedAt = Date.now();
       if (await this.look()) return true;
-      await delay(Math.min(3000, 500 + 5 * (Date.now() - askedAt)));
+      await delay(Math.min(4000, 700 + 8 * (Date.now() - askedAt)));
     }
     return false;
   }

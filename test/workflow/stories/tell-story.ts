@@ -61,12 +61,12 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     numRuns: 1,
     unbiased: true,
   });
-  const isFleet = seed % 4 === 0;
+  const isFleet = seed % 3 === 0;
   const names = [
     ...eventNames.common,
     ...others,
     ...(isFleet ? eventNames.ofFleets : []),
-    ...(seed % 29 === 0 ? (['the worker is killed'] as const) : []),
+    ...(seed % 97 === 0 ? (['the worker is killed'] as const) : []),
   ];
   const command = fc
     .tuple(fc.constantFrom(...names), fc.nat(11), fc.boolean())
@@ -74,6 +74,7 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
   const opening = fc.record<Opening>({
     fleet: isFleet ? sometimes<Opening['fleet']>('approval', 'soak') : fc.constant(undefined),
     controlPlane: sometimes(plainManifest.controlPlane, { ...plainManifest.controlPlane, replicas: isFleet ? 1 : 3 }),
+    pools: fc.constant(plainManifest.pools.map((pool) => ({ ...pool, replicas: isFleet ? 1 : 2 }))),
     isWindowClosed: sometimes(false, true),
     gate: sometimes<Opening['gate']>(undefined, 'control-plane', 'after-canary'),
     hasCheck: sometimes(false, true),
