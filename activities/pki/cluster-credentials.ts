@@ -1,9 +1,8 @@
-import type { OidcLogin } from '../../api/oidc-login.ts';
 import type { ClientIdentity } from '../../domain/state/client-identity.ts';
 import { certificateExpiry } from './certificate-authority.ts';
 import type { ClusterPki } from './cluster-pki.ts';
 import { signClientCertificate } from './client-certificate.ts';
-import { renderKubeconfig } from './kubeconfig.ts';
+import { renderKubeconfig, type OidcUser } from './kubeconfig.ts';
 
 /** The server of a person's kubeconfig. `entry` names the cluster, context and user in the file. */
 type PersonAccess = {
@@ -32,8 +31,8 @@ export type ClusterCredentials = {
       readonly lifetime: { readonly ttlMs: number } | { readonly atMostMs: number };
     },
   ): Promise<SignedKubeconfig>;
-  /** Creates a kubeconfig that holds no credential, and logs in at the identity provider. */
-  oidcKubeconfig(uid: string, access: PersonAccess & { readonly oidc: OidcLogin }): Promise<string>;
+  /** Creates a kubeconfig that holds no certificate of a user, and logs in at the identity provider. */
+  oidcKubeconfig(uid: string, access: PersonAccess & OidcUser): Promise<string>;
   /**
    * Creates a kubeconfig for Slipway itself, as kubernetes-admin in the group kubeadm:cluster-admins, which kubeadm 1.29 and later binds to
    * cluster-admin. Avoids system:masters, which bypasses RBAC and cannot be revoked; only kubeadm's super-admin.conf has that group, and it
@@ -98,9 +97,9 @@ export function createCredentials(dependencies: {
 
   return {
     personKubeconfig: (uid, { identity, lifetime, ...access }) => issue({ uid, identity, lifetime, kubeconfig: namesOf(access) }),
-    async oidcKubeconfig(uid, { oidc, ...access }) {
+    async oidcKubeconfig(uid, { oidc, clientSecret, ...access }) {
       const { ca } = await dependencies.secrets.loadPki(uid);
-      return renderKubeconfig({ ...namesOf(access), oidc, caPem: ca.certificatePem });
+      return renderKubeconfig({ ...namesOf(access), oidc, clientSecret, caPem: ca.certificatePem });
     },
     adminKubeconfig: (uid, { ttlHours, ...kubeconfig }) =>
       issue({

@@ -19,6 +19,7 @@ import { syncKubeconfigs, type KubeconfigSyncDeps } from '../kubernetes/sync-kub
 import type { ClusterCredentials } from './cluster-credentials.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import { IdentityRefusedError, KubeconfigNotFoundError, NotRevocableError } from '../requests/request-errors.ts';
+import { revealSecret } from '../requests/reveal-secret.ts';
 import { withinTime } from '../runtime/within-time.ts';
 
 type ClusterReference = { readonly identity: ClusterIdentity; readonly allocation: ClusterAllocation };
@@ -52,7 +53,8 @@ function entryOf({ identity, allocation }: ClusterReference, user: string | unde
 
 /** Issues, lists and revokes the kubeconfigs of a cluster. */
 export function createKubeconfigActivities(
-  deps: KubeconfigSyncDeps & { readonly credentials: Pick<ClusterCredentials, 'personKubeconfig' | 'oidcKubeconfig'> },
+  deps: KubeconfigSyncDeps &
+    Parameters<typeof revealSecret>[0] & { readonly credentials: Pick<ClusterCredentials, 'personKubeconfig' | 'oidcKubeconfig'> },
 ) {
   const { credentials, kubeconfigs, now } = deps;
   const listValid = async (uid: string, id?: string) => (await kubeconfigs.list(uid, id)).filter(({ issued }) => issued.expiresAt > now());
@@ -94,6 +96,21 @@ export function createKubeconfigActivities(
     /** Returns a kubeconfig that logs in at the identity provider. It holds no secret. */
     async renderOidcKubeconfig({ cluster, oidc }: { cluster: ClusterReference; oidc: OidcLogin }): Promise<string> {
       return credentials.oidcKubeconfig(cluster.identity.uid, { ...entryOf(cluster, 'oidc'), oidc });
+    },
+
+    /** Returns that kubeconfig with the client's secret, sealed to `recipient`. Read-only users cannot ask for it. */
+    async sealOidcKubeconfig({
+      cluster,
+      oidc,
+      recipient,
+    }: {
+      cluster: ClusterReference;
+      oidc: OidcLogin;
+      recipient: string;
+    }): Promise<string> {
+      const clientSecret = oidc.clientSecret && (await revealSecret(deps, oidc.clientSecret));
+      const text = await credentials.oidcKubeconfig(cluster.identity.uid, { ...entryOf(cluster, 'oidc'), oidc, clientSecret });
+      return seal(recipient, text, 'kubeconfig');
     },
 
     /** Lists the kubeconfigs that have not expired, oldest first. */

@@ -1,6 +1,9 @@
 import { stringify } from 'yaml';
-import type { OidcLogin } from '../../api/oidc-login.ts';
+import { listScopes, type OidcLogin } from '../../api/oidc-login.ts';
 import type { CertificateAndKey } from './certificate-authority.ts';
+
+/** `clientSecret` is the plain text of the login's secret. Undefined: the kubeconfig gets none. */
+export type OidcUser = { readonly oidc: OidcLogin; readonly clientSecret?: string | undefined };
 
 /**
  * Renders a kubeconfig with embedded certificates, or with a login by OIDC. `server` has the form "https://host:port". `tlsServerName` is the
@@ -8,7 +11,7 @@ import type { CertificateAndKey } from './certificate-authority.ts';
  * kubeadm names it. `extension` contains facts about the cluster for tools, stored under the name "slipway".
  */
 export function renderKubeconfig(
-  content: (CertificateAndKey | { readonly oidc: OidcLogin }) & {
+  content: (CertificateAndKey | OidcUser) & {
     readonly clusterName: string;
     readonly server: string;
     readonly caPem: string;
@@ -29,7 +32,7 @@ export function renderKubeconfig(
   };
   const user =
     'oidc' in content
-      ? { exec: loginCommand(content.oidc) }
+      ? { exec: loginCommand(content) }
       : { 'client-certificate-data': encode(content.certificatePem), 'client-key-data': encode(content.privateKeyPem) };
   return stringify(
     {
@@ -47,7 +50,8 @@ export function renderKubeconfig(
 }
 
 /** Returns the entry with which kubectl gets a token from its plugin oidc-login (int128/kubelogin). */
-function loginCommand({ issuerURL, clientID, extraScopes = [], certificateAuthority }: OidcLogin) {
+function loginCommand({ oidc, clientSecret }: OidcUser) {
+  const { issuerURL, clientID, certificateAuthority } = oidc;
   return {
     apiVersion: 'client.authentication.k8s.io/v1',
     interactiveMode: 'IfAvailable',
@@ -57,7 +61,8 @@ function loginCommand({ issuerURL, clientID, extraScopes = [], certificateAuthor
       'get-token',
       `--oidc-issuer-url=${issuerURL}`,
       `--oidc-client-id=${clientID}`,
-      ...extraScopes.map((scope) => `--oidc-extra-scope=${scope}`),
+      ...(clientSecret === undefined ? [] : [`--oidc-client-secret=${clientSecret}`]),
+      ...listScopes(oidc).map((scope) => `--oidc-extra-scope=${scope}`),
       ...(certificateAuthority === undefined ? [] : [`--certificate-authority-data=${encode(certificateAuthority)}`]),
     ],
   };

@@ -66,6 +66,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['remediation'], kind: 'RemediationPolicy', field: 'spec', effect: 'record' },
   { path: ['egress'], kind: 'ClusterEgress', field: 'spec', effect: 'nodes' },
   { path: ['oidc', 'extraScopes'], kind: 'ClusterLogin', field: 'spec.extraScopes', effect: 'record' },
+  { path: ['oidc', 'clientSecret'], kind: 'ClusterLogin', field: 'spec.clientSecret', effect: 'record' },
   { path: ['oidc'], kind: 'ClusterLogin', field: 'spec', effect: 'nodes' },
   { path: ['autoscaler'], kind: 'ClusterAutoscaler', field: 'spec', effect: 'record' },
 ];

@@ -6,6 +6,12 @@ import { findResource, type Resource } from '../read/read-resources.ts';
 export const convertLogin = (resources: readonly Resource[]): OidcLogin | undefined => {
   const spec = findResource(resources, 'ClusterLogin')?.manifest?.spec;
   if (spec === undefined) return undefined;
-  const { clusterName: _name, issuerURL, clientID, extraScopes, ...optional } = spec;
-  return { issuerURL, clientID, ...OIDC_DEFAULTS, ...defined(optional), ...withoutEmpty({ extraScopes }) };
+  const { clusterName: _name, issuerURL, clientID, clientSecret, requiredClaims, extraScopes, ...optional } = spec;
+  return {
+    issuerURL,
+    clientID,
+    ...OIDC_DEFAULTS,
+    ...defined(optional),
+    ...withoutEmpty({ clientSecret: clientSecret === undefined ? undefined : { plain: clientSecret }, requiredClaims, extraScopes }),
+  };
 };

@@ -1,7 +1,7 @@
 import { LIMITS } from '../limits.ts';
 import { checkEgressRules } from '../validation/egress-rules.ts';
 import { checkHelmRules } from '../validation/helm-rules.ts';
-import { checkLoginRules, findUnproxiedIssuer } from '../validation/login-rules.ts';
+import { checkLoginRules, findLoginSlips, findUnproxiedIssuer } from '../validation/login-rules.ts';
 import { problemAt } from './manifest-document.ts';
 import { sortProblems, type ManifestProblem } from './manifest-problem.ts';
 import { findResource, readResources, type Resource } from './read-resources.ts';
@@ -116,6 +116,7 @@ export const listWarnings = ({ documents, warnings }: ReadDocuments, { resources
       ...findLoadBalancerImages(resources),
       ...findKubeVipWarnings(resources),
       ...findUnproxiedIssuer(resources),
+      ...findLoginSlips(resources),
       ...warnOfWritten(documents),
       ...warnOfMade(documents),
     ]),

@@ -28,6 +28,7 @@ export const mapSecrets = (cluster: DesiredCluster, fn: Convert): DesiredCluster
   ...(cluster.resourceSets === undefined ? {} : { resourceSets: cluster.resourceSets.map((set) => mapSet(set, fn)) }),
   ...defined({ helmReleases: cluster.helmReleases?.map((release) => mapRelease(release, fn)) }),
   ...defined({ egress: cluster.egress && mapEgress(cluster.egress, fn) }),
+  ...(cluster.oidc?.clientSecret && { oidc: { ...cluster.oidc, clientSecret: fn(cluster.oidc.clientSecret, 'oidc.clientSecret') } }),
   ...(cluster.pki === undefined ? {} : { pki: mapPki(cluster.pki, fn) }),
   ...defined({ transitionVariables: cluster.transitionVariables && fn(cluster.transitionVariables, 'transitionVariables') }),
 });

@@ -18,6 +18,7 @@ const SECRET_FIELDS = new Set([
   'passwd',
   'token',
   'httpHeaders',
+  'clientSecret',
 ]);
 /** Fields inside {@link SECRET_FIELDS} that hold no secret. Their values are shown, because they help to find a mistake. */
 const HARMLESS_FIELDS = new Set(['path', 'owner', 'permissions', 'encoding', 'append', 'name', 'shell', 'groups']);

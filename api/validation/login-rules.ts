@@ -1,9 +1,10 @@
 import { OWN_LOGIN_FLAG } from '../oidc-login.ts';
-import { itemsAt, problemsAt, textAt } from '../read/manifest-document.ts';
+import { itemsAt, problemsAt, textAt, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
 import { judgeArguments, parseBoolean, splitItems } from '../read/program-arguments.ts';
 import { findResource, type Resource } from '../read/read-resources.ts';
 import { CLUSTER_CONFIGURATION } from '../read/secret-sources.ts';
+import { notUsed } from './warning.ts';
 import type { Wrong } from './wrong.ts';
 
 const ISSUER = ['spec', 'issuerURL'];
@@ -58,4 +59,54 @@ export const findUnproxiedIssuer = (resources: readonly Resource[]): readonly Ma
   );
   const isDirect = (proxy.noProxy ?? []).some((entry) => `.${host}`.endsWith(`.${entry.toLowerCase().replace(/^\*?\.|:\d+$/g, '')}`));
   return problemsAt(egress.document, ['spec', 'proxy', 'url'], hasProxy || isDirect ? undefined : NOT_PROXIED);
+};
+
+/** Matches a path such as realm_access.roles, but no URL, which some providers use as the name of a claim. */
+const NESTED_CLAIM = /^[\w$-]+\.[\w.[\]-]+$/;
+const NESTED = notUsed(
+  'API servers take this as the name of one claim, and do not look inside a claim',
+  'let the provider write the value into a claim of its own; in Keycloak, add a mapper to the ID token',
+);
+const NO_TEXT: Wrong = {
+  message: 'API servers refuse every token in which this claim is a list or a boolean, as it usually is',
+  expected: 'leave it out; to admit only a group, bind rights only to that group',
+};
+const ANY_TENANT: Wrong = {
+  message: "Microsoft's tokens name their tenant as the issuer, so no login would work",
+  expected: 'write "https://login.microsoftonline.com/TENANT-ID/v2.0"',
+};
+
+const GOOGLE = 'https://accounts.google.com';
+const OF_GOOGLE = {
+  issuer: { message: "is not the issuer of Google's tokens, so no login would work", expected: `write "${GOOGLE}"` },
+  secret: { reason: 'Not found', message: "Google gives kubectl no token without the client's secret", expected: 'add clientSecret' },
+  scope: { message: 'Google refuses a login that asks for the scope groups', expected: 'leave it out' },
+  domain: {
+    reason: 'Insecure',
+    message: 'API servers accept Google accounts of any domain',
+    expected: 'add requiredClaims: {hd: YOUR-DOMAIN}',
+  },
+} as const satisfies Record<string, Wrong>;
+
+/** Warns of a ClusterLogin that API servers accept, but with which logins would fail or admit too many people. */
+export const findLoginSlips = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const login = findResource(resources, 'ClusterLogin');
+  if (login?.manifest === undefined) return [];
+  const { issuerURL, clientSecret, usernameClaim = '', groupsClaim = '', requiredClaims = {}, extraScopes = [] } = login.manifest.spec;
+  const warnIf = (applies: boolean, path: Path, wrong: Wrong) => problemsAt(login.document, ['spec', ...path], applies ? wrong : undefined);
+  const isGoogle = URL.parse(issuerURL)?.origin === GOOGLE;
+  const required = Object.keys(requiredClaims);
+  return [
+    ...warnIf(NESTED_CLAIM.test(usernameClaim), ['usernameClaim'], NESTED),
+    ...warnIf(NESTED_CLAIM.test(groupsClaim), ['groupsClaim'], NESTED),
+    ...required.flatMap((claim) => [
+      ...warnIf(NESTED_CLAIM.test(claim), ['requiredClaims', claim], NESTED),
+      ...warnIf(['email_verified', 'groups', 'roles', 'amr'].includes(claim), ['requiredClaims', claim], NO_TEXT),
+    ]),
+    ...warnIf(/^https:\/\/login\.microsoftonline\.com\/(common|organizations|consumers)(\/|$)/.test(issuerURL), ['issuerURL'], ANY_TENANT),
+    ...warnIf(isGoogle && issuerURL !== GOOGLE, ['issuerURL'], OF_GOOGLE.issuer),
+    ...warnIf(isGoogle && clientSecret === undefined, ['clientSecret'], OF_GOOGLE.secret),
+    ...warnIf(isGoogle && extraScopes.includes('groups'), ['extraScopes'], OF_GOOGLE.scope),
+    ...warnIf(isGoogle && required.length === 0, ['requiredClaims'], OF_GOOGLE.domain),
+  ];
 };

@@ -103,7 +103,11 @@ async function fetchOidcKubeconfig(session: TemporalSession, state: ClusterState
     });
   }
   const [idPrefix, input] = [`${clusterWorkflowId(name)}/kubeconfig`, { cluster: accessTo(state), oidc }];
-  return runWorkflow(session, { type: 'renderOidcKubeconfig', idPrefix, input, unchanged: 'nothing was changed' });
+  const unchanged = 'nothing was changed';
+  if (oidc.clientSecret === undefined) return runWorkflow(session, { type: 'renderOidcKubeconfig', idPrefix, input, unchanged });
+  const { publicKey: recipient, privateKey } = createSealingKeyPair();
+  const sealed = await runWorkflow(session, { type: 'sealOidcKubeconfig', idPrefix, input: { ...input, recipient }, unchanged });
+  return Buffer.from(unseal(privateKey, sealed, 'kubeconfig')).toString('utf8');
 }
 
 /**

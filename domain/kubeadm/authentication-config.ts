@@ -10,6 +10,9 @@ import { renderDocuments } from './render-documents.ts';
 export function authenticationFile(oidc: OidcLogin | undefined, version: string): { readonly path: string; readonly content: string } {
   const jwt = oidc && {
     issuer: { url: oidc.issuerURL, audiences: [oidc.clientID], ...defined({ certificateAuthority: oidc.certificateAuthority }) },
+    ...(oidc.requiredClaims && {
+      claimValidationRules: Object.entries(oidc.requiredClaims).map(([claim, requiredValue]) => ({ claim, requiredValue })),
+    }),
     claimMappings: {
       username: { claim: oidc.usernameClaim, prefix: oidc.usernamePrefix },
       groups: { claim: oidc.groupsClaim, prefix: oidc.groupsPrefix },

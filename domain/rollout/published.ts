@@ -49,7 +49,7 @@ export const noEgress = 'none';
 
 /** Returns the value of `Published.login` for a manifest's ClusterLogin. */
 export function loginHash(oidc: DesiredCluster['oidc']): string {
-  return oidc === undefined ? 'none' : canonicalHash({ ...oidc, extraScopes: undefined });
+  return oidc === undefined ? 'none' : canonicalHash({ ...oidc, extraScopes: undefined, clientSecret: undefined });
 }
 
 /** True if the API servers may have another ClusterLogin than the manifest. */

@@ -13,7 +13,7 @@ import { note } from '../e2e/harness/note.ts';
 import { untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines } from '../e2e/harness/views.ts';
-import { certify, logIn, startIdentityProvider } from './identity-provider.ts';
+import { certify, confidential, logIn, startIdentityProvider } from './identity-provider.ts';
 
 // These tests run in order on one cluster with a single Machine.
 const installed = useInstallation('access');
@@ -63,7 +63,7 @@ async function manifest(login?: object): Promise<string> {
     issuerURL,
     certificateAuthority,
     clientID: 'kubernetes',
-    extraScopes: ['email', 'groups'],
+    extraScopes: ['groups'],
     ...login,
   };
   await appendFile(
@@ -144,11 +144,15 @@ test("a ClusterLogin is added without a new Machine, and the provider's group ad
   expect([await readsSecrets('oidc', 'red'), await readsSecrets('oidc')]).toEqual(['yes', 'forbidden']);
 });
 
-const byEmail = { usernameClaim: 'email', usernamePrefix: 'staff:' };
+const byEmail = { ...confidential, usernameClaim: 'email', usernamePrefix: 'staff:', requiredClaims: { sub: 'ada' } };
 
-test('a change of the ClusterLogin does not even restart the API server', async () => {
+test('a client with a secret, a claim that needs a scope and a required claim take effect without a restart of the API server', async () => {
   const pid = await apiServerProcess();
   await slipway('apply', '-f', await manifest(byEmail), '--yes');
+  await issue('oidc', '--oidc');
+  await become('bob');
+  expect(await readsSecrets('oidc')).toBe('unauthorized');
+  await become('ada');
   expect(await whoami('oidc')).toMatch(/^staff:ada@example.com /);
   expect(await apiServerProcess()).toBe(pid);
 });

@@ -11,20 +11,30 @@ import { firstCertificate } from '../../activities/pki/certificate-authority.ts'
 /** Where kubectl oidc-login waits for the code. Nothing connects to it here. */
 const redirectUri = 'http://localhost:8000';
 
+export const confidential = { clientID: 'desktop', clientSecret: 'secret-of-the-desktop' };
+
 /** Returns a key and a self-signed certificate for an IP address, in one PEM text. */
 export function certify(address: string): string {
   const args = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=login -addext subjectAltName=IP:${address}`;
   return execFileSync('openssl', args.split(' '), { encoding: 'utf8', stdio: 'pipe' });
 }
 
-/** Starts an OpenID provider on an address of this host. It has the public client "kubernetes", and these users with their groups. */
+/** Starts an OpenID provider on an address of this host. It has the public client "kubernetes", the client `confidential`, and these users with their groups. */
 export async function startIdentityProvider(address: string, users: Readonly<Record<string, readonly string[]>>) {
   const pem = certify(address);
   const server = createServer({ key: pem, cert: pem });
   await once(server.listen(0, address), 'listening');
   const issuerURL = `https://${address}:${z.object({ port: z.number() }).parse(server.address()).port}`;
   const provider = new Provider(issuerURL, {
-    clients: [{ client_id: 'kubernetes', token_endpoint_auth_method: 'none', redirect_uris: [redirectUri] }],
+    clients: [
+      { client_id: 'kubernetes', token_endpoint_auth_method: 'none', redirect_uris: [redirectUri] },
+      {
+        client_id: confidential.clientID,
+        client_secret: confidential.clientSecret,
+        token_endpoint_auth_method: 'client_secret_post',
+        redirect_uris: [redirectUri],
+      },
+    ],
     claims: { openid: ['sub'], email: ['email'], groups: ['groups'] },
     conformIdTokenClaims: false,
     ttl: { Interaction: 600, Session: 600, Grant: 600, AccessToken: 600, IdToken: 7200 },
@@ -75,6 +85,7 @@ export async function logIn(user: string, args: readonly string[]): Promise<stri
   const code = new URL(location).searchParams.get('code') ?? '';
   const { body } = await send('/token', {
     client_id,
+    ...Object.fromEntries(values('oidc-client-secret').map((secret) => ['client_secret', secret])),
     grant_type: 'authorization_code',
     code,
     code_verifier: verifier,

@@ -298,6 +298,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     issueKubeconfig: async () => ({ ...(await sealed('issueKubeconfig')()), grant: 'none' }),
     issueMachineAccess: sealed('issueMachineAccess'),
     listKubeconfigs: async () => [],
+    sealOidcKubeconfig: async () => '',
     renderOidcKubeconfig: async () => '',
     revokeKubeconfig: async () => Promise.reject(new Error('the fake world has no kubeconfigs')),
     syncKubeconfig: async () => ({}),

@@ -2,8 +2,10 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
-import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
+import { listScopes, OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { authenticationFile } from '../../../domain/kubeadm/authentication-config.ts';
+import { collectSecrets } from '../../../api/secrets/map-secrets.ts';
+import { loginHash } from '../../../domain/rollout/published.ts';
 import { parseFields, parseGoodFields, problemsOf } from './support/parse-good.ts';
 import { makeManifest, set } from './support/small-manifest.ts';
 
@@ -27,6 +29,9 @@ test.for<readonly [string, string]>([
   ['issuerURL', 'https://login.example.com?realm=a'],
   ['issuerURL', 'https://login.example.com:70000'],
   ['issuerURL', 'https://kubernetes.default.svc.cluster.local'],
+  ['issuerURL', 'https://login.example.com/realms/a/.well-known/openid-configuration'],
+  ['issuerURL', 'https://login.example.com/realms/a/protocol/openid-connect/auth'],
+  ['issuerURL', 'https://login.example.com/oauth2/v1/authorize'],
   ['clientID', ''],
   ['usernameClaim', ''],
   ['usernamePrefix', ''],
@@ -83,4 +88,40 @@ test.for([
     kind: 'AuthenticationConfiguration',
     jwt: [{ issuer: { url: issuerURL, audiences: ['kubernetes'] }, claimMappings }],
   });
+});
+
+const google = { issuerURL: 'https://accounts.google.com', clientSecret: 'hush', requiredClaims: { hd: 'example.com' } };
+
+test.for<readonly [object, RegExp]>([
+  [{ groupsClaim: 'realm_access.roles' }, /do not look inside/],
+  [{ usernameClaim: 'user.name' }, /do not look inside/],
+  [{ groupsClaim: 'https://example.com/groups' }, /^$/],
+  [{ requiredClaims: { email_verified: 'true' } }, /a list or a boolean/],
+  [{ issuerURL: 'https://login.microsoftonline.com/common/v2.0' }, /TENANT-ID/],
+  [google, /^$/],
+  [{ issuerURL: google.issuerURL }, /add clientSecret.*add requiredClaims/],
+  [{ ...google, issuerURL: `${google.issuerURL}/`, extraScopes: ['groups'] }, /not the issuer.*the scope groups/],
+])('a ClusterLogin with %j gets the warnings %s', ([spec, expected]) => {
+  expect(parseGoodFields(manifestWith(spec)).warnings.join()).toMatch(expected);
+});
+
+test.for<readonly [object, readonly string[]]>([
+  [{}, []],
+  [{ usernameClaim: 'email' }, ['email']],
+  [{ usernameClaim: 'email', extraScopes: ['email', 'groups'] }, ['email', 'groups']],
+  [{ usernameClaim: 'preferred_username', requiredClaims: { email: 'a@example.com' } }, ['email', 'profile']],
+])('with %j kubectl asks for the scopes %j', ([spec, scopes]) => {
+  const { oidc } = clusterWith(spec);
+  expect(oidc && listScopes(oidc)).toEqual(scopes);
+});
+
+test("API servers get the required claims, and neither they nor a message get the client's secret", () => {
+  const [before, after] = [clusterWith(google), clusterWith({ ...google, clientSecret: 'other' })];
+  const { content } = authenticationFile(before.oidc, 'v1.34.4');
+  expect(parse(content)).toMatchObject({ jwt: [{ claimValidationRules: [{ claim: 'hd', requiredValue: 'example.com' }] }] });
+  expect(content).not.toContain('hush');
+  expect(collectSecrets(before)).toEqual([{ path: 'oidc.clientSecret', value: { plain: 'hush' } }]);
+  expect(compareDesired(before, after)).toMatchObject([{ from: '(hidden)', to: '(hidden)', effect: 'record' }]);
+  expect(loginHash(after.oidc)).toBe(loginHash(before.oidc));
+  expect(problemsOf(parseFields(manifestWith({ clientSecret: 471_147 })))).toEqual([expect.not.stringContaining('471147')]);
 });

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { KubeConfig } from '@kubernetes/client-node';
 import { describe, expect, it, vi } from 'vitest';
+import { OIDC_DEFAULTS } from '../../../api/oidc-login.ts';
 import { createKubeconfigActivities } from '../../../activities/pki/kubeconfig-activities.ts';
 import { createCredentials } from '../../../activities/pki/cluster-credentials.ts';
 import { createClusterPki } from '../../../activities/pki/cluster-pki.ts';
@@ -17,6 +18,8 @@ const added = vi.fn<IssuedKubeconfigs['add']>();
 const unused = () => Promise.reject(new Error('issuing needs neither the cluster nor other records'));
 const activities = createKubeconfigActivities({
   now: () => now,
+  secrets: { resolveSecret: async (ref) => `text-of-${ref}` },
+  box: { unseal: () => new Uint8Array() },
   kubeconfigs: { add: added, list: unused, markWithdrawn: unused, forget: unused },
   workload: { readObjects: unused, deliver: unused, deleteObject: unused },
   credentials: createCredentials({ secrets: { loadPki: () => pki }, now: () => now }),
@@ -100,4 +103,11 @@ describe('issuing a kubeconfig', () => {
   ])('the worker refuses to issue a kubeconfig for %s, even if the CLI has accepted it', async (_, facts) => {
     await expect(issue(facts)).rejects.toThrow(IdentityRefusedError);
   });
+});
+
+test("only the sealed kubeconfig of a login has the client's secret, because read-only users get the other", async () => {
+  const oidc = { ...OIDC_DEFAULTS, issuerURL: 'https://login.example.com', clientID: 'a', clientSecret: { ref: 'one' } };
+  const sealed = await activities.sealOidcKubeconfig({ cluster, oidc, recipient: keys.publicKey });
+  expect(Buffer.from(unseal(keys.privateKey, sealed, 'kubeconfig')).toString()).toContain('--oidc-client-secret=text-of-one');
+  expect(await activities.renderOidcKubeconfig({ cluster, oidc })).not.toContain('client-secret');
 });

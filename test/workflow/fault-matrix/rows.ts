@@ -186,6 +186,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   describeInstallation: asked,
   issueKubeconfig: asked,
   listKubeconfigs: asked,
+  sealOidcKubeconfig: asked,
   renderOidcKubeconfig: asked,
   revokeKubeconfig: { not: 'writes one key for somebody at a terminal: test/workflow/full/access.test.ts runs it twice' },
   syncKubeconfig: { not: 'the health watch completes what it leaves: test/workflow/full/access.test.ts' },
