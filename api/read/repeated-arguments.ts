@@ -4,7 +4,7 @@ import { CLOUD_PROVIDER } from '../cloud-controller.ts';
 import { DEFAULT_NETWORK } from '../defaults.ts';
 import { CRI_SOCKETS } from '../schema/node-registration.ts';
 import type { Component } from '../validation/arguments.ts';
-import { formatNetwork, parseNetwork } from '../validation/networks.ts';
+import { dnsAddressOf } from '../validation/networks.ts';
 import { notUsed } from '../validation/warning.ts';
 import { argumentsAt, numberAt, problemAt, textAt, type ManifestDocument } from './manifest-document.ts';
 import { listArgumentFields, parseBoolean } from './program-arguments.ts';
@@ -22,7 +22,6 @@ const isOwnAddress = (value: string): boolean => /^(0\.0\.0\.0|\{\{\s*ds\.meta_d
 const valuesFor = (cluster: ManifestDocument | undefined): Readonly<Record<Component, Values>> => {
   const network = ['spec', 'clusterNetwork'];
   const services = textAt(cluster, [...network, 'services', 'cidrBlocks', 0]) ?? DEFAULT_NETWORK.serviceCIDR;
-  const range = parseNetwork(services);
   return {
     kubelet: {
       'hostname-override': isHostNameVariable,
@@ -32,7 +31,7 @@ const valuesFor = (cluster: ManifestDocument | undefined): Readonly<Record<Compo
       config: '/var/lib/kubelet/config.yaml',
       'container-runtime-endpoint': (value) => CRI_SOCKETS.includes(value),
       'register-with-taints': '',
-      'cluster-dns': (value) => range !== undefined && `${value}/32` === formatNetwork({ address: range.address + 10, prefix: 32 }),
+      'cluster-dns': dnsAddressOf(services),
       'cluster-domain': textAt(cluster, [...network, 'serviceDomain']) || DEFAULT_NETWORK.serviceDomain,
       'client-ca-file': `${PKI}/ca.crt`,
     },
@@ -87,6 +86,8 @@ export const withoutRepeatedArguments = ({ documents, problems, warnings }: Read
       argumentsAt(document, path).map((argument) => ({ program, ...argument })),
     );
     const repeated = all.filter(({ program, name, value }) => {
+      // Beside another DNS server, CoreDNS's address is a further entry of the list.
+      if (name === 'cluster-dns' && all.some((other) => other.name === name && other.value !== value)) return false;
       const right = Object.hasOwn(values[program], name) ? values[program][name] : undefined;
       return typeof right === 'function' ? right(value) : right === value;
     });

@@ -1,6 +1,7 @@
 import { KUBELET_DROP_IN } from '../kubelet-settings.ts';
 import { parseDuration } from './durations.ts';
 import { checkNodeLabels } from './labels.ts';
+import { parseNetwork } from './networks.ts';
 import type { Check, Wrong } from './wrong.ts';
 import { CONTROL } from './paths.ts';
 
@@ -28,7 +29,6 @@ const OWNED: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
     config: KUBELET_DROP_IN,
     'container-runtime-endpoint': LEAVE_OUT,
     'register-with-taints': 'use nodeRegistration.taints',
-    'cluster-dns': `for clusterDNS, ${KUBELET_DROP_IN}`,
     'cluster-domain': NETWORK,
     'client-ca-file': LEAVE_OUT,
   },
@@ -139,11 +139,21 @@ const checkOneWord: Check<string> = (value) =>
     ? { message: 'the kubelet would not start, because systemd splits its arguments at spaces', expected: 'write the value without spaces' }
     : undefined;
 
+/** The kubelet skips an entry that is no IP address, and Pods would then not find Services. */
+const checkDnsServers: Check<string> = (value) =>
+  value.split(',').every((address) => parseNetwork(`${address}/32`) !== undefined)
+    ? undefined
+    : {
+        message: 'is not a list of IPv4 addresses',
+        expected: 'write one such as "169.254.20.10", or several with only commas between them',
+      };
+
 export const checkKubeletArgument =
   (name: string): Check<string> =>
   (value) => {
     // The manifest's provider-id is not used, and usually a template of cloud-init with spaces.
     if (name === 'provider-id') return undefined;
+    if (name === 'cluster-dns') return checkDnsServers(value);
     return checkArgument('kubelet')(name)(value) ?? (name === 'node-labels' ? checkNodeLabels(value) : checkOneWord(value));
   };
 

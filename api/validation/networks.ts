@@ -93,3 +93,9 @@ export const checkPodNetworkSize = (network: Network, nodeMask: number, machines
     expected: `use a prefix length of /${fitting} or shorter`,
   };
 };
+
+/** Returns the address that kubeadm gives to CoreDNS's Service; undefined if the Service network is not valid. */
+export const dnsAddressOf = (serviceCIDR: string): string | undefined => {
+  const range = parseNetwork(serviceCIDR);
+  return range && formatNetwork({ address: range.address + 10, prefix: 32 }).replace('/32', '');
+};

@@ -1,6 +1,8 @@
+import { DEFAULT_NETWORK } from '../../../api/defaults.ts';
 import { KUBELET_FLAGS } from '../../../api/kubelet-settings.ts';
-import { isMap } from '../../../api/read/manifest-document.ts';
-import type { Flags } from './facts.ts';
+import { isMap, valueIn } from '../../../api/read/manifest-document.ts';
+import { dnsAddressOf } from '../../../api/validation/networks.ts';
+import type { Flags, KubeadmCluster } from './facts.ts';
 
 /** Kubelet settings that kubeadm or Slipway always writes, and that therefore do not count as user customizations. */
 const usual = [
@@ -39,6 +41,14 @@ export function ownKubeletSettings(kubelet: Readonly<Record<string, unknown>>): 
   );
   const others = chosen.filter(([name]) => KUBELET_FLAGS[name] === undefined).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
   return { flags: Object.fromEntries(flags), others };
+}
+
+/** Returns the flag cluster-dns if Pods use another DNS server than kubeadm's, such as NodeLocal DNS. */
+export function ownDnsFlag({ kubelet, configuration }: Pick<KubeadmCluster, 'kubelet' | 'configuration'>): Flags {
+  const services = valueIn(configuration, ['networking', 'serviceSubnet']);
+  const servers = Array.isArray(kubelet['clusterDNS']) ? kubelet['clusterDNS'].join(',') : '';
+  const ofKubeadm = dnsAddressOf(typeof services === 'string' ? services : DEFAULT_NETWORK.serviceCIDR);
+  return servers === '' || servers === ofKubeadm ? {} : { 'cluster-dns': servers };
 }
 
 /** Formats a setting as the value of a flag. Eviction thresholds are written with "<", amounts with "=". */

@@ -26,7 +26,7 @@ export function describeCluster(
   endpoint: HostAndPort,
 ): DescribedCluster {
   const { configuration, nodes, kubelet } = cluster;
-  const controlPlane = describeGroup({ nodes: nodes.filter(({ isControlPlane }) => isControlPlane), kubelet }, hosts);
+  const controlPlane = describeGroup({ nodes: nodes.filter(({ isControlPlane }) => isControlPlane), kubelet, configuration }, hosts);
   const workers = groupWorkers(cluster, hosts).map((group, index) => ({ name: `${name}-md-${index}`, group }));
   const controlPlaneName = `${name}-control-plane`;
   const isUsual = controlPlane.taints.map(({ key, effect }) => `${key}:${effect}`).join() === controlPlaneTaint;

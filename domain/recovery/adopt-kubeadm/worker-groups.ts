@@ -1,6 +1,6 @@
 import type { Taint } from '../../../api/taint.ts';
 import { examined, type Flags, type KubeadmCluster, type KubeadmHost, type KubeadmNode } from './facts.ts';
-import { ownKubeletSettings } from './kubelet-settings.ts';
+import { ownDnsFlag, ownKubeletSettings } from './kubelet-settings.ts';
 
 /** Nodes that will belong to one KubeadmControlPlane or MachineDeployment. Its new Machines get the settings that they all share. */
 export type NodeGroup = {
@@ -28,16 +28,16 @@ const machineFlags = [
   'register-with-taints',
 ];
 
-type Described = Pick<KubeadmCluster, 'nodes' | 'kubelet'>;
+type Described = Pick<KubeadmCluster, 'nodes' | 'kubelet' | 'configuration'>;
 
 /** Groups workers by version and taints, the largest group first. */
-export function groupWorkers({ nodes, kubelet }: Described, hosts: readonly KubeadmHost[]): readonly NodeGroup[] {
+export function groupWorkers({ nodes, ...cluster }: Described, hosts: readonly KubeadmHost[]): readonly NodeGroup[] {
   const workers = nodes.filter(({ isControlPlane }) => !isControlPlane);
   const groups = Map.groupBy(workers, (node) => JSON.stringify([node.version, lastingTaints(node)]));
-  return [...groups.values()].toSorted((a, b) => b.length - a.length).map((own) => describeGroup({ nodes: own, kubelet }, hosts));
+  return [...groups.values()].toSorted((a, b) => b.length - a.length).map((own) => describeGroup({ ...cluster, nodes: own }, hosts));
 }
 
-export function describeGroup({ nodes, kubelet }: Described, hosts: readonly KubeadmHost[]): NodeGroup {
+export function describeGroup({ nodes, kubelet, configuration }: Described, hosts: readonly KubeadmHost[]): NodeGroup {
   const [first] = nodes;
   const labels = compare(nodes.map(({ name, labels: all }) => ({ name, values: without(all, isOfKubernetes) })));
   const flags = compare(nodes.map(({ name }) => ({ name, values: without(flagsOf(name, hosts), (flag) => machineFlags.includes(flag)) })));
@@ -48,7 +48,12 @@ export function describeGroup({ nodes, kubelet }: Described, hosts: readonly Kub
     nodes,
     version: first?.version ?? '',
     taints: first === undefined ? [] : lastingTaints(first),
-    kubeletFlags: { ...ownKubeletSettings(kubelet).flags, ...flags.shared, ...(nodeLabels === '' ? {} : { 'node-labels': nodeLabels }) },
+    kubeletFlags: {
+      ...ownKubeletSettings(kubelet).flags,
+      ...ownDnsFlag({ kubelet, configuration }),
+      ...flags.shared,
+      ...(nodeLabels === '' ? {} : { 'node-labels': nodeLabels }),
+    },
     single: [...labels.single.map((text) => `label ${text}`), ...flags.single.map((text) => `kubelet flag ${text}`)],
   };
 }

@@ -74,13 +74,13 @@ describe('arguments', () => {
     ['etcd', { 'initial-cluster-token': 'lab' }, /^(?!refused)/],
     ['etcd', { 'force-new-cluster': 'true' }, /^refused .*a cluster of its own/],
     ['kubelet', { 'system-reserved': 'cpu=100m, memory=1Gi' }, /^refused .*splits its arguments at spaces/],
-    ['kubelet', { 'cluster-dns': '169.254.20.10' }, /^refused .*kubelet\.conf\.d/],
+    ['kubelet', { 'cluster-dns': '169.254.20.10,10.96.0.10' }, /^$/],
+    ['kubelet', { 'cluster-dns': 'dns.example' }, /^refused .*IPv4 addresses/],
   ])('%s with %j is refused only for a true reason', ([program, given, expected]) => {
     expect(said(args(program, given))).toMatch(expected);
   });
 
   test.for<[Component, string, string, string]>([
-    ['kubelet', 'cluster-dns', '10.96.0.10', '10.96.0.11'],
     ['kubelet', 'cluster-domain', 'cluster.local', 'lab.example'],
     ['kubelet', 'hostname-override', '{{ ds.meta_data.local_hostname }}', 'node-1'],
     ['kubelet', 'node-ip', '{{ ds.meta_data.local_ipv4 }}', '192.0.2.1'],
@@ -98,8 +98,9 @@ describe('arguments', () => {
 
   test("a repeated network is compared with the Cluster's own", () => {
     const services = set('Cluster', 'spec.clusterNetwork.services.cidrBlocks', ['10.128.0.0/16']);
-    expect(said(services, args('kubelet', { 'cluster-dns': '10.128.0.10' }))).toBe('');
-    expect(said(services, args('kubelet', { 'cluster-dns': '10.96.0.10' }))).toMatch(/^refused /);
+    const withDns = (address: string) => parseGoodFields(makeManifest(services, args('kubelet', { 'cluster-dns': address })));
+    expect(withDns('10.128.0.10')).toEqual(parseGoodFields(makeManifest(services)));
+    expect(JSON.stringify(withDns('10.96.0.10').cluster)).toContain('"cluster-dns":"10.96.0.10"');
   });
 
   test("the API server's cloud-provider: external is left out with a warning, because it would not start with it", () => {
