@@ -7,6 +7,7 @@ import type { Owner } from '../domain/state/owner.ts';
 import { viewCluster, viewOperation } from '../domain/status/cluster-view.ts';
 import { currentActor } from './actor.ts';
 import { fetchPlan } from './change/fetch-plan.ts';
+import { refuseDoubtfulRemovals } from './change/refuse-removals.ts';
 import { sealSecrets } from './change/seal-secrets.ts';
 import { sendApply } from './change/send-apply.ts';
 import { sendCommand } from './change/send-command.ts';
@@ -84,6 +85,7 @@ async function apply(session: TemporalSession, text: string, { reason, force, re
     throw new NotSupportedError({ what: 'the client applies one cluster at a time; "slipway apply" applies a fleet' });
   }
   for (const warning of parsed.warnings) onWarning?.(describeProblem(warning));
+  await refuseDoubtfulRemovals(session, parsed);
   await startSimulatorFor(session, manifest.cluster);
   const desired = await sealSecrets(session, manifest.cluster);
   const request = { desired, ...(force === true && { force }), ...(resume !== true && { keepsStopped: true as const }) };

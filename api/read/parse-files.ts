@@ -2,6 +2,7 @@ import { DEFAULT_FLEET, DEFAULT_WAVE, type DesiredFleet, type Wave } from '../fl
 import { inOneRun, type RenderTemplates } from '../go-template.ts';
 import { selects } from '../label-selector.ts';
 import { LIMITS } from '../limits.ts';
+import { labelsOfCluster } from '../machine-labels.ts';
 import { expandTopologies, kindOf } from '../topology/expand-topology.ts';
 import { parseDuration } from '../validation/durations.ts';
 import { checkDuplicates } from '../validation/references.ts';
@@ -9,31 +10,68 @@ import { notUsed } from '../validation/warning.ts';
 import { listProblems } from './check-manifest.ts';
 import { problemAt, type ManifestDocument } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
+import { findEmptyFiles, type MissingInput } from './missing-input.ts';
 import { parseDocuments, type ParsedManifest } from './parse-manifest.ts';
 import { ofKind, readResources, type Resource } from './read-resources.ts';
-import { splitClusters, labelsOf } from './split-clusters.ts';
+import { splitClusters, labelsOf, nameOf, selectorOf } from './split-clusters.ts';
+import { problemOfText } from './text-problem.ts';
 import { readFiles, type ManifestText, type ReadDocuments } from './yaml-documents.ts';
 
 /** The manifest of one cluster. `documents` have its topology expanded. */
 export type ClusterManifest = ParsedManifest & { readonly documents: readonly ManifestDocument[] };
 
-export type ParsedFiles =
-  | {
-      readonly ok: true;
-      readonly manifests: readonly ClusterManifest[];
-      /** Undefined: the files have one cluster and no Fleet. */
-      readonly fleet?: DesiredFleet;
-      readonly warnings: readonly ManifestProblem[];
-    }
-  | { readonly ok: false; readonly problems: readonly ManifestProblem[] };
+type Parsed = {
+  readonly ok: true;
+  readonly manifests: readonly ClusterManifest[];
+  /** Undefined: the files have one cluster and no Fleet. */
+  readonly fleet?: DesiredFleet;
+  readonly warnings: readonly ManifestProblem[];
+};
+type Refused = { readonly ok: false; readonly problems: readonly ManifestProblem[] };
 
-/** Reads the manifests of one cluster or of a fleet. Returns the problems of all clusters at once, instead of throwing. */
-export const parseFiles = async (files: readonly ManifestText[], render: RenderTemplates): Promise<ParsedFiles> => {
+export type ParsedFiles = (Parsed & { readonly missing: readonly MissingInput[] }) | Refused;
+
+/**
+ * Reads the manifests of one cluster or of a fleet. Returns the problems of all clusters at once, instead of throwing.
+ * @param skipped the files in the same folders that the caller has not read
+ */
+export const parseFiles = async (
+  files: readonly ManifestText[],
+  render: RenderTemplates,
+  skipped: readonly MissingInput[] = [],
+): Promise<ParsedFiles> => {
   const read = readFiles(files);
+  const empty = findEmptyFiles(files, read.documents);
+  const missing = [...skipped, ...empty];
+  const parsed = await parseClusters(read, { source: files[0]?.source, render, missing });
+  if (!parsed.ok) return parsed;
+  const ofEmpty = empty.map(({ source, why, remedy }) =>
+    problemOfText({ source, wrong: notUsed(`the file ${why}`, `${remedy}, or leave it out`) }),
+  );
+  return { ...parsed, warnings: [...parsed.warnings, ...ofEmpty], missing: [...missing, ...parsed.manifests.flatMap(findUnselecting)] };
+};
+
+/** Returns the add-ons that select no Cluster. A cluster's documents include none that selects only other Clusters. */
+const findUnselecting = ({ cluster, documents }: ClusterManifest): readonly MissingInput[] =>
+  documents.flatMap((document) => {
+    const selector = selectorOf(document);
+    if (selector === undefined || selects(selector, labelsOfCluster({ ...cluster.metadata, name: cluster.name }))) return [];
+    const reason = { why: 'has it, but with a clusterSelector that matches no Cluster', remedy: 'correct the clusterSelector' };
+    return [{ source: document.source ?? '', ...reason, kinds: [kindOf(document)], names: [nameOf(document)], selector }];
+  });
+
+const parseClusters = async (
+  read: ReadDocuments,
+  {
+    source,
+    render,
+    missing,
+  }: { readonly source: string | undefined; readonly render: RenderTemplates; readonly missing: readonly MissingInput[] },
+): Promise<Parsed | Refused> => {
   const heads = read.documents.filter((document) => ['Cluster', 'Fleet'].includes(kindOf(document)));
   const others = read.documents.filter((document) => kindOf(document) !== 'Fleet');
   const clusters = heads.filter((document) => kindOf(document) === 'Cluster');
-  const parse = (manifests: readonly ReadDocuments[]): ParsedFiles => parseEach(manifests, files[0]?.source);
+  const parse = (manifests: readonly ReadDocuments[]) => parseEach(manifests, source);
   if (clusters.length === 0 || heads.length === 1) return parse([await expandTopologies({ ...read, documents: others }, render)]);
 
   // The document that cannot be read may be one that many clusters need, so their checks would only mislead.
@@ -42,13 +80,13 @@ export const parseFiles = async (files: readonly ManifestText[], render: RenderT
   const { resources } = readResources(heads);
   const duplicates = checkDuplicates(ofKind(resources, 'Cluster'));
   if (duplicates.length > 0) return { ok: false, problems: listProblems(duplicates) };
-  const parsed = parse(await splitClusters(others, inOneRun(render)));
+  const parsed = parse(await splitClusters(others, inOneRun(render), missing));
   const { fleet, problems, warnings } = readFleet(resources);
   if (!parsed.ok || problems.length > 0) return { ok: false, problems: listProblems([...problems, ...(parsed.ok ? [] : parsed.problems)]) };
   return { ...parsed, fleet, warnings: listProblems([...read.warnings, ...warnings, ...parsed.warnings]) };
 };
 
-const parseEach = (manifests: readonly ReadDocuments[], source: string | undefined): ParsedFiles => {
+const parseEach = (manifests: readonly ReadDocuments[], source: string | undefined): Parsed | Refused => {
   const results = manifests.map((manifest) => ({ ...parseDocuments(manifest, source), documents: manifest.documents }));
   const parsed = results.filter((result) => result.ok);
   return parsed.length === results.length

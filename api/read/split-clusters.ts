@@ -1,16 +1,18 @@
 /** Finds out which documents belong to which Cluster, so that each cluster is checked as if it were alone (ADR 41). */
 import type { RenderTemplates } from '../go-template.ts';
-import { selects } from '../label-selector.ts';
+import { selects, type LabelSelector } from '../label-selector.ts';
 import { labelsOfCluster } from '../machine-labels.ts';
 import { PKI_PURPOSES } from '../pki-purposes.ts';
 import { labelSelector } from '../schema/label-selector.ts';
 import { expandTopologies, kindOf } from '../topology/expand-topology.ts';
-import { isMap, textAt, textsAt, valueAt, type ManifestDocument } from './manifest-document.ts';
+import { notUsed } from '../validation/warning.ts';
+import { isMap, problemAt, textAt, textsAt, valueAt, type ManifestDocument } from './manifest-document.ts';
+import { mayHold, type MissingInput } from './missing-input.ts';
 import type { ReadDocuments } from './yaml-documents.ts';
 
 type Documents = readonly ManifestDocument[];
 
-const nameOf = (document: ManifestDocument): string => textAt(document, ['metadata', 'name']) ?? '';
+export const nameOf = (document: ManifestDocument): string => textAt(document, ['metadata', 'name']) ?? '';
 export const labelsOf = (cluster: ManifestDocument) =>
   labelsOfCluster({ name: nameOf(cluster), labels: textsAt(cluster, ['metadata', 'labels']) });
 const namespaceOf = (document: ManifestDocument): string | undefined => textAt(document, ['metadata', 'namespace']);
@@ -18,20 +20,74 @@ const keyOf = (document: ManifestDocument): string => `${kindOf(document)}/${nam
 
 const selector = labelSelector();
 
+/** Returns the selector by which a document chooses its Clusters; undefined if it has no valid one. */
+export const selectorOf = (document: ManifestDocument): LabelSelector | undefined =>
+  selector.safeParse(kindOf(document) === 'MachineDrainRule' ? {} : valueAt(document, ['spec', 'clusterSelector'])).data;
+
+const NAME = ['metadata', 'name'];
+const OUTRANKED = notUsed('each Cluster that could take this document takes a nearer one of the same name');
+
 /**
  * Returns one manifest for each Cluster, with its topology expanded. A document that belongs to none is added to the manifest of the
  * nearest Cluster, whose checks then warn of it or refuse it.
  */
-export const splitClusters = async (documents: Documents, render: RenderTemplates): Promise<readonly ReadDocuments[]> => {
+export const splitClusters = async (
+  documents: Documents,
+  render: RenderTemplates,
+  missing: readonly MissingInput[],
+): Promise<readonly ReadDocuments[]> => {
   const clusters = documents.filter((document) => kindOf(document) === 'Cluster');
   const named = Map.groupBy(documents, keyOf);
   const owned = Map.groupBy(documents, (document) => textAt(document, ['spec', 'clusterName']));
   const selecting = documents.flatMap((document) => {
-    const written = kindOf(document) === 'MachineDrainRule' ? {} : valueAt(document, ['spec', 'clusterSelector']);
-    const parsed = selector.safeParse(written).data;
+    const parsed = selectorOf(document);
     return parsed === undefined ? [] : [{ document, parsed }];
   });
   const used = new Set<string>();
+  const considered = new Set<ManifestDocument>();
+  const nearest = new Map<string | undefined, Documents>();
+
+  /** Returns a Cluster whose folder is nearer to a document than that of `cluster`; undefined if there is none. */
+  const findNeighbour = (document: ManifestDocument, cluster: ManifestDocument): ManifestDocument | undefined => {
+    const owners = nearest.get(document.source) ?? keepHighest(clusters, (each) => countSharedFolders(each, document));
+    nearest.set(document.source, owners);
+    return owners.includes(cluster) ? undefined : owners[0];
+  };
+
+  /** Chooses among documents of one kind and name. Returns several only if they differ, which the cluster's checks then refuse. */
+  const chooseNearest = (candidates: Documents, cluster: ManifestDocument): Documents => {
+    for (const candidate of candidates) considered.add(candidate);
+    const chosen = keepHighest(keepNearest(candidates, cluster), (each) => findNeighbour(each, cluster) === undefined);
+    return [...new Map(chosen.map((document) => [contentOf(document), document])).values()];
+  };
+
+  /** Warns of the documents that a cluster takes from another one's place. Refuses them if its own seem to be in a missing file. */
+  const checkBorrowed = (cluster: ManifestDocument, taken: Documents) => {
+    const found = [...new Set(taken)]
+      .filter((document) => considered.has(document))
+      .flatMap((document) => {
+        const [kind, name] = [kindOf(document), nameOf(document)];
+        const ofFile =
+          kind === 'Secret' && document.source !== cluster.source ? clusters.find(({ source }) => source === document.source) : undefined;
+        const neighbour = ofFile ?? findNeighbour(document, cluster);
+        // A MachineDrainRule goes to all clusters, and has selectors of its own.
+        if (neighbour === undefined || kind === 'MachineDrainRule') return [];
+        const own = missing.find(
+          (input) => mayHold(input, { kind, name }) && countSharedFolders(input, cluster) > countSharedFolders(document, cluster),
+        );
+        const message = `Cluster ${nameOf(cluster)} takes this ${kind} from the ${ofFile === undefined ? 'folder' : 'file'} of Cluster ${nameOf(neighbour)}`;
+        const instead = selectorOf(document) === undefined ? `give ${nameOf(cluster)} its own` : 'narrow its clusterSelector';
+        const wrong =
+          own === undefined
+            ? { message, expected: `${instead}; to share it, move it to a file without a Cluster, in a folder that holds both` }
+            : { message: `${message}, while ${own.source} ${own.why}`, expected: `${own.remedy}, or delete that file` };
+        return [{ isError: own !== undefined, problem: problemAt(document, NAME, { reason: 'Not found', ...wrong }) }];
+      });
+    return {
+      problems: found.flatMap(({ isError, problem }) => (isError ? [problem] : [])),
+      warnings: found.flatMap(({ isError, problem }) => (isError ? [] : [problem])),
+    };
+  };
 
   /** Returns the documents together with all that they refer to. Leaves out those whose kind and name are among `present`. */
   const withReferred = (cluster: ManifestDocument, start: Documents, present: Documents = []): Documents => {
@@ -61,18 +117,26 @@ export const splitClusters = async (documents: Documents, render: RenderTemplate
       ),
     );
     // Follows the references again, because a class's patches may have written new ones.
-    return { ...expanded, documents: withReferred(cluster, [...expanded.documents, ...addons]) };
+    const all = withReferred(cluster, [...expanded.documents, ...addons]);
+    const { problems, warnings } = checkBorrowed(cluster, [...own, ...all]);
+    return { ...expanded, documents: all, problems: [...expanded.problems, ...problems], warnings: [...expanded.warnings, ...warnings] };
   };
 
   const manifests = await Promise.all(clusters.map(collect));
   const left = documents.filter((document) => !used.has(contentOf(document)));
+  const outranked = new Set(left.filter((document) => considered.has(document)));
   const leftBy = Map.groupBy(left, (document) => keepNearest(clusters, document)[0]);
   return Promise.all(
     manifests.map(async (manifest, index) => {
       const cluster = clusters[index];
       const mine = leftBy.get(cluster);
       if (cluster === undefined || mine === undefined) return manifest;
-      const more = await expandTopologies({ ...manifest, documents: withReferred(cluster, mine, manifest.documents) }, render);
+      const warnings = [
+        ...manifest.warnings,
+        ...mine.filter((each) => outranked.has(each)).map((each) => problemAt(each, NAME, OUTRANKED)),
+      ];
+      const strays = mine.filter((each) => !outranked.has(each));
+      const more = await expandTopologies({ ...manifest, warnings, documents: withReferred(cluster, strays, manifest.documents) }, render);
       return { ...more, documents: [...manifest.documents, ...more.documents] };
     }),
   );
@@ -106,17 +170,31 @@ const contentOf = (document: ManifestDocument): string => {
 const mayShareNamespace = (a: ManifestDocument, b: ManifestDocument): boolean =>
   namespaceOf(a) === undefined || namespaceOf(b) === undefined || namespaceOf(a) === namespaceOf(b);
 
-const folderOf = ({ source = '' }: ManifestDocument): string => source.slice(0, source.lastIndexOf('/') + 1);
+type Placed = Pick<ManifestDocument, 'source'>;
 
-/** Prefers the candidates in the namespace of `to`, of these those in its file, and else those in its folder. */
+const foldersOf = ({ source = '' }: Placed): readonly string[] =>
+  source
+    .split('/')
+    .slice(0, -1)
+    .filter((name) => name !== '.');
+
+/** Returns the number of folders with which the paths of two files begin alike. */
+const countSharedFolders = (a: Placed, b: Placed): number => {
+  const [one, other] = [foldersOf(a), foldersOf(b)];
+  const differing = one.findIndex((name, index) => name !== other[index]);
+  return differing === -1 ? one.length : differing;
+};
+
+const keepHighest = (candidates: Documents, rank: (each: ManifestDocument) => number | boolean): Documents => {
+  const ranked = Map.groupBy(candidates, (each) => Number(rank(each)));
+  return ranked.get(Math.max(...ranked.keys())) ?? [];
+};
+
+/** Prefers the candidates in the namespace of `to`, of these those in its file, in its folder, below it, and below each folder above it. */
 const keepNearest = (candidates: Documents, to: ManifestDocument): Documents =>
   [
     (each: ManifestDocument) => mayShareNamespace(each, to),
     (each: ManifestDocument) => each.source === to.source,
-    (each: ManifestDocument) => folderOf(each) === folderOf(to),
-  ].reduce((left, isNear) => (left.some(isNear) ? left.filter(isNear) : left), candidates);
-
-/** Chooses among documents of one kind and name. Returns several only if they differ, which the cluster's checks then refuse. */
-const chooseNearest = (candidates: Documents, cluster: ManifestDocument): Documents => [
-  ...new Map(keepNearest(candidates, cluster).map((document) => [contentOf(document), document])).values(),
-];
+    (each: ManifestDocument) => countSharedFolders(each, to),
+    (each: ManifestDocument) => foldersOf(each).length === countSharedFolders(each, to),
+  ].reduce<Documents>(keepHighest, candidates);

@@ -8,19 +8,27 @@ import type { RenderTemplates } from '../../api/go-template.ts';
 import { LIMITS } from '../../api/limits.ts';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import type { ManifestProblem } from '../../api/read/manifest-problem.ts';
+import type { MissingInput } from '../../api/read/missing-input.ts';
 import { type ClusterManifest, parseFiles } from '../../api/read/parse-files.ts';
 import { problemOfText } from '../../api/read/text-problem.ts';
 import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import type { Wrong } from '../../api/validation/wrong.ts';
 import { InvalidManifestError, messageOf, UsageError } from '../../client/errors.ts';
+import type { FileFlags } from '../flags.ts';
+import { printable } from '../render/printable.ts';
 import { renderProblems } from '../render/problems.ts';
 import { counted } from '../render/text.ts';
-import { colorsFor, writeProblem, writeStory } from '../terminal.ts';
+import { colorsFor, writeProblem, writeStory, writeWarning } from '../terminal.ts';
+import { findSkippedFiles, manifestName } from './skipped-files.ts';
 
 /** Where to read manifests from: files, folders, URLs, or "-" for standard input. `what` names the input in error messages. */
-export type ManifestPaths = { readonly paths: readonly string[]; readonly recursive?: true | undefined; readonly what?: string };
+export type ManifestPaths = {
+  readonly paths: readonly string[];
+  /** Undefined: the command has no -R. */
+  readonly recursive?: boolean | undefined;
+  readonly what?: string;
+};
 
-const manifestName = /\.(json|ya?ml)$/;
 /** Matches paths through hidden files and folders, such as .sops.yaml, .github and the files of editors. */
 const hiddenPath = /(^|\/)\./;
 const isUrl = (path: string): boolean => /^https?:\/\//.test(path) && URL.canParse(path);
@@ -40,7 +48,7 @@ const tooLarge: Wrong = {
 export async function readManifests({ paths, recursive, what = 'the manifest' }: ManifestPaths): Promise<readonly ManifestText[]> {
   const files: ManifestText[] = [];
   let length = 0;
-  const listed = await Promise.all(paths.flatMap(expandPath).map(async (path) => listFiles(path, what, recursive === true)));
+  const listed = await Promise.all(paths.flatMap(expandPath).map(async (path) => listFiles(path, what, recursive)));
   for (const path of new Set(listed.flat())) {
     const file = await readManifest(path, what);
     length += file.text.length;
@@ -59,15 +67,16 @@ function expandPath(path: string): readonly string[] {
   return matches.length > 0 ? matches.toSorted() : [path];
 }
 
-async function listFiles(path: string, what: string, recursive: boolean): Promise<readonly string[]> {
-  const entries = await readdir(path, { withFileTypes: true, recursive }).catch(() => undefined);
+async function listFiles(path: string, what: string, recursive: boolean | undefined): Promise<readonly string[]> {
+  const entries = await readdir(path, { withFileTypes: true, recursive: recursive === true }).catch(() => undefined);
   if (entries === undefined) return [path];
   const files = entries
     .filter((entry) => !entry.isDirectory() && manifestName.test(entry.name))
     .map(({ parentPath, name }) => join(parentPath, name))
     .filter((file) => !hiddenPath.test(relative(path, file)));
   if (files.length > 0) return files.toSorted();
-  throw new UsageError({ what: `${what} ${path} is a folder without .yaml, .yml and .json files`, unchanged: 'nothing was started' });
+  const next = recursive === false && entries.some((entry) => entry.isDirectory()) ? ['add -R to read subfolders'] : [];
+  throw new UsageError({ what: `${what} ${path} is a folder without .yaml, .yml and .json files`, unchanged: 'nothing was started', next });
 }
 
 /** Downloads a URL. Like kubectl, it honours the proxy environment variables and a user name and password in the URL. */
@@ -119,7 +128,38 @@ async function readManifest(path: string, what: string): Promise<ManifestText> {
 }
 
 /** The manifests of a command. `fleet` is undefined if they describe one cluster and no Fleet. */
-export type ReadManifests = { readonly manifests: readonly [ClusterManifest, ...ClusterManifest[]]; readonly fleet?: DesiredFleet };
+export type ReadManifests = {
+  readonly manifests: readonly [ClusterManifest, ...ClusterManifest[]];
+  readonly fleet?: DesiredFleet;
+  readonly missing: readonly MissingInput[];
+};
+
+/** Reads and parses the manifests of `plan` and `apply`, and warns of the files that it skips. `source` names the files in messages. */
+export async function readClusters({
+  filename: paths,
+  recursive,
+  cluster,
+}: FileFlags): Promise<ReadManifests & { readonly source: string }> {
+  const files = await readManifests({ paths, recursive: recursive === true });
+  const skipped = await findSkippedFiles(
+    paths.flatMap(expandPath),
+    files.map(({ source }) => source),
+    recursive === true,
+  );
+  for (const same of Map.groupBy(skipped, ({ remedy }) => remedy).values()) {
+    const others = same.length === 1 ? '' : ` (like ${counted(same.length - 1, 'other file')})`;
+    writeWarning(printable(`${same[0]?.source} ${same[0]?.why}${others}; ${same[0]?.remedy}`));
+  }
+  return { ...(await parseOrExplain(files, cluster, skipped)), source: nameFiles(files) };
+}
+
+/** @throws InvalidManifestError if an apply would remove something that may only be missing from the input */
+export async function checkMissingInput(read: ReadManifests): Promise<void> {
+  if (read.missing.length === 0) return;
+  const { withTemporal } = await import('../with-temporal.ts');
+  const { refuseDoubtfulRemovals } = await import('../../client/change/refuse-removals.ts');
+  await withTemporal((session) => refuseDoubtfulRemovals(session, read));
+}
 
 /** Renders the templates of ClusterClasses. Loads the code for helm only if there are some. */
 export const renderTemplates: RenderTemplates = async (jobs) => (await import('./render-templates.ts')).renderWithHelm(jobs);
@@ -128,15 +168,19 @@ export const renderTemplates: RenderTemplates = async (jobs) => (await import('.
  * Parses manifests and prints warnings to stderr. With `only`, returns the manifest of that cluster as if it were alone.
  * @throws InvalidManifestError after printing all problems; UsageError if there is no cluster of that name
  */
-export async function parseOrExplain(files: readonly ManifestText[], only?: string): Promise<ReadManifests> {
-  const result = await parseFiles(files, renderTemplates);
+export async function parseOrExplain(
+  files: readonly ManifestText[],
+  only?: string,
+  skipped: readonly MissingInput[] = [],
+): Promise<ReadManifests> {
+  const result = await parseFiles(files, renderTemplates, skipped);
   if (!result.ok) throw explainProblems(files, result.problems);
   tellWarnings(result.warnings);
   const [first, ...more] = result.manifests.filter(({ cluster }) => only === undefined || cluster.name === only);
   if (first === undefined) {
     throw new UsageError({ what: `there is no Cluster "${only}" in ${nameFiles(files)}`, unchanged: 'nothing was started' });
   }
-  return { manifests: [first, ...more], ...defined({ fleet: only === undefined ? result.fleet : undefined }) };
+  return { manifests: [first, ...more], missing: result.missing, ...defined({ fleet: only === undefined ? result.fleet : undefined }) };
 }
 
 export function tellWarnings(warnings: readonly ManifestProblem[]): void {

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { nameFiles, parseOrExplain, readManifests } from '../change/manifest-input.ts';
+import { checkMissingInput, readClusters } from '../change/manifest-input.ts';
 import { addApplyFlags, type ConfirmedApplyFlags, dataLossFlag, onlyClusterFlag, outsideWindowFlag, type FileFlags } from '../flags.ts';
 
 /** Loads Temporal's client only after the manifest has been checked, because loading it would delay messages about mistakes. */
@@ -20,10 +20,11 @@ export function register(command: Command): void {
     .option('-R, --recursive', 'also read the folders inside a folder')
     .option(...onlyClusterFlag)
     .action(async (flags: ConfirmedApplyFlags & FileFlags) => {
-      const files = await readManifests({ paths: flags.filename, recursive: flags.recursive });
-      const { manifests, fleet } = await parseOrExplain(files, flags.cluster);
-      if (fleet !== undefined) return (await import('../fleet/apply-fleet.ts')).applyFleet({ fleet, manifests }, flags, nameFiles(files));
+      const read = await readClusters(flags);
+      const { manifests, fleet, source } = read;
+      await checkMissingInput(read);
+      if (fleet !== undefined) return (await import('../fleet/apply-fleet.ts')).applyFleet({ fleet, manifests }, flags, source);
       const { applyAfterPlan, tellNextCommands } = await import('../change/apply-cluster.ts');
-      return tellNextCommands(manifests[0].cluster, await applyAfterPlan(manifests[0], flags, nameFiles(files)), flags);
+      return tellNextCommands(manifests[0].cluster, await applyAfterPlan(manifests[0], flags, source), flags);
     });
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { stringify } from 'yaml';
-import { parseOrExplain, readManifests } from '../change/manifest-input.ts';
+import { checkMissingInput, readClusters } from '../change/manifest-input.ts';
 import { onlyClusterFlag, type FileFlags } from '../flags.ts';
 import { outputOption } from '../output.ts';
 import type { PlanFlags } from '../change/show-plan.ts';
@@ -21,16 +21,15 @@ export function register(command: Command): void {
     .option('--expand', 'only print the manifest, Secrets included, with its ClusterClass expanded into plain objects')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
     .action(async (flags: PlanFlags & FileFlags & { readonly expand?: true }) => {
-      const { manifests, fleet } = await parseOrExplain(
-        await readManifests({ paths: flags.filename, recursive: flags.recursive }),
-        flags.cluster,
-      );
+      const read = await readClusters(flags);
+      const { manifests, fleet } = read;
       if (flags.expand) {
         const documents = manifests.flatMap((manifest) => manifest.documents);
         // Prints an object once, even if several clusters share it.
         const texts = new Set(documents.map(({ value }) => stringify(value, { version: '1.1', lineWidth: 0 })));
         return writeData([...texts].join('---\n').trimEnd());
       }
+      await checkMissingInput(read);
       if (manifests.some(({ hosts }) => hosts !== undefined)) {
         writeStory("An apply first adds the manifest's missing hosts to the inventory.");
       }

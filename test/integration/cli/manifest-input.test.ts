@@ -1,10 +1,10 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { generateManifest } from '../../../api/generate/manifest.ts';
 import { InvalidManifestError, UsageError } from '../../../client/errors.ts';
-import { nameFiles, parseOrExplain, readManifests } from '../../../cli/change/manifest-input.ts';
+import { nameFiles, parseOrExplain, readClusters, readManifests } from '../../../cli/change/manifest-input.ts';
 import { scratchOfFile } from '../../scratch.ts';
 import { capture } from '../../unit/cli/support/capture.ts';
 import { listen } from '../../listen.ts';
@@ -132,4 +132,36 @@ test('-f reads a manifest from a URL with redirect and login, and keeps its pass
   const read = async (path: string) => readManifests({ paths: [`http://me:p%40ss@${host}/${path}?token=a,b`] });
   expect(await read('moved')).toEqual([{ text: TEXT, source: `http://${host}/moved` }]);
   await expect(read('none')).rejects.toThrow(`the manifest http://${host}/none cannot be read: the server answered 404 Not Found`);
+});
+
+test('plan and apply name the manifests that they skip in a folder, and no other files', async () => {
+  const schedule = 'kind: BackupSchedule\nspec: {clusterName: prod}\n';
+  const encrypted = Buffer.from([0x85, 0xff, 0x01]);
+  const files = {
+    ...Object.fromEntries(
+      ['a.YAML', 'b.yam', 'more/deep/c.yaml', '../outside/d.yaml', 'e.yaml.disabled', '.old/f.yaml'].map((name) => [name, schedule]),
+    ),
+    'cluster.yaml': documents.join('---\n'),
+    'cluster.yaml.gpg': encrypted,
+    'login.yaml.gpg': encrypted,
+    'logo.png': encrypted,
+    'apply.sh': `cat <<END\n${schedule}END\n`,
+    'more/values.yaml': 'replicas: 1\n',
+  };
+  for (const [name, content] of Object.entries(files)) await write(`skips/${name}`, content);
+  const root = join(folder, 'skips');
+  for (const [name, target] of Object.entries({ linked: '../outside', loop: '.', broken: 'nowhere' }))
+    await symlink(target, join(root, name));
+  const stderr = capture(process.stderr);
+  const { missing } = await readClusters({ filename: [root] });
+  expect(missing.map(({ source }) => source.slice(root.length + 1)).toSorted()).toEqual([
+    'a.YAML',
+    'b.yam',
+    'broken',
+    'linked/d.yaml',
+    'login.yaml.gpg',
+    'more/deep/c.yaml',
+  ]);
+  expect(stderr.text()).toContain('c.yaml is in a subfolder, and was not read; add -R');
+  expect((await readClusters({ filename: [`${root}/*.yaml`] })).missing).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { inOneRun, type RenderTemplates } from '../../../api/go-template.ts';
 import { readSelector, selects } from '../../../api/label-selector.ts';
 import { describeProblem } from '../../../api/read/manifest-problem.ts';
+import { findDoubtfulRemovals, skimText } from '../../../api/read/missing-input.ts';
 import { parseFiles } from '../../../api/read/parse-files.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { listClusterExamples, readExample } from './support/edit-manifest.ts';
@@ -112,6 +113,83 @@ describe('the files of several clusters', () => {
     expect((await read({ a: cluster('a') })).fleet).toBeUndefined();
     expect((await read({ a: cluster('a'), f: fleet({ name: 'one' }) })).fleet?.name).toBe('shop');
     expect((await read({ a: cluster('a'), b: cluster('b') })).fleet).toMatchObject({ name: 'default', waves: [{ maxConcurrency: 1 }] });
+  });
+});
+
+const everywhere = { addon: 'on' };
+const ofCluster = (kind: string, clusterName: string, spec: object): string =>
+  writeDocuments([{ apiVersion: 'slipway.dev/v1alpha1', kind, metadata: { name: 'own' }, spec: { clusterName, ...spec } }]);
+const withLogin = (name: string): string =>
+  `${cluster(name)}---\n${ofCluster('ClusterEgress', name, { registries: [{ host: 'a.example', credentialsSecret: { name: 'login' } }] })}`;
+
+describe('clusters in folders of their own', () => {
+  test.for<readonly [string, string]>([
+    ['x/a/addons/app', 'x/b/addons/app'],
+    ['./x/a/addons/deep/app', 'x/app'],
+    ['x/a/app', 'x/shared/app'],
+  ])('a takes %s, and b takes %s', async ([ofA, ofB]) => {
+    const { clusters, warnings } = await read({
+      'x/a/cluster': cluster('a', everywhere),
+      'x/b/cluster': cluster('b', everywhere),
+      [ofA]: addon('for-a', everywhere),
+      [ofB]: addon('for-b', everywhere),
+      base: addon('for-none', everywhere),
+    });
+    expect(clusters.map(({ resourceSets }) => JSON.stringify(resourceSets).match(/for-\w+/g))).toEqual([['for-a'], ['for-b']]);
+    expect(warnings.map(({ source, reason }) => `${source}: ${reason}`)).toEqual(['base: Not used', 'base: Not used']);
+  });
+
+  const login = writeDocuments([
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login' }, stringData: { username: 'u', password: 'p' } },
+  ]);
+  const both = { 'a/cluster': withLogin('a'), 'b/cluster': withLogin('b') };
+
+  test.for<readonly [string, Readonly<Record<string, string>>, RegExp]>([
+    ["b's folder", { 'b/secrets/login': login }, /^Cluster a takes this Secret from the folder of Cluster b$/],
+    ["b's file", { 'b/cluster': `${withLogin('b')}---\n${login}` }, /^Cluster a takes this Secret from the file of Cluster b$/],
+    ['a shared folder', { 'shared/login': login }, /^$/],
+    ['both folders', { 'a/login': login, 'b/login': login }, /^$/],
+  ])("a Secret in %s is warned of only if it is the neighbour's", async ([, files, expected]) => {
+    expect((await read({ ...both, ...files })).warnings.map(({ message }) => message).join()).toMatch(expected);
+  });
+
+  test("the neighbour's Secret is refused if a file of the cluster is empty", async () => {
+    expect(await problemsOf({ ...both, 'a/login': '', 'b/login': login })).toEqual([expect.stringContaining('while a/login is empty')]);
+  });
+});
+
+describe('a document that a cluster would lose', () => {
+  const files = {
+    a: cluster('a', everywhere),
+    addon: addon('1', everywhere),
+    backup: ofCluster('BackupSchedule', 'a', { schedule: '@daily' }),
+  };
+
+  test.for<readonly [string, Readonly<Record<string, string>>, readonly string[]]>([
+    ['an empty file', { backup: '# generated\n---\n' }, ['BackupSchedule']],
+    ['an empty file beside all documents', { other: '' }, []],
+    ['a document in comments', { backup: '# kind: BackupSchedule\n' }, []],
+    ['a mistyped selector', { addon: addon('1', { adon: 'on' }) }, ['ClusterResourceSet']],
+    ['a mistyped selector in a fleet', { addon: addon('1', { adon: 'on' }), b: cluster('b') }, ['ClusterResourceSet']],
+    ['a selector for another cluster', { addon: addon('1', { x: 'y' }), b: cluster('b', { x: 'y' }) }, []],
+    ['a label taken from the Cluster', { a: cluster('a') }, []],
+  ])('is in doubt only if it may be missing: %s', async ([, changed, kinds]) => {
+    const [current] = (await read(files)).clusters;
+    const { clusters, missing } = await read({ ...files, ...changed });
+    expect(current && clusters[0] && findDoubtfulRemovals(current, clusters[0], missing).map(({ kind }) => kind)).toEqual(kinds);
+  });
+
+  test.for<readonly [string, number]>([
+    ['kind: BackupSchedule\nspec: {clusterName: a}', 1],
+    ['{"kind":"BackupSchedule","spec":{"clusterName":"{{ name }}"}}', 1],
+    ['kind: ENC[AES256_GCM,data:x]', 1],
+    ['kind: BackupSchedule\nspec: {clusterName: b}', 0],
+    ['kind: ClusterLogin\nspec: {clusterName: a}', 0],
+  ])('is looked for in the skipped text %j', async ([text, count]) => {
+    const [current] = (await read(files)).clusters;
+    const [manifest] = (await read({ a: files.a, addon: files.addon })).clusters;
+    const skipped = { source: 'skipped', why: '', remedy: '', ...skimText(text) };
+    expect(current && manifest && findDoubtfulRemovals(current, manifest, [skipped])).toHaveLength(count);
   });
 });
 
