@@ -1,4 +1,5 @@
 import { Command, Help, Option } from 'commander';
+import { hideLogins } from '../api/validation/hidden.ts';
 import { setReason } from '../client/actor.ts';
 import { slipwayVersion } from '../client/version.ts';
 import { helpAfter } from './arguments/other-names.ts';
@@ -15,6 +16,7 @@ export async function buildProgram(words: readonly string[]): Promise<Command> {
   program
     .description('Creates, scales, remediates, upgrades, backs up and recovers Kubernetes clusters with durable workflows.')
     .version(slipwayVersion(), '--version', 'print the version')
+    .configureOutput({ outputError: (text, write) => write(hideLogins(text)) })
     .showSuggestionAfterError()
     .showHelpAfterError(helpAfter(first))
     .configureHelp({ showGlobalOptions: false, boxWrap: (text, width) => new Help().boxWrap(joinLines(text), width) })

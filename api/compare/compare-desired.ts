@@ -209,8 +209,8 @@ const compareFields = (object: NamedObject, fields: readonly Field[], previous: 
     return {
       field: `${holder}.${field}${rest.join('')}`.replace('..', '.'),
       object,
-      from: show(hideSecrets(from)),
-      to: show(hideSecrets(to)),
+      from: show(hideSecrets(from, path.at(-1))),
+      to: show(hideSecrets(to, path.at(-1))),
       effect,
     };
   });

@@ -1,5 +1,5 @@
 import { isMap } from '../read/manifest-document.ts';
-import { HIDDEN } from '../validation/hidden.ts';
+import { HIDDEN, holdsSecret } from '../validation/hidden.ts';
 
 type Difference = { readonly path: readonly string[]; readonly from: unknown; readonly to: unknown };
 
@@ -37,9 +37,11 @@ const isSame = (a: unknown, b: unknown): boolean => {
   return a === b;
 };
 
-/** Replaces secrets in any form by "(hidden)". */
-export const hideSecrets = (value: unknown): unknown => {
-  if (isSecret(value)) return HIDDEN;
-  if (Array.isArray(value)) return value.map(hideSecrets);
-  return isMap(value) ? Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, hideSecrets(inner)])) : value;
+/** Replaces secrets in any form by "(hidden)", also in arguments and variables. `name` is the key that the value has in its map. */
+export const hideSecrets = (value: unknown, name = ''): unknown => {
+  if (isSecret(value) || (typeof value === 'string' && holdsSecret(name, value))) return HIDDEN;
+  if (Array.isArray(value)) return value.map((item: unknown) => hideSecrets(item, name));
+  if (!isMap(value)) return value;
+  const nameOf = (key: string): string => (key === 'value' && typeof value['name'] === 'string' ? value['name'] : key);
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, hideSecrets(inner, nameOf(key))]));
 };

@@ -1,6 +1,6 @@
 import { defined } from '../defined.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
-import { formatPath, looksSecret, showValue, toPrintable } from '../validation/hidden.ts';
+import { formatPath, HIDDEN, hideLogins, looksSecret, showValue, toPrintable } from '../validation/hidden.ts';
 import { findLookalike } from '../validation/lookalikes.ts';
 import type { Wrong } from '../validation/wrong.ts';
 
@@ -82,9 +82,20 @@ const shortWord = (text: string | undefined): string | undefined => (text !== un
 /** Largest length of a text in a validation message. Messages quote names from the manifest, which can have any length. */
 const MESSAGE_LENGTH = 500;
 
-const toSafe = (text: string, fallback: string): string => (looksSecret(text) ? fallback : toPrintable(text, MESSAGE_LENGTH));
+const toSafe = (text: string, fallback: string): string => (looksSecret(text) ? fallback : toPrintable(hideLogins(text), MESSAGE_LENGTH));
 
 const lastField = (path: Path): unknown => path.findLast((part) => typeof part === 'string');
+
+/** Returns a path with the name of each argument or variable before its `value`, because that name tells whether the value is secret. */
+const withNames = ({ document, path }: Place): Path =>
+  path.flatMap((part, index) => (part === 'value' ? [textAt(document, [...path.slice(0, index), 'name']) ?? '', part] : [part]));
+
+/** Returns the value at a path as messages show it. A value that is secret where the person wrote it stays so where a patch puts it. */
+export const showValueAt = (document: ManifestDocument, path: Path): string | undefined => {
+  const [value, origin] = [valueAt(document, path), document.originOf?.(path)];
+  const isSecretVariable = origin?.path.includes('variables') === true && showValue(withNames(origin), value) === HIDDEN;
+  return isSecretVariable ? HIDDEN : showValue(withNames({ document, path }), value);
+};
 
 /** Returns a problem for the value at a path, with the file, object and field in which the person wrote it. */
 export const problemAt = (
@@ -97,7 +108,7 @@ export const problemAt = (
   const name = shortWord(textAt(written.document, ['metadata', 'name']));
   const becomes =
     lastField(written.path) === lastField(path) ? '' : ` (as ${formatPath(path) || 'the whole'} of the ${textAt(document, ['kind'])})`;
-  const value = reason === 'Unknown field' ? undefined : showValue(path, valueAt(document, path));
+  const value = reason === 'Unknown field' ? undefined : showValueAt(document, path);
   // Flatcar fills in its variables COREOS_… on the machine.
   const isUnfilled = value !== undefined && /\$\{(?!COREOS_)[A-Z_]/.test(value);
   const lookalike = reason === 'Invalid value' || reason === 'Unsupported value' ? findLookalike(textAt(document, path) ?? '') : undefined;

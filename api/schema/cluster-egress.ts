@@ -6,18 +6,17 @@ import { checkThat, type Check } from '../validation/wrong.ts';
 import { addWrong, list, object, text } from './fields.ts';
 import { headOf, status } from './metadata.ts';
 
+const checkNoLogin = checkThat((address) => !address.includes('@'), {
+  reason: 'Forbidden',
+  message: 'must not hold a login',
+  expected: 'put the login into a Secret, and name it in credentialsSecret',
+});
+
 /** @param path matches the paths that the URL may have */
 const checkUrl =
   (example: string, path: RegExp): Check<string> =>
   (address) => {
     const url = URL.parse(address);
-    if (url !== null && url.username + url.password !== '') {
-      return {
-        reason: 'Forbidden',
-        message: 'must not hold a login',
-        expected: 'put the login into a Secret, and name it in credentialsSecret',
-      };
-    }
     const isValid = url !== null && /^https?:$/.test(url.protocol) && isServerName(url.hostname) && url.search + url.hash === '';
     return isValid && path.test(url.pathname)
       ? undefined
@@ -42,8 +41,10 @@ const secret = (description: string) =>
     .describe(description);
 
 const registry = object({
-  host: text(checkRegistry).describe('As in the names of images. `*` stands for all that have no mirrors or authority of their own.'),
-  mirrors: list(text(checkUrl('https://mirror.example.com:5000', /^[\w./-]*$/)), { max: 10, key: (url) => url })
+  host: text(checkNoLogin, checkRegistry).describe(
+    'As in the names of images. `*` stands for all that have no mirrors or authority of their own.',
+  ),
+  mirrors: list(text(checkNoLogin, checkUrl('https://mirror.example.com:5000', /^[\w./-]*$/)), { max: 10, key: (url) => url })
     .optional()
     .describe("URLs that are asked first. A path that has `/v2` is used as it is. For a mirror's login, add an entry with its host."),
   credentialsSecret: secret("A Secret with `username` and `password`, or with Docker's `.dockerconfigjson`."),
@@ -66,7 +67,7 @@ export const clusterEgressSchema = object({
   spec: object({
     clusterName: text().describe('Name of the Cluster.'),
     proxy: object({
-      url: text(checkUrl('http://proxy.example.com:3128', /^\/$/)).describe('Used for HTTP and HTTPS.'),
+      url: text(checkNoLogin, checkUrl('http://proxy.example.com:3128', /^\/$/)).describe('Used for HTTP and HTTPS.'),
       noProxy: list(text(checkDirect), { max: 200 })
         .optional()
         .describe("Hosts, domains and networks that are reached directly. Slipway adds the cluster's networks, Machines and endpoint."),

@@ -1,9 +1,9 @@
 import { KUBELET_DROP_IN } from '../kubelet-settings.ts';
 import { newestRelease } from '../kubernetes-releases.mjs';
 import type { z } from 'zod';
-import { isMap, problemAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
+import { isMap, problemAt, showValueAt, valueAt, type ManifestDocument, type Path } from '../read/manifest-document.ts';
 import type { ManifestProblem } from '../read/manifest-problem.ts';
-import { formatPath, isSecretPath, showKey } from '../validation/hidden.ts';
+import { formatPath, HIDDEN, showKey } from '../validation/hidden.ts';
 import { findLookalike } from '../validation/lookalikes.ts';
 import { findOpenStackMove } from '../validation/openstack-moves.ts';
 import { findOtherSpelling } from '../validation/renamed-fields.ts';
@@ -56,7 +56,8 @@ const isListOfNamed = (value: unknown): boolean =>
 /** Matches zod's own messages. They contain no advice, so they are replaced. */
 const builtInMessage = /^Invalid input/;
 
-const describeType = ({ expected, message }: Issue & { code: 'invalid_type' }, value: unknown, path: Path): Wrong => {
+const describeType = ({ expected, message }: Issue & { code: 'invalid_type' }, document: ManifestDocument, path: Path): Wrong => {
+  const value = valueAt(document, path);
   const field = String(path.at(-1));
   const example = Object.hasOwn(EXAMPLES, field) ? EXAMPLES[field] : undefined;
   if (value === undefined || value === null) return missing(example ?? `add it: ${TYPES[expected]?.[0] ?? expected}`);
@@ -64,7 +65,8 @@ const describeType = ({ expected, message }: Issue & { code: 'invalid_type' }, v
   const otherForm = findOtherForm(field, value, expected);
   if (otherForm !== undefined) return { message: `must be ${article}`, expected: otherForm };
   if (!builtInMessage.test(message)) return { message: `must be ${article}`, expected: message };
-  const isUnquoted = expected === 'string' && (typeof value === 'number' || typeof value === 'boolean') && !isSecretPath(path);
+  const isUnquoted =
+    expected === 'string' && (typeof value === 'number' || typeof value === 'boolean') && showValueAt(document, path) !== HIDDEN;
   return {
     message: `must be ${article}`,
     expected: example ?? (isUnquoted ? `quote it: "${String(value)}"` : instruction),
@@ -79,7 +81,7 @@ export const toProblems = (document: ManifestDocument, issue: Issue): readonly M
     case 'unrecognized_keys':
       return issue.keys.map((key) => describeUnknown(document, path, key, issue.message.match(/\S+/g) ?? []));
     case 'invalid_type': {
-      const wrong = describeType(issue, valueAt(document, path), path);
+      const wrong = describeType(issue, document, path);
       return [at({ ...wrong, expected: findOpenStackMove(document, path) ?? wrong.expected })];
     }
     case 'invalid_value': {

@@ -54,6 +54,30 @@ const SECRET_WORD = /(^|[-_./])(password|passwd|passphrase|secret|token|credenti
 /** Returns whether the name of a label or argument suggests that its value is a secret. */
 export const isSecretName = (key: string): boolean => SECRET_WORD.test(key.replace(/([a-z])([A-Z])/g, '$1-$2'));
 
+/** Returns whether a label, argument or variable seems to hold a secret. Paths, booleans and durations do not, whatever their name is. */
+export const holdsSecret = (name: string, value: string): boolean =>
+  looksSecret(value) || hideLogins(value) !== value || (isSecretName(name) && !/^(|true|false|\d+[smh]?|\/.*)$/.test(value));
+
+/** Each pattern matches a secret, with the text before it as its group. Lengths are limited, so that a long text takes linear time. */
+const LOGINS = [
+  // Matches the login of a URL, even if its password has characters that should have been encoded.
+  /(:\/\/)[^\s/:]{0,200}:(?!\d{1,5}\/)\S{1,500}(?=@(?!sha256:))/g,
+  /(https?:\/\/)[^\s/]{1,500}(?=@)/gi,
+  // Matches a login before a host and port without a scheme, as people write proxies.
+  /(^|[\s"'=])[\w.\\@-]{1,200}:(?!\/\/)\S{1,500}(?=@(?!sha256:)[\w.-]{1,253}:\d)/g,
+  // Matches parameters of URLs and flags.
+  /((?:[?&]|--)(?:[\w-]{0,40}(?:password|passphrase|token|secret|signature|api[-_]?key)|sig)=)[^\s&"']+/gi,
+];
+
+/** Returns a text without the logins of the addresses in it. */
+export const hideLogins = (text: string): string => LOGINS.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), text);
+
+/** Returns whether a refused value may hold a login. It asks for less than `hideLogins`, because such a value has no reliable form. */
+const mayHoldLogin = (value: string): boolean => {
+  const start = value.slice(0, 1000);
+  return /:.*@(?!sha256:)|\/\/.*\?.*=|(pass(word|wd|phrase)?|token|secret)\s*=/is.test(start) || hideLogins(start) !== start;
+};
+
 export const isSecretPath = (path: readonly PropertyKey[]): boolean =>
   path.some((part) => typeof part === 'string' && SECRET_FIELDS.has(part));
 
@@ -78,10 +102,13 @@ export const showValue = (path: readonly PropertyKey[], value: unknown): string 
     const isHarmless = typeof field === 'string' && HARMLESS_FIELDS.has(field);
     if (!isHarmless || typeof value !== 'string' || !SHORT_WORD.test(value)) return HIDDEN;
   }
+  // The name of a Secret is not secret, so fields ending in SecretRef are shown.
+  const named = path.some((part) => typeof part === 'string' && isSecretName(part) && !part.endsWith('SecretRef'));
+  // YAML reads a password of digits as a number.
+  if (named && typeof value === 'number' && value > 999) return HIDDEN;
   if (typeof value === 'string') {
-    // The name of a Secret is not secret, so fields ending in SecretRef are shown.
-    const named = path.some((part) => typeof part === 'string' && isSecretName(part) && !part.endsWith('SecretRef'));
-    if (named || looksSecret(value) || FOLDED_LIST.test(value)) return HIDDEN;
+    const hasToken = value.includes('@') && path.some((part) => /(url|^mirrors|^host)$/i.test(String(part))) && !value.includes('@sha256:');
+    if (named || hasToken || looksSecret(value) || mayHoldLogin(value) || FOLDED_LIST.test(value)) return HIDDEN;
     return toPrintable(JSON.stringify(value.length > 80 ? `${value.slice(0, 77)}...` : value), 500);
   }
   if (typeof value === 'number' || typeof value === 'boolean' || value === null) return String(value);
@@ -99,7 +126,7 @@ export const formatPath = (path: readonly PropertyKey[]): string =>
   path
     .map((part, index) => {
       if (typeof part === 'number') return `[${part}]`;
-      const text = toPrintable(String(part), 80);
+      const text = toPrintable(hideLogins(String(part)), 80);
       if (!/^[\w-]+$/.test(text)) return `[${text}]`;
       return index === 0 ? text : `.${text}`;
     })

@@ -14,7 +14,7 @@ import { findDoubtfulOptions } from './known-options.ts';
 import { findWrongUnits } from './quantities.ts';
 import { findEmptyDeliveries } from './provided-rules.ts';
 import { findFixedControlPlanes, findUnusedEndpoints } from './endpoint-rules.ts';
-import { isSecretName, looksSecret } from './hidden.ts';
+import { holdsSecret } from './hidden.ts';
 import { isImageOfKind } from './images.ts';
 import { findIgnoredMetadata } from './metadata-warnings.ts';
 import { isServerName } from './names.ts';
@@ -184,17 +184,16 @@ const METADATA: readonly Path[] = [['metadata'], ['spec', 'machineTemplate', 'me
 const COMPONENTS: readonly Path[] = [['apiServer'], ['controllerManager'], ['scheduler'], ['etcd', 'local']];
 const LABELS_AND_ARGUMENTS: readonly Path[] = [
   ...METADATA.flatMap((metadata) => ['labels', 'annotations'].map((field) => [...metadata, field])),
-  ...COMPONENTS.map((component) => [...CLUSTER_CONFIGURATION, ...component, 'extraArgs']),
+  ...COMPONENTS.flatMap((component) => ['extraArgs', 'extraEnvs'].map((field) => [...CLUSTER_CONFIGURATION, ...component, field])),
 ];
 
 const INSECURE: Wrong = {
   reason: 'Insecure',
-  message: 'looks like a secret; labels, annotations and arguments are recorded in clear text',
+  message: 'looks like a secret; labels, annotations, variables and arguments are recorded in clear text',
   expected: 'put it into a file (files[].content), which is stored encrypted',
 };
 
 const findSecrets = (resource: Resource): readonly Warning[] =>
   [...LABELS_AND_ARGUMENTS.flatMap((path) => argumentsAt(resource.document, path)), ...listKubeletArguments(resource)]
-    // Paths, booleans and durations do not count as secrets, even if the argument's name suggests one, as in `token-auth-file: /etc/…`.
-    .filter(({ name, value }) => looksSecret(value) || (isSecretName(name) && !/^(|true|false|\d+[smh]?|\/.*)$/.test(value)))
+    .filter(({ name, value }) => holdsSecret(name, value))
     .map(({ path }) => ({ path, wrong: INSECURE }));

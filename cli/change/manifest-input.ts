@@ -62,6 +62,15 @@ export async function readManifests({ paths, recursive, what = 'the manifest' }:
 /** Expands comma-separated lists and globs such as `*.yaml` in a manifest path, as kubectl does. An existing path is used literally. */
 function expandPath(path: string): readonly string[] {
   if (path === '-' || isUrl(path) || existsSync(path)) return [path];
+  // These errors do not quote the text, because it may hold a Secret or a password.
+  if (/\n|^\s*\{\s*"/.test(path))
+    throw new UsageError({ what: '-f takes a path, not the text of a file', next: ['pipe the text into -f -'] });
+  if (/^\w+:\/\//.test(path)) {
+    throw new UsageError({
+      what: '-f has a URL that is not a valid one of http or https',
+      next: ['in a password, write / as %2F, # as %23 and ? as %3F'],
+    });
+  }
   if (path.includes(',')) return path.split(',').flatMap(expandPath);
   const matches = globSync(path);
   return matches.length > 0 ? matches.toSorted() : [path];

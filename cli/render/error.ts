@@ -1,3 +1,4 @@
+import { hideLogins } from '../../api/validation/hidden.ts';
 import { causesOf, CliError, messageOf } from '../../client/errors.ts';
 import type { Colors } from '../terminal.ts';
 import { asTyped } from './next.ts';
@@ -17,7 +18,7 @@ export function renderError(error: unknown, colors: Colors, { verbose = false }:
     next.forEach((step, index) => lines.push(labelled(index === 0 ? 'next:' : '', asTyped(step), colors)));
   }
   if (verbose) lines.push(...stacksOf(error).map((stack) => colors.dim(indent(stack, 4))));
-  return `${lines.join('\n')}\n`;
+  return `${hideLogins(lines.join('\n'))}\n`;
 }
 
 function stacksOf(error: unknown): readonly string[] {

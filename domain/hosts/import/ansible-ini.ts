@@ -1,4 +1,4 @@
-import { showValue } from '../../../api/validation/hidden.ts';
+import { HIDDEN, showValue } from '../../../api/validation/hidden.ts';
 import type { AnsibleStatement, AnsibleText, Variables } from './ansible-statement.ts';
 import type { ListProblem } from './listed-host.ts';
 
@@ -43,8 +43,12 @@ function readLine({ group, kind }: Section, content: string, line: number): Ansi
   if (kind === 'children') return { kind: 'child', group, child: first, line };
   const wrong = rest.find((word) => !/^[^=]+=/.test(word));
   if (wrong !== undefined) {
+    // The word may be a part of a password that lacks its quotes or its "=".
+    const mayBeSecret =
+      [first, ...rest.slice(0, rest.indexOf(wrong))].some((word) => /pass|secret|token|key/i.test(word)) ||
+      /(pass|secret|token)\w*\W/i.test(wrong);
     return {
-      message: `${showValue([], wrong)} follows a host, but is not a variable`,
+      message: `${mayBeSecret ? HIDDEN : showValue([], wrong)} follows a host, but is not a variable`,
       expected: 'write NAME=VALUE without spaces around "=", and one host per line',
     };
   }

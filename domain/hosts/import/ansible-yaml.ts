@@ -1,4 +1,5 @@
 import { isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument, type Document, type Scalar } from 'yaml';
+import { describeSyntaxError } from '../../../api/read/yaml-errors.ts';
 import { showValue } from '../../../api/validation/hidden.ts';
 import { findLookalikeInLine } from '../../../api/validation/lookalikes.ts';
 import type { AnsibleStatement, AnsibleText, Variables } from './ansible-statement.ts';
@@ -37,9 +38,9 @@ export function readAnsibleYaml(text: string): AnsibleText {
     return found === undefined ? [] : [{ line: index + 1, message: found.wrong.message, expected: found.wrong.expected }];
   });
   if (lookalikes.length > 0) return { statements: [], problems: lookalikes };
-  const problems: ListProblem[] = document.errors.slice(0, 1).map(({ pos, message }) => ({
+  const problems: ListProblem[] = document.errors.slice(0, 1).map(({ pos, code }) => ({
     line: lines.linePos(pos[0]).line,
-    message: `invalid YAML: ${message}`,
+    message: `invalid YAML: ${describeSyntaxError(code).message}`,
     expected: 'fix this line, or the one before it',
   }));
   if (problems.length > 0) return { statements: [], problems };

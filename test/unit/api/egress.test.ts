@@ -26,6 +26,11 @@ const revealed = { text, login: (value: SecretValue) => parseLogin(text(value)) 
 test.for<readonly [object, RegExp]>([
   [{ proxy: { url: 'proxy.example:3128' } }, /proxy\.url: .*not a valid address/],
   [{ proxy: { url: 'http://ada:hush@proxy.example' } }, /must not hold a login/],
+  [{ proxy: { url: 'ada:hush@proxy.example:3128' } }, /credentialsSecret/],
+  [{ proxy: { url: 'http://ada:hush/ #@proxy.example' } }, /credentialsSecret/],
+  [{ proxy: 'ada:hush@proxy.example' }, /must be a map/],
+  [{ registries: [{ host: 'hush@a.example' }] }, /credentialsSecret/],
+  [{ registries: [{ host: 'a.example', mirrors: ['https://m.example?key=hush'] }] }, /not a valid address/],
   [{ proxy: { url, noProxy: ['a.example,b.example'] } }, /noProxy\[0\]/],
   [{ caSecret: credentialsSecret }, /no certificate in its key ca\.crt/],
   [{ caSecret: { name: 'absent' } }, /no Secret of this name/],

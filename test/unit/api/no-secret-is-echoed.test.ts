@@ -1,7 +1,9 @@
 import { array, assert, constantFrom, nat, oneof, property, string, tuple } from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { hideSecrets } from '../../../api/compare/find-differences.ts';
 import { describeProblem, type ManifestProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
+import { hideLogins } from '../../../api/validation/hidden.ts';
 import { FULL, FULL_V1BETA2 } from './support/edit-manifest.ts';
 import { anyCharacter } from '../../any-character.ts';
 import { howMany } from '../../how-many.ts';
@@ -124,6 +126,31 @@ describe('secrets of a manifest in messages', () => {
     });
     expect(() => assert(isSilent, { numRuns: howMany(50, 5000) })).not.toThrow();
   });
+});
+
+test.for([
+  ['at postgres://ann:a/b@c@db:5432/x', 'at postgres://(hidden)@db:5432/x'],
+  ['"ann:canary@proxy:3128" is wrong', '"(hidden)@proxy:3128" is wrong'],
+  ['https://canary@a.example/b?private_token=canary&c=d', 'https://(hidden)@a.example/b?private_token=(hidden)&c=d'],
+  ["unknown option '--password=canary'", "unknown option '--password=(hidden)'"],
+  ['oidc:ann@example.com ssh://ann@gate:22 app:1@sha256:0a oci://a:5000/b@c'],
+])('an error shows %j without logins', ([text = '', shown = text]) => {
+  expect(hideLogins(text)).toBe(shown);
+});
+
+test('a plan shows no secret of an argument or a variable', () => {
+  const extraEnvs = [
+    { name: 'HTTPS_PROXY', value: 'http://ann:canary@proxy' },
+    { name: 'API_TOKEN', value: 'canary' },
+  ];
+  const shown = JSON.stringify(hideSecrets({ extraEnvs, extraArgs: { password: ['canary'], 'token-auth-file': '/etc/tokens' } }));
+  expect(shown).not.toContain('canary');
+  expect(shown).toContain('/etc/tokens');
+});
+
+test('a password of digits in a variable is not shown in the advice to quote it', () => {
+  const text = FULL_V1BETA2.replace('- name: audit-log-maxage\n            value: "7"', '- { name: password, value: 471147 }');
+  expect(problemsIn(text)).toMatchObject([{ value: '(hidden)', expected: 'write a string' }]);
 });
 
 describe('any text as a manifest', () => {

@@ -293,11 +293,7 @@ slipway_failure_domain=north
       'web1 ansible_host="{{ ip }}"\n',
       ['1: ansible_host is a template, which only Ansible can expand', '1: address "{{ ip }}" is neither an IP address nor a host name'],
     ],
-    [
-      'invalid YAML',
-      'all:\n  hosts:\n    web1: {\n',
-      ['4: invalid YAML: Flow map in block collection must be sufficiently indented and end with a }'],
-    ],
+    ['invalid YAML', 'all:\n  hosts:\n    web1: {\n', ['4: invalid YAML: the indentation is wrong']],
     ['an unknown key of a group', 'all:\n  host:\n    web1:\n', ['2: "host" is not a valid key of a group']],
     [
       'a no-break space in YAML',
@@ -366,4 +362,16 @@ describe("another tool's file", () => {
   test('an Ansible inventory whose only group has a mistyped key is not taken for one', () => {
     expect(problemsOf('web:\n  host:\n    a.example.com:\n')).toEqual(['2: "host" is not a valid key of a group']);
   });
+});
+
+test.for([
+  'web1 ansible_password=my canary',
+  'web1 ansible_become_pass:canary',
+  '[web]\nansible_password=canary',
+  '[web]\nansible_password: canary',
+  'web1 ansible_host=ann:canary@192.0.2.1',
+  'all:\n  vars:\n    ansible_password: |canary\n',
+])('the problems of the inventory %j do not show its password', (text) => {
+  expect(problemsOf(text)).not.toEqual([]);
+  expect(problemsOf(text).join()).not.toContain('canary');
 });
