@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { defined } from '../../api/defined.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import type { PoolProbes } from '../../api/probe.ts';
@@ -6,6 +8,7 @@ import type { ManifestText } from '../../api/read/yaml-documents.ts';
 import { InvalidManifestError } from '../../client/errors.ts';
 import type { PlacedProblem } from '../../client/hosts/host-dialog.ts';
 import { type HostWithKey, describeWanted, unlockHosts } from '../../client/hosts/host-with-key.ts';
+import { shellWord } from '../../client/shell-word.ts';
 import type { ListedHost, ListProblem } from '../../domain/hosts/import/listed-host.ts';
 import { parseHostList } from '../../domain/hosts/import/parse-host-list.ts';
 import { explainProblems, tellWarnings } from '../change/manifest-input.ts';
@@ -66,6 +69,12 @@ async function readList({ text, source }: ManifestText, defaults: HostDefaults):
   const list = parseHostList(text);
   if ('problems' in list) throw explainList(source, list.problems);
   if (list.unused !== undefined && list.unused.length > 0) writeStory(`ignored in ${source}: ${list.unused.join(', ')}`);
+  const beside = ['group_vars', 'host_vars'].map((name) => join(dirname(source), name)).filter((path) => existsSync(path));
+  if (beside.length > 0 && existsSync(source) && !/\.(csv|json)$/i.test(source)) {
+    writeStory(
+      `ignored: ${beside.join(', ')}; to use these variables, import the output of: ansible-inventory -i ${shellWord(source)} --list`,
+    );
+  }
   const hosts = list.hosts.map((host): ListedHost & { readonly line: number } => ({ ...defaults, ...host }));
   const paths = [...new Set(hosts.flatMap(({ keyFile, jumpKeyFile }) => [keyFile ?? [], jumpKeyFile ?? []].flat()))];
   const keys = new Map(await Promise.all(paths.map(async (path): Promise<[string, PrivateKey]> => [path, await readPrivateKey(path)])));

@@ -6,7 +6,7 @@ import type { AnsibleStatement, AnsibleText, Variables } from './ansible-stateme
 import { expandPattern } from './host-pattern.ts';
 import type { HostField, HostList, ListedHost, ListProblem, Written, WrittenHost } from './listed-host.ts';
 import { readHost } from './read-host.ts';
-import { readJumpArguments } from './ssh-arguments.ts';
+import { listUnusedOptions, readJumpArguments } from './ssh-arguments.ts';
 
 /** Maps Ansible variables to the host fields that they set. Later entries override earlier ones, as in Ansible's SSH plugin. */
 const fields: Readonly<Record<string, HostField>> = {
@@ -33,6 +33,7 @@ type Found = { readonly line: number; readonly groups: Set<string>; readonly own
 export function readAnsibleHosts({ statements, problems: before }: AnsibleText): HostList {
   const problems = [...before, ...findUnknownChildren(statements)];
   const groups = arrangeGroups(statements);
+  const unused = new Set<string>();
   const hosts = [...findHosts(statements, problems)].map(([name, { line, groups: direct, own }]) => {
     const above = groups.filter(({ name: group, members }) => group === everybody || [...direct].some((each) => members.has(each)));
     const variables: Variables = Object.assign({}, ...above.map((group) => group.variables), own);
@@ -60,9 +61,28 @@ export function readAnsibleHosts({ statements, problems: before }: AnsibleText):
       line,
     );
     problems.push(...findTemplates(variables), ...wrong);
+    for (const setting of listUnused(variables)) unused.add(setting);
     return { ...host, line };
   });
-  return problems.length > 0 ? { problems } : withoutJumpHosts(hosts);
+  return problems.length > 0 ? { problems } : withoutJumpHosts(hosts, [...unused]);
+}
+
+/** Names the variables about reaching a host, and kubespray's about its addresses, that Slipway does not use. */
+function listUnused(variables: Variables): readonly string[] {
+  return Object.entries(variables).flatMap(([name, { text }]) => {
+    if (sshArguments.includes(name)) return listUnusedOptions(text).map((option) => `${option} of ${name}`);
+    if (/^(access_)?ip6?$/.test(name)) return [`${name} (does not set the Node's address)`];
+    return /^(ansible|slipway)_\w+$/.test(name) && !(name in fields) && name !== 'ansible_connection' ? [name] : [];
+  });
+}
+
+/** Returns the hosts that kubespray reaches all others through: the one called "bastion", and those in the group of that name. */
+function findBastions(hosts: readonly ListedHost[]): readonly ListedHost[] {
+  const bastions = new Set([
+    ...hosts.filter(({ name }) => name === 'bastion'),
+    ...hosts.filter(({ labels = {} }) => 'group.bastion' in labels),
+  ]);
+  return bastions.size < hosts.length ? [...bastions] : [];
 }
 
 function findHosts(statements: readonly AnsibleStatement[], problems: ListProblem[]): ReadonlyMap<string, Found> {
@@ -104,12 +124,18 @@ const sshArguments = ['ansible_ssh_args', 'ansible_ssh_common_args', 'ansible_ss
  * Leaves out the hosts that are the jump host of others, so that they get no Machine. Their entries supply the jump host's address, user,
  * key file and host key, as far as the other hosts do not name them.
  */
-function withoutJumpHosts(hosts: readonly (ListedHost & { readonly line: number })[]): HostList {
+function withoutJumpHosts(listed: readonly (ListedHost & { readonly line: number })[], unused: readonly string[]): HostList {
+  const bastions = findBastions(listed);
+  const [bastion] = bastions;
+  const common = bastion && { jumpHost: { address: bastion.address, port: bastion.port ?? DEFAULT_HOST.port } };
+  const hosts = listed.map((host) => (bastions.includes(host) ? host : { ...common, ...host }));
   const entryOf = ({ jumpHost: jump }: ListedHost) =>
     typeof jump === 'object'
-      ? hosts.find(({ name, address, port = jump.port }) => name === jump.address || (address === jump.address && port === jump.port))
+      ? [...bastions, ...hosts].find(
+          ({ name, address, port = jump.port }) => name === jump.address || (address === jump.address && port === jump.port),
+        )
       : undefined;
-  const entries = new Set(hosts.flatMap((host) => entryOf(host) ?? []));
+  const entries = new Set([...bastions, ...hosts.flatMap((host) => entryOf(host) ?? [])]);
   const behind = hosts
     .filter((host) => !entries.has(host))
     .map((host) => {
@@ -119,7 +145,12 @@ function withoutJumpHosts(hosts: readonly (ListedHost & { readonly line: number 
       const jumpHost = { address: entry.address, port: port === DEFAULT_HOST.port ? (entry.port ?? port) : port, ...defined({ user }) };
       return { ...defined({ jumpKeyFile: entry.keyFile, jumpHostKey: entry.hostKey }), ...host, jumpHost };
     });
-  return { hosts: behind, unused: [...entries].map(({ name, address }) => `${name ?? address} (a jump host)`) };
+  const ofEntries = [...entries].flatMap((entry) => {
+    const name = entry.name ?? entry.address;
+    const isChained = typeof entry.jumpHost === 'object' && entryOf(entry) !== entry;
+    return [`${name} (a jump host)`, ...(isChained ? [`the jump host before ${name}`] : [])];
+  });
+  return { hosts: behind, unused: [...ofEntries, ...unused] };
 }
 
 function* findTemplates(variables: Variables): Iterable<ListProblem> {

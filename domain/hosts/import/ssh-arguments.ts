@@ -9,8 +9,10 @@ const withValue = 'BbcDEeFIiJLlmOoPpQRSWw';
 const longNames: Readonly<Record<string, string>> = { J: 'proxyjump', l: 'user', p: 'port', i: 'identityfile' };
 
 /** Parses ssh's command line. Options get their name in ssh_config, else their letter. As in ssh, the first value of an option wins. */
-function parseSsh(words: readonly string[]): { readonly options: ReadonlyMap<string, string>; readonly operands: readonly string[] } {
+function parseSsh(words: readonly string[]) {
   const options = new Map<string, string>();
+  /** Each option as the user wrote it, without its value. */
+  const spellings = new Map<string, string>();
   const operands: string[] = [];
   const left = [...words];
   for (let word = left.shift(); word !== undefined; word = left.shift()) {
@@ -19,13 +21,15 @@ function parseSsh(words: readonly string[]): { readonly options: ReadonlyMap<str
       continue;
     }
     const [, letter, attached] = new RegExp(`^-[^${withValue}]*([${withValue}])(.*)$`).exec(word) ?? [];
+    for (const flag of new RegExp(`^-([^${withValue}]*)`).exec(word)?.[1] ?? '') spellings.set(flag, `-${flag}`);
     if (letter === undefined) continue;
     const given = attached || (left.shift() ?? '');
     const [, name = longNames[letter] ?? letter, value = given] = (letter === 'o' && /^(\w+)[\s=]*(.*)$/.exec(given)) || [];
     const key = letter === 'o' ? name.toLowerCase() : name;
     if (!options.has(key)) options.set(key, value);
+    spellings.set(key, letter === 'o' ? `-o ${name}` : `-${letter}`);
   }
-  return { options, operands };
+  return { options, operands, spellings };
 }
 
 const findProxy = (options: ReadonlyMap<string, string>) => [...options].find(([name]) => name === 'proxyjump' || name === 'proxycommand');
@@ -60,4 +64,18 @@ export function readJumpArguments(written: readonly Written[]): WrittenHost | Li
     return { jumpHost: { text: jumpHost, line }, ...defined({ jumpKeyFile: keyFile === undefined ? undefined : { text: keyFile, line } }) };
   }
   return {};
+}
+
+/** Names the options in an inventory's arguments for ssh that Slipway does not use. Leaves out their values, which may be secret. */
+export function listUnusedOptions(text: string): readonly string[] {
+  const { options, operands, spellings } = parseSsh(splitWords(text));
+  const [proxy, command = ''] = findProxy(options) ?? [];
+  const ofProxy = parseSsh(splitWords(command.replace(/^exec /, '')).slice(1)).spellings;
+  return [
+    ...[...spellings].flatMap(([key, written]) => (key === proxy ? [] : [written])),
+    ...[...ofProxy].flatMap(([key, written]) =>
+      ['W', 'q', 'user', 'port', 'identityfile'].includes(key) ? [] : [`${written} in the ProxyCommand`],
+    ),
+    ...(operands.length > 0 ? ['text that is no option'] : []),
+  ];
 }

@@ -375,3 +375,24 @@ test.for([
   expect(problemsOf(text)).not.toEqual([]);
   expect(problemsOf(text).join()).not.toContain('canary');
 });
+
+describe("kubespray's inventory", () => {
+  test.for(['bastion', '[bastion]\nbastion', '[bastion]\ngate'])('%j is the jump host of the hosts that name none', (bastion) => {
+    const nodes = '[kube_node]\nnode1\nnode2 ansible_ssh_common_args="-J none"';
+    expect(hostsOf(`${bastion} ansible_host=192.0.2.1 ansible_port=2222 ansible_user=ann\n${nodes}`)).toMatchObject([
+      { name: 'node1', jumpHost: { address: '192.0.2.1', port: 2222, user: 'ann' } },
+      { name: 'node2', jumpHost: 'none' },
+    ]);
+  });
+
+  test('each ignored address and SSH setting is named once, without its value', () => {
+    const settings = `ip=192.0.2.9 etcd_member_name=a ansible_password=canary ansible_ssh_common_args='-AF own -o User=bob -J gate'`;
+    expect(parseHostList(`node[1:2] ansible_user=ann ${settings}`)).toMatchObject({
+      unused: [
+        "ip (does not set the Node's address)",
+        'ansible_password',
+        ...['-A', '-F', '-o User'].map((option) => `${option} of ansible_ssh_common_args`),
+      ],
+    });
+  });
+});
