@@ -31,3 +31,9 @@ export type Registry = {
 
 /** Stands for each registry that has no mirrors or authority of its own. */
 export const ANY_REGISTRY = '*';
+
+/** Returns the name by which containerd looks up a registry. Docker's config.json has other names for Docker Hub than images have. */
+export const registryName = (host: string): string => host.toLowerCase().replace(/^((index|registry-1)\.)?docker\.io(:443)?$/, 'docker.io');
+
+/** Returns whether a mirror's path is the whole path of the registry's API. containerd adds /v2 to any other. */
+export const hasApiPath = (mirror: string): boolean => /\/v2(\/|$)/.test(new URL(mirror).pathname);

@@ -1,4 +1,4 @@
-import type { ClusterEgress, Registry } from '../cluster-egress.ts';
+import { registryName, type ClusterEgress, type Registry } from '../cluster-egress.ts';
 import { defined } from '../defined.ts';
 import { findManifest } from '../read/find-manifest.ts';
 import { readSecretText } from '../read/provided-data.ts';
@@ -9,6 +9,18 @@ import { CA_KEY } from './helm-releases.ts';
 type Named = { readonly name: string } | undefined;
 
 const toUniform = (url: string): string => new URL(url).href.replace(/\/+$/, '');
+
+const byHost = (a: Registry, b: Registry): number => (a.host < b.host ? -1 : 1);
+
+/** Makes one entry of those for Docker Hub's names. Where they differ, that for docker.io wins, because it is sorted first. */
+const mergeRegistries = (registries: readonly Registry[]): readonly Registry[] =>
+  [...Map.groupBy(registries.toSorted(byHost), ({ host }) => registryName(host))]
+    .map(([host, same]) => ({
+      ...same.reduce((first, next) => ({ ...next, ...first })),
+      host,
+      mirrors: [...new Set(same.flatMap(({ mirrors }) => mirrors))],
+    }))
+    .toSorted(byHost);
 
 export const convertEgress = (resources: readonly Resource[]): ClusterEgress | undefined => {
   const spec = findResource(resources, 'ClusterEgress')?.manifest?.spec;
@@ -36,6 +48,6 @@ export const convertEgress = (resources: readonly Resource[]): ClusterEgress | u
       },
       caCertificates: authority(caSecret),
     }),
-    registries: registries.map(convertRegistry).toSorted((a, b) => (a.host < b.host ? -1 : 1)),
+    registries: mergeRegistries(registries.map(convertRegistry)),
   };
 };

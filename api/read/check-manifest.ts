@@ -1,5 +1,5 @@
 import { LIMITS } from '../limits.ts';
-import { checkEgressRules } from '../validation/egress-rules.ts';
+import { checkEgressRules, findIdleRegistries } from '../validation/egress-rules.ts';
 import { checkHelmRules } from '../validation/helm-rules.ts';
 import { checkLoginRules, findLoginSlips, findUnproxiedIssuer } from '../validation/login-rules.ts';
 import { problemAt } from './manifest-document.ts';
@@ -116,6 +116,7 @@ export const listWarnings = ({ documents, warnings }: ReadDocuments, { resources
       ...findLoadBalancerImages(resources),
       ...findKubeVipWarnings(resources),
       ...findUnproxiedIssuer(resources),
+      ...findIdleRegistries(resources),
       ...findLoginSlips(resources),
       ...warnOfWritten(documents),
       ...warnOfMade(documents),

@@ -1,4 +1,4 @@
-import { ANY_REGISTRY, type ClusterEgress, type Registry } from '../../api/cluster-egress.ts';
+import { ANY_REGISTRY, hasApiPath, registryName, type ClusterEgress, type Registry } from '../../api/cluster-egress.ts';
 import type { Login } from '../../api/helm-release.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { authoritiesPath, dropInOf, hostsFolder, mergedConfigPath, ownConfigPath, registriesPath } from './egress-scripts.ts';
@@ -80,12 +80,12 @@ function renderTls(registry: Registry | undefined): readonly string[] {
 /** Returns a registry's hosts.toml. One with only a login gets none, so that the owner's file or the mirrors for all registries apply. */
 function renderHosts(registry: Registry, all: readonly Registry[]): readonly EgressFile[] {
   const mirrors = registry.mirrors.flatMap((mirror) => {
-    const { host, pathname } = new URL(mirror);
+    const { host } = new URL(mirror);
     return [
       `[host.${toToml(mirror)}]`,
       'capabilities = ["pull", "resolve"]',
-      ...(/\/v2(\/|$)/.test(pathname) ? ['override_path = true'] : []),
-      ...renderTls(all.find((other) => other.host === host)),
+      ...(hasApiPath(mirror) ? ['override_path = true'] : []),
+      ...renderTls(all.find((other) => other.host === host || other.host === registryName(host))),
     ];
   });
   const tls = renderTls(registry);

@@ -95,3 +95,30 @@ skip_verify = true
 capabilities = ["pull", "resolve"]
 `);
 });
+
+test("Docker Hub's names count as docker.io, also in several entries", () => {
+  const mirrors = ['https://m.example'];
+  const plain = clusterWith({ registries: [{ host: 'docker.io', mirrors, credentialsSecret }] });
+  expect(clusterWith({ registries: [{ host: 'index.docker.io', mirrors, credentialsSecret }] })).toEqual(plain);
+  expect(
+    clusterWith({
+      registries: [
+        { host: 'registry-1.docker.io', credentialsSecret },
+        { host: 'docker.io', mirrors },
+      ],
+    }),
+  ).toEqual(plain);
+});
+
+test.for<readonly [object, RegExp]>([
+  [{ host: '*', mirrors: ['https://m.example/hub/'] }, /"https:..m.example.v2.hub"/],
+  [{ host: '*', mirrors: ['https://m.example/v2/hub', 'https://m.example/hub/v2', 'https://m.example/'] }, /^$/],
+  [{ host: '*', mirrors: ['https://m.example:5000'] }, /write "m.example:5000"/],
+  [{ host: 'quay.io', mirrors: ['https://other.example'], insecureSkipVerify: true }, /not to its mirror/],
+  [{ host: 'hub.docker.com', credentialsSecret }, /write "docker.io"/],
+  [{ host: 'dockerhub', credentialsSecret }, /a dot or a port/],
+])('the registry %j gets the warnings %s', ([entry, expected]) => {
+  expect(parseGoodFields(manifestWith({ registries: [entry, { host: 'm.example', credentialsSecret }] })).warnings.join()).toMatch(
+    expected,
+  );
+});
