@@ -112,26 +112,50 @@ export const isSpare = (document: ManifestDocument): boolean => {
   return isForWorkloads(apiVersion) || findReplacement({ kind, group }) !== undefined;
 };
 
-/** Where a Cluster and a ClusterClass name the kind of their infrastructure, in all versions. */
-const INFRASTRUCTURE: readonly Path[] = [['infrastructureRef'], ['infrastructure', 'ref'], ['infrastructure', 'templateRef']].map(
-  (reference) => ['spec', ...reference, 'kind'],
-);
-
-const isOfOtherProvider = (kind: string): boolean => /^\w{1,50}Cluster$/.test(kind) && findNearest(kind, KIND_NAMES, 1) === undefined;
-
-/** Returns the only problem of a manifest whose clusters are all for other providers. Its other problems would follow from this one. */
-export const findOtherProvider = (documents: readonly ManifestDocument[]): ManifestProblem | undefined => {
-  const named = documents
+/** Returns the kinds that Clusters and ClusterClasses name for one of their parts, in all versions, without "Template". */
+const listNamedKinds = (documents: readonly ManifestDocument[], part: 'infrastructure' | 'controlPlane') => {
+  const paths = [[`${part}Ref`], [part, 'ref'], [part, 'templateRef']].map((reference): Path => ['spec', ...reference, 'kind']);
+  return documents
     .filter((document) => /^Cluster(Class)?$/.test(textAt(document, ['kind']) ?? ''))
-    .flatMap((document) => INFRASTRUCTURE.map((path) => ({ document, path, kind: textAt(document, path)?.replace(/Template$/, '') ?? '' })))
+    .flatMap((document) => paths.map((path) => ({ document, path, kind: textAt(document, path)?.replace(/Template$/, '') ?? '' })))
     .filter(({ kind }) => kind !== '');
+};
+
+const isForeign = (kind: string): boolean => findNearest(kind, KIND_NAMES, 1) === undefined;
+const isOfOtherProvider = (kind: string): boolean => /^\w{1,50}Cluster$/.test(kind) && isForeign(kind);
+
+const findOtherControlPlane = (documents: readonly ManifestDocument[]): ManifestProblem | undefined => {
+  const named = listNamedKinds(documents, 'controlPlane');
+  const [first] = named;
+  const hasOwn = documents.some((document) => textAt(document, ['kind'])?.startsWith('KubeadmControlPlane'));
+  if (first === undefined || hasOwn || !named.every(({ kind }) => isForeign(kind))) return undefined;
+  return problemAt(first.document, first.path, {
+    reason: 'Unsupported value',
+    message: "this control plane is not kubeadm's, and Slipway makes clusters only with kubeadm",
+    expected: `write a new manifest with a KubeadmControlPlane: ${GENERATE}`,
+  });
+};
+
+/**
+ * Returns the only problem of a manifest whose clusters are all for other providers. Its other problems would follow from this one. The
+ * control plane comes first, because other machines do not help a manifest that is not for kubeadm.
+ */
+export const findOtherProvider = (documents: readonly ManifestDocument[]): ManifestProblem | undefined =>
+  findOtherControlPlane(documents) ?? findOtherInfrastructure(documents);
+
+const findOtherInfrastructure = (documents: readonly ManifestDocument[]): ManifestProblem | undefined => {
+  const named = listNamedKinds(documents, 'infrastructure');
   const [first] = named;
   const hasOwn = documents.some(({ value }) => INFRASTRUCTURE_CLUSTERS.some((kind) => kind === value['kind']));
   if (first === undefined || hasOwn || !named.every(({ kind }) => isOfOtherProvider(kind))) return undefined;
+  const bootstrap = documents
+    .filter((document) => textAt(document, ['apiVersion'])?.startsWith(`${GROUPS.bootstrap}/`))
+    .map((document) => textAt(document, ['kind']) ?? '')
+    .find((kind) => !kind.startsWith('KubeadmConfig'));
+  const ofWorkers = bootstrap === undefined ? '' : `, and each ${bootstrap} by a KubeadmConfigTemplate`;
   return problemAt(first.document, first.path, {
     reason: 'Unsupported value',
     message: `this manifest is for the provider ${first.kind.replace(/Cluster$/, '')}, whose kinds Slipway does not read`,
-    expected:
-      'let a provisioner make its machines (docs/provisioners.md): keep the other documents, and replace its cluster by an SSHCluster and its machine templates by SSHMachineTemplates',
+    expected: `let a provisioner make its machines (docs/provisioners.md): keep the other documents, and replace its cluster by an SSHCluster and its machine templates by SSHMachineTemplates${ofWorkers}`,
   });
 };

@@ -120,3 +120,13 @@ describe('refuses an unsupported apiVersion', () => {
     expect(problems.map(({ path }) => path)).toEqual(Array.from({ length: 8 }, () => 'apiVersion'));
   });
 });
+
+test.for([
+  ['Cluster', '{controlPlaneRef: {kind: TalosControlPlane}, infrastructureRef: {kind: ProxmoxCluster}}'],
+  ['Cluster', '{controlPlaneRef: {kind: RKE2ControlPlane}, infrastructureRef: {kind: DockerCluster}}'],
+  ['Cluster', '{controlPlaneRef: {kind: VCluster}, infrastructureRef: {kind: VCluster}}'],
+  ['ClusterClass', '{controlPlane: {ref: {kind: K0smotronControlPlaneTemplate}}, infrastructure: {ref: {kind: AWSClusterTemplate}}}'],
+])("the only error of a %s with %s is that its control plane is not kubeadm's", ([kind, spec]) => {
+  const text = `apiVersion: cluster.x-k8s.io/v1beta1\nkind: ${kind}\nmetadata: {name: lab}\nspec: ${spec}`;
+  expect(problemsIn(text)).toMatchObject([{ message: expect.stringContaining("is not kubeadm's") }]);
+});
