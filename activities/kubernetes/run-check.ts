@@ -41,6 +41,7 @@ export async function runCheck(request: {
     return { name, problems: [`${query.kind} of ${query.apiVersion} cannot be checked: ${explain(error, query)}`] };
   }
   if (count === 0 && query.name !== undefined) return { name, problems: [`${nameOf(query.kind, query)} does not exist`] };
+  if (count === 0) return { name, problems: [], selectsNothing: true };
   return { name, problems: failing.length > shown ? [...failing.slice(0, shown), `and ${failing.length - shown} more`] : failing };
 }
 

@@ -33,7 +33,7 @@ export type ObservedComponent = {
 };
 
 /** Result of a ClusterCheck. It passes if `problems` is empty. A problem names objects, but never contains their values. */
-export type CheckResult = { readonly name: string; readonly problems: readonly string[] };
+export type CheckResult = { readonly name: string; readonly problems: readonly string[]; readonly selectsNothing?: true };
 
 /**
  * What the planner reads from the running cluster to select Machines or to change etcd's membership: Nodes, infrastructure, etcd members

@@ -85,7 +85,23 @@ function describeChecks({ desired }: ClusterState, facts: PlanFacts): readonly s
   const failing = failingChecks(desired, facts);
   return (desired.checks ?? []).map(({ name, timeoutMs }) => {
     const problems = failing.find((check) => check.name === name)?.problems;
-    const now = problems === undefined ? 'it passes now' : `it does not pass now: ${problems.join('; ')}`;
+    const passing = selectsNothing(name, facts) ? 'it passes now, but selects no object' : 'it passes now';
+    const now = problems === undefined ? passing : `it does not pass now: ${problems.join('; ')}`;
     return `each Machine waits up to ${writeSeconds(timeoutMs / 1000)} for ClusterCheck ${name}; ${now}`;
   });
+}
+
+function selectsNothing(name: string, { checks = [] }: PlanFacts): boolean {
+  return checks.some((result) => result.name === name && result.selectsNothing === true);
+}
+
+/** Warns of the ClusterChecks that pass only because they select no object, so that a typing error does not look like a guard. */
+export function warnOfIdleChecks({ desired }: ClusterState, facts: PlanFacts): Pick<ClusterPlan, 'warnings'> {
+  const warnings = (desired.checks ?? [])
+    .filter(({ name }) => selectsNothing(name, facts))
+    .map(({ name, objects: { kind, namespace } }) => {
+      const place = namespace === undefined ? '' : ` in the namespace ${namespace}`;
+      return `ClusterCheck ${name} selects no ${kind}${place} now, so it guards nothing; check its spec.objects`;
+    });
+  return withoutEmpty({ warnings });
 }

@@ -11,7 +11,7 @@ import { findDrift, type Drift } from '../../domain/plan/find-drift.ts';
 import { nothingObserved, type PlanFacts } from '../../domain/plan/plan-facts.ts';
 import { orderOf } from '../../domain/plan/agreed-plan.ts';
 import { plannedDrains } from '../../domain/plan/planned-drains.ts';
-import { projectHolds } from '../../domain/plan/project-holds.ts';
+import { projectHolds, warnOfIdleChecks } from '../../domain/plan/project-holds.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { versionsOnTheWay } from '../../domain/plan/project-step.ts';
 import { warnOfLimits } from '../../domain/remediation/warn-of-limits.ts';
@@ -45,6 +45,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
   const isNew = state === undefined && input.command === 'apply';
   const unsupported = isNew ? supportWarning(input.request.desired.controlPlane.version, { now: Date.now() }) : undefined;
   const warnings = [
+    ...(plan.warnings ?? []),
     ...rules.warnings,
     ...(state !== undefined && decision.action === 'accept' ? warnOfContinuedCancels(state, decision.state) : []),
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
@@ -143,7 +144,7 @@ async function projectChange({
 
 function project({ state, answer: { operationId } }: Pick<Accepted, 'state' | 'answer'>, facts: PlanFacts) {
   const projected = projectSteps(state, operationId, facts);
-  return { ...projected, ...projectHolds(state, operationId, projected, facts) };
+  return { ...projected, ...projectHolds(state, operationId, projected, facts), ...warnOfIdleChecks(state, facts) };
 }
 
 /** Returns what holds the running operation that a repeated command refers to, so that the user can still agree to lose its data. */
