@@ -1,4 +1,4 @@
-import { GROUPS, INFRASTRUCTURE_CLUSTERS, KIND_NAMES } from '../kinds.ts';
+import { GROUPS, INFRASTRUCTURE_CLUSTERS, isKind, KIND_NAMES } from '../kinds.ts';
 import { KUBELET_DROP_IN } from '../kubelet-settings.ts';
 import { findNearest } from '../validation/suggestions.ts';
 import { problemAt, textAt, type ManifestDocument, type Path } from './manifest-document.ts';
@@ -121,14 +121,14 @@ const listNamedKinds = (documents: readonly ManifestDocument[], part: 'infrastru
     .filter(({ kind }) => kind !== '');
 };
 
-const isForeign = (kind: string): boolean => findNearest(kind, KIND_NAMES, 1) === undefined;
-const isOfOtherProvider = (kind: string): boolean => /^\w{1,50}Cluster$/.test(kind) && isForeign(kind);
+const isOtherControlPlane = (kind: string): boolean => !isKind(kind) && findNearest(kind, ['KubeadmControlPlane'], 1) === undefined;
+const isOfOtherProvider = (kind: string): boolean => /^\w{1,50}Cluster$/.test(kind) && findNearest(kind, KIND_NAMES, 1) === undefined;
 
 const findOtherControlPlane = (documents: readonly ManifestDocument[]): ManifestProblem | undefined => {
   const named = listNamedKinds(documents, 'controlPlane');
   const [first] = named;
   const hasOwn = documents.some((document) => textAt(document, ['kind'])?.startsWith('KubeadmControlPlane'));
-  if (first === undefined || hasOwn || !named.every(({ kind }) => isForeign(kind))) return undefined;
+  if (first === undefined || hasOwn || !named.every(({ kind }) => isOtherControlPlane(kind))) return undefined;
   return problemAt(first.document, first.path, {
     reason: 'Unsupported value',
     message: "this control plane is not kubeadm's, and Slipway makes clusters only with kubeadm",

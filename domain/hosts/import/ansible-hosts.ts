@@ -127,7 +127,9 @@ const sshArguments = ['ansible_ssh_args', 'ansible_ssh_common_args', 'ansible_ss
 function withoutJumpHosts(listed: readonly (ListedHost & { readonly line: number })[], unused: readonly string[]): HostList {
   const bastions = findBastions(listed);
   const [bastion] = bastions;
-  const common = bastion && { jumpHost: { address: bastion.address, port: bastion.port ?? DEFAULT_HOST.port } };
+  const common: Pick<ListedHost, 'jumpHost'> | undefined = bastion && {
+    jumpHost: { address: bastion.address, port: bastion.port ?? DEFAULT_HOST.port },
+  };
   const hosts = listed.map((host) => (bastions.includes(host) ? host : { ...common, ...host }));
   const entryOf = ({ jumpHost: jump }: ListedHost) =>
     typeof jump === 'object'

@@ -100,7 +100,7 @@ test.for<readonly [object, RegExp]>([
   [{ issuerURL: 'https://login.microsoftonline.com/common/v2.0' }, /TENANT-ID/],
   [google, /^$/],
   [{ issuerURL: google.issuerURL }, /add clientSecret.*add requiredClaims/],
-  [{ ...google, issuerURL: `${google.issuerURL}/`, extraScopes: ['groups'] }, /not the issuer.*the scope groups/],
+  [{ ...google, issuerURL: `${google.issuerURL}/`, extraScopes: ['groups'] }, /the scope groups.*not the issuer/],
 ])('a ClusterLogin with %j gets the warnings %s', ([spec, expected]) => {
   expect(parseGoodFields(manifestWith(spec)).warnings.join()).toMatch(expected);
 });

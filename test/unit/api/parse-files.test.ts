@@ -136,7 +136,7 @@ describe('clusters in folders of their own', () => {
       base: addon('for-none', everywhere),
     });
     expect(clusters.map(({ resourceSets }) => JSON.stringify(resourceSets).match(/for-\w+/g))).toEqual([['for-a'], ['for-b']]);
-    expect(warnings.map(({ source, reason }) => `${source}: ${reason}`)).toEqual(['base: Not used', 'base: Not used']);
+    expect(warnings.map(({ source, reason }) => `${source}: ${reason}`)).toEqual(['base: Not used']);
   });
 
   const login = writeDocuments([

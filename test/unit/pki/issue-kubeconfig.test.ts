@@ -105,7 +105,7 @@ describe('issuing a kubeconfig', () => {
   });
 });
 
-test("only the sealed kubeconfig of a login has the client's secret, because read-only users get the other", async () => {
+it("only the sealed kubeconfig of a login has the client's secret, because read-only users get the other", async () => {
   const oidc = { ...OIDC_DEFAULTS, issuerURL: 'https://login.example.com', clientID: 'a', clientSecret: { ref: 'one' } };
   const sealed = await activities.sealOidcKubeconfig({ cluster, oidc, recipient: keys.publicKey });
   expect(Buffer.from(unseal(keys.privateKey, sealed, 'kubeconfig')).toString()).toContain('--oidc-client-secret=text-of-one');

@@ -84,7 +84,12 @@ describe("the adoption of a kubeadm cluster's settings", () => {
           certificateValidityPeriod: '2160h0m0s',
           featureGates: { ControlPlaneKubeletLocalMode: true },
         },
-        kubelet: { ...sampleCluster.kubelet, maxPods: 250, evictionHard: { 'memory.available': '200Mi', 'nodefs.available': '5%' } },
+        kubelet: {
+          ...sampleCluster.kubelet,
+          clusterDNS: ['169.254.25.10'],
+          maxPods: 250,
+          evictionHard: { 'memory.available': '200Mi', 'nodefs.available': '5%' },
+        },
       }),
       hosts: sampleFacts.hosts.map((host) => ({ ...host, seen: { ...host.seen, kubeletFlags: { v: '4', 'node-ip': '10.0.0.1' } } })),
     });
@@ -97,7 +102,12 @@ describe("the adoption of a kubeadm cluster's settings", () => {
       },
       init: { skipPhases: ['addon/kube-proxy'] },
       joinNodeRegistration: {
-        kubeletExtraArgs: { 'max-pods': '250', 'eviction-hard': 'memory.available<200Mi,nodefs.available<5%', v: '4' },
+        kubeletExtraArgs: {
+          'cluster-dns': '169.254.25.10',
+          'max-pods': '250',
+          'eviction-hard': 'memory.available<200Mi,nodefs.available<5%',
+          v: '4',
+        },
       },
     });
     expect(differences).toEqual([expect.stringContaining('kube-apiserver --audit-log-path on rack-1, rack-2, rack-3')]);
