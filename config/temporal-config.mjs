@@ -14,6 +14,8 @@ const largestFile = 64 * 1024;
  */
 export function loadTemporalConfig() {
   const config = loadProfile();
+  if (config.connectionOptions.address?.includes('@'))
+    throw new Error('the address must not hold a login: write HOST:PORT, and set TEMPORAL_API_KEY');
   const apiKey = readVariableFile('SLIPWAY_TEMPORAL_TOKEN_FILE');
   if (apiKey === undefined) return config;
   if (!/^[!-~]+$/.test(apiKey)) throw new Error('SLIPWAY_TEMPORAL_TOKEN_FILE must hold one token and nothing else');
@@ -51,6 +53,10 @@ function loadProfile() {
   try {
     return loadClientConnectConfig();
   } catch (error) {
+    if (error instanceof Error && 'codeblock' in error && 'line' in error) {
+      // oxlint-disable-next-line preserve-caught-error -- the parser's error quotes lines of the file, which may hold an API key
+      throw new Error(`${error.message.split('\n')[0]} (line ${String(error.line)})`);
+    }
     if (!(error instanceof TypeError && error.message.endsWith(`(reading '${profile ?? 'default'}')`))) throw error;
     if (profile) throw new Error(`Profile '${profile}' not found in config data`, { cause: error });
     return loadClientConnectConfig({ disableFile: true });

@@ -12,6 +12,13 @@ const LARGEST_KEY_FILE = 1024 * 1024;
  * @throws UsageError
  */
 export async function readKeyFile(path: string): Promise<string> {
+  if (/^\s*\{\s*"/.test(path)) {
+    throw new UsageError({
+      what: 'the key file is a key, not a path',
+      unchanged: 'nothing was sent',
+      next: ['write the key into a file, and name that file'],
+    });
+  }
   try {
     const bytes = await readUpTo(createReadStream(path), LARGEST_KEY_FILE);
     if (bytes !== undefined) return new TextDecoder().decode(bytes);

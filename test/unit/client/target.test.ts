@@ -86,3 +86,11 @@ describe('the Temporal server that commands use', () => {
     expect(resolveTarget(env())).toMatchObject({ address: 'temporal.example:7233', origin: 'environment' });
   });
 });
+
+test.for([
+  ['api_key = canary', /invalid value \(line 2\)$/],
+  ['address = "ann:canary@temporal.example:7233"', /must not hold a login[^@]*$/],
+] as const)("the error for %j in Temporal's configuration does not quote it", ([line, expected]) => {
+  configure(`[profile.default]\n${line}\n`);
+  expect(() => resolveTarget(env())).toThrow(expected);
+});
