@@ -1,11 +1,13 @@
 /** Tells a document that the user has removed from one that only failed to arrive. */
 import type { DesiredCluster } from '../desired-cluster.ts';
-import { KIND_NAMES, type Kind } from '../kinds.ts';
+import { GROUPS, isKind, KIND_NAMES, type Kind } from '../kinds.ts';
 import { selects, type LabelSelector } from '../label-selector.ts';
 import { labelsOfCluster } from '../machine-labels.ts';
-import type { ManifestText } from './yaml-documents.ts';
+import { textAt } from './manifest-document.ts';
+import { isMadeByController } from './saved-objects.ts';
+import type { ManifestText, ReadDocuments } from './yaml-documents.ts';
 
-/** Input that has no effect, although the user may expect one: a skipped or empty file, or an add-on that selects no Cluster. */
+/** Input that has no effect, although the user may expect one, such as a skipped file or an add-on that selects no Cluster. */
 export type MissingInput = {
   readonly source: string;
   /** Completes a sentence that begins with `source`, for example "is empty". */
@@ -50,6 +52,36 @@ export const findEmptyFiles = (
     .filter(({ source, text }) => !filled.has(source) && !/^[ \t]*#[ \t#]*kind:/m.test(text))
     .map(({ source }) => ({ source, why: 'is empty', remedy: 'check the command that writes it' }));
 };
+
+/** Returns the files in which a document overwrites the one before it, as after `cat *.yaml`. */
+export const findJoinedFiles = (files: readonly ManifestText[], { warnings }: ReadDocuments): readonly MissingInput[] =>
+  files.flatMap(({ source, text }) => {
+    const repeated = warnings.filter((warning) => warning.source === source && warning.reason === 'Duplicate value');
+    const lines = repeated.length === 0 ? [] : text.split('\n');
+    const second = repeated.find(({ line }) => lines[line - 1]?.startsWith('kind:'));
+    if (second === undefined) return [];
+    return [
+      {
+        source,
+        why: `has a second kind in one document, in line ${second.line}`,
+        remedy: 'write --- between documents',
+        ...skimText(text),
+      },
+    ];
+  });
+
+/** Returns the add-ons of an unknown kind. They get only a warning, because other controllers have kinds in the same API group. */
+export const findMistypedAddons = ({ documents }: ReadDocuments): readonly MissingInput[] =>
+  documents
+    .filter((document) => textAt(document, ['apiVersion'])?.startsWith(`${GROUPS.addons}/`))
+    .filter((document) => !isKind(textAt(document, ['kind']) ?? '') && !isMadeByController(document))
+    .map((document) => ({
+      source: document.source ?? '',
+      why: 'has this name with a kind that Slipway does not read',
+      remedy: 'correct the kind',
+      kinds: ['HelmChartProxy', 'ClusterResourceSet'],
+      names: [textAt(document, ['metadata', 'name']) ?? ''],
+    }));
 
 const each = (kind: Kind, objects: readonly { readonly name: string }[] = []): readonly Named[] =>
   objects.map(({ name }) => ({ kind, name }));

@@ -10,7 +10,7 @@ import { notUsed } from '../validation/warning.ts';
 import { listProblems } from './check-manifest.ts';
 import { problemAt, type ManifestDocument } from './manifest-document.ts';
 import type { ManifestProblem } from './manifest-problem.ts';
-import { findEmptyFiles, type MissingInput } from './missing-input.ts';
+import { findEmptyFiles, findJoinedFiles, findMistypedAddons, type MissingInput } from './missing-input.ts';
 import { parseDocuments, type ParsedManifest } from './parse-manifest.ts';
 import { ofKind, readResources, type Resource } from './read-resources.ts';
 import { splitClusters, labelsOf, nameOf, selectorOf } from './split-clusters.ts';
@@ -42,7 +42,7 @@ export const parseFiles = async (
 ): Promise<ParsedFiles> => {
   const read = readFiles(files);
   const empty = findEmptyFiles(files, read.documents);
-  const missing = [...skipped, ...empty];
+  const missing = [...skipped, ...empty, ...findJoinedFiles(files, read), ...findMistypedAddons(read)];
   const parsed = await parseClusters(read, { source: files[0]?.source, render, missing });
   if (!parsed.ok) return parsed;
   const ofEmpty = empty.map(({ source, why, remedy }) =>

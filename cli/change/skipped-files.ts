@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
-import { readdir, realpath, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
 import { decodeManifest } from '../../api/read/decode-manifest.ts';
 import { skimText, type MissingInput } from '../../api/read/missing-input.ts';
 import { findEncryption } from '../../api/validation/foreign-text.ts';
@@ -26,6 +26,7 @@ const otherEnding: Reason = {
 };
 const unreadable: Reason = { why: 'cannot be read', remedy: 'repair its link or its permissions' };
 const tooMany: Reason = { why: 'has too many other files to look for manifests in', remedy: 'keep the manifests in a folder of their own' };
+const notCheckedOut: Reason = { why: 'is an empty submodule of Git', remedy: 'run: git submodule update --init --recursive' };
 const behindLink = (path: string): Reason => ({ why: 'is behind a link, and was not read', remedy: `add -R -f ${shellWord(path)}` });
 
 const resolveLinks = (path: string): Promise<string> => realpath(path).catch(() => path);
@@ -47,6 +48,7 @@ export async function findSkippedFiles(
   // The loop also visits the folders that it adds.
   for (const { path, reason } of folders) {
     const entries = await readdir(path, { withFileTypes: true }).catch(() => void skipped.push({ source: path, ...unreadable }));
+    if (entries?.length === 0 && (await isSubmodule(resolve(path)))) skipped.push({ source: path, ...notCheckedOut });
     for (const entry of (entries ?? []).filter(({ name }) => !setAside.test(name))) {
       const source = join(path, entry.name);
       const real = await resolveLinks(source);
@@ -74,4 +76,11 @@ async function skimFile(path: string): Promise<ReturnType<typeof skimText>> {
   // Scripts and notes may quote a manifest, but do not begin like one.
   const firstLine = /^(?!#|---)\S.*/m.exec(text)?.[0] ?? '';
   return isNamedSo || /^(apiVersion:|kind:|\{)/.test(firstLine) ? skimText(text) : undefined;
+}
+
+/** Returns whether the .gitmodules of `above`, or of a folder above that, names this absolute path. */
+async function isSubmodule(path: string, above = dirname(path)): Promise<boolean> {
+  const modules = await readFile(join(above, '.gitmodules'), 'utf8').catch(() => '');
+  if ([...modules.matchAll(/^\s*path\s*=\s*(.*\S)/gm)].some(([, named = '']) => resolve(above, named) === path)) return true;
+  return above !== dirname(above) && isSubmodule(path, dirname(above));
 }

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
@@ -56,6 +56,17 @@ test('applying the example starts the simulator and creates 3 + 3 Machines witho
   expect(await machines()).toHaveLength(6);
   expect(await installation.succeed(['status'])).toMatch(/simulator +yes +runs/);
   expect(await installationObjects(await installation.storeId())).toEqual(noObjects);
+});
+
+test('an apply of a folder does not remove the workers whose file is in a subfolder', async () => {
+  const folder = join(installed().home.root, 'folder');
+  await mkdir(join(folder, 'pools'), { recursive: true });
+  for (const [index, text] of (await readFile(example, 'utf8')).split('---\n').entries()) {
+    await writeFile(join(folder, /^kind: MachineDeployment$/m.test(text) ? 'pools' : '', `${index}.yaml`), text);
+  }
+  const { code, stderr } = await installed().run(['apply', '-f', folder, '--yes']);
+  expect(stderr).toMatch(/would lose MachineDeployment\/in-memory-md-0.*nothing was changed.*add -R/s);
+  expect(code).toBe(10);
 });
 
 test('the get and describe commands show a simulated cluster, its Machines and its operations', async () => {

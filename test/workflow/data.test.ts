@@ -144,4 +144,9 @@ test('a check that does not pass in time blocks a scale-down, which then removes
   await send('checked', 'resume', { how: 'retry' });
   const [first, second] = (await untilEnded('checked', operationId)).steps.filter(({ kind }) => kind === 'RemoveMachine');
   expect(second?.startedAt).toBeGreaterThanOrEqual(first?.endedAt ?? Number.NaN);
+
+  const misspelt = checks.map((check) => ({ ...check, objects: { ...objects, selector: { matchLabels: { no: 'disk' } } } }));
+  const request = { desired: { ...simulatedDesired('checked', 1, 0), checks: misspelt } };
+  const { warnings } = await ask('planCluster', { cluster: 'checked', command: 'apply', request });
+  expect(warnings).toContainEqual(expect.stringContaining('ClusterCheck disks selects no Disk'));
 });

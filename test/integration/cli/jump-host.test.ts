@@ -330,3 +330,22 @@ test("a provisioner's pool is unchanged if the key of its jump host is decrypted
     expect(await answering(passphrase, 'host', 'import', '-f', file)).toMatchObject({ asked: 1, stderr: expect.stringContaining(outcome) });
   }
 });
+
+test("host import reaches the hosts of kubespray's inventory through its bastion, and names what it ignores", async () => {
+  const host = await lendHost();
+  const inventory = [
+    '[kube_node]',
+    `node1 ansible_host=${inner} ansible_port=${host.port} ansible_user=admin ip=127.0.0.13 access_ip=127.0.0.13`,
+    '[bastion]',
+    `bastion ansible_host=127.0.0.1 ansible_port=${gate.target.port} ansible_user=hop`,
+  ];
+  const keys = [
+    '--key-file',
+    await write('key', host.clientKey.privateKey),
+    '--jump-key-file',
+    await write('jump-key', gate.clientKey.privateKey),
+  ];
+  const ended = await slipway('host', 'import', '-f', await write('hosts.ini', inventory.join('\n')), ...keys, '--trust-on-first-use');
+  expect(ended).toMatchObject({ code: 0, stderr: expect.stringMatching(/ignored in .*: bastion \(a jump host\), ip .*, access_ip /) });
+  expect((await slipway('host', 'describe', 'node1')).stdout).toContain(nameOf(gate));
+});

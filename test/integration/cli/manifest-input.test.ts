@@ -144,12 +144,14 @@ test('plan and apply name the manifests that they skip in a folder, and no other
     'cluster.yaml': documents.join('---\n'),
     'cluster.yaml.gpg': encrypted,
     'login.yaml.gpg': encrypted,
+    '../.gitmodules': '[submodule "a"]\n\tpath = skips/submodule\n',
     'logo.png': encrypted,
     'apply.sh': `cat <<END\n${schedule}END\n`,
     'more/values.yaml': 'replicas: 1\n',
   };
   for (const [name, content] of Object.entries(files)) await write(`skips/${name}`, content);
   const root = join(folder, 'skips');
+  for (const name of ['submodule', 'emptied']) await mkdir(join(root, name));
   for (const [name, target] of Object.entries({ linked: '../outside', loop: '.', broken: 'nowhere' }))
     await symlink(target, join(root, name));
   const stderr = capture(process.stderr);
@@ -161,6 +163,7 @@ test('plan and apply name the manifests that they skip in a folder, and no other
     'linked/d.yaml',
     'login.yaml.gpg',
     'more/deep/c.yaml',
+    'submodule',
   ]);
   expect(stderr.text()).toContain('c.yaml is in a subfolder, and was not read; add -R');
   expect((await readClusters({ filename: [`${root}/*.yaml`] })).missing).toEqual([]);

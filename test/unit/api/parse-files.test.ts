@@ -169,6 +169,8 @@ describe('a document that a cluster would lose', () => {
     ['an empty file', { backup: '# generated\n---\n' }, ['BackupSchedule']],
     ['an empty file beside all documents', { other: '' }, []],
     ['a document in comments', { backup: '# kind: BackupSchedule\n' }, []],
+    ['a missing ---', { a: `kind: BackupSchedule\n${files.a}`, backup: '# kind: BackupSchedule' }, ['BackupSchedule']],
+    ['a mistyped kind', { addon: files.addon.replace('ClusterResourceSet', 'ResourceSet') }, ['ClusterResourceSet']],
     ['a mistyped selector', { addon: addon('1', { adon: 'on' }) }, ['ClusterResourceSet']],
     ['a mistyped selector in a fleet', { addon: addon('1', { adon: 'on' }), b: cluster('b') }, ['ClusterResourceSet']],
     ['a selector for another cluster', { addon: addon('1', { x: 'y' }), b: cluster('b', { x: 'y' }) }, []],
