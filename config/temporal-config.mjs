@@ -14,8 +14,9 @@ const largestFile = 64 * 1024;
  */
 export function loadTemporalConfig() {
   const config = loadProfile();
-  if (config.connectionOptions.address?.includes('@'))
+  if (config.connectionOptions.address?.includes('@')) {
     throw new Error('the address must not hold a login: write HOST:PORT, and set TEMPORAL_API_KEY');
+  }
   const apiKey = readVariableFile('SLIPWAY_TEMPORAL_TOKEN_FILE');
   if (apiKey === undefined) return config;
   if (!/^[!-~]+$/.test(apiKey)) throw new Error('SLIPWAY_TEMPORAL_TOKEN_FILE must hold one token and nothing else');

@@ -55,10 +55,12 @@ const judgeMirrorPath = (mirror: string): Wrong | undefined => {
 const judgeRegistryHost = (host: string, hosts: readonly string[], mirrors: readonly URL[]): Wrong | undefined => {
   if (host === ANY_REGISTRY || mirrors.some((mirror) => mirror.host === host)) return undefined;
   const meant = mirrors.find((mirror) => mirror.hostname === host.replace(/:\d+$/, '') && !hosts.includes(mirror.host));
-  if (meant !== undefined)
+  if (meant !== undefined) {
     return notUsed(`it does not apply to the mirror ${meant.origin}, because the port counts`, `write "${meant.host}"`);
-  if (/(^|\.)hub\.docker\.(com|io)$|^registry\.docker\.io$/.test(host))
+  }
+  if (/(^|\.)hub\.docker\.(com|io)$|^registry\.docker\.io$/.test(host)) {
     return notUsed('it does not apply to images such as nginx or docker.io/library/nginx', 'write "docker.io"');
+  }
   if (/[.:]|^localhost$/.test(host)) return undefined;
   return notUsed('in the name of an image, a host has a dot or a port', 'write one such as "docker.io"');
 };

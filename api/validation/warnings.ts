@@ -189,11 +189,17 @@ const LABELS_AND_ARGUMENTS: readonly Path[] = [
 
 const INSECURE: Wrong = {
   reason: 'Insecure',
-  message: 'looks like a secret; labels, annotations, variables and arguments are recorded in clear text',
+  message: 'looks like a secret; labels, annotations and arguments are recorded in clear text',
   expected: 'put it into a file (files[].content), which is stored encrypted',
+};
+
+const INSECURE_VARIABLE: Wrong = {
+  reason: 'Insecure',
+  message: 'looks like a secret; variables are recorded in clear text, and the Pod shows them',
+  expected: 'leave it out, or use one that all readers of the cluster may know',
 };
 
 const findSecrets = (resource: Resource): readonly Warning[] =>
   [...LABELS_AND_ARGUMENTS.flatMap((path) => argumentsAt(resource.document, path)), ...listKubeletArguments(resource)]
     .filter(({ name, value }) => holdsSecret(name, value))
-    .map(({ path }) => ({ path, wrong: INSECURE }));
+    .map(({ path }) => ({ path, wrong: path.includes('extraEnvs') ? INSECURE_VARIABLE : INSECURE }));

@@ -63,8 +63,9 @@ export async function readManifests({ paths, recursive, what = 'the manifest' }:
 function expandPath(path: string): readonly string[] {
   if (path === '-' || isUrl(path) || existsSync(path)) return [path];
   // These errors do not quote the text, because it may hold a Secret or a password.
-  if (/\n|^\s*\{\s*"/.test(path))
+  if (/\n|^\s*\{\s*"/.test(path)) {
     throw new UsageError({ what: '-f takes a path, not the text of a file', next: ['pipe the text into -f -'] });
+  }
   if (/^\w+:\/\//.test(path)) {
     throw new UsageError({
       what: '-f has a URL that is not a valid one of http or https',

@@ -17,8 +17,9 @@ export type PrivateKey =
  * @throws UsageError if the key cannot be decrypted
  */
 export async function readPrivateKey(written: string): Promise<PrivateKey> {
-  if (/PRIVATE KEY-----|^LS0tLS1CRUdJT/.test(written))
+  if (/PRIVATE KEY-----|^LS0tLS1CRUdJT/.test(written)) {
     return { problem: 'the key file is a key, not a path', next: 'write the key into a file, and name that file' };
+  }
   const path = written.replace(/^~(?=\/)/, homedir());
   try {
     const { mode, uid } = await stat(path);

@@ -19,7 +19,7 @@ export function certify(address: string): string {
   return execFileSync('openssl', args.split(' '), { encoding: 'utf8', stdio: 'pipe' });
 }
 
-/** Starts an OpenID provider on an address of this host. It has the public client "kubernetes", the client `confidential`, and these users with their groups. */
+/** Starts an OpenID provider on an address of this host. It has the clients "kubernetes" and `confidential`, and these users. */
 export async function startIdentityProvider(address: string, users: Readonly<Record<string, readonly string[]>>) {
   const pem = certify(address);
   const server = createServer({ key: pem, cert: pem });

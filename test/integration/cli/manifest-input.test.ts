@@ -152,8 +152,9 @@ test('plan and apply name the manifests that they skip in a folder, and no other
   for (const [name, content] of Object.entries(files)) await write(`skips/${name}`, content);
   const root = join(folder, 'skips');
   for (const name of ['submodule', 'emptied']) await mkdir(join(root, name));
-  for (const [name, target] of Object.entries({ linked: '../outside', loop: '.', broken: 'nowhere' }))
+  for (const [name, target] of Object.entries({ linked: '../outside', loop: '.', broken: 'nowhere' })) {
     await symlink(target, join(root, name));
+  }
   const stderr = capture(process.stderr);
   const { missing } = await readClusters({ filename: [root] });
   expect(missing.map(({ source }) => source.slice(root.length + 1)).toSorted()).toEqual([
