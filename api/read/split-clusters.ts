@@ -57,7 +57,7 @@ export const splitClusters = async (
   /** Chooses among documents of one kind and name. Returns several only if they differ, which the cluster's checks then refuse. */
   const chooseNearest = (candidates: Documents, cluster: ManifestDocument): Documents => {
     for (const candidate of candidates) considered.add(candidate);
-    const chosen = keepHighest(keepNearest(candidates, cluster), (each) => findNeighbour(each, cluster) === undefined);
+    const chosen = keepNearest(candidates, cluster, (each) => findNeighbour(each, cluster) === undefined);
     return [...new Map(chosen.map((document) => [contentOf(document), document])).values()];
   };
 
@@ -72,9 +72,10 @@ export const splitClusters = async (
         const neighbour = ofFile ?? findNeighbour(document, cluster);
         // A MachineDrainRule goes to all clusters, and has selectors of its own.
         if (neighbour === undefined || kind === 'MachineDrainRule') return [];
-        const own = missing.find(
-          (input) => mayHold(input, { kind, name }) && countSharedFolders(input, cluster) > countSharedFolders(document, cluster),
-        );
+        // An empty or encrypted file is probably a Secret, and no reason to refuse a shared class.
+        const own = missing
+          .filter(({ kinds }) => kinds !== undefined || kind === 'Secret')
+          .find((input) => mayHold(input, { kind, name }) && countSharedFolders(input, cluster) > countSharedFolders(document, cluster));
         const message = `Cluster ${nameOf(cluster)} takes this ${kind} from the ${ofFile === undefined ? 'folder' : 'file'} of Cluster ${nameOf(neighbour)}`;
         const instead = selectorOf(document) === undefined ? `give ${nameOf(cluster)} its own` : 'narrow its clusterSelector';
         const wrong =
@@ -190,10 +191,14 @@ const keepHighest = (candidates: Documents, rank: (each: ManifestDocument) => nu
   return ranked.get(Math.max(...ranked.keys())) ?? [];
 };
 
-/** Prefers the candidates in the namespace of `to`, of these those in its file, in its folder, below it, and below each folder above it. */
-const keepNearest = (candidates: Documents, to: ManifestDocument): Documents =>
+/**
+ * Prefers the candidates in the namespace of `to`, of these the `isFree` ones, and of these those in its file, in its folder, below it, and
+ * below each folder above it. `isFree` is false for a document in another Cluster's folder.
+ */
+const keepNearest = (candidates: Documents, to: ManifestDocument, isFree: (each: ManifestDocument) => boolean = () => true): Documents =>
   [
     (each: ManifestDocument) => mayShareNamespace(each, to),
+    isFree,
     (each: ManifestDocument) => each.source === to.source,
     (each: ManifestDocument) => countSharedFolders(each, to),
     (each: ManifestDocument) => foldersOf(each).length === countSharedFolders(each, to),

@@ -75,7 +75,7 @@ export const hideLogins = (text: string): string => LOGINS.reduce((rest, pattern
 /** Returns whether a refused value may hold a login. It asks for less than `hideLogins`, because such a value has no reliable form. */
 const mayHoldLogin = (value: string): boolean => {
   const start = value.slice(0, 1000);
-  return /(?<!sha256):.*@(?!sha256:)|\/\/.*\?.*=|(pass(word|wd|phrase)?|token|secret)\s*=/is.test(start) || hideLogins(start) !== start;
+  return /(?<!sha256):.*@(?!sha256:)|\?[\w-]+=|(pass(word|wd|phrase)?|token|secret)\s*=/is.test(start) || hideLogins(start) !== start;
 };
 
 export const isSecretPath = (path: readonly PropertyKey[]): boolean =>

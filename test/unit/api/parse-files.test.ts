@@ -153,6 +153,15 @@ describe('clusters in folders of their own', () => {
     expect((await read({ ...both, ...files })).warnings.map(({ message }) => message).join()).toMatch(expected);
   });
 
+  test("a shared Secret wins over the neighbour's, even if that is nearer", async () => {
+    const files = { 'x/a/cluster': withLogin('a'), 'x/b/cluster': withLogin('b'), 'x/b/login': login, 'shared/login': login };
+    const { manifests } = await read(files);
+    expect(manifests.map(({ documents }) => documents.find(({ value }) => value['kind'] === 'Secret')?.source)).toEqual([
+      'shared/login',
+      'x/b/login',
+    ]);
+  });
+
   test("the neighbour's Secret is refused if a file of the cluster is empty", async () => {
     expect(await problemsOf({ ...both, 'a/login': '', 'b/login': login })).toEqual([expect.stringContaining('while a/login is empty')]);
   });
