@@ -14,7 +14,7 @@ import { findDoubtfulOptions } from './known-options.ts';
 import { findWrongUnits } from './quantities.ts';
 import { findEmptyDeliveries } from './provided-rules.ts';
 import { findFixedControlPlanes, findUnusedEndpoints } from './endpoint-rules.ts';
-import { isSecretName, looksSecret } from './hidden.ts';
+import { holdsSecret } from './hidden.ts';
 import { isImageOfKind } from './images.ts';
 import { findIgnoredMetadata } from './metadata-warnings.ts';
 import { isServerName } from './names.ts';
@@ -184,7 +184,7 @@ const METADATA: readonly Path[] = [['metadata'], ['spec', 'machineTemplate', 'me
 const COMPONENTS: readonly Path[] = [['apiServer'], ['controllerManager'], ['scheduler'], ['etcd', 'local']];
 const LABELS_AND_ARGUMENTS: readonly Path[] = [
   ...METADATA.flatMap((metadata) => ['labels', 'annotations'].map((field) => [...metadata, field])),
-  ...COMPONENTS.map((component) => [...CLUSTER_CONFIGURATION, ...component, 'extraArgs']),
+  ...COMPONENTS.flatMap((component) => ['extraArgs', 'extraEnvs'].map((field) => [...CLUSTER_CONFIGURATION, ...component, field])),
 ];
 
 const INSECURE: Wrong = {
@@ -193,8 +193,13 @@ const INSECURE: Wrong = {
   expected: 'put it into a file (files[].content), which is stored encrypted',
 };
 
+const INSECURE_VARIABLE: Wrong = {
+  reason: 'Insecure',
+  message: 'looks like a secret; variables are recorded in clear text, and the Pod shows them',
+  expected: 'leave it out, or use one that all readers of the cluster may know',
+};
+
 const findSecrets = (resource: Resource): readonly Warning[] =>
   [...LABELS_AND_ARGUMENTS.flatMap((path) => argumentsAt(resource.document, path)), ...listKubeletArguments(resource)]
-    // Paths, booleans and durations do not count as secrets, even if the argument's name suggests one, as in `token-auth-file: /etc/…`.
-    .filter(({ name, value }) => looksSecret(value) || (isSecretName(name) && !/^(|true|false|\d+[smh]?|\/.*)$/.test(value)))
-    .map(({ path }) => ({ path, wrong: INSECURE }));
+    .filter(({ name, value }) => holdsSecret(name, value))
+    .map(({ path }) => ({ path, wrong: path.includes('extraEnvs') ? INSECURE_VARIABLE : INSECURE }));

@@ -26,6 +26,11 @@ const revealed = { text, login: (value: SecretValue) => parseLogin(text(value)) 
 test.for<readonly [object, RegExp]>([
   [{ proxy: { url: 'proxy.example:3128' } }, /proxy\.url: .*not a valid address/],
   [{ proxy: { url: 'http://ada:hush@proxy.example' } }, /must not hold a login/],
+  [{ proxy: { url: 'ada:hush@proxy.example:3128' } }, /credentialsSecret/],
+  [{ proxy: { url: 'http://ada:hush/ #@proxy.example' } }, /credentialsSecret/],
+  [{ proxy: 'ada:hush@proxy.example' }, /must be a map/],
+  [{ registries: [{ host: 'hush@a.example' }] }, /credentialsSecret/],
+  [{ registries: [{ host: 'a.example', mirrors: ['https://m.example?key=hush'] }] }, /not a valid address/],
   [{ proxy: { url, noProxy: ['a.example,b.example'] } }, /noProxy\[0\]/],
   [{ caSecret: credentialsSecret }, /no certificate in its key ca\.crt/],
   [{ caSecret: { name: 'absent' } }, /no Secret of this name/],
@@ -89,4 +94,31 @@ skip_verify = true
 [host."http://plain.example"]
 capabilities = ["pull", "resolve"]
 `);
+});
+
+test("Docker Hub's names count as docker.io, also in several entries", () => {
+  const mirrors = ['https://m.example'];
+  const plain = clusterWith({ registries: [{ host: 'docker.io', mirrors, credentialsSecret }] });
+  expect(clusterWith({ registries: [{ host: 'index.docker.io', mirrors, credentialsSecret }] })).toEqual(plain);
+  expect(
+    clusterWith({
+      registries: [
+        { host: 'registry-1.docker.io', credentialsSecret },
+        { host: 'docker.io', mirrors },
+      ],
+    }),
+  ).toEqual(plain);
+});
+
+test.for<readonly [object, RegExp]>([
+  [{ host: '*', mirrors: ['https://m.example/hub/'] }, /"https:..m.example.v2.hub"/],
+  [{ host: '*', mirrors: ['https://m.example/v2/hub', 'https://m.example/hub/v2', 'https://m.example/'] }, /^$/],
+  [{ host: '*', mirrors: ['https://m.example:5000'] }, /write "m.example:5000"/],
+  [{ host: 'quay.io', mirrors: ['https://other.example'], insecureSkipVerify: true }, /not to its mirror/],
+  [{ host: 'hub.docker.com', credentialsSecret }, /write "docker.io"/],
+  [{ host: 'dockerhub', credentialsSecret }, /a dot or a port/],
+])('the registry %j gets the warnings %s', ([entry, expected]) => {
+  expect(parseGoodFields(manifestWith({ registries: [entry, { host: 'm.example', credentialsSecret }] })).warnings.join()).toMatch(
+    expected,
+  );
 });

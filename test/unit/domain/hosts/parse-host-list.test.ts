@@ -293,11 +293,7 @@ slipway_failure_domain=north
       'web1 ansible_host="{{ ip }}"\n',
       ['1: ansible_host is a template, which only Ansible can expand', '1: address "{{ ip }}" is neither an IP address nor a host name'],
     ],
-    [
-      'invalid YAML',
-      'all:\n  hosts:\n    web1: {\n',
-      ['4: invalid YAML: Flow map in block collection must be sufficiently indented and end with a }'],
-    ],
+    ['invalid YAML', 'all:\n  hosts:\n    web1: {\n', ['4: invalid YAML: the indentation is wrong']],
     ['an unknown key of a group', 'all:\n  host:\n    web1:\n', ['2: "host" is not a valid key of a group']],
     [
       'a no-break space in YAML',
@@ -365,5 +361,38 @@ describe("another tool's file", () => {
 
   test('an Ansible inventory whose only group has a mistyped key is not taken for one', () => {
     expect(problemsOf('web:\n  host:\n    a.example.com:\n')).toEqual(['2: "host" is not a valid key of a group']);
+  });
+});
+
+test.for([
+  'web1 ansible_password=my canary',
+  'web1 ansible_become_pass:canary',
+  '[web]\nansible_password=canary',
+  '[web]\nansible_password: canary',
+  'web1 ansible_host=ann:canary@192.0.2.1',
+  'all:\n  vars:\n    ansible_password: |canary\n',
+])('the problems of the inventory %j do not show its password', (text) => {
+  expect(problemsOf(text)).not.toEqual([]);
+  expect(problemsOf(text).join()).not.toContain('canary');
+});
+
+describe("kubespray's inventory", () => {
+  test.for(['bastion', '[bastion]\nbastion', '[bastion]\ngate'])('%j is the jump host of the hosts that name none', (bastion) => {
+    const nodes = '[kube_node]\nnode1\nnode2 ansible_ssh_common_args="-J none"';
+    expect(hostsOf(`${bastion} ansible_host=192.0.2.1 ansible_port=2222 ansible_user=ann\n${nodes}`)).toMatchObject([
+      { name: 'node1', jumpHost: { address: '192.0.2.1', port: 2222, user: 'ann' } },
+      { name: 'node2', jumpHost: 'none' },
+    ]);
+  });
+
+  test('each ignored address and SSH setting is named once, without its value', () => {
+    const settings = `ip=192.0.2.9 etcd_member_name=a ansible_password=canary ansible_ssh_common_args='-AF own -o User=bob -J gate'`;
+    expect(parseHostList(`node[1:2] ansible_user=ann ${settings}`)).toMatchObject({
+      unused: [
+        "ip (does not set the Node's address)",
+        'ansible_password',
+        ...['-A', '-F', '-o User'].map((option) => `${option} of ansible_ssh_common_args`),
+      ],
+    });
   });
 });
