@@ -3,7 +3,6 @@ import type { ClusterOperation } from '../../../simulator/operations.ts';
 import type { RequestOf } from '../../../simulator/protocol.ts';
 import { autoscaleSignal, clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
 import { localVolume } from '../../volumes.ts';
-import { byCi } from './fleet-judge.ts';
 import { followAdviceOnce } from './follow-advice.ts';
 import { checkedObject, versions, type Group, type Manifest } from './manifest.ts';
 import type { StoryCluster } from './story-cluster.ts';
@@ -31,7 +30,6 @@ const editPool = (change: (pool: Group, choice: number) => readonly Group[]): Ev
 const otherReplicas = (replicas: number, choice: number): number => (replicas + 1 + (choice % 3)) % 4;
 
 const commits = {
-  upgrade: edit(({ version }) => ({ version: versions.find((each) => each > version) ?? version })),
   'change a pool': editPool((pool) => [{ ...pool, template: pool.template + 1 }]),
   revert: edit((_manifest, { story }) => story.earlier),
   'apply unchanged': async ({ story }) => {
@@ -44,6 +42,7 @@ const commits = {
 } satisfies Record<string, Event>;
 
 const settings = {
+  upgrade: edit(({ version }) => ({ version: versions.find((each) => each > version) ?? version })),
   'change the control plane': edit(({ controlPlane }) => ({ controlPlane: { ...controlPlane, template: controlPlane.template + 1 } })),
   'rename a pool': editPool((pool) => [{ ...pool, name: `${pool.name}x` }]),
   'resize a pool': editPool((pool, choice) => [{ ...pool, replicas: otherReplicas(pool.replicas, choice) }]),
@@ -209,7 +208,7 @@ const ofFleets = {
   'resume the fleet': ({ story }) => story.slipway(`resume fleet ${story.name}`),
   "apply without the Fleet's file": async ({ story }) =>
     story.fleet?.isComplete === false &&
-    story.slipway(`apply --reason ${byCi} -f ${story.clusters.map((cluster) => story.path(cluster)).join(' ')}`),
+    story.slipway(`apply --reason ${story.commitId} -f ${story.clusters.map((cluster) => story.path(cluster)).join(' ')}`),
 } satisfies Record<string, Event>;
 
 const ofInstallation = {
@@ -226,7 +225,8 @@ export function isEventName(name: string): name is EventName {
 const namesOf = (group: object): readonly EventName[] => Object.keys(group).filter(isEventName);
 
 export const eventNames = {
-  common: [...namesOf({ ...commits, ...commands }), 'change a pool', 'cancel', 'undo', 'a kernel hangs'] as const,
+  common: [...namesOf({ ...commits, ...commands }), 'change a pool', 'cancel', 'undo', 'scale'] as const,
+  costly: ['upgrade', 'a kernel hangs'] as const,
   others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
   ofFleets: namesOf(ofFleets),
 };

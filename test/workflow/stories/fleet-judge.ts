@@ -1,8 +1,8 @@
 import type { FleetView } from '../../../domain/fleet/view-fleet.ts';
 import type { ClusterView } from '../../../domain/status/cluster-view.ts';
 
-/** The reason that CI gives its applies, by which their operations can be told from those of people. */
-export const byCi = 'CI';
+/** `doubt`: why staging is no proof for the newest commit. */
+type Seen = { readonly doubt: string | undefined; readonly commitId: string; readonly isAtRest: boolean };
 
 /** Judges when production gets a change, by what `slipway status fleet` and `slipway get cluster` show. */
 export class FleetJudge {
@@ -12,15 +12,12 @@ export class FleetJudge {
   #stop: FleetView['phase'] | undefined;
   /** Why staging was no proof for the waiting change at the last rest. */
   #doubt: string | undefined;
+  /** True if production's change may have been sent before that rest. */
+  #mayBeOnItsWay = false;
 
-  /** @param doubt why staging is no proof now */
-  look(
-    fleet: FleetView,
-    production: ClusterView,
-    { doubt, isAtRest }: { readonly doubt: string | undefined; readonly isAtRest: boolean },
-  ): void {
+  look(fleet: FleetView, production: ClusterView, { doubt, commitId, isAtRest }: Seen): void {
     const { id = '', reason } = production.operation ?? {};
-    if (reason === byCi && !this.#seen.has(id)) {
+    if (reason === commitId && !this.#seen.has(id) && !this.#mayBeOnItsWay) {
       if (this.#stop !== undefined) this.faults.push(`rule 4: ${id} began although the fleet was ${this.#stop}`);
       if (this.#doubt !== undefined && doubt !== undefined) this.faults.push(`rule 4: ${id} began although staging has ${doubt}`);
     }
@@ -29,8 +26,11 @@ export class FleetJudge {
     if (this.#stop !== undefined && !isStopped) this.faults.push(`rule 4: the fleet was ${this.#stop}, and went on without a person`);
     if (doubt === undefined) this.#doubt = undefined;
     if (!isAtRest) return;
+    const wasInDoubt = this.#doubt !== undefined;
     this.#stop = isStopped ? fleet.phase : undefined;
-    this.#doubt = fleet.phase === 'Running' && fleet.wave === 'production' ? undefined : doubt;
+    this.#doubt = doubt;
+    this.#mayBeOnItsWay =
+      fleet.wave === 'production' && fleet.phase !== 'WaitingForApproval' && (this.#mayBeOnItsWay || isStopped || !wasInDoubt);
   }
 
   resume(): void {

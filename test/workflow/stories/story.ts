@@ -6,7 +6,7 @@ import { exitCodeOf } from '../../../cli/exit-codes.ts';
 import { ClusterUnreadableError, NoWorkerError, NotFoundError, onlyFor } from '../../../client/errors.ts';
 import { fetchFleet } from '../../../client/fleet/ask-fleet.ts';
 import type { FleetView } from '../../../domain/fleet/view-fleet.ts';
-import { byCi, FleetJudge } from './fleet-judge.ts';
+import { FleetJudge } from './fleet-judge.ts';
 import type { Installation } from './installation.ts';
 import { plainManifest, renderCluster, renderFleet, type Manifest } from './manifest.ts';
 import { StoryCluster } from './story-cluster.ts';
@@ -37,6 +37,8 @@ export class Story {
   /** The manifest that was last accepted, and the one before it. */
   manifest: Manifest;
   earlier: Manifest;
+  /** The reason that CI gives its applies of `manifest`. */
+  commitId = 'commit-0';
   fleet: FleetView | undefined;
   readonly #opening: Opening;
   readonly #fleetJudge = new FleetJudge();
@@ -101,6 +103,7 @@ export class Story {
   /** Commits a manifest, and lets CI apply it. A commit that is refused is taken out again. */
   async commit(manifest: Manifest, flags = ''): Promise<Ended> {
     const isChanged = !isDeepStrictEqual(manifest, this.manifest);
+    const commitId = isChanged ? `commit-${this.commands.length}` : this.commitId;
     const isFleet = this.#opening.fleet !== undefined;
     await this.#write(manifest);
     for (const { judge } of this.clusters) {
@@ -110,7 +113,7 @@ export class Story {
       judge.allowUnavailable(manifest.maxUnavailable * Math.max(manifest.pools.length, this.manifest.pools.length));
     }
     if (isChanged || flags.includes('--force')) this.#fleetJudge.changeManifest();
-    const ended = await this.slipway(`apply -f ${this.path(isFleet ? undefined : this.clusters[0])} --reason ${byCi} ${flags}`.trim());
+    const ended = await this.slipway(`apply -f ${this.path(isFleet ? undefined : this.clusters[0])} --reason ${commitId} ${flags}`.trim());
     if (isFleet && (this.fleet !== undefined || (isChanged && !isRefusal(ended)))) await this.#readFleet();
     if (isRefusal(ended)) {
       const goesOn =
@@ -121,7 +124,7 @@ export class Story {
       await this.#write(this.manifest);
       return ended;
     }
-    if (isChanged) [this.earlier, this.manifest] = [this.manifest, manifest];
+    if (isChanged) [this.earlier, this.manifest, this.commitId] = [this.manifest, manifest, commitId];
     // A fleet's cluster gets its manifest at an unknown time, so people's commands may come before or after it.
     for (const cluster of this.clusters) cluster.asked = undefined;
     if (!isFleet) this.#noteApplied(this.clusters[0]);
@@ -169,7 +172,7 @@ export class Story {
     }
     const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet);
     if (this.fleet !== undefined && production !== undefined)
-      this.#fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), isAtRest });
+      this.#fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
     const [fault] = [...this.clusters.flatMap(({ judge }) => judge.faults), ...this.#fleetJudge.faults];
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;

@@ -65,6 +65,7 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
   const names = [
     ...eventNames.common,
     ...others,
+    ...(seed % 2 === 0 ? eventNames.costly : []),
     ...(isFleet ? eventNames.ofFleets : []),
     ...(seed % 97 === 0 ? (['the worker is killed'] as const) : []),
   ];
