@@ -2,6 +2,7 @@ import { describeChange, describeImpossible, describeValue } from '../../api/com
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { checkNetworkCharts } from '../helm/keep-network.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { newCluster } from '../state/new-cluster.ts';
 import { mapOwners } from '../state/owner.ts';
@@ -93,6 +94,8 @@ function decideApply(state: ClusterState | undefined, request: ApplyRequest, now
   if (cancelled !== undefined) return refuse('Conflict', `operation ${cancelled.id} was cancelled, and this change would continue it`);
   if (!hasSpecification(state.desired, request.seenSpecification))
     return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
+  const ofNetwork = checkNetworkCharts(state, desired);
+  if (ofNetwork.length > 0) return refuse('ChangeNotSupported', ...ofNetwork);
   const impossible = changes.filter(({ effect }) => effect === 'immutable');
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const taken = [...conflicts.map(describeConflict), ...scheduleConflicts(state, manifest)];
