@@ -12,8 +12,8 @@ export type DeliveredObject = Readonly<Record<string, unknown>> & {
  * Returns the Kubernetes objects in a text that a ClusterResourceSet delivers: YAML documents, a List or a JSON list. undefined
  * if the text cannot be parsed, or if an object lacks apiVersion, kind or name.
  */
-export const readObjects = (text: string): readonly DeliveredObject[] | undefined => {
-  const { values, error } = readEmbeddedYaml(text);
+export const readObjects = (text: string, mostValues?: number): readonly DeliveredObject[] | undefined => {
+  const { values, error } = readEmbeddedYaml(text, mostValues);
   const objects = values.flatMap(itemsOf);
   return error === undefined && objects.every(isObject) ? objects : undefined;
 };

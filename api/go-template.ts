@@ -72,9 +72,21 @@ export const listWords = (template: string): ReadonlySet<string> => {
 export const asInClusterApi = (template: string): string =>
   mapTokens(allowMissingParents(template), (token) => (token === 'fromJson' ? 'mustFromJson' : token));
 
-/** Lets `default` stand in for a field whose parent is missing. In other actions that stays an error. */
+const ACTION = /\{\{[^]*?(?:\}\}|$)/g;
+
+/** True if an action says what to do without a value. */
+const expectsMissing = (action: string): boolean =>
+  [...listWords(action)].some((word) => /^(default|coalesce|or|empty|if|with)$/.test(word));
+
+/** Lets `default`, `if` and their like handle a field whose parent is missing. In other actions that stays an error. */
 export const withWorkingDefaults = (template: string): string =>
-  template.replaceAll(/\{\{[^]*?(?:\}\}|$)/g, (action) => (listWords(action).has('default') ? allowMissingParents(action) : action));
+  template.replaceAll(ACTION, (action) => (expectsMissing(action) ? allowMissingParents(action) : action));
+
+/** Returns the words of a template, except those for which it has a default or a condition. */
+export const listUnguardedWords = (template: string): readonly string[] => {
+  const guarded = listWords((template.match(ACTION) ?? []).filter(expectsMissing).join(''));
+  return [...listWords(template)].filter((word) => !guarded.has(word));
+};
 
 /** Rewrites `.a.b` to `(.a).b`, because helm fails on the first if `.a` is missing. */
 const allowMissingParents = (template: string): string =>

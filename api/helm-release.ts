@@ -70,6 +70,8 @@ export type HelmRelease = {
   /** A version or a range; undefined: the newest. */
   readonly version?: string;
   readonly valuesTemplate?: SecretValue;
+  /** JSON of the manifest's objects that `valuesTemplate` names, such as {"Cluster": …}. Their variables and files may hold secrets. */
+  readonly templateObjects?: SecretValue;
   /** With InstallOnce, Slipway neither upgrades nor uninstalls the release. */
   readonly reconcileStrategy?: 'InstallOnce';
   readonly options: HelmOptions;

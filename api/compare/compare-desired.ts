@@ -230,8 +230,8 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
   ...defined({ taint }),
 });
 
-/** Shows the fingerprint of a release's values as a secret, so that a plan says only that they change. */
-const viewRelease = ({ fetched, ...release }: HelmRelease) => ({
+/** Shows the fingerprint of a release's values as a secret, so that a plan says only that they change. It also stands for `templateObjects`. */
+const viewRelease = ({ fetched, templateObjects: _objects, ...release }: HelmRelease) => ({
   ...release,
   chart: fetched && `${release.chartName} ${fetched.version} (sha256:${fetched.digest.slice(0, 12)})`,
   values: fetched && { ref: fetched.valuesFingerprint },

@@ -12,6 +12,7 @@ import {
 } from '../helm-release.ts';
 import { selects } from '../label-selector.ts';
 import { findManifest } from '../read/find-manifest.ts';
+import { mapAt } from '../read/manifest-document.ts';
 import { readSecretText } from '../read/provided-data.ts';
 import { ofKind, type Resource } from '../read/read-resources.ts';
 import { readLogin } from '../read/repository-login.ts';
@@ -55,6 +56,7 @@ const convertRelease = (resources: readonly Resource[], proxy: Proxy): HelmRelea
     ...withoutEmpty({
       version: spec.version,
       valuesTemplate: asSecret(spec.valuesTemplate),
+      templateObjects: asSecret(writeTemplateObjects(resources, spec.valuesTemplate ?? '')),
       reconcileStrategy: spec.reconcileStrategy === 'InstallOnce' ? ('InstallOnce' as const) : undefined,
       credentials: asSecret(credentials && JSON.stringify(readLogin(secretOf(credentials.secret), repoURL, credentials.key))),
       caCertificates: asSecret(tlsConfig?.caSecret && readSecretText(secretOf(tlsConfig.caSecret), CA_KEY)),
@@ -65,6 +67,26 @@ const convertRelease = (resources: readonly Resource[], proxy: Proxy): HelmRelea
       namespaceLabels: readLabelList(annotations[HELM_ANNOTATIONS.namespaceLabels] ?? ''),
     }),
   };
+};
+
+/** Returns the objects that a valuesTemplate names, as the manifest has them. Undefined: it names none. */
+const writeTemplateObjects = (resources: readonly Resource[], template: string): string | undefined => {
+  if (!template.includes('{{')) return undefined;
+  const { metadata, spec: references } = findManifest(resources, 'Cluster');
+  const objects = Object.entries({
+    Cluster: { kind: 'Cluster', name: metadata.name },
+    ControlPlane: references.controlPlaneRef,
+    InfraCluster: references.infrastructureRef,
+  }).flatMap(([key, { kind, name }]) => {
+    const document = resources.find((each) => each.kind === kind && each.name === name)?.document;
+    if (document === undefined || !template.includes(key)) return [];
+    const { labels = {}, annotations = {} } = mapAt(document, ['metadata']);
+    // kubeadm's configuration can be large, and each release would have a copy.
+    const { kubeadmConfigSpec, ...rest } = mapAt(document, ['spec']);
+    const spec = { ...rest, topology: document.topology, ...(template.includes('kubeadmConfigSpec') && { kubeadmConfigSpec }) };
+    return [[key, { apiVersion: document.value['apiVersion'], kind, metadata: { name, labels, annotations }, spec }] as const];
+  });
+  return objects.length === 0 ? undefined : JSON.stringify(Object.fromEntries(objects));
 };
 
 const convertOptions = ({ install, upgrade, uninstall, ...options }: Proxy['spec']['options'] = {}): HelmOptions =>

@@ -18,14 +18,14 @@ export type EmbeddedYaml = {
 const LIMITS: StreamLimits = { depth: 500, values: 100_000, schema: 'kubectl' };
 
 /** Parses a YAML file that a manifest holds as a value, as kubectl would. Problems never quote the text, because it may hold secrets. */
-export const readEmbeddedYaml = (text: string): EmbeddedYaml => {
+export const readEmbeddedYaml = (text: string, mostValues = LIMITS.values): EmbeddedYaml => {
   const lines = new LineCounter();
   const withLine = (offset: number, wrong: Wrong): Wrong => ({
     ...wrong,
     message: `in its line ${lines.linePos(offset).line}, ${wrong.message}`,
   });
   const refuse = (offset: number, wrong: Wrong): EmbeddedYaml => ({ values: [], error: withLine(offset, wrong), warnings: [] });
-  const composed = composeDocuments(text, lines, LIMITS);
+  const composed = composeDocuments(text, lines, { ...LIMITS, values: mostValues });
   if ('stopped' in composed) return refuse(composed.stopped.offset, composed.stopped.wrong);
   const [first] = composed.documents.flatMap(({ errors }) => errors).toSorted((a, b) => a.pos[0] - b.pos[0]);
   if (first !== undefined) {
@@ -38,7 +38,7 @@ export const readEmbeddedYaml = (text: string): EmbeddedYaml => {
     find: (offset: number, wrong: Wrong) => void errors.push(withLine(offset, wrong)),
     warn: (offset: number, wrong: Wrong) => void warnings.push(withLine(offset, wrong)),
     // The budget is twice the limit on YAML values, because expanding aliases adds values.
-    budget: { nodes: 2 * LIMITS.values, depth: LIMITS.depth },
+    budget: { nodes: 2 * mostValues, depth: LIMITS.depth },
   };
   const values = composed.documents.map((parsed) => toValues({ parsed, ...options }).value);
   return { values: values.filter((value) => value !== null), error: errors[0], warnings };

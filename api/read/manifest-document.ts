@@ -19,6 +19,8 @@ export type ManifestDocument = {
   readonly locateKey: (path: Path) => Position;
   /** Set if Slipway has derived the document from others. Returns where the person wrote the value at a path. */
   readonly originOf?: (path: Path) => Place;
+  /** The `spec.topology` that an expanded Cluster had, with the defaults of its variables. */
+  readonly topology?: unknown;
 };
 
 export type Place = { readonly document: ManifestDocument; readonly path: Path };

@@ -43,12 +43,13 @@ const mapSet = (set: ResourceSet, fn: Convert): ResourceSet => ({
 });
 
 const mapRelease = (release: HelmRelease, fn: Convert): HelmRelease => {
-  const { name, valuesTemplate, credentials, caCertificates, fetched } = release;
+  const { name, valuesTemplate, templateObjects, credentials, caCertificates, fetched } = release;
   const at = (field: string): string => `${HELM_RELEASES}[${name}].${field}`;
   return {
     ...release,
     ...defined({
       valuesTemplate: valuesTemplate && fn(valuesTemplate, at('valuesTemplate')),
+      templateObjects: templateObjects && fn(templateObjects, at('templateObjects')),
       credentials: credentials && fn(credentials, at('credentials')),
       caCertificates: caCertificates && fn(caCertificates, at('caCertificates')),
       fetched: fetched && { ...fetched, archive: fn(fetched.archive, at('archive')) },

@@ -46,7 +46,9 @@ export const expandTopologies = async (read: ReadDocuments, render: RenderTempla
   return {
     ...defined({ transitionVariables: expanded?.transitionVariables ?? read.transitionVariables }),
     documents: [
-      ...(expanded?.objects ?? []).map(deriveDocument),
+      ...(expanded?.objects ?? [])
+        .map(deriveDocument)
+        .map((each) => (kindOf(each) === 'Cluster' ? { ...each, topology: expanded?.topology } : each)),
       ...others.filter((each) => !unused.includes(each)).map(({ place }) => place.document),
     ],
     problems: [...read.problems, ...(expanded?.problems ?? [])],
@@ -118,6 +120,7 @@ const checkShape = (node: Traced, schemaOf: typeof topologySchema | typeof clust
 
 type Expanded = Partial<Pick<ReadDocuments, 'warnings' | 'transitionVariables'>> & {
   readonly clusterClass?: Traced;
+  readonly topology?: unknown;
   readonly objects: readonly Traced[];
   readonly problems: readonly ManifestProblem[];
 };
@@ -182,8 +185,11 @@ const expand = async (cluster: Traced, all: readonly Traced[], render: RenderTem
   const [controlPlane = infrastructure, ...objects] = members.flatMap(({ member, bootstrap, machine }) =>
     ROLES[member.role].write(cluster, { ...member, bootstrap: templateOf(bootstrap), machine: templateOf(machine) }),
   );
+  const names = new Set([...topology.at('variables').items.map((each) => each.at('name').text), ...Object.keys(read.ofCluster)]);
+  const variables = [...names].map((each) => ({ name: each, value: read.ofCluster[each] }));
   return {
     clusterClass,
+    topology: topology.with({ ...topology.fields, variables }).value,
     problems,
     warnings: read.warnings,
     ...defined({ transitionVariables: read.transitionVariables }),
