@@ -63,8 +63,13 @@ function podFacts(spec: z.output<typeof podSpec>) {
   return { emptyDir: spec.volumes.some((volume) => volume.emptyDir !== undefined), graceSeconds: spec.terminationGracePeriodSeconds };
 }
 
-/** Returns what the simulator stores of an applied object. Nothing of a CustomResourceDefinition, because its schema is large. */
+const definitionSpec = z
+  .looseObject({ versions: z.array(z.object({ name: z.string(), served: z.boolean().default(false) })) })
+  .catch({ versions: [] });
+
+/** Returns what the simulator stores of an applied object. A CustomResourceDefinition loses its large schemas, and is served at once. */
 export function readStoredObject(value: unknown): readonly StoredObject[] {
   const object = storedObject.safeParse(value).data;
-  return object === undefined || object.kind === 'CustomResourceDefinition' ? [] : [object];
+  if (object?.kind !== 'CustomResourceDefinition') return object === undefined ? [] : [object];
+  return [{ ...object, spec: definitionSpec.parse(object.spec), status: { conditions: [{ type: 'Established', status: 'True' }] } }];
 }

@@ -41,8 +41,18 @@ export function storeObject(cluster: SimulatedCluster, object: StoredObject): Si
   return withWorkloads(cluster, { stored: [...others, object] });
 }
 
+/** Deletes an object with the Pods that it controls. The volume of a claim is released. */
 export function deleteObject(cluster: SimulatedCluster, object: StoredObject): SimulatedCluster {
-  return withWorkloads(cluster, { stored: (cluster.workloads.stored ?? []).filter((other) => idOf(other) !== idOf(object)) });
+  const { namespace = '', name } = object.metadata;
+  if (object.kind === 'PersistentVolumeClaim') return deleteClaim(cluster, { namespace, name });
+  const { stored = [], controllers, pods, budgets } = cluster.workloads;
+  const id = `${object.kind}/${namespace}/${name}`;
+  return withWorkloads(cluster, {
+    stored: stored.filter((other) => idOf(other) !== idOf(object)),
+    controllers: controllers.filter((controller) => key(controller) !== id),
+    pods: pods.filter(({ controller }) => controller !== id),
+    budgets: budgets.filter((budget) => `PodDisruptionBudget/${budget.namespace}/${budget.name}` !== id),
+  });
 }
 
 function idOf({ apiVersion, kind, metadata }: StoredObject): string {
@@ -77,7 +87,7 @@ function withStatus(object: StoredObject): StoredObject {
 const boundVolume = z.object({ claimRef: z.object({ namespace: z.string(), name: z.string() }) });
 
 /** Deletes a PersistentVolumeClaim. Its volume stays, in the phase Released. */
-export function deleteClaim(cluster: SimulatedCluster, { namespace, name }: RequestOf<'deleteClaim'>): SimulatedCluster {
+export function deleteClaim(cluster: SimulatedCluster, { namespace, name }: Omit<RequestOf<'deleteClaim'>, 'cluster'>): SimulatedCluster {
   const id = idOf({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { namespace, name } });
   const stored = (cluster.workloads.stored ?? [])
     .filter((object) => idOf(object) !== id)
