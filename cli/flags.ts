@@ -12,7 +12,7 @@ import { isLiveTerminal } from './terminal.ts';
 export const reasonFlag = ['--reason <text>', 'reason to record in the history'] as const;
 
 /** The flag with which a user agrees to lose data. --yes does not imply it. */
-export const dataLossFlag = ['--allow-data-loss', 'also delete Machines that hold data, with the volumes that the plan names'] as const;
+export const dataLossFlag = ['--allow-data-loss', 'also delete the data that the plan names, on Machines and in Helm releases'] as const;
 
 export type DataLossFlags = { readonly allowDataLoss?: true };
 

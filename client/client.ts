@@ -76,7 +76,8 @@ const renderTemplates: RenderTemplates = async (jobs) => {
   return helmRenderer((flags) => spawnSetup(flags, 'ignore'))(jobs);
 };
 
-async function apply(session: TemporalSession, text: string, { reason, force, resume, onWarning }: ApplyOptions): Promise<Accepted> {
+async function apply(session: TemporalSession, text: string, options: ApplyOptions): Promise<Accepted> {
+  const { reason, force, resume, allowDataLoss, onWarning } = options;
   const source = 'manifest';
   const parsed = await parseFiles([{ text, source }], renderTemplates);
   if (!parsed.ok) throw new InvalidManifestError({ what: parsed.problems.map(describeProblem).join('\n') });
@@ -92,12 +93,14 @@ async function apply(session: TemporalSession, text: string, { reason, force, re
   // Checks a class's transition rules before the inventory changes. The result holds only for the revision that the plan saw.
   const plan = desired.transitionVariables && (await fetchPlan(session, { cluster: desired.name, command: 'apply', request }, onWarning));
   await applyInventory(session, manifest, { source, onWarning });
-  const accepted = await sendApply(session, {
+  const { warnings = [], ...accepted } = await sendApply(session, {
     ...request,
+    ...(allowDataLoss === true && { allowDataLoss }),
     actor: currentActor(),
     onFailure: 'block',
     onFailureByDefault: true,
     ...defined({ reason, seenRevision: plan?.revision }),
   });
+  for (const warning of warnings) onWarning?.(warning);
   return { cluster: manifest.cluster.name, ...accepted };
 }

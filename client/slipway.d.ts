@@ -22,6 +22,8 @@ export type ApplyOptions = Options & {
   readonly force?: boolean;
   /** Whether the apply continues an operation that is Blocked or that a person has cancelled. Default: false. */
   readonly resume?: boolean;
+  /** Like --allow-data-loss: deletes the data of the Machines and Helm releases that this apply removes. Default: false. */
+  readonly allowDataLoss?: boolean;
   readonly onWarning?: (warning: string) => void;
 };
 

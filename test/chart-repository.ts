@@ -15,6 +15,7 @@ export type Chart = {
   /** Default: "probe". */
   readonly name?: string;
   readonly kubeVersion?: string;
+  readonly dependencies?: readonly object[];
   /** Further files, by their path in the chart. */
   readonly files?: Readonly<Record<string, string | Buffer>>;
 };
@@ -38,7 +39,20 @@ spec:
     spec: {{ merge (dict "terminationGracePeriodSeconds" 1 "containers" (list $container)) .Values.spec | toJson }}`,
 };
 
-async function packChart({ name = 'probe', files, ...rest }: Chart) {
+/** Returns a CustomResourceDefinition of the group example.com, whose objects have these fields. */
+export function definitionOf(kind: string, ...fields: readonly string[]): string {
+  const plural = `${kind.toLowerCase()}s`;
+  const openAPIV3Schema = { type: 'object', properties: Object.fromEntries(fields.map((field) => [field, { type: 'string' }])) };
+  const versions = [{ name: 'v1', served: true, storage: true, schema: { openAPIV3Schema } }];
+  return stringify({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: { name: `${plural}.example.com` },
+    spec: { group: 'example.com', scope: 'Namespaced', names: { kind, plural }, versions },
+  });
+}
+
+export async function packChart({ name = 'probe', files, ...rest }: Chart) {
   const metadata = { apiVersion: 'v2', name, ...rest };
   const tar = pack();
   for (const [path, content] of Object.entries({ 'Chart.yaml': stringify(metadata), ...probeFiles, ...files })) {
@@ -84,7 +98,9 @@ async function listPaths(charts: readonly Chart[]): Promise<ReadonlyMap<string, 
 export async function startChartRepository(charts: readonly Chart[], login?: Login) {
   const paths = await listPaths(charts);
   const authorization = login && `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}`;
+  const requests: string[] = [];
   const answer = ({ url = '', headers }: IncomingMessage, response: ServerResponse): void => {
+    requests.push(url);
     const body = paths.get(url);
     if (headers.authorization !== authorization) return void response.writeHead(401, { 'www-authenticate': 'Basic realm="charts"' }).end();
     if (body === undefined) return void response.writeHead(404).end();
@@ -96,6 +112,7 @@ export async function startChartRepository(charts: readonly Chart[], login?: Log
   const address = `127.0.0.1:${await listen(server)}/charts`;
   return {
     url: `${pem === undefined ? 'http' : 'https'}://${address}`,
+    requests,
     ociUrl: `oci://${address}`,
     certificate: pem?.slice(pem.indexOf('-----BEGIN CERTIFICATE')) ?? '',
     stop: () => server.close().closeAllConnections(),

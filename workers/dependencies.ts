@@ -26,6 +26,7 @@ import { createEgressActivities } from '../activities/egress/egress-activities.t
 import { createEtcdActivities } from '../activities/etcd/etcd-activities.ts';
 import { createFleetActivities } from '../activities/fleet/fleet-activities.ts';
 import { createHelmActivities } from '../activities/helm/helm-activities.ts';
+import { createPreviewActivities } from '../activities/helm/preview-activities.ts';
 import { createHelmRunner } from '../activities/helm/run-helm.ts';
 import { createHistoryActivities } from '../activities/store/history-activities.ts';
 import { createForgetNode } from '../activities/hosts/forget-node.ts';
@@ -188,6 +189,7 @@ export async function composeActivities({ config, client }: { readonly config: W
       observe: (asked): Promise<ClusterObservation> => routed.observeCluster(asked),
     }),
     ...createPlanActivities(services),
+    ...createPreviewActivities({ ...services, apiClients }),
     ...createNoticeActivities({
       ...defined({ webhook: config.webhook, webUi: config.webUi }),
       namespace: client.options.namespace,

@@ -8,15 +8,16 @@ import { readEmbeddedYaml } from '../../api/read/embedded-yaml.ts';
 import { isMap } from '../../api/read/manifest-document.ts';
 import { proxyVariables } from '../../domain/hosts/system/proxy.ts';
 import { describeUnsupported, findRelease, releaseHash } from '../../domain/helm/plan-releases.ts';
-import { valuesData } from '../../domain/helm/template-data.ts';
+import { trialAssigned } from '../../domain/helm/template-data.ts';
 import { revealSecret } from '../requests/reveal-secret.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
-import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
+import { cancellationSignal, currentWorkflow, reportProgress } from '../runtime/progress.ts';
 import { AdmissionRefusedError } from '../requests/request-errors.ts';
 import type { Services } from '../runtime/services.ts';
 import { inBatches } from '../runtime/until-all-ended.ts';
 import { inMebibytes, pullChart, type PulledChart } from './pull-chart.ts';
 import { renderTemplate } from './render-templates.ts';
+import { renderValues } from './render-values.ts';
 import { HelmFailedError } from './run-helm.ts';
 
 type Deps = Pick<Services, 'withHelm' | 'records' | 'secrets' | 'box'>;
@@ -24,15 +25,14 @@ type Chart = Omit<FetchedChart, 'unsupported' | 'valuesFingerprint'>;
 
 type Purpose = {
   readonly isPlan: boolean;
+  /** See `ChartSource`. Default: the run of the calling workflow. */
+  readonly fetchId?: string | undefined;
   /** Stores a chart's archive, given as base64, and returns its reference. For a plan, it only returns the reference. */
   readonly keep: (archive: string) => Promise<string>;
 };
 
 /** Charts that this worker has downloaded for a plan. The apply that follows takes them, so it downloads nothing twice. */
 const planned = new ClusterCache<PulledChart>(5 * 60_000);
-
-/** Endpoint for the trial of a valuesTemplate, because a new cluster has none yet. The address is reserved for documentation. */
-const trialEndpoint = { host: '192.0.2.1', port: 6443 };
 
 /** Few, because helm needs some hundred MiB for the index of a large repository. */
 const parallelDownloads = 4;
@@ -90,11 +90,18 @@ function findKept({ repoURL, chartName, version, reconcileStrategy }: HelmReleas
   return isExact || (reconcileStrategy === 'InstallOnce' && version === before.version) ? before.fetched : undefined;
 }
 
-async function download(deps: Deps, { desired, release, isPlan, keep }: Request): Promise<Chart> {
+/** Returns the archive of a chart that a plan has fetched, and that the store may not have yet. */
+export async function loadArchive(deps: Deps, request: Omit<Request, 'isPlan' | 'keep'>): Promise<Buffer> {
+  const kept = request.release.fetched ?? findKept(request.release, request.before);
+  return kept === undefined ? (await pull(deps, request)).archive : Buffer.from(await revealSecret(deps, kept.archive), 'base64');
+}
+
+async function pull(deps: Deps, { desired, release, fetchId }: Pick<Request, 'desired' | 'release' | 'fetchId'>): Promise<PulledChart> {
   const { credentials, caCertificates, ...place } = release;
   const { proxy, caCertificates: trusted } = desired.egress ?? {};
   const source = {
     ...place,
+    fetchId: fetchId ?? currentWorkflow().runId,
     ...defined({
       variables: proxy && proxyVariables(proxy, proxy.credentials && parseLogin(await revealSecret(deps, proxy.credentials)), []),
       trusted: trusted && (await revealSecret(deps, trusted)),
@@ -103,12 +110,15 @@ async function download(deps: Deps, { desired, release, isPlan, keep }: Request)
     }),
   };
   const { repoURL, chartName, version } = release;
-  const key = JSON.stringify([desired.name, release.name, repoURL, chartName, version]);
-  const pulled =
-    (isPlan ? undefined : planned.get(key)) ??
-    (await pullChart(deps.withHelm, source, cancellationSignal()).catch((error: unknown) => {
-      throw refuse(release, `chart ${chartName}${version === undefined ? '' : ` ${version}`} cannot be fetched from ${repoURL}`, error);
-    }));
+  return pullChart(deps.withHelm, source, cancellationSignal()).catch((error: unknown) => {
+    throw refuse(release, `chart ${chartName}${version === undefined ? '' : ` ${version}`} cannot be fetched from ${repoURL}`, error);
+  });
+}
+
+async function download(deps: Deps, request: Request): Promise<Chart> {
+  const { desired, release, isPlan, keep } = request;
+  const key = JSON.stringify([desired.name, release.name, release.repoURL, release.chartName, release.version]);
+  const pulled = (isPlan ? undefined : planned.get(key)) ?? (await pull(deps, request));
   if (isPlan) planned.set(key, pulled);
   else planned.delete(key);
   const { archive, ...metadata } = pulled;
@@ -117,12 +127,9 @@ async function download(deps: Deps, { desired, release, isPlan, keep }: Request)
 }
 
 async function tryValues(deps: Deps, desired: DesiredCluster, release: HelmRelease): Promise<string> {
-  const template = release.valuesTemplate === undefined ? '' : await revealSecret(deps, release.valuesTemplate);
-  const values = await renderTemplate(deps.withHelm, template, valuesData(desired, trialEndpoint), cancellationSignal()).catch(
-    (error: unknown) => {
-      throw refuse(release, 'its valuesTemplate does not render', error);
-    },
-  );
+  const { values } = await renderValues(deps, { desired, release }, trialAssigned).catch((error: unknown) => {
+    throw refuse(release, 'its valuesTemplate does not render', error);
+  });
   const { values: documents, error } = readEmbeddedYaml(values);
   if (error === undefined && documents.every(isMap)) return values;
   throw refuse(

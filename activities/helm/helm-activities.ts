@@ -1,27 +1,27 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeliveredObject } from '../../api/delivered-objects.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { releaseKey, type HelmRelease } from '../../api/helm-release.ts';
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { describeUnavailable } from '../../domain/addons/judge-workload.ts';
 import { workloadsOf, type WorkloadReference } from '../../domain/addons/workloads.ts';
 import { timeoutOf } from '../../domain/helm/decide-helm.ts';
-import { valuesData } from '../../domain/helm/template-data.ts';
 import type { InstalledRelease } from '../../domain/state/installed-release.ts';
 import {
   chartFile,
-  readManifest,
+  HelmGaveUpError,
   readReleaseObjects,
-  releaseArguments,
   takeReleaseBack,
   upgradeRelease,
   valuesFile,
+  type Changed,
   type HelmOnCluster,
 } from './change-release.ts';
 import { hideValues } from './hide-values.ts';
-import { renderTemplate } from './render-templates.ts';
+import { renderValues } from './render-values.ts';
 import { HelmFailedError } from './run-helm.ts';
+import { simulateUninstall, simulateUpgrade } from './simulate-release.ts';
+import { revealSecret } from '../requests/reveal-secret.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import type { createApiClients } from '../kubernetes/api-client.ts';
 import { waitForWorkloads } from '../kubernetes/wait-for-workloads.ts';
@@ -29,15 +29,10 @@ import { cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
 
-/** helm has waited in vain, or would. Another attempt would only wait as long again. */
-export class HelmGaveUpError extends Error {
-  override readonly name = 'HelmGaveUpError';
-}
-
-type Task = ClusterScope & { readonly desired: DesiredCluster };
+type Task = ClusterScope & { readonly desired: DesiredCluster; readonly mayLose?: readonly string[] };
 type Install = Task & { readonly release: HelmRelease };
 type Files = Readonly<Record<string, string | Uint8Array>>;
-type Installed = { readonly did: string; readonly workloads: readonly WorkloadReference[]; readonly warnings: readonly string[] };
+type Installed = Changed & { readonly workloads: readonly WorkloadReference[] };
 
 /** Lifetime of helm's kubeconfig. It is as long as the activity's timeout. */
 const ttlHours = 6;
@@ -46,20 +41,28 @@ const lookAfterMs = 3000;
 
 /** Activities that install and uninstall Helm releases with the real helm, from the charts in the store. */
 export function createHelmActivities(deps: Services & { readonly apiClients: ReturnType<typeof createApiClients> }) {
-  const { withHelm, workload, secrets, credentials, now } = deps;
+  const { withHelm, workload, credentials, now } = deps;
 
-  const reveal = async (value: SecretValue | undefined): Promise<string> => {
-    if (value === undefined) return '';
-    if ('ref' in value) return secrets.resolveSecret(value.ref);
-    throw new Error('a HelmChartProxy was not stored when its manifest was accepted');
-  };
+  const targetOf = (task: Task, release: InstalledRelease) => ({
+    withHelm,
+    workload,
+    release,
+    access: apiAccess(task),
+    mayLose: task.mayLose ?? [],
+    signal: cancellationSignal(),
+  });
 
-  const onCluster = async <T>(task: Task, files: Files, work: (helm: HelmOnCluster) => Promise<T>): Promise<T> => {
+  const onCluster = async <T>(
+    task: Task,
+    release: InstalledRelease,
+    files: Files,
+    work: (helm: HelmOnCluster) => Promise<T>,
+  ): Promise<T> => {
     const access = apiAccess(task);
     const clients = await deps.apiClients(access);
     const reach = { server: access.server, proxyUrl: clients.config.getCurrentCluster()?.proxyUrl };
     const kubeconfig = await credentials.adminKubeconfig(access.clusterUid, { ...reach, clusterName: 'slipway', ttlHours });
-    return withHelm({ ...files, kubeconfig }, ({ run }) => work({ run, clients }));
+    return withHelm({ ...files, kubeconfig }, ({ run }) => work({ ...targetOf(task, release), run, clients }));
   };
 
   /** Returns once a workload of the revision that helm is waiting for has no hope of becoming available. Reports each wait meanwhile. */
@@ -71,7 +74,7 @@ export function createHelmActivities(deps: Services & { readonly apiClients: Ret
         waitForWorkloads(
           { workload, access: apiAccess(task), signal },
           {
-            workloads: workloadsOf(await readReleaseObjects(helm, release, signal), release.namespace),
+            workloads: workloadsOf(await readReleaseObjects(helm, signal), release.namespace),
             deadline: Infinity,
             giveUpOn: 'any',
             now,
@@ -85,7 +88,7 @@ export function createHelmActivities(deps: Services & { readonly apiClients: Ret
   };
 
   /** Runs helm. If it waits for the workloads itself, stops it as soon as that is hopeless, because it would say nothing until its timeout. */
-  const upgrade = async (task: Install, values: string, helm: HelmOnCluster): Promise<Installed> => {
+  const watch = async <T>(task: Install, helm: HelmOnCluster, upgrade: (signal: AbortSignal) => Promise<T>): Promise<T> => {
     const { release } = task;
     const { wait, waitForJobs, atomic } = release.options;
     const over = new AbortController();
@@ -94,33 +97,11 @@ export function createHelmActivities(deps: Services & { readonly apiClients: Ret
       over.abort(new HelmGaveUpError(`Helm release ${releaseKey(release)} cannot become available: ${left.join('\n')}`));
     const watching = (wait ?? waitForJobs ?? atomic) && findHopeless(task, helm, signal).then(giveUp, () => undefined);
     try {
-      const { objects, ...done } = await upgradeRelease(helm, { release, values }, signal);
-      return { ...done, workloads: workloadsOf(objects, release.namespace) };
+      return await upgrade(signal);
     } finally {
       over.abort();
       await watching;
     }
-  };
-
-  /** A simulated cluster has no API for helm, so it gets the objects that helm renders. */
-  const simulate = async (task: Install, files: Files): Promise<Installed> => {
-    const { release, desired } = task;
-    const args = [
-      'template',
-      ...releaseArguments(release),
-      chartFile,
-      `--values=${valuesFile}`,
-      '--no-hooks',
-      `--kube-version=${desired.controlPlane.version}`,
-    ];
-    const { stdout } = await withHelm(files, ({ run }) => run(args, cancellationSignal()));
-    const objects = readManifest(stdout).map((object) => ({ ...object, metadata: { namespace: release.namespace, ...object.metadata } }));
-    await workload.apply(apiAccess(task), objects, cancellationSignal());
-    return {
-      did: `rendered chart ${release.chartName} ${release.fetched?.version}`,
-      workloads: workloadsOf(objects, release.namespace),
-      warnings: [],
-    };
   };
 
   return {
@@ -129,24 +110,27 @@ export function createHelmActivities(deps: Services & { readonly apiClients: Ret
       const { release, desired, allocation } = task;
       const [signal, startedAt] = [cancellationSignal(), now()];
       const endpoint = { host: allocation.loadBalancerAddress, port: allocation.loadBalancerPort ?? desired.network.apiServerPort };
-      const values = await renderTemplate(withHelm, await reveal(release.valuesTemplate), valuesData(desired, endpoint), signal);
-      const files = { [chartFile]: Buffer.from(await reveal(release.fetched?.archive), 'base64'), [valuesFile]: values };
+      if (release.fetched === undefined) throw new Error('a chart was not stored when its manifest was accepted');
+      const { values } = await renderValues(deps, task, { uid: task.cluster.uid, endpoint });
+      const archive = Buffer.from(await revealSecret(deps, release.fetched.archive), 'base64');
+      const chart = { release, archive, values, kubernetesVersion: desired.controlPlane.version };
+      const files = { [chartFile]: archive, [valuesFile]: values };
       await workload.apply(apiAccess(task), labelledNamespace(desired, release), signal);
-      const hide = hideValues(values);
       try {
-        const installed = await (hasApi(task) ? onCluster(task, files, (helm) => upgrade(task, values, helm)) : simulate(task, files));
-        return { ...installed, warnings: installed.warnings.map(hide) };
+        const { objects, ...changed } = await (hasApi(task)
+          ? onCluster(task, release, files, (helm) => upgradeRelease(helm, chart, (upgrade) => watch(task, helm, upgrade)))
+          : simulateUpgrade(targetOf(task, release), chart));
+        return { ...changed, workloads: workloadsOf(objects, release.namespace) };
       } catch (error) {
         if (!(error instanceof HelmFailedError)) throw error;
-        const message = `Helm release ${releaseKey(release)}: helm said: ${hide(error.message).slice(-3000)}`;
+        const message = `Helm release ${releaseKey(release)}: helm said: ${hideValues(values)(error.message).slice(-3000)}`;
         throw now() - startedAt < timeoutOf(release.options) ? new HelmFailedError(message) : new HelmGaveUpError(message);
       }
     },
 
     /** @throws HelmFailedError */
-    async uninstallRelease(task: Task & { readonly installed: InstalledRelease }): Promise<{ readonly did: string }> {
-      if (!hasApi(task)) return { did: 'its objects stay, because the simulator deletes none' };
-      return { did: await onCluster(task, {}, (helm) => takeReleaseBack(helm, task.installed, cancellationSignal())) };
+    async uninstallRelease(task: Task & { readonly installed: InstalledRelease }): Promise<Changed> {
+      return hasApi(task) ? onCluster(task, task.installed, {}, takeReleaseBack) : simulateUninstall(targetOf(task, task.installed));
     },
   };
 }

@@ -1,4 +1,5 @@
-import { mkdir, readdir, readFile, stat } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getCACertificates } from 'node:tls';
 import { parse } from 'yaml';
@@ -6,6 +7,7 @@ import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { FetchedChart, HelmRelease, Login } from '../../api/helm-release.ts';
 import { LIMITS } from '../../api/limits.ts';
+import { ClusterCache } from '../runtime/cluster-cache.ts';
 import { HelmFailedError, type HelmFolder, type WithHelm } from './run-helm.ts';
 
 /** Longest time for the download of one chart, with its repository's index. */
@@ -17,6 +19,8 @@ export type PulledChart = Pick<FetchedChart, 'version' | 'kubeVersion'> & { read
 
 /** A chart's place, with the plain texts of the release's secrets. */
 export type ChartSource = Pick<HelmRelease, 'repoURL' | 'chartName' | 'version' | 'insecureSkipTLSVerify'> & {
+  /** Downloads with the same ID share indexes and charts. Each command has its own, so that it sees what was published before it. */
+  readonly fetchId: string;
   readonly login?: Login;
   readonly caCertificates?: string;
   /** The variables of the cluster's proxy. */
@@ -25,8 +29,29 @@ export type ChartSource = Pick<HelmRelease, 'repoURL' | 'chartName' | 'version' 
   readonly trusted?: string;
 };
 
+const indexes = new ClusterCache<Promise<Buffer>>(timeoutMs);
+const charts = new ClusterCache<Promise<PulledChart>>(5 * 60_000);
+
+/** Returns the download that has this key, or starts it. A failure is not kept, so that a retry asks again. */
+function share<T>(cache: ClusterCache<Promise<T>>, parts: readonly unknown[], start: () => Promise<T>): Promise<T> {
+  const key = createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+  const download = cache.get(key) ?? start();
+  cache.set(key, download);
+  download.catch(() => cache.delete(key));
+  return download;
+}
+
+/** Includes the whole access, so that no cluster gets a chart with the login or the trust of another. */
+function repositoryKey({ fetchId, repoURL, login, caCertificates, trusted, insecureSkipTLSVerify, variables }: ChartSource) {
+  return [fetchId, repoURL, login, caCertificates, trusted, insecureSkipTLSVerify, variables];
+}
+
 /** Downloads a chart from an HTTP or OCI repository. The login reaches helm in a file, not in its arguments. @throws HelmFailedError */
-export async function pullChart(withHelm: WithHelm, source: ChartSource, cancelled: AbortSignal): Promise<PulledChart> {
+export function pullChart(withHelm: WithHelm, source: ChartSource, cancelled: AbortSignal): Promise<PulledChart> {
+  return share(charts, [...repositoryKey(source), source.chartName, source.version], () => pullAnew(withHelm, source, cancelled));
+}
+
+async function pullAnew(withHelm: WithHelm, source: ChartSource, cancelled: AbortSignal): Promise<PulledChart> {
   const { repoURL, chartName, version, login, insecureSkipTLSVerify: insecure, variables } = source;
   const caCertificates = source.caCertificates ?? besideSystem(source.trusted);
   const isOci = repoURL.startsWith('oci:');
@@ -38,7 +63,7 @@ export async function pullChart(withHelm: WithHelm, source: ChartSource, cancell
     'repositories.json': JSON.stringify({ repositories: [repository] }),
     ...defined({ 'ca.crt': caCertificates }),
   };
-  const config = ['--registry-config=registry.json', '--repository-config=repositories.json'];
+  const config = ['--registry-config=registry.json', '--repository-config=repositories.json', '--repository-cache=.'];
   const flags = [
     ...(version === undefined ? [] : [`--version=${version}`]),
     ...(caCertificates === undefined ? [] : ['--ca-file=ca.crt']),
@@ -47,7 +72,9 @@ export async function pullChart(withHelm: WithHelm, source: ChartSource, cancell
   const timeout = AbortSignal.timeout(timeoutMs);
   const signal = AbortSignal.any([cancelled, timeout]);
   const pull = async ({ path, run }: HelmFolder): Promise<PulledChart> => {
-    if (!isOci) await run(['repo', 'update', ...config], signal).catch(explainUpdate);
+    const indexFile = join(path, 'repository-index.yaml');
+    const fetchIndex = () => run(['repo', 'update', ...config], signal).then(() => readFile(indexFile), explainUpdate);
+    if (!isOci) await writeFile(indexFile, await share(indexes, repositoryKey(source), fetchIndex));
     await mkdir(join(path, 'pulled'));
     await run(['pull', `${isOci ? repoURL : 'repository'}/${chartName}`, '--destination=pulled', ...config, ...flags], signal);
     const name = join('pulled', ...(await readdir(join(path, 'pulled'))));
@@ -59,7 +86,9 @@ export async function pullChart(withHelm: WithHelm, source: ChartSource, cancell
     return { version: metadata.version, ...defined({ kubeVersion: metadata.kubeVersion }), archive: await readFile(join(path, name)) };
   };
   return withHelm(files, pull, variables).catch((error: unknown) => {
-    throw timeout.aborted ? new HelmFailedError(`the download has not ended within ${timeoutMs / 1000} s`) : error;
+    // A shared index fails with the timeout of the download that began it.
+    const isLate = timeout.aborted || (error instanceof DOMException && error.name === 'TimeoutError');
+    throw isLate ? new HelmFailedError(`the download has not ended within ${timeoutMs / 1000} s`) : error;
   });
 }
 

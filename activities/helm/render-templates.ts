@@ -1,6 +1,6 @@
 import { withWorkingDefaults, prefixDefinitions, listWords, type Rendered, type TemplateJob } from '../../api/go-template.ts';
 import { LIMITS } from '../../api/limits.ts';
-import { toGoExpression, type TemplateData } from '../../domain/helm/template-data.ts';
+import { toGoExpression } from '../../domain/helm/template-data.ts';
 import { HelmFailedError, type WithHelm } from './run-helm.ts';
 
 /** helm stops at the first template that fails, so each further error costs a run. */
@@ -80,7 +80,7 @@ j{{ $job }}: {{ b64enc $text | quote }}{{ end }}`;
 }
 
 /** @throws HelmFailedError with the line of the template and Go's reason */
-export async function renderTemplate(withHelm: WithHelm, template: string, data: TemplateData, signal: AbortSignal): Promise<string> {
+export async function renderTemplate(withHelm: WithHelm, template: string, data: unknown, signal: AbortSignal): Promise<string> {
   if (!template.includes('{{')) return template;
   const job = { template: withWorkingDefaults(template), data: toGoExpression(data) };
   const [{ text, error } = {}] = await renderTemplates(withHelm, [job], { cpuSeconds: 10, signal });

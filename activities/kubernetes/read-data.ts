@@ -13,7 +13,7 @@ type Reader = Pick<WorkloadCluster, 'readObjects' | 'readNodes'>;
 /** Timeout in milliseconds for `readData` while a user or the planner waits. Thousands of volumes take several seconds. */
 export const dataPatienceMs = 15_000;
 
-type Reading = { readonly workload: Pick<WorkloadCluster, 'readObjects'>; readonly access: ApiAccess; readonly signal: AbortSignal };
+export type Reading = { readonly workload: Pick<WorkloadCluster, 'readObjects'>; readonly access: ApiAccess; readonly signal: AbortSignal };
 
 /** Lists objects, and returns what `keep` makes of each, so that no more than a page of whole objects is in memory. */
 export async function list<T, Kept = T>({ workload, access, signal }: Reading, query: ObjectQuery, keep: (object: T) => readonly Kept[]) {

@@ -8,6 +8,7 @@ import type { createAdoptActivities } from '../adopt/adopt-activities.ts';
 import { readBackup } from '../backup/read-backup.ts';
 import { createSurveyActivities } from '../recovery/survey-activities.ts';
 import type { createObserveActivities } from '../watch/observe-activities.ts';
+import type { createPreviewActivities } from '../helm/preview-activities.ts';
 import type { createPlanActivities } from '../watch/plan-activities.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import type { createRecoverOntoActivities } from '../recovery/recover-onto-activities.ts';
@@ -27,6 +28,7 @@ type Activities = Pick<
     'observePlanFacts' | 'findNodeDrift' | 'findBlockingBudgets' | 'checkEncryptionChange' | 'previewManifest'
   > &
   Pick<ReturnType<typeof createRecoverOntoActivities>, 'checkSource'> &
+  ReturnType<typeof createPreviewActivities> &
   ReturnType<typeof createObserveActivities> &
   ReturnType<typeof createAdoptActivities> &
   ReturnType<typeof createSeedActivities> &
@@ -164,6 +166,8 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       on(hasOthers(await listHosts()) ? await hostOf(request.name) : own, 'findAdoptableCluster', request),
     observePlanFacts: async (request) => on(await hostAt(request.cluster, request.allocation), 'observePlanFacts', request),
     surveyCluster: async (request) => on(await hostAt(request.cluster, request.allocation), 'surveyCluster', request),
+    previewReleases: async (request) =>
+      on(request.scope && (await hostAt(request.scope.cluster, request.scope.allocation)), 'previewReleases', request),
     findNodeDrift: async (request) => on(await hostAt(request.cluster, request.allocation), 'findNodeDrift', request),
     findBlockingBudgets: async (request) => on(await hostAt(request.cluster, request.allocation), 'findBlockingBudgets', request),
     checkEncryptionChange: async (request) => on(await hostAt(request.cluster, request.allocation), 'checkEncryptionChange', request),

@@ -92,10 +92,18 @@ export function createPlanActivities(services: Services) {
     },
 
     /** Returns a manifest's specification with its secrets replaced by references, as a real apply would, but stores nothing. */
-    async previewManifest(request: { readonly desired: DesiredCluster; readonly uid?: string }): Promise<DesiredCluster> {
-      const { desired, uid = 'new' } = request;
+    async previewManifest(request: {
+      readonly desired: DesiredCluster;
+      readonly uid?: string;
+      readonly fetchId?: string;
+    }): Promise<DesiredCluster> {
+      const { desired, uid = 'new', fetchId } = request;
       await checkImages(provider, desired);
-      const withCharts = await fetchCharts(services, desired, { isPlan: true, keep: async (archive) => secrets.referenceTo(uid, archive) });
+      const withCharts = await fetchCharts(services, desired, {
+        isPlan: true,
+        fetchId,
+        keep: async (archive) => secrets.referenceTo(uid, archive),
+      });
       return mapSecretsAsync(withCharts, async (value): Promise<SecretValue> => {
         if ('ref' in value) return value;
         if ('plain' in value) throw new AdmissionRefusedError('a secret of the manifest was sent in plain text; nothing was changed');

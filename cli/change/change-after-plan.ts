@@ -4,7 +4,7 @@ import type { SentCommand } from '../../client/change/send-command.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import type { Caller } from '../../domain/commands/command.ts';
 import type { CommandName } from '../../domain/commands/commands.ts';
-import { type ClusterPlan, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
+import { type ClusterPlan, listLosses, uninstallsReleases } from '../../domain/plan/cluster-plan.ts';
 import { destroys } from '../../domain/steps/step-kinds.ts';
 import type { PlanInput } from '../../workflows/contracts/request-contracts.ts';
 import { confirmOrRefuse } from '../confirm.ts';
@@ -38,9 +38,10 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
   if (flags.dryRun === true) return writeData(text);
   writeStory(text);
   const agreement = agreeToLose(plan, flags);
-  const removes = plan.steps.some((step) => destroys(step, 'Machine')) || agreement.mayLose !== undefined;
+  const removes = plan.steps.some((step) => destroys(step, 'Machine')) || (agreement.mayLose !== undefined && plan.data !== undefined);
   const uninstalls = { question: `Uninstall Helm releases of cluster ${cluster}?`, harm: 'uninstalls Helm releases' };
-  const asks = alwaysAsks ?? (!removes && uninstallsReleases(plan) ? uninstalls : undefined);
+  const deletes = agreement.mayLose && { question: `Delete data of cluster ${cluster}?`, harm: 'deletes data of Helm releases' };
+  const asks = alwaysAsks ?? (removes ? undefined : uninstallsReleases(plan) ? uninstalls : deletes);
   const { question = `Remove Machines of cluster ${cluster}?`, harm = 'removes Machines' } = asks ?? {};
   const agreed = (!removes && asks === undefined) || (await confirmOrRefuse({ yes: flags.yes, question, what: `${what} ${harm}` }));
   if (!agreed) return writeStory(`cluster ${cluster} was not changed`);
@@ -49,8 +50,9 @@ export async function changeAfterPlan<Name extends Exclude<CommandName, 'apply'>
 }
 
 /** Returns the claims that --allow-data-loss gives up: only those that the user has seen in the plan. */
-export function agreeToLose({ data = [] }: Pick<ClusterPlan, 'data'>, { allowDataLoss }: DataLossFlags): Pick<Caller, 'mayLose'> {
-  return allowDataLoss === true && data.length > 0 ? { mayLose: data.flatMap(({ claims }) => claims) } : {};
+export function agreeToLose(plan: Pick<ClusterPlan, 'data' | 'releases'>, { allowDataLoss }: DataLossFlags): Pick<Caller, 'mayLose'> {
+  const mayLose = listLosses(plan);
+  return allowDataLoss === true && mayLose.length > 0 ? { mayLose } : {};
 }
 
 /**

@@ -1,3 +1,4 @@
+import { describeDefinitions, describeReleaseData, describeReleaseWarnings } from '../../domain/helm/release-preview.ts';
 import { stepWarnings, type ClusterPlan, countLostMachines } from '../../domain/plan/cluster-plan.ts';
 import { reportsGivenUpData } from '../../domain/plan/decide-disruption.ts';
 import { describeClaims } from '../../domain/state/machine-data.ts';
@@ -76,9 +77,8 @@ export function describeRisks(plan: ClusterPlan, flags: DataLossFlags): readonly
   return [
     ...steps.flatMap(({ machine, reasons }) => reasons.filter(reportsGivenUpData).map((reason) => loss(`${machine}: ${reason}`))),
     ...describeData(plan, flags),
-    ...steps.flatMap(({ kind, release }) =>
-      destroys({ kind }, 'Helm release') ? loss(`Helm release ${release} is uninstalled, with its volumes`) : [],
-    ),
+    ...steps.flatMap(({ kind, release }) => (destroys({ kind }, 'Helm release') ? loss(`Helm release ${release} is uninstalled`) : [])),
+    ...describeReleases(plan, flags),
     ...describeShrinking(plan),
     ...describeNoReturn(plan),
     ...Object.values(stepWarnings).flatMap((text) => {
@@ -99,6 +99,17 @@ function describeData({ data = [] }: ClusterPlan, { allowDataLoss }: DataLossFla
     ...lines,
     ...(data.every(({ gone }) => gone) ? [] : [{ lead: '    ', text: "A Machine's removal waits until its data is moved or deleted." }]),
     { lead: '    ', text: 'To give this data up and start with empty volumes: --allow-data-loss' },
+  ];
+}
+
+function describeReleases({ action, releases = [] }: ClusterPlan, { allowDataLoss }: DataLossFlags): readonly Paragraph[] {
+  const data = releases.flatMap((release) => describeReleaseData(release, allowDataLoss === true));
+  return [
+    ...data.map(allowDataLoss ? loss : warning),
+    ...(data.length === 0 || allowDataLoss ? [] : [{ lead: '    ', text: 'To delete what a release leaves behind: --allow-data-loss' }]),
+    ...releases.flatMap(describeReleaseWarnings).map(warning),
+    // In a new cluster, a definition changes nothing that runs.
+    ...(action === 'create' ? [] : releases.flatMap(describeDefinitions).map(warning)),
   ];
 }
 

@@ -53,7 +53,8 @@ export function explainRefusedPlan({ cluster, refusal = 'Conflict', reasons }: C
     what: reasons.join('\n'),
     where: `cluster ${cluster}`,
     unchanged: 'nothing was changed',
-    next: [`slipway describe cluster ${cluster}`],
+    // The cluster of an invalid manifest may not exist.
+    next: refusal === 'Invalid' ? [] : [`slipway describe cluster ${cluster}`],
   });
 }
 

@@ -5,16 +5,37 @@ export type Revision = {
   readonly number: number;
   /** Helm's status, such as "deployed" or "pending-upgrade". */
   readonly status: string;
-  /** Fingerprint of the chart, values and options. Undefined: Slipway did not make this revision. */
+  /** Fingerprint of the chart, values and options. Undefined: Slipway made neither this revision nor the one that it follows. */
   readonly fingerprint?: string;
+  /** Number of the revision that Slipway gave these labels. helm copies them to later revisions. Slipway 0.2.0 did not write it. */
+  readonly labelled?: number;
 };
+
+function isOwn({ number, fingerprint, labelled }: Revision, revisions: readonly Revision[]): boolean {
+  return fingerprint !== undefined && number === (labelled ?? revisions.find((each) => each.fingerprint === fingerprint)?.number);
+}
+
+/** Returns the revision that a person's helm is working on, or was when it died. Slipway changes nothing while there is one. */
+export function findForeignPending(revisions: readonly Revision[], { atomic }: HelmOptions): Revision | undefined {
+  const [last, before] = revisions.toReversed();
+  if (last === undefined || !last.status.startsWith('pending-')) return undefined;
+  // With `atomic`, the helm that made the failed revision also makes the rollback.
+  const cause = atomic && last.status === 'pending-rollback' && before?.status === 'failed' ? before : last;
+  return isOwn(cause, revisions) ? undefined : last;
+}
+
+/** Returns the revision whose objects an upgrade changes or deletes. Undefined: helm installs the release. */
+export function findCurrent<Found extends Revision>(revisions: readonly Found[]): Found | undefined {
+  const last = revisions.at(-1);
+  return last?.status === 'uninstalled' ? undefined : (revisions.findLast(({ status }) => status === 'deployed') ?? last);
+}
 
 type Decided<Action> = Action & { readonly reasons: readonly string[] };
 
 /** `discard` deletes helm's record of the newest revision, after which the caller decides again. The release's objects stay. */
 export type InstallDecision = Decided<{ readonly action: 'none' | 'upgrade' | 'discard' | 'finishUninstall' }>;
 
-/** Decides how to bring a release with these revisions, oldest first, to the wanted one. */
+/** Decides how to bring a release with these revisions, oldest first, to the wanted one. `findForeignPending` must find none. */
 export function decideInstall(
   revisions: readonly Revision[],
   wanted: { readonly fingerprint: string; readonly once: boolean },
@@ -22,7 +43,7 @@ export function decideInstall(
   const last = revisions.at(-1);
   if (last === undefined) return { action: 'upgrade', reasons: ['the cluster has no such release'] };
   // Helm refuses to change a pending release. Slipway runs one helm at a time, so its own pending revision is that of a killed one.
-  if (last.status.startsWith('pending-') && last.fingerprint !== undefined) {
+  if (last.status.startsWith('pending-')) {
     return { action: 'discard', reasons: [`revision ${last.number} was interrupted`] };
   }
   if (last.status === 'uninstalling') return { action: 'finishUninstall', reasons: ['an uninstall was interrupted'] };
@@ -41,7 +62,8 @@ export type UninstallDecision = Decided<{ readonly action: 'none' | 'uninstall' 
 export function decideUninstall(revisions: readonly Revision[], { completed }: { readonly completed: boolean }): UninstallDecision {
   const last = revisions.at(-1);
   if (last === undefined || last.status === 'uninstalled') return { action: 'none', reasons: ['the cluster has no such release'] };
-  const foreign = completed ? undefined : revisions.findLast(({ fingerprint }) => fingerprint === undefined);
+  const isForeign = (each: Revision): boolean => each.fingerprint === undefined || (each.status === 'deployed' && !isOwn(each, revisions));
+  const foreign = completed ? undefined : revisions.findLast(isForeign);
   if (foreign === undefined || foreign.status === 'uninstalled') return { action: 'uninstall', reasons: ['uninstalled'] };
   return foreign === last
     ? { action: 'none', reasons: [`revision ${last.number} stays, because Slipway did not install it`] }

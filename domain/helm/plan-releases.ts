@@ -26,6 +26,14 @@ export function isInstalled(installed: readonly InstalledRelease[] | undefined, 
   return findRelease(installed, releaseKey(wanted))?.hash === releaseHash(wanted);
 }
 
+/** Returns the releases that are still to be uninstalled, and those that are to be installed or upgraded. */
+export function pendingReleases({ desired, helmReleases: installed = [] }: ClusterState) {
+  return {
+    leaving: installed.filter((release) => !isKept(release) && findRelease(desired.helmReleases, releaseKey(release)) === undefined),
+    coming: (desired.helmReleases ?? []).filter((release) => !isInstalled(installed, release)),
+  };
+}
+
 /**
  * Plans the next change of a Helm release. Releases change one at a time: first those that have left the manifest, because a successor may
  * need their objects' names, and then the manifest's in their order.
@@ -33,11 +41,12 @@ export function isInstalled(installed: readonly InstalledRelease[] | undefined, 
 export function planReleases(state: ClusterState, operation: Operation): LanePlan {
   const { desired, helmReleases: installed = [] } = state;
   if (runningSteps(state).some(({ release }) => release !== undefined)) return { start: [], waiting: [] };
-  const gone = installed.findLast((release) => !isKept(release) && findRelease(desired.helmReleases, releaseKey(release)) === undefined);
+  const { leaving, coming } = pendingReleases(state);
+  const gone = leaving.at(-1);
   if (gone !== undefined) {
     return { start: [{ kind: 'UninstallRelease', release: releaseKey(gone), reasons: ['the manifest no longer has it'] }], waiting: [] };
   }
-  const [next, second] = (desired.helmReleases ?? []).filter((release) => !isInstalled(installed, release));
+  const [next, second] = coming;
   if (next === undefined) return { start: [], waiting: [] };
   const before = (next.network ?? next.cloudController) ? undefined : whatComesFirst(state, operation);
   // A cloud controller starts beside the network, because the Pods of each may wait for the other.

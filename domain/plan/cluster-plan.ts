@@ -1,3 +1,5 @@
+import { lossesOf } from '../helm/release-data.ts';
+import type { ReleasePreview } from '../helm/release-preview.ts';
 import { destroys, stepKinds } from '../steps/step-kinds.ts';
 import type { Drift } from './find-drift.ts';
 import type { ProjectedStep } from './project-step.ts';
@@ -32,6 +34,8 @@ export type ClusterPlan = {
    * already `gone`.
    */
   readonly data?: readonly { readonly machine: string; readonly claims: readonly string[]; readonly gone?: true }[];
+  /** The Helm releases whose change concerns definitions or data, or has warnings. */
+  readonly releases?: readonly ReleasePreview[];
   /** Maintenance windows, hooks and ClusterChecks that will hold steps of the plan, one line each. */
   readonly holds?: readonly string[];
   /** Order of steps that `apply` must follow once the user has confirmed this plan. */
@@ -77,4 +81,9 @@ export function hasDrifted({ drift = [] }: ClusterPlan): boolean {
 
 export function uninstallsReleases({ steps }: Pick<ClusterPlan, 'steps'>): boolean {
   return steps.some((step) => destroys(step, 'Helm release'));
+}
+
+/** Returns what --allow-data-loss gives up in this plan, as entries of `mayLose`. */
+export function listLosses({ data = [], releases = [] }: Pick<ClusterPlan, 'data' | 'releases'>): readonly string[] {
+  return [...new Set([...data.flatMap(({ claims }) => claims), ...releases.flatMap((release) => release.data ?? []).flatMap(lossesOf)])];
 }

@@ -37,7 +37,10 @@ export type MachineClaims = { readonly wanted: readonly string[]; readonly given
 
 const none: MachineClaims = { wanted: [], givenUp: [] };
 
-const agreedClaims = once((operations: readonly Operation[]) => new Set(operations.filter(isOpen).flatMap(({ mayLose = [] }) => mayLose)));
+/** Returns what users have given up for the open operations. */
+export const agreedClaims = once(
+  (operations: readonly Operation[]) => new Set(operations.filter(isOpen).flatMap(({ mayLose = [] }) => mayLose)),
+);
 
 const leavingMachines = once(
   (machines: readonly Machine[]) => new Set(machines.filter((each) => !isStaying(each)).map(({ name }) => name)),

@@ -3,6 +3,7 @@ import { findRelease, releaseHash } from '../helm/plan-releases.ts';
 import { recordInstalled, recordReleaseStarted, recordUninstalled } from '../helm/record-releases.ts';
 import { awaitsOldSets, recordAwaitedSets } from '../rollout/await-sets.ts';
 import { addonsHash, recordPublished } from '../rollout/published.ts';
+import { agreedClaims } from '../state/machine-data.ts';
 import { defineStep, noInput } from './define-step.ts';
 
 type AddonsResult = { /** True if the ClusterResourceSets contain workloads. */ readonly hasWorkloads?: true };
@@ -74,9 +75,9 @@ export const installReleaseStep = defineStep({
   inPlan: 'listed',
   takes: { minutes: 5 },
   sees: 'control planes',
-  input: ({ desired }, planned) => {
+  input: ({ desired, operations }, planned) => {
     const release = findRelease(desired.helmReleases, planned.release);
-    return release && { release };
+    return release && { release, mayLose: [...agreedClaims(operations)] };
   },
   record: { started: recordReleaseStarted, done: (state, step, { workloads }: ReleaseResult) => recordInstalled(state, step, workloads) },
   isObsolete: ({ desired }, { release, brings }) => {
@@ -90,7 +91,7 @@ export const uninstallReleaseStep = defineStep({
   workflow: 'uninstallRelease',
   shown: {
     mark: '-',
-    plan: 'uninstall the Helm release, with its volumes',
+    plan: 'uninstall the Helm release',
     progress: 'helm uninstall',
     history: 'uninstall',
     total: ['Helm release', 'uninstalled'],
@@ -102,9 +103,9 @@ export const uninstallReleaseStep = defineStep({
   inPlan: 'listed',
   takes: { minutes: 1 },
   sees: 'control planes',
-  input: ({ helmReleases }, { release }) => {
+  input: ({ helmReleases, operations }, { release }) => {
     const installed = findRelease(helmReleases, release);
-    return installed && { installed };
+    return installed && { installed, mayLose: [...agreedClaims(operations)] };
   },
   record: { started: recordReleaseStarted, done: recordUninstalled },
   isObsolete: () => false,

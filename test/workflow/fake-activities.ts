@@ -6,6 +6,7 @@ import type { createHistoryActivities } from '../../activities/store/history-act
 import type { createInventoryActivities } from '../../activities/hosts/inventory-activities.ts';
 import type { createNoticeActivities } from '../../activities/webhook/notice-activities.ts';
 import type { createObserveActivities } from '../../activities/watch/observe-activities.ts';
+import type { createPreviewActivities } from '../../activities/helm/preview-activities.ts';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import type { createRecordActivities } from '../../activities/store/record-activities.ts';
 import type { createRequestActivities } from '../../activities/requests/request-activities.ts';
@@ -27,6 +28,7 @@ type ControlActivities = ReturnType<typeof createRecordActivities> &
   Record<'findBackupSource', () => Promise<never>> &
   ReturnType<typeof createRequestActivities> &
   ReturnType<typeof createObserveActivities> &
+  ReturnType<typeof createPreviewActivities> &
   ReturnType<typeof createHistoryActivities> &
   ReturnType<typeof createSupportActivities> &
   ReturnType<typeof createAdoptActivities> &
@@ -201,7 +203,7 @@ function hostActivities(act: Act): HostActivities {
     applyResourceSet: answering('applyResourceSet', { warnings: [], hasWorkloads: false, hasNetwork: false }),
     waitForResourceSets: answering('waitForResourceSets', { left: [] }),
     installRelease: answering('installRelease', { did: 'installed', workloads: [], warnings: [] }),
-    uninstallRelease: answering('uninstallRelease', { did: 'uninstalled' }),
+    uninstallRelease: answering('uninstallRelease', { did: 'uninstalled', warnings: [] }),
     waitForNode: onMachine('waitForNode'),
     updateNodes: answering('updateNodes', { missing: [] }),
     fetchFlannelImages: async () => undefined,
@@ -284,6 +286,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     },
     findBackupSource: async () => Promise.reject(ApplicationFailure.nonRetryable('the fake activities take no backup')),
     findNodeDrift: async () => [],
+    previewReleases: async () => [],
     findBlockingBudgets: async () => [],
     checkEncryptionChange: async () => [],
     checkVariableChange: async () => ({ reasons: [], warnings: [] }),

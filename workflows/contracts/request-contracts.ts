@@ -15,7 +15,11 @@ export type InstallationDescription = Described;
  * Input of `planCluster`, which returns what a command would do without changing anything. For an apply, the worker
  * also previews what `admitCluster` would do.
  */
-export type PlanInput = { readonly cluster: string } & (
+export type PlanInput = {
+  readonly cluster: string;
+  /** Plans with the same ID download each chart and index only once. */
+  readonly fetchId?: string;
+} & (
   | { readonly command: 'apply'; readonly request: Pick<Requests['apply'], 'desired' | 'force'> }
   | { readonly command: Exclude<CommandName, 'apply'>; readonly request: Requests[Exclude<CommandName, 'apply'>] }
 );
@@ -26,10 +30,12 @@ export type ApplyInput = Omit<Requests['apply'], 'placement'> & {
   readonly host?: string;
   /** True if the caller has made the plan itself, to show it to a person. */
   readonly isPlanned?: true;
+  /** Agrees to lose the data that the workflow's own plan names. With `isPlanned`, the caller sets `mayLose` instead. */
+  readonly allowDataLoss?: true;
 };
 
-/** `placedOn` is set if a new cluster was assigned to one of several provider hosts. */
-export type ApplyResult = CommandAccepted & { readonly placedOn?: string };
+/** `placedOn` is set if a new cluster was assigned to one of several provider hosts. `warnings` are about Helm releases. */
+export type ApplyResult = CommandAccepted & { readonly placedOn?: string; readonly warnings?: readonly string[] };
 
 /** An encrypted answer. Only the CLI that sent the one-time public key can read it (api/secrets/sealed-box.ts). */
 export type SealedAnswer = { readonly sealed: string };

@@ -1,6 +1,9 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { createCommandActivities } from '../../activities/temporal/command-activities.ts';
 import { defined } from '../../api/defined.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
+import { describeReleaseData, describeReleaseWarnings } from '../../domain/helm/release-preview.ts';
+import { listLosses } from '../../domain/plan/cluster-plan.ts';
 import { refusal } from '../cluster/cluster-inbox.ts';
 import { quick } from '../contracts/activity-options.ts';
 import type { ApplyInput, ApplyResult } from '../contracts/request-contracts.ts';
@@ -14,13 +17,16 @@ const { sendCommand } = proxyActivities<ReturnType<typeof createCommandActivitie
  * accepted it; the operation goes on.
  * @throws ApplicationFailure with the type of the refusal; the cluster is then unchanged
  */
-export async function applyCluster({ host, isPlanned, ...request }: ApplyInput): Promise<ApplyResult> {
+export async function applyCluster({ host, isPlanned, allowDataLoss, ...request }: ApplyInput): Promise<ApplyResult> {
   const cluster = request.desired.name;
-  if (isPlanned !== true) {
-    const plan = await planCluster({ cluster, command: 'apply', request });
-    if (plan.action === 'refuse') throw refusal(plan.refusal ?? 'Conflict', plan.reasons);
-  }
+  const plan = isPlanned === true ? undefined : await planCluster({ cluster, command: 'apply', request });
+  if (plan?.action === 'refuse') throw refusal(plan.refusal ?? 'Conflict', plan.reasons);
+  const agreement = withoutEmpty({ mayLose: allowDataLoss && plan && listLosses(plan) });
+  const warnings = plan?.releases?.flatMap((each) => [
+    ...describeReleaseData(each, allowDataLoss === true),
+    ...describeReleaseWarnings(each),
+  ]);
   const { desired, placement, isPlaced } = await admitCluster({ desired: request.desired, ...defined({ host }) });
-  const accepted = await sendCommand({ cluster, command: 'apply', request: { ...request, desired, placement } });
-  return { ...accepted, ...(isPlaced && { placedOn: placement.host }) };
+  const accepted = await sendCommand({ cluster, command: 'apply', request: { ...request, ...agreement, desired, placement } });
+  return { ...accepted, ...withoutEmpty({ warnings }), ...(isPlaced && { placedOn: placement.host }) };
 }

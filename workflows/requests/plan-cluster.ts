@@ -1,4 +1,4 @@
-import { ActivityFailure, ApplicationFailure, proxyActivities } from '@temporalio/workflow';
+import { ActivityFailure, ApplicationFailure, proxyActivities, workflowInfo } from '@temporalio/workflow';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import { defined } from '../../api/defined.ts';
 import { warnOfNoSchedule } from '../../domain/backup/wanted-schedule.ts';
@@ -24,6 +24,7 @@ import { interactive, once } from '../contracts/activity-options.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
+import { withReleases } from './preview-releases.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -31,7 +32,8 @@ const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActiviti
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
 /** Previews a command without changing anything. Returns whether the cluster would accept it, and the steps that would follow. */
-export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
+export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
+  const input = { fetchId: workflowInfo().runId, ...given };
   const { cluster } = input;
   const { state } = await lookUpCluster({ name: cluster });
   if (state === undefined && input.command !== 'apply') {
@@ -40,7 +42,7 @@ export async function planCluster(input: PlanInput): Promise<ClusterPlan> {
   const asked = await decideAsAsked(input, state);
   const rules = await checkClassRules(input, state, asked);
   const decision = rules.reasons.length > 0 ? refuse('ChangeNotSupported', ...rules.reasons) : await refuseUnreadable(input, state, asked);
-  const plan = await planDecision(input, state, decision);
+  const plan = await withReleases(input, decision, await planDecision(input, state, decision));
   const { desired } = decision.action === 'accept' ? decision.state : { desired: state?.desired };
   const isNew = state === undefined && input.command === 'apply';
   const unsupported = isNew ? supportWarning(input.request.desired.controlPlane.version, { now: Date.now() }) : undefined;
@@ -66,7 +68,10 @@ async function decideAsAsked(input: PlanInput, state: ClusterState | undefined):
   // A preview uses a placeholder for the user's name, because another person may execute the plan.
   const actor = 'somebody';
   if (input.command !== 'apply') return decide(input.command, state, { ...input.request, actor }, now);
-  const desired = await previewManifest({ desired: input.request.desired, ...(state === undefined ? {} : { uid: state.identity.uid }) });
+  const desired = await previewManifest({
+    desired: input.request.desired,
+    ...defined({ uid: state?.identity.uid, fetchId: input.fetchId }),
+  });
   const placement = { installation: '', uid: '', host: '' };
   return decide('apply', state, { ...input.request, desired, placement, actor, onFailure: 'block' }, now);
 }

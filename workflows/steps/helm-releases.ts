@@ -9,10 +9,10 @@ import { runStep } from './step-run.ts';
 /** Installs or upgrades a Helm release, and waits until its workloads are available. */
 export async function installRelease(input: StepInput<'InstallRelease'>): Promise<StepReport> {
   return runStep(input, async (run) => {
-    const { desired, release } = input;
+    const { desired, release, mayLose } = input;
     const scope = clusterScope(input);
     const { did, workloads, warnings } = await run.phase('helm upgrade --install', ({ helm }) =>
-      helm.installRelease({ ...scope, desired, release }),
+      helm.installRelease({ ...scope, desired, release, mayLose }),
     );
     run.warn(warnings);
     const waited = await run.skippable('workloads available', async ({ draining }) => {
@@ -28,7 +28,11 @@ export async function installRelease(input: StepInput<'InstallRelease'>): Promis
 /** Takes back a Helm release that has left the manifest. If a person skips that, Slipway only forgets the release. */
 export async function uninstallRelease(input: StepInput<'UninstallRelease'>): Promise<StepReport> {
   return runStep(input, async (run) => {
-    const { desired, installed } = input;
-    return run.skippable('helm uninstall', ({ helm }) => helm.uninstallRelease({ ...clusterScope(input), desired, installed }));
+    const { desired, installed, mayLose } = input;
+    const done = await run.skippable('helm uninstall', ({ helm }) =>
+      helm.uninstallRelease({ ...clusterScope(input), desired, installed, mayLose }),
+    );
+    run.warn(done?.warnings ?? []);
+    return done && { did: done.did };
   });
 }

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { MockActivityEnvironment } from '@temporalio/testing';
 import { beforeAll, expect, test } from 'vitest';
 import { fetchCharts } from '../../../activities/helm/fetch-charts.ts';
@@ -8,7 +8,7 @@ import { renderTemplate } from '../../../activities/helm/render-templates.ts';
 import { createHelmRunner } from '../../../activities/helm/run-helm.ts';
 import type { DesiredCluster } from '../../../api/desired-cluster.ts';
 import { mapSecretsAsync } from '../../../api/secrets/map-secrets.ts';
-import { valuesData } from '../../../domain/helm/template-data.ts';
+import { trialAssigned, valuesData } from '../../../domain/helm/template-data.ts';
 import { findHelm } from '../../../workers/set-up.ts';
 import { chartProxy, startChartRepository } from '../../chart-repository.ts';
 import { parseGoodFields } from '../../unit/api/support/parse-good.ts';
@@ -43,7 +43,7 @@ async function fetchFor({ isPlan }: { readonly isPlan: boolean }, spec: object, 
   const { cluster } = parseGoodFields([...makeManifest(), chartProxy('web', { repoURL: open.url, ...spec }), ...secrets]);
   const desired = await mapSecretsAsync(cluster, async (value) => ('plain' in value ? { ref: await keep(value.plain) } : value));
   const fetched: DesiredCluster = await new MockActivityEnvironment().run(() =>
-    fetchCharts({ ...store, withHelm }, desired, { isPlan, keep }),
+    fetchCharts({ ...store, withHelm }, desired, { isPlan, keep, fetchId: randomUUID() }),
   );
   return fetched.helmReleases?.[0]?.fetched;
 }
@@ -82,9 +82,15 @@ test.for(['url', 'ociUrl'] as const)('a repository with a login and a CA of its 
 });
 
 test.for(['url', 'ociUrl'] as const)("helm trusts the cluster's CA without variables, which it ignores on macOS (%s)", async (address) => {
-  const source = { repoURL: guarded[address], chartName: 'probe', login, trusted: guarded.certificate };
+  const source = { fetchId: randomUUID(), repoURL: guarded[address], chartName: 'probe', login, trusted: guarded.certificate };
   const pulled = await pullChart((files, work) => withHelm(files, work), source, new AbortController().signal);
   expect(pulled.version).toBe('1.1.0');
+});
+
+test('within one command, a cluster without a login does not get the chart of one that has it', async () => {
+  const source = { fetchId: randomUUID(), repoURL: guarded.url, chartName: 'probe', trusted: guarded.certificate };
+  await pullChart(withHelm, { ...source, login }, new AbortController().signal);
+  await expect(pullChart(withHelm, source, new AbortController().signal)).rejects.toThrow('401');
 });
 
 test.for<[object, RegExp]>([
@@ -95,7 +101,7 @@ test.for<[object, RegExp]>([
   [{ valuesTemplate: 'password: hunter2\nb: {{ env "HOME" }}' }, /does not render: line 2: function "env" not defined$/],
   [
     { valuesTemplate: 'password: hunter2\nb: {{ .Cluster.spec.topology.version }}' },
-    /does not render: line 2: at <.Cluster.spec.topology.version>: nil pointer/,
+    /does not render: line 2: at <.Cluster.spec.topology.version>: nil pointer.*Slipway lacks .Cluster.spec.topology.version/,
   ],
   [{ valuesTemplate: 'a: [{{ .Cluster.kind }}' }, /renders to no map of YAML: in its line 1/],
 ])('a HelmChartProxy with %j is refused with the reason', async ([spec, reason]) => {
@@ -111,15 +117,16 @@ test("a valuesTemplate sees Cluster API's objects, with Go's and Sprig's functio
   const metadata = { labels: {}, annotations: { note: '}} "ü" \\ {{\n' } };
   const template = `{{ range .Cluster.spec.clusterNetwork.pods.cidrBlocks }}{{ . }}{{ end }} {{ eq .Cluster.spec.controlPlaneEndpoint.port 6443 }}
 {{ semverCompare ">=1.34" .ControlPlane.spec.version }} {{ .Cluster.metadata.annotations.note | upper }}`;
-  const data = valuesData({ ...cluster, metadata }, { host: '192.0.2.1', port: 6443 });
+  const data = valuesData({ ...cluster, metadata }, trialAssigned);
   expect(await renderTemplate(withHelm, template, data, new AbortController().signal)).toBe('192.168.0.0/16 true\ntrue }} "Ü" \\ {{\n');
 });
 
 test.for([
   ['zone: {{ .Cluster.metadata.labels.zone }}', 'zone: '],
   ['zone: {{ .Cluster.status.place.zone | default "north" }}', 'zone: north'],
+  ['zone: {{ if .Cluster.status.place.zone }}north{{ end }}', 'zone: '],
 ] as const)('a missing key is empty in %s', async ([template, expected]) => {
-  const data = valuesData(parseGoodFields(makeManifest()).cluster, { host: '192.0.2.1', port: 6443 });
+  const data = valuesData(parseGoodFields(makeManifest()).cluster, trialAssigned);
   expect(await renderTemplate(withHelm, template, data, new AbortController().signal)).toBe(expected);
 });
 

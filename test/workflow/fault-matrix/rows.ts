@@ -180,6 +180,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   lookUpCluster: asked,
   previewManifest: asked,
   findNodeDrift: asked,
+  previewReleases: asked,
   findBlockingBudgets: asked,
   checkEncryptionChange: asked,
   checkVariableChange: asked,

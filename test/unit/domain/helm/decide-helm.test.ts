@@ -1,12 +1,20 @@
 import { expect, test } from 'vitest';
-import { decideInstall, decideUninstall, uninstallFlags, upgradeFlags, type Revision } from '../../../../domain/helm/decide-helm.ts';
+import {
+  decideInstall,
+  decideUninstall,
+  findForeignPending,
+  uninstallFlags,
+  upgradeFlags,
+  type Revision,
+} from '../../../../domain/helm/decide-helm.ts';
 
-/** Reads "superseded deployed:a": revisions from 1, each with its status and, if Slipway made it, its fingerprint. */
+/** Reads "superseded deployed:a@2": revisions from 1, each with its status and the labels for fingerprint and revision. */
 const revisions = (text: string): readonly Revision[] =>
-  [...text.matchAll(/([\w-]+)(?::(\w+))?/g)].map(([, status = '', fingerprint], index) => ({
+  [...text.matchAll(/([\w-]+)(?::(\w+))?(?:@(\d))?/g)].map(([, status = '', fingerprint, labelled], index) => ({
     number: index + 1,
     status,
     ...(fingerprint && { fingerprint }),
+    ...(labelled && { labelled: Number(labelled) }),
   }));
 
 test.for([
@@ -19,7 +27,6 @@ test.for([
   ['deployed:new failed:old', false, 'upgrade'],
   ['pending-install:new', false, 'discard'],
   ['deployed:old pending-rollback:old', false, 'discard'],
-  ['deployed pending-upgrade', false, 'upgrade'],
   ['uninstalling:new', false, 'finishUninstall'],
   ['uninstalled:new', false, 'upgrade'],
 ] as const)('the install of a release with the revisions "%s" (InstallOnce: %s): %s', ([text, once, action]) => {
@@ -33,6 +40,7 @@ test.for([
   ['failed:a', false, { action: 'uninstall' }],
   ['uninstalled failed:a', false, { action: 'uninstall' }],
   ['deployed', false, { action: 'none' }],
+  ['superseded failed:a@2 deployed:a@2', false, { action: 'none' }],
   ['superseded superseded deployed:a', false, { action: 'rollback', to: 2 }],
 ] as const)('the removal of a release with the revisions "%s" (completed by Slipway: %s): %j', ([text, completed, decision]) => {
   expect(decideUninstall(revisions(text), { completed })).toMatchObject(decision);
@@ -54,4 +62,18 @@ test("a HelmChartProxy's options become helm's flags", () => {
     '--no-hooks',
     '--description=a b',
   ]);
+});
+
+test.for([
+  ['deployed pending-upgrade', {}, true],
+  ['deployed:a@1 pending-upgrade:a@1', {}, true],
+  ['deployed:a pending-upgrade:a', {}, true],
+  ['deployed:a pending-upgrade:b', {}, false],
+  ['failed:a@1 pending-upgrade:a@2', {}, false],
+  ['deployed:a@1 failed:b@2 pending-rollback:a@1', {}, true],
+  ['deployed:a@1 failed:b@2 pending-rollback:a@1', { atomic: true }, false],
+  ['superseded:a@1 deployed:b@2 pending-rollback:a@1', { atomic: true }, true],
+  ['superseded:a@1 deployed:a@1', {}, false],
+] as const)('with the revisions "%s" and the options %j, the helm of a person is at work: %s', ([text, options, isForeign]) => {
+  expect(findForeignPending(revisions(text), options) !== undefined).toBe(isForeign);
 });
