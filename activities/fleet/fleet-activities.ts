@@ -75,12 +75,18 @@ export function createFleetActivities({ store, records, clusters, findResting, r
 
   return {
     /** Compares manifests with their clusters, without asking the clusters' API servers. */
-    async compareManifests({ manifests }: { readonly manifests: readonly DesiredCluster[] }): Promise<readonly Comparison[]> {
+    async compareManifests(request: {
+      readonly manifests: readonly DesiredCluster[];
+      readonly fetchId?: string;
+    }): Promise<readonly Comparison[]> {
+      const { manifests, fetchId } = request;
       return inBatches(manifests, 10, async (desired) => {
         const cluster = await readSpecification(desired.name);
-        const manifest = await routed.previewManifest({ desired, ...defined({ uid: cluster?.identity.uid }) }).catch((error: unknown) => {
-          throw error instanceof Error ? Object.assign(error, { message: `cluster ${desired.name}: ${error.message}` }) : error;
-        });
+        const manifest = await routed
+          .previewManifest({ desired, ...defined({ uid: cluster?.identity.uid, fetchId }) })
+          .catch((error: unknown) => {
+            throw error instanceof Error ? Object.assign(error, { message: `cluster ${desired.name}: ${error.message}` }) : error;
+          });
         return { ...compareManifest(manifest, cluster), ...defined({ unfinished: cluster?.unfinished }) };
       });
     },

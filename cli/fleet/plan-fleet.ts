@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { DesiredFleet } from '../../api/fleet.ts';
@@ -43,11 +44,12 @@ export async function planFleet(
   { force, ...flags }: Pick<PlanFlags, 'force'> & PlanOutputFlags,
 ): Promise<FleetPlan> {
   const sealed = await Promise.all(manifests.map(({ cluster }) => sealSecrets(session, cluster)));
+  const fetchId = randomUUID();
   const members = await inParts(sealed, (part) =>
     runWorkflow(session, {
       type: 'planClusters',
       idPrefix: `${fleetWorkflowId(fleet.name)}/plan`,
-      input: { manifests: part, ...defined({ force }) },
+      input: { manifests: part, fetchId, ...defined({ force }) },
       timeoutMs: requestTimeoutMs,
       where: `fleet ${fleet.name}`,
       unchanged: 'no cluster was changed',

@@ -19,8 +19,12 @@ export const { findFleets } = proxyActivities<Activities>(interactive);
 type Manifests = { readonly manifests: readonly DesiredCluster[] };
 
 /** Plans each manifest's apply, and changes nothing. Observes only the clusters that differ from their manifests. */
-export async function planClusters({ manifests, force }: Manifests & { readonly force?: true }): Promise<readonly MemberPlan[]> {
-  const comparisons = await compareManifests({ manifests });
+export async function planClusters({
+  manifests,
+  force,
+  ...shared
+}: Manifests & { readonly force?: true; readonly fetchId?: string }): Promise<readonly MemberPlan[]> {
+  const comparisons = await compareManifests({ manifests, ...shared });
   const plans = comparisons.map(async (comparison, index) => {
     const desired = manifests[index];
     if (desired === undefined) throw new Error('there are more comparisons than manifests');
@@ -34,7 +38,10 @@ export async function planClusters({ manifests, force }: Manifests & { readonly 
       waiting: [],
     };
     const request = { desired, ...defined({ force }) };
-    return { ...comparison, plan: comparison.result === 'differs' ? await planCluster({ cluster, command: 'apply', request }) : unchanged };
+    return {
+      ...comparison,
+      plan: comparison.result === 'differs' ? await planCluster({ cluster, command: 'apply', request, ...shared }) : unchanged,
+    };
   });
   return Promise.all(plans);
 }
