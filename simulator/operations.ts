@@ -8,7 +8,7 @@ import { deletePod, evictPod, listBudgets } from './rules/evict.ts';
 import { deleteMachine, ensureMachine, findMachine, isReachable, replaceMachine, restartMachine, setPower } from './rules/machines.ts';
 import { statusOf, isConnected, isHealthy, memberOf } from './rules/members.ts';
 import { claimPorts, releaseOtherPorts } from './rules/new-cluster.ts';
-import { conditionsOf, describeNode, kubeletReports, replaceNode } from './rules/nodes.ts';
+import { conditionsOf, describeNode, kubeletReports, replaceNode, registerNode } from './rules/nodes.ts';
 import { cordonMarked, updateNode } from './rules/update-node.ts';
 import { refuse, answer, done, type Outcome } from './rules/outcome.ts';
 import { observeAddons } from './rules/addons.ts';
@@ -79,10 +79,12 @@ export const operations: { readonly [O in ClusterOperation]: Handler<RequestOf<O
   writeFiles: overSsh((cluster, { role }, machine) =>
     done(role === undefined ? cluster : replaceMachine(cluster, { ...machine, bootstrapData: role })),
   ),
-  /** Simulates a restart of containerd and the kubelet. Containers keep running. */
-  restartServices: overSsh((cluster, _request, machine) =>
-    done(machine.kubelet === undefined ? cluster : replaceMachine(cluster, { ...machine, kubelet: { upAt: cluster.at } })),
-  ),
+  /** Simulates a restart of containerd and the kubelet, which registers its Node again. Containers keep running. */
+  restartServices: overSsh((cluster, _request, machine) => {
+    if (machine.kubelet === undefined) return done(cluster);
+    const restarted = replaceMachine(cluster, { ...machine, kubelet: { upAt: cluster.at } });
+    return done(endpointAnswers(cluster) ? registerNode(restarted, machine) : restarted);
+  }),
   /** Each simulated Machine starts with one pending operating system update, which needs a reboot. */
   findUpdates: overSsh((cluster, _request, { update }) =>
     answer(cluster, { packages: update === undefined ? ['kernel'] : [], needsReboot: update === 'installed' }),

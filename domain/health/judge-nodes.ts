@@ -36,7 +36,7 @@ function judgeNode(machine: Machine, node: WatchedNode | undefined, desired: Des
   const isAskedFor = (seen: Seen): boolean => isActedOn(seen) || rules.get(seen.signal)?.taint !== undefined;
   if (node === undefined) {
     const gone = { signal: 'NodeGone', message: `the Node of Machine ${name} was deleted outside Slipway` };
-    return phase === 'Running' && isStaying(machine) && isAskedFor(gone) ? [gone] : [];
+    return phase === 'Running' && (isStaying(machine) || machine.role === 'control-plane') && isAskedFor(gone) ? [gone] : [];
   }
   const all = node.conditions.map((condition) => signalOf(name, condition));
   if (!isStaying(machine)) {

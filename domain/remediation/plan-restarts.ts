@@ -1,8 +1,10 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isStaying } from '../state/machine.ts';
+import { isStaying, controlPlanesOf, mayHaveJoined } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import type { LanePlan } from '../state/plan-parts.ts';
 import { remediationsUnderWay } from '../state/remediation.ts';
+import { isRecovering } from '../state/recovery.ts';
+import { isHeldBack } from '../state/machine-annotations.ts';
 
 /**
  * Plans the restarts that remediations have decided on. Also returns why further remediations of this operation are
@@ -12,16 +14,31 @@ export function planRestarts(state: ClusterState, operation: Operation): LanePla
   const underWay = remediationsUnderWay(state).filter(({ machine }) =>
     state.machines.some((each) => each.name === machine && isStaying(each)),
   );
+  const restarts = [...underWay.filter(({ phase }) => phase === 'Restarting'), ...neededToLeave(state)];
   return {
-    start: underWay.flatMap((remediation) =>
-      remediation.phase === 'Restarting'
-        ? [{ kind: 'RestartMachine' as const, machine: remediation.machine, reasons: [remediation.message] }]
-        : [],
-    ),
+    start: restarts.map(({ machine, message }) => ({ kind: 'RestartMachine', machine, reasons: [message] })),
     waiting: underWay.flatMap((remediation) =>
       remediation.phase === 'Waiting' && remediation.operation === operation.id
         ? [{ subject: remediation.machine, reasons: remediation.waitsFor ?? ['Slipway is checking whether the restart has helped'] }]
         : [],
     ),
   };
+}
+
+/**
+ * Returns the control planes that are to be removed, but are off or have no Node while the cluster still needs them. Without a restart, no
+ * replacement could join.
+ */
+function neededToLeave(state: ClusterState): readonly { readonly machine: string; readonly message: string }[] {
+  const { health, machines, desired, paused } = state;
+  if (health === undefined || desired.remediation?.off === true || paused !== undefined || isRecovering(state)) return [];
+  const members = controlPlanesOf(machines).filter(mayHaveJoined);
+  const off = health.lost.filter((lost) => lost.state === 'stopped').map(({ name: machine, since }) => ({ machine, since }));
+  const withoutNode = (health.nodes ?? []).filter(({ signal }) => signal === 'NodeGone');
+  const isNoneLeft = members.every(({ name }) => [...off, ...withoutNode].some(({ machine }) => machine === name));
+  const failures = [...(isNoneLeft || health.quorumLost !== undefined ? off : []), ...(isNoneLeft ? withoutNode : [])];
+  return members
+    .filter((member) => !isStaying(member) && !isHeldBack(state, member))
+    .filter(({ name, restartedToLeaveAt = 0 }) => failures.some(({ machine, since }) => machine === name && since > restartedToLeaveAt))
+    .map(({ name }) => ({ machine: name, message: 'the control plane needs it until another Machine has taken its place' }));
 }

@@ -86,6 +86,8 @@ export type Machine = SshReach & {
   readonly failedImage?: string;
   /** When Slipway last installed the host's system anew, before the Machine got it (epoch milliseconds). */
   readonly reinstalledAt?: number;
+  /** When Slipway last restarted the Machine although it is to be removed (epoch milliseconds, workflow time). */
+  readonly restartedToLeaveAt?: number;
   /** When a user last returned the Machine from breakfix (epoch milliseconds, workflow time). */
   readonly returnedAt?: number;
 };

@@ -2,7 +2,8 @@ import type { ClusterState } from './cluster-state.ts';
 import type { Step, DoneOutcome, StoppedOutcome } from './step.ts';
 import { withHealth } from './forget-health.ts';
 import { isUnderWay, type Remediation, type RemediationOutcome } from './remediation.ts';
-import { bump } from './update-state.ts';
+import { bump, changeMachine } from './update-state.ts';
+import { isStaying } from './machine.ts';
 
 /**
  * Records the result of a Machine's restart. If the Machine is still unhealthy, the operation does not fail, and the remediation continues
@@ -23,6 +24,11 @@ export function recordRestart(
     rung.endedAt === undefined ? { ...rung, endedAt: now, notHelped: notHelped.slice(0, 1000) } : rung,
   );
   return replaceRemediation(state, remediation, { ...remediation, phase: 'Waiting', tried });
+}
+
+/** Records the restart of a Machine that is to be removed. It is no action of a remediation, and is tried once for each failure. */
+export function recordRestartOfLeaving(state: ClusterState, { machine = '' }: Pick<Step, 'machine'>, now: number): ClusterState {
+  return changeMachine(state, machine, (each) => (isStaying(each) ? each : { ...each, restartedToLeaveAt: now }));
 }
 
 /**

@@ -6,7 +6,7 @@ import { isStaying } from '../state/machine.ts';
 import { findOwner } from '../state/owner.ts';
 import { machinesToPatch, openPatch } from '../state/patch.ts';
 import { drainPhases } from '../state/phase.ts';
-import { recordRestart } from '../state/record-remediation.ts';
+import { recordRestart, recordRestartOfLeaving } from '../state/record-remediation.ts';
 import type { Step } from '../state/step.ts';
 import { defineStep } from './define-step.ts';
 import { drainInput, isLeaving, machineOfStep } from './machine-inputs.ts';
@@ -30,10 +30,11 @@ export const restartMachineStep = defineStep({
   sees: 'control planes',
   input: (state, { machine }) => (machine === undefined ? undefined : { machine, probes: probesToCure(state, machine) }),
   record: {
+    started: recordRestartOfLeaving,
     done: (state, step, result: RestartResult, now) => recordRestart(state, step, { ...result, kind: 'done' }, now),
     stopped: recordRestart,
   },
-  isObsolete: isLeaving,
+  isObsolete: (state, step) => isLeaving(state, step) && machineOfStep(state, step)?.restartedToLeaveAt === undefined,
 });
 
 export const upgradeMachineStep = defineStep({

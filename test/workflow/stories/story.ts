@@ -170,12 +170,18 @@ export class Story {
       if (error instanceof NoWorkerError || error instanceof ClusterUnreadableError) return false;
       throw error;
     }
-    const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet);
+    const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet) && !this.#isFleetMoving();
     if (this.fleet !== undefined && production !== undefined)
       this.#fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
     const [fault] = [...this.clusters.flatMap(({ judge }) => judge.faults), ...this.#fleetJudge.faults];
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;
+  }
+
+  /** True if the fleet is about to begin a cluster or to end a wave. */
+  #isFleetMoving(): boolean {
+    if (this.fleet?.phase !== 'Running' || (this.#opening.fleet === 'soak' && this.fleet.soakEnd !== null)) return false;
+    return this.clusters.every(({ view }) => view.operations.length === 0);
   }
 
   #doubt({ simulated, name }: StoryCluster): string | undefined {

@@ -1,0 +1,41 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startInstallation, type Installation } from '../stories/installation.ts';
+import type { Opening } from '../stories/story.ts';
+import { tellStory, toCommand, type Line } from '../stories/tell-story.ts';
+
+let installation: Installation;
+beforeAll(async () => void (installation = await startInstallation(2)));
+afterAll(() => installation[Symbol.asyncDispose]());
+
+const fleet: Opening = { fleet: 'approval', pools: [{ name: 'a', replicas: 1, template: 1 }] };
+
+/** Stories that once ended wrong, cut down to the events that matter. */
+test.concurrent.for<readonly [string, Opening, ...Line[]]>([
+  ['a renamed pool keeps its workers until new ones serve', {}, ['joins fail'], ['rename a pool']],
+  ['a renamed pool waits for the window', { isWindowClosed: true }, ['rename a pool']],
+  ['a pool shrinks only as another grows', {}, ['add a pool'], ['swap the sizes of pools']],
+  ['a scale leaves a cancelled rollout', {}, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['scale']],
+  ['a remediation leaves a cancelled rollout', {}, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['a kernel hangs', 1]],
+  ['a remediation begins no upgrade that waits at a gate', { gate: 'control-plane' }, ['upgrade'], ['a kernel hangs']],
+  ['a remediation begins no upgrade that waits for a window', { isWindowClosed: true }, ['upgrade'], ['a kernel hangs']],
+  ['a remediation skips no backup', {}, ['pause'], ['upgrade'], ['a kernel hangs'], ['resume']],
+  ['a control plane in breakfix blocks no upgrade', {}, ['set a Machine aside'], ['upgrade']],
+  ['the only control plane is replaced after its Node was deleted', {}, ['a Node is deleted']],
+  ['the only control plane loses power before its replacement', {}, ['pause'], ['delete a Machine'], ['a Machine loses power']],
+  [
+    'an apply does not succeed while its rollout is paused',
+    {},
+    ['pause a rollout'],
+    ['change a pool'],
+    ['scale'],
+    ['scale', 10],
+    ['apply unchanged'],
+  ],
+  ['a failing check can be skipped', { hasCheck: true }, ['change a pool'], ['the check fails'], ['undo'], ['skip']],
+  ['production does not get what staging has undone', fleet, ['change a pool'], ['undo'], ['approve the wave']],
+  ['an unchanged apply ends no stop', fleet, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['apply unchanged']],
+  ['a refused revert says that the fleet goes on', fleet, ['upgrade'], ['revert']],
+  ['a second fleet does not get around a pause', fleet, ['change a pool'], ['pause the fleet'], ["apply without the Fleet's file"]],
+])('%s', async ([, opening, ...lines]) => {
+  await expect(tellStory(installation, opening, lines.map(toCommand))).resolves.toBeUndefined();
+});
