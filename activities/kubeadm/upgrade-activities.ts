@@ -151,6 +151,7 @@ export function createUpgradeActivities(deps: BootstrapDataSources & Pick<Servic
     async waitForAddons(scope: ClusterScope): Promise<void> {
       await waitForAddons({
         workload,
+        maintenance,
         cluster: scope.cluster.name,
         access: apiAccess(scope),
         signal: cancellationSignal(),

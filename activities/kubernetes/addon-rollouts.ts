@@ -20,7 +20,10 @@ export async function listAddonRollouts({ core, apps }: ApiClients, signal: Abor
     apps(signal).listNamespacedDaemonSet({ namespace: flannelPlace.namespace, fieldSelector: `metadata.name=${flannelPlace.name}` }),
     core(signal).listNamespacedPod({ namespace: flannelPlace.namespace }),
   ]);
-  const reachable = nodes.items.map(observeNode).flatMap(({ name, ready }) => (ready === 'True' ? [name] : []));
+  // A Machine in breakfix may be broken although its Node is Ready, and Slipway copies no new images to it.
+  const reachable = nodes.items
+    .map(observeNode)
+    .flatMap(({ name, ready, inBreakfix }) => (ready === 'True' && inBreakfix !== true ? [name] : []));
   const podsOf = (owner: string | undefined) =>
     flannelPods.items.filter(({ metadata }) => metadata?.ownerReferences?.some(({ uid }) => uid === owner) === true);
   return [

@@ -25,7 +25,7 @@ export interface NodeMaintenance {
   /** Requests the eviction of the Pod with this UID. `graceSeconds` replaces the Pod's own termination grace period. */
   evict(access: ApiAccess, pod: DrainPod, signal: AbortSignal, graceSeconds?: number): Promise<EvictionAnswer>;
   /** Deletes the Pod with this UID, with this termination grace period in seconds. */
-  deletePod(access: ApiAccess, pod: DrainPod, graceSeconds: number, signal: AbortSignal): Promise<void>;
+  deletePod(access: ApiAccess, pod: Pick<DrainPod, 'namespace' | 'name' | 'uid'>, graceSeconds: number, signal: AbortSignal): Promise<void>;
   /** Reports that the Node's kubelet has stopped, a minute before Kubernetes would. Does nothing if there is no such Node. */
   markNotReady(access: ApiAccess, node: string, signal: AbortSignal): Promise<void>;
   /** Adds the breakfix taint, which keeps new Pods off a Node that is being repaired. `uncordon` removes it. */

@@ -13,6 +13,8 @@ export type AddonRollout = {
   readonly available: number;
   /** Number of Pods with an older template that still run. */
   readonly old: number;
+  /** The outdated Pod to replace next, if Pods of unreachable Nodes keep the DaemonSet's controller from replacing it. */
+  readonly stalledAt?: { readonly namespace: string; readonly name: string; readonly uid: string };
 };
 
 /** Returns what the rollouts still wait for, for example "kube-proxy 3/5 updated"; empty if all are complete. */

@@ -20,7 +20,13 @@ export function daemonSetRollout(
   const isCurrent = ({ metadata }: WorkloadPod): boolean =>
     isOnDelete(daemonSet) || metadata?.labels?.['pod-template-generation'] === newest;
   const fresh = observedGeneration < generation ? [] : here.filter(isCurrent);
-  return { name, wanted, updated: fresh.length, available: fresh.filter(isPodReady).length, old: 0 };
+  const rollout = { name, wanted, updated: fresh.length, available: fresh.filter(isPodReady).length, old: 0 };
+  // The controller counts the Pods of unreachable Nodes against maxUnavailable, so one such Node can stop the rollout for ever.
+  const isHeld = pods.some((pod) => !isPodReady(pod) || pod.metadata?.deletionTimestamp !== undefined);
+  const isIdle = observedGeneration >= generation && here.length === wanted && here.every(isPodReady);
+  const next = isHeld && isIdle ? here.find((pod) => !isCurrent(pod)) : undefined;
+  const { namespace = '', name: podName, uid = '' } = next?.metadata ?? {};
+  return podName === undefined ? rollout : { ...rollout, stalledAt: { namespace, name: podName, uid } };
 }
 
 /**

@@ -42,7 +42,13 @@ type Termination = { readonly exitCode: number; readonly reason?: string };
 
 /** The fields of a Pod that show whether it is ready, and why not. */
 export type WorkloadPod = {
-  readonly metadata?: { readonly name?: string; readonly uid?: string; readonly deletionTimestamp?: unknown; readonly labels?: Texts };
+  readonly metadata?: {
+    readonly name?: string;
+    readonly namespace?: string;
+    readonly uid?: string;
+    readonly deletionTimestamp?: unknown;
+    readonly labels?: Texts;
+  };
   readonly spec?: PodSpec;
   readonly status?: {
     readonly phase?: string;

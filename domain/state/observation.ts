@@ -21,6 +21,8 @@ export type ObservedNode = {
   readonly readySince: number;
   /** True while the Node waits for a cloud controller manager. */
   readonly uninitialized?: true;
+  /** True if the Node has the taint of a Machine in breakfix. */
+  readonly inBreakfix?: true;
 };
 
 export const awaitedController = `a cloud controller manager to remove the taint ${UNINITIALIZED_TAINT}`;

@@ -23,7 +23,11 @@ function kubeProxy(desired: number, observed = 3): V1DaemonSet {
 /** Makes a Pod from a shorthand: "n1:3" is on Node n1 with template generation 3. A suffix "!" means not Ready, "-" terminating. */
 function pod(text: string): V1Pod {
   const [, nodeName = '', template = '', mark] = /^(\w+):(\d)([!-])?$/.exec(text) ?? [];
-  const metadata = { labels: { 'pod-template-generation': template }, ...(mark === '-' ? { deletionTimestamp: new Date(0) } : {}) };
+  const metadata = {
+    name: nodeName,
+    labels: { 'pod-template-generation': template },
+    ...(mark === '-' ? { deletionTimestamp: new Date(0) } : {}),
+  };
   return {
     metadata,
     spec: { nodeName, containers: [] },
@@ -45,6 +49,18 @@ describe('the upgrade of kube-proxy', () => {
       name: 'kube-proxy',
       ...counts,
     });
+  });
+
+  test.each([
+    ['n1:2 n2:2 off:2-', 'n1'],
+    ['n1:3 n2:2 off:3!', 'n2'],
+    ['n1:3! n2:2 off:2-', undefined],
+    ['n1:2- n2:2 off:2-', undefined],
+    ['n2:2 off:2-', undefined],
+    ['n1:2 n2:2 off:2', undefined],
+    ['n1:3 n2:3 off:2-', undefined],
+  ])('beside an unreachable Node, a rollout with the Pods %s is stalled at %s', (pods, name) => {
+    expect(daemonSetRollout(kubeProxy(3), { pods: pods.split(' ').map(pod), reachable: ['n1', 'n2'] }).stalledAt?.name).toBe(name);
   });
 
   test('an upgrade waits for kube-proxy only on Nodes that are Ready', () => {
@@ -76,6 +92,7 @@ describe('the upgrade of CoreDNS', () => {
 });
 
 const rollout = (updated: number): AddonRollout => ({ name: 'kube-proxy', wanted: 3, updated, available: updated, old: 0 });
+const stalledAt = (name: string, updated: number) => [{ ...rollout(updated), stalledAt: { namespace: 'kube-system', name, uid: name } }];
 const wait = async (seen: readonly (readonly AddonRollout[])[], patienceMs: number) => {
   let count = 0;
   const said: string[] = [];
@@ -83,6 +100,7 @@ const wait = async (seen: readonly (readonly AddonRollout[])[], patienceMs: numb
   const access = { clusterUid: 'uid', server: '' };
   await waitForAddons({
     workload,
+    maintenance: { deletePod: async (_access, { name }) => void said.push(`deleted ${name}`) },
     cluster: 'demo',
     access,
     signal: AbortSignal.timeout(10_000),
@@ -100,6 +118,11 @@ describe('waiting for the rollouts of kube-proxy and CoreDNS', () => {
       'kube-proxy 2/3 updated',
     ]);
     expect(await wait([[]], 100)).toEqual([]);
+  });
+
+  test('the Pod at which a rollout is stalled is deleted once two polls agree', async () => {
+    const said = await wait([stalledAt('a', 0), stalledAt('b', 1), stalledAt('b', 2), [rollout(3)]], 100);
+    expect(said.filter((line) => line.startsWith('deleted'))).toEqual(['deleted b']);
   });
 
   test('waiting for the rollouts of kube-proxy and CoreDNS fails if there is no progress any more, and says what to do', async () => {

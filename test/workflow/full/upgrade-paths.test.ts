@@ -115,3 +115,17 @@ test.for([1, 0] as const)('a confirmed rollout with maxSurge %i finishes althoug
   expect({ phase, evidence }).toEqual({ phase: 'Succeeded' });
   expect(uncordoned()).toEqual(new Set(old.map((machine) => machine.name)));
 });
+
+test('an upgrade succeeds while a control plane of the old version is in breakfix', async () => {
+  const name = 'sim-kept';
+  await using world = await startSimulation(100);
+  const before = ofVersion(simulatedDesired(name, 1, 0), 'v1.33.13');
+  const machine = (await world.create(before)).machines[0]?.name ?? '';
+  await send(name, 'remediate', { machine, rung: 'breakfix' });
+  await untilEnded(name);
+  const wanted = ofVersion(before, 'v1.34.4');
+  await applyAgreed(env(), wanted, await planOf(env(), wanted));
+  const state = await until(name, (seen) => operationOf(seen).phase !== 'Running');
+  expect(operationOf(state)).toMatchObject({ verb: 'apply', phase: 'Succeeded' });
+  expect(state.breakfix).toMatchObject([{ machine: { name: machine } }]);
+});
