@@ -235,7 +235,8 @@ function explainNode(node: SimulatedNode): string {
 }
 
 function observeNode(node: SimulatedNode) {
-  return { name: node.name, ready: node.ready, ...describeNode(node), kubeletVersion: node.version, readySince: node.since };
+  const kept = node.taints?.some(({ key }) => key === breakfixTaint.key) && { inBreakfix: true as const };
+  return { name: node.name, ready: node.ready, ...describeNode(node), kubeletVersion: node.version, readySince: node.since, ...kept };
 }
 
 function readNode(node: SimulatedNode) {

@@ -35,7 +35,12 @@ export function evictPod(cluster: SimulatedCluster, name: EndOfPod): Outcome<Evi
  */
 export function deletePod(cluster: SimulatedCluster, name: EndOfPod): SimulatedCluster {
   const pod = findPod(cluster, name);
-  if (pod === undefined) return cluster;
+  if (pod === undefined) {
+    const nodes = cluster.nodes.map((node) =>
+      name.name === `kube-apiserver-${node.name}` ? { ...node, apiServerPodDeleted: true as const } : node,
+    );
+    return { ...cluster, nodes };
+  }
   if (name.graceSeconds === 0) return withWorkloads(cluster, { pods: cluster.workloads.pods.filter((other) => other !== pod) });
   return endPod(cluster, withGrace(pod, name));
 }

@@ -195,6 +195,8 @@ export type SimulatedNode = {
   readonly unschedulable: boolean;
   /** True if the Node has the taint node.kubernetes.io/out-of-service. Its Pods then count as gone. */
   readonly outOfService: boolean;
+  /** True if the mirror Pod of the Node's stopped API server was deleted. */
+  readonly apiServerPodDeleted?: true;
   readonly labels: Labels;
   readonly annotations: Labels;
   /** The Node's taints, except those that Kubernetes sets itself. */

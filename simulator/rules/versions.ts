@@ -37,10 +37,9 @@ export function configurationProblem(
 }
 
 /**
- * Returns control planes whose version differs from the given one. kubeadm does not upgrade the add-ons while there are
- * any.
+ * Returns control planes whose API server has a mirror Pod of another version. kubeadm does not upgrade the add-ons while there are any.
  */
 export function notUpgraded(cluster: SimulatedCluster, version: string): readonly string[] {
   const others = cluster.nodes.filter((node) => 'node-role.kubernetes.io/control-plane' in node.labels && node.version !== version);
-  return others.map(({ name }) => name);
+  return others.filter(({ apiServerPodDeleted }) => apiServerPodDeleted !== true).map(({ name }) => name);
 }
