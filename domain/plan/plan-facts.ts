@@ -107,13 +107,14 @@ export function viewMachines(machines: readonly Machine[], facts: PlanFacts): Co
 }
 
 function viewMachine(machine: Machine, facts: PlanFacts): ControlPlaneMachine {
-  const { name, address, phase, createdAt, deletion, takenBack, madeInVain, failureDomain } = machine;
+  const { name, address, phase, createdAt, deletion, takenBack, postponed, madeInVain, failureDomain } = machine;
   return {
     name,
     address,
     phase,
     createdAt,
-    ...defined({ deletion, takenBack, madeInVain, failureDomain }),
+    ...defined({ deletion, takenBack: postponed ? undefined : takenBack, madeInVain, failureDomain }),
+    ...(postponed && { postponedAt: machine.phaseSince }),
     deleteFirst: isToGoFirst(machine),
     gone: isGone(machine, facts),
     conditions: componentConditions.map((type) => componentCondition(machine, type, facts)),

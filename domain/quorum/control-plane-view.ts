@@ -23,6 +23,8 @@ export type ComponentCondition = (typeof componentConditions)[number];
 /** A control-plane Machine with its observed health and its progress in a join or rollout. */
 export type ControlPlaneMachine = Pick<Machine, 'name' | 'address' | 'phase' | 'createdAt' | 'deletion' | 'takenBack' | 'madeInVain'> & {
   readonly failureDomain?: string;
+  /** When the Machine's removal was postponed (epoch milliseconds). Undefined: it was not. */
+  readonly postponedAt?: number;
   /** True once the Machine's PrepareControlPlane step is done: the part of a join that does not change etcd's membership. */
   readonly prepared?: boolean;
   /** True if the Machine does not have the desired version or template. */

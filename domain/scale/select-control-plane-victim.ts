@@ -4,7 +4,18 @@ import { isOperational, memberOf, type ControlPlaneMachine, type ControlPlaneVie
 import { isSound } from '../quorum/etcd-member.ts';
 import { byAge, pickFromFullestDomain, type VictimDecision } from './failure-domains.ts';
 
-type Tier = { readonly reason: string; readonly holds: (machine: ControlPlaneMachine, view: ControlPlaneView) => boolean };
+type Tier = {
+  readonly reason: string;
+  readonly holds: (machine: ControlPlaneMachine, view: ControlPlaneView) => boolean;
+  /** True if a single slow answer of a healthy Machine can put it into this tier. */
+  readonly mayPass?: true;
+};
+
+/**
+ * Milliseconds after a postponed removal in which a Machine is not selected for looking unhealthy. The trouble that postpones a removal
+ * mostly passes, and the plan has named other Machines.
+ */
+const passesWithinMs = 2 * 60_000;
 
 /**
  * Order in which control-plane Machines are selected for removal. First come Machines whose removal costs no vote or
@@ -17,27 +28,29 @@ type Tier = { readonly reason: string; readonly holds: (machine: ControlPlaneMac
 const tiers: readonly Tier[] = [
   { reason: 'kubeadm has not run on it', holds: isUntouched },
   { reason: 'its join has not finished and it does not vote', holds: (machine, view) => !hasJoined(machine) && !isVoter(machine, view) },
-  { reason: 'its etcd member is lost, and must be removed before any other change', holds: isLost },
+  { reason: 'its etcd member is lost, and must be removed before any other change', holds: isLost, mayPass: true },
   { reason: 'its join has not finished', holds: (machine) => !hasJoined(machine) },
   { reason: 'it is outdated and marked to be removed first', holds: (machine) => isOutdated(machine) && isMarked(machine) },
   { reason: 'it is marked to be removed first', holds: isMarked },
   { reason: 'it is outdated and not all its components are healthy', holds: (machine) => isOutdated(machine) && !isOperational(machine) },
-  { reason: 'not all its components are healthy', holds: (machine) => !isOperational(machine) },
+  { reason: 'not all its components are healthy', holds: (machine) => !isOperational(machine), mayPass: true },
   { reason: 'it fails a health check', holds: ({ sick }) => sick === true },
   { reason: 'the operation that created it was aborted', holds: ({ madeInVain }) => madeInVain === true },
+  { reason: 'its removal was postponed', holds: ({ postponedAt }) => postponedAt !== undefined },
   { reason: 'it is outdated', holds: isOutdated },
   { reason: 'no Machine has a stronger reason to be removed', holds: ({ takenBack }) => takenBack !== true },
   { reason: 'its removal was cancelled, but no other Machine can be removed', holds: () => true },
 ];
 
-/** Selects the Machine to remove from `candidates`. Undefined: there is none. */
+/** Selects the Machine to remove from `candidates`. Undefined: there is none. `isPatient` ignores trouble that may pass. */
 export function selectControlPlaneVictim(
   view: ControlPlaneView,
   choice: { readonly candidates: readonly ControlPlaneMachine[]; readonly failureDomains: readonly string[] },
+  isPatient = false,
 ): VictimDecision<ControlPlaneMachine> | undefined {
   const { failureDomains } = choice;
   const candidates = withLeastAtStake(view, withoutLastWayBack(choice.candidates));
-  const tier = tiers.find(({ holds }) => candidates.some((machine) => holds(machine, view)));
+  const tier = tiers.find(({ holds, mayPass }) => !(isPatient && mayPass) && candidates.some((machine) => holds(machine, view)));
   if (tier === undefined) return undefined;
   const eligible = candidates.filter((machine) => tier.holds(machine, view));
   if (tier === tiers[0]) {
@@ -75,8 +88,11 @@ export function selectControlPlaneVictims(
   const victims: VictimDecision<ControlPlaneMachine>[] = [];
   let { candidates } = choice;
   let left = view;
+  // A rollout removes all outdated Machines anyway, so their order may change.
+  const isPatient =
+    !candidates.every(isOutdated) && candidates.some(({ postponedAt = -Infinity }) => view.etcd.at - postponedAt < passesWithinMs);
   while (victims.length < choice.count) {
-    const victim = selectControlPlaneVictim(left, { ...choice, candidates });
+    const victim = selectControlPlaneVictim(left, { ...choice, candidates }, isPatient);
     if (victim === undefined) break;
     const { name } = victim.machine;
     victims.push(victim);

@@ -20,7 +20,7 @@ export function viewWorker(
     data,
   }: { readonly node: ObservedNode | undefined; readonly sick: ReadonlySet<string>; readonly data: DataAtStake | undefined },
 ): WorkerMachine {
-  const { name, uid, phase, createdAt, takenBack, madeInVain } = machine;
+  const { name, uid, phase, createdAt, takenBack, postponed, madeInVain } = machine;
   return {
     name,
     uid,
@@ -29,7 +29,7 @@ export function viewWorker(
     nodeHealthy: node?.ready === 'True' ? 'True' : 'False',
     ...(sick.has(name) ? { sick: true } : {}),
     ...(isToGoFirst(machine) ? { deleteFirst: true } : {}),
-    ...defined({ takenBack, madeInVain, data }),
+    ...defined({ takenBack: postponed ? undefined : takenBack, madeInVain, data }),
   };
 }
 

@@ -71,6 +71,8 @@ export type Machine = SshReach & {
   readonly drained?: true;
   /** True if the current operation stopped the Machine's removal and returned it to service. It is then the last choice for removal. */
   readonly takenBack?: true;
+  /** True beside `takenBack` if the removal was only postponed. The Machine then keeps its place in the order of removals. */
+  readonly postponed?: true;
   /**
    * True if the Machine is no longer needed: the operation that created it was aborted, or the Machine that it was to replace has
    * recovered. Among healthy Machines it is removed first.

@@ -96,7 +96,7 @@ function recordStoppedRemoval(state: ClusterState, step: Step, outcome: StoppedO
     return { ...stopped, machines: stopped.machines.map((each) => (each.name === step.machine ? { ...each, drained: true } : each)) };
   }
   // A Machine whose removal was postponed returns to service meanwhile, because it may be the only healthy Machine.
-  const back = { ...state, machines: takeBack(state.machines, { names: [step.machine], now }) };
+  const back = { ...state, machines: takeBack(state.machines, { names: [step.machine], now, postponed: outcome.recovered !== true }) };
   return outcome.recovered === true ? keepMachine(back, step.machine ?? '', now) : back;
 }
 

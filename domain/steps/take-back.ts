@@ -23,7 +23,7 @@ const harmless: readonly PhaseName[] = ['still not Ready', 'cordon', 'drain', 'v
 export function rememberWhereFrom(machines: readonly Machine[], name: string | undefined): readonly Machine[] {
   return machines.map((machine) => {
     if (machine.name !== name || (machine.phase !== 'Joined' && machine.phase !== 'Running')) return machine;
-    const { takenBack: _before, ...rest } = machine;
+    const { takenBack: _before, postponed: _postponed, ...rest } = machine;
     return { ...rest, returnsTo: machine.phase };
   });
 }
@@ -60,13 +60,13 @@ export function sortRemovals(state: ClusterState, { scope }: Pick<Operation, 'sc
  */
 export function takeBack(
   machines: readonly Machine[],
-  { names, now }: { readonly names: readonly (string | undefined)[]; readonly now: number },
+  { names, now, postponed }: { readonly names: readonly (string | undefined)[]; readonly now: number; readonly postponed?: boolean },
 ): readonly Machine[] {
   return machines.map((machine) => {
     const { returnsTo, drained: _drained, ...rest } = machine;
     return returnsTo === undefined || !names.includes(machine.name)
       ? machine
-      : { ...rest, phase: returnsTo, phaseSince: now, takenBack: true as const };
+      : { ...rest, phase: returnsTo, phaseSince: now, takenBack: true as const, ...(postponed && { postponed }) };
   });
 }
 
@@ -95,6 +95,6 @@ export function keepMachine(state: ClusterState, name: string, now: number): Clu
 
 /** Clears the flags that make a Machine the first or last choice for removal after an abort. They apply only until the operation ends. */
 export function settleAborted(machine: Machine): Machine {
-  const { takenBack, madeInVain, ...rest } = machine;
+  const { takenBack, postponed: _postponed, madeInVain, ...rest } = machine;
   return takenBack === undefined && madeInVain === undefined ? machine : rest;
 }

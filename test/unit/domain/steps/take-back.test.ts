@@ -14,7 +14,7 @@ import { accepted, clusterWith, desired, machine, now } from '../support/cluster
 import { finish } from '../support/lifecycle.ts';
 import { blockNewest, newestOperation } from '../support/newest-operation.ts';
 import { scaled } from '../support/commands.ts';
-import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
+import { controlPlaneOwner, poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { starts, endSteps, startStep } from '../support/steps.ts';
 import { withPools } from '../rollout/support/desired-changes.ts';
 
@@ -82,6 +82,10 @@ describe('an abort that cancels the removal of a Machine', () => {
   });
 });
 
+function removals(state: ClusterState, facts = healthyFacts(state.machines)): readonly (string | undefined)[] {
+  return planSteps(state, facts).start.flatMap((step) => (step.kind === 'RemoveMachine' ? [step.machine] : []));
+}
+
 describe('the postponed removal of a Machine', () => {
   const putOff: StepOutcome = { kind: 'cancelled', reasons: ['no other is well'] };
 
@@ -96,6 +100,28 @@ describe('the postponed removal of a Machine', () => {
       const later = { ...state, machines: state.machines.map((each) => ({ ...each, phaseSince: each.phaseSince - 1 })) };
       state = startStep(later, 'RemoveMachine', 'cp-2');
     }
+  });
+
+  /** Postpones the first removal of a scale-down. Returns its Machine and the state. */
+  const postponeFirst = (shrinking: ClusterState) => {
+    const [named = ''] = removals(shrinking);
+    const back = ended(startStep(shrinking, 'RemoveMachine', named), putOff, 'cordon', 'drain', 'preflight');
+    return { named, back };
+  };
+
+  test.for([controlPlaneOwner, poolOwner])('a scale-down of $name goes on with the Machine whose removal was postponed', (owner) => {
+    const { named, back } = postponeFirst(scaled(wholeCluster(3, 2), owner, 1));
+    expect(removals(back)).toEqual([named]);
+  });
+
+  test.for([
+    [10, []],
+    [600, ['cp-3']],
+  ] as const)('%i s after a postponed removal, a scale-down whose survivor does not answer removes %j', ([seconds, removed]) => {
+    const { back } = postponeFirst(scaled(wholeCluster(3, 2), controlPlaneOwner, 1));
+    const facts = healthyFacts(back.machines);
+    const value = (facts.etcd.known ? facts.etcd.value : []).map((member) => ({ ...member, healthy: member.name !== 'cp-3' }));
+    expect(removals(back, { ...facts, etcd: { known: true, value, at: now + seconds * 1000 } })).toEqual(removed);
   });
 
   test('a Machine whose removal is postponed stays Deleting if an earlier attempt had removed its load balancer backend', () => {
