@@ -74,7 +74,7 @@ function describeOperations(progress: Progress, colors: Colors): string {
   const lines = operationsToTell(state).flatMap(({ id }) => describeOperation(focusProgress(progress, id), colors));
   const waits = allWaits(progress);
   const told = waits.flatMap(({ next }) => next);
-  const next = nextForLost(progress).flatMap(({ command }) => (told.includes(command) ? [] : [command]));
+  const next = nextForLost(progress, progress.at).flatMap(({ command }) => (told.includes(command) ? [] : [command]));
   return [
     ...lines,
     ...describeNotices(state.notices ?? [], at),

@@ -16,7 +16,7 @@ import { stepVerb } from '../render/step-label.ts';
 /** Returns commands to suggest when a cluster needs the user's help, for example because a drain is stuck. */
 export function nextForWaiting(progress: Progress): readonly NextCommand[] {
   return [
-    ...nextForLost(progress),
+    ...nextForLost(progress, progress.at),
     ...nextForHeld(progress.state),
     ...[...hostWaits(progress), ...removalWaits(progress)].flatMap(({ subject, next }) => next.map((command) => ({ subject, command }))),
   ];

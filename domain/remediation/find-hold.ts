@@ -86,7 +86,7 @@ function forQuorum({ health, identity }: ClusterState): Hold | undefined {
   if (health?.quorumLost === undefined) return undefined;
   const recover = `slipway recover cluster/${identity.name}`;
   return {
-    reasons: [`${health.quorumLost.message}; ${recover} brings it back`],
+    reasons: [`${health.quorumLost.message}; ${recover} helps if its members cannot return`],
     waitsFor: 'enough members of etcd to answer again, or a recovery from a backup',
     person: true,
   };

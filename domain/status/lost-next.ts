@@ -1,6 +1,7 @@
 import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { replace } from '../commands/replace.ts';
 import { quorumOf } from '../quorum/membership.ts';
+import { needsPerson } from '../remediation/decide-remediation.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Condition } from '../state/conditions.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
@@ -9,6 +10,7 @@ import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { concerns } from '../state/wait.ts';
 import { machinesDown } from './machines-down.ts';
+import { patienceMs } from './waiting.ts';
 
 /** A CLI command that Slipway suggests to the user. `subject`: name of the Machine or owner that it concerns. */
 export type NextCommand = { readonly subject: string; readonly command: string };
@@ -25,14 +27,15 @@ export type Seen = {
 };
 
 /** Suggests commands for control-plane Machines that are down: replacing each while etcd has a quorum, else recovering from a backup. */
-export function nextForLost(seen: Seen): readonly NextCommand[] {
+export function nextForLost(seen: Seen, now: number): readonly NextCommand[] {
   const { state } = seen;
   const { desired, phase, holdUps = [] } = state;
   const owner = { role: 'control-plane', name: desired.controlPlane.name } as const;
   const operation = currentOperation(state, seen.operation);
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
   if (phase === 'Deleting' || hasRank(open, 'recovery')) return [];
-  if (isMajorityLost(seen)) return [{ subject: owner.name, command: nextForExpired(state) ?? nextWithoutMajority(seen) }];
+  if (isMajorityLost(seen))
+    return [{ subject: owner.name, command: nextForExpired(state) ?? nextWhileItMayReturn(seen, now) ?? nextWithoutMajority(seen) }];
   // Suggests replacing lost control-plane Machines only if no operation is open, or if the control plane's next change has to wait.
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];
   return lostControlPlanes(seen)
@@ -59,6 +62,21 @@ export function isMajorityLost(seen: Seen): boolean {
 function lostControlPlanes({ state, infrastructure }: Seen): readonly Machine[] {
   const down = machinesDown(state, infrastructure);
   return joinedControlPlanes(state.machines).filter(({ name }) => down.has(name));
+}
+
+/**
+ * Returns a command that changes nothing, during the first minutes without a majority, if enough control planes run or Slipway starts them.
+ * Overload, a cut network and a boot all look like a lost majority, and a recovery can lose writes.
+ */
+function nextWhileItMayReturn({ state, infrastructure }: Seen, now: number): string | undefined {
+  const down = machinesDown(state, infrastructure);
+  const controlPlanes = joinedControlPlanes(state.machines);
+  const since = state.health?.quorumLost?.since ?? Math.min(now, ...controlPlanes.flatMap(({ name }) => down.get(name)?.since ?? []));
+  const mayReturn = controlPlanes.filter(
+    ({ name }) => !down.has(name) || (down.get(name)?.state === 'stopped' && !needsPerson(state, name, now)),
+  );
+  if (now - since >= patienceMs || mayReturn.length < quorumOf(controlPlanes.length)) return undefined;
+  return `slipway get machines --cluster ${state.identity.name}   (etcd may return by itself: check the control planes' power, load, disks and network)`;
 }
 
 /** Returns the command to suggest after etcd has lost its quorum. */

@@ -46,7 +46,7 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
     ...failureWaits(state),
     ...heldRemediations(state, now),
     ...driftWaits(state),
-    ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp)),
+    ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp, now)),
     ...windowWaits(state),
     ...patchWaits(state),
     ...waitsBehindBlocked(state),
@@ -68,7 +68,7 @@ function quorumWaits(seen: Seen, now: number): readonly ExplainedWait[] {
       reasons: [message],
       ...(isForGood ? { person: true } : {}),
       ...(since === undefined ? {} : { since, tellAt: isForGood ? since : since + patienceMs }),
-      next: nextForLost(seen).map(({ command }) => command),
+      next: nextForLost(seen, now).map(({ command }) => command),
     },
   ];
 }
@@ -179,7 +179,7 @@ function driftWaits(state: ClusterState): readonly ExplainedWait[] {
   return [{ kind: 'RepairHeld', subject: describeOwner(owner), what: 'the correction of drift', reasons, person: true, next }];
 }
 
-function holdUpWaits(seen: Seen, holdUp: DatedWait): readonly ExplainedWait[] {
+function holdUpWaits(seen: Seen, holdUp: DatedWait, now: number): readonly ExplainedWait[] {
   const { state } = seen;
   const { subject, role, reasons, since } = holdUp;
   if (causeOf(holdUp, 'window') !== undefined) return [];
@@ -199,7 +199,7 @@ function holdUpWaits(seen: Seen, holdUp: DatedWait): readonly ExplainedWait[] {
   }
   // The cancelled operation has a wait of its own.
   if (holdUp.recheck !== true && (cancelOf(state, owner) ?? cancelOf(state, owner, 'surplus')) !== undefined) return [];
-  const lost = isControlPlane ? nextForLost(seen).map(({ command }) => command) : [];
+  const lost = isControlPlane ? nextForLost(seen, now).map(({ command }) => command) : [];
   const named = state.machines.find(({ name }) => reasons.some((reason) => reason.includes(name)));
   const general =
     state.health?.apiSilentSince === undefined

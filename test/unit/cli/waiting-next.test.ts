@@ -94,7 +94,7 @@ describe('suggested commands when control-plane Machines are down', () => {
     ],
   };
   const without = (lost: readonly string[], facts: Partial<ClusterState> = {}): Progress => ({
-    at: at(120),
+    at: at(360),
     steps: {},
     state: sampleState({
       phase: 'Provisioned',
@@ -130,6 +130,20 @@ describe('suggested commands when control-plane Machines are down', () => {
     expect(
       commands(without(['demo-control-plane-a', 'demo-control-plane-b'], { operations: [sampleOperation({ verb: 'recover' })] })),
     ).toEqual([]);
+  });
+
+  it.each([
+    ['all Machines run', 0, 'stopped', false, 'get machines'],
+    ['one Machine is gone', 1, 'absent', false, 'get machines'],
+    ['it starts the Machines itself', 3, 'stopped', false, 'get machines'],
+    ['a pause keeps it from starting them', 3, 'stopped', true, 'recover'],
+    ['two Machines are gone', 2, 'absent', false, 'recover'],
+  ] as const)('in the first minutes without a majority, Slipway suggests a recovery only if etcd cannot return: %s', (...row) => {
+    const [, count, state, isPaused, verb] = row;
+    const lost = names.slice(0, count).map((name) => ({ name, state, since: at(300) }));
+    const health = { lost, quorumLost: { message: 'etcd has lost its majority', since: at(300) } };
+    const progress = without([], { health, ...(isPaused && { paused: { actor: 'ada@laptop', at: at(0) } }) });
+    expect(commands(progress)).toEqual([expect.stringMatching(`^slipway ${verb} `)]);
   });
 
   it("Slipway prefers starting stopped machines if no backup exists, and adds --key if it lacks the backup's encryption key", () => {

@@ -112,7 +112,7 @@ describe('a renewal of certificates', () => {
     [now + 1, 'slipway recover'],
   ] as const)('is advised in place of a recovery if the quorum was lost after the certificates had expired', ([endsAt, command]) => {
     const state = told(whole, { expiring: [{ kind: 'machine', name: 'cp-1', endsAt }], quorumLost: 'no majority' });
-    expect(nextForLost({ state })).toMatchObject([{ command: expect.stringContaining(command) }]);
+    expect(nextForLost({ state }, now + 3_600_000)).toMatchObject([{ command: expect.stringContaining(command) }]);
   });
 
   test('is followed by a second command, and stopped by a cancel or a delete', () => {
