@@ -67,7 +67,8 @@ function phasesOf({ step, progress }: Look): Step['phases'] {
 
 function endOf(step: Step): string {
   const took = formatDuration((step.endedAt ?? step.startedAt) - step.startedAt);
-  return `${step.state === 'Done' ? 'done' : step.state} after ${took}`;
+  const why = step.state === 'Cancelled' && step.evidence !== undefined ? ` (${firstLine(step.evidence)})` : '';
+  return `${step.state === 'Done' ? 'done' : step.state} after ${took}${why}`;
 }
 
 function describeOperationChange(before: Progress | undefined, after: Progress): readonly string[] {

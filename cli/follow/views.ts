@@ -8,7 +8,7 @@ import { renderOperationTree } from './operation-tree.ts';
 import type { Progress } from '../../client/follow/progress.ts';
 import { operationWarnings } from './shown-steps.ts';
 import { describeSilence, SilenceLines } from './silence.ts';
-import { WaitLines } from './wait-lines.ts';
+import { ReminderLines, WaitLines } from './wait-lines.ts';
 import type { Silence } from '../../client/follow/patience.ts';
 
 export type ProgressView = {
@@ -63,10 +63,12 @@ function createLineView(): ProgressView {
   const silences = new SilenceLines();
   const brief = currentVerbosity() === 'brief';
   const waits = new WaitLines();
+  const reminders = new ReminderLines();
   return {
     show: (progress) => {
       if (silences.over()) tell('Temporal and the worker answer again');
-      for (const line of [...describeChanges(last, progress, { brief }), ...waits.next(progress)]) tell(line);
+      const news = [...describeChanges(last, progress, { brief }), ...waits.next(progress)];
+      for (const line of [...news, ...reminders.next(progress, news.length > 0)]) tell(line);
       last = progress;
     },
     silent: (silence) => {

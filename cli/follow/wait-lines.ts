@@ -2,13 +2,17 @@ import { currentOperation } from '../../domain/state/cluster-state.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { asTyped } from '../render/next.ts';
 import { stepLabel } from '../render/step-label.ts';
-import { describeWaits } from './activity-text.ts';
+import { describeFailures } from '../../domain/status/record-failure.ts';
+import { describeStepWork, describeWaits } from './activity-text.ts';
+import { shownSteps } from './shown-steps.ts';
 import type { Progress } from '../../client/follow/progress.ts';
 import { hostWaits, nextForWaiting } from '../describe/waiting-next.ts';
 import { describePause } from '../../domain/state/pause-cluster.ts';
 
 /** Milliseconds that an operation must wait for something before the CLI prints the reason. Most waits end sooner. */
 const LASTING_MS = 3_000;
+/** Milliseconds without any line after which the CLI repeats what the operation waits for: at first, and from then on. */
+const REMIND_MS = { first: 60_000, again: 180_000 };
 
 /**
  * Produces log lines that say what an operation is waiting for, so that a log shows when the user must act. Each wait is reported once it
@@ -34,16 +38,38 @@ export class WaitLines {
   }
 }
 
+/** Says what an open operation does or waits for when the log has been silent for a while, whatever the cause. */
+export class ReminderLines {
+  #dueAt: number | undefined;
+
+  /** @param hasNews true if this poll has produced other lines */
+  next(progress: Progress, hasNews: boolean): readonly string[] {
+    const { state, steps, at } = progress;
+    if (hasNews || this.#dueAt === undefined) this.#dueAt = at + REMIND_MS.first;
+    const operation = currentOperation(state, progress.operation);
+    if (at < this.#dueAt || operation === undefined || !isOpen(operation)) return [];
+    this.#dueAt = at + REMIND_MS.again;
+    const running = shownSteps(state, operation).filter((step) => step.state === 'Running');
+    const texts = new Map([
+      ...waitsOf(progress),
+      ...running.map((step) => [stepLabel(step), describeStepWork(step, steps[step.id])] as const),
+    ]);
+    const still = `${operation.id} is still ${operation.phase}`;
+    return texts.size === 0 ? [still] : [...texts].slice(0, 3).map(([subject, text]) => `${still}: ${subject}: ${text}`);
+  }
+}
+
 function waitsOf(progress: Progress): readonly (readonly [subject: string, text: string])[] {
   const { state, steps } = progress;
   const operation = currentOperation(state, progress.operation);
   if (operation === undefined || !isOpen(operation)) return [];
-  const { paused, holdUps = [] } = state;
+  const { paused, holdUps = [], failures = [] } = state;
   return [
     ...(paused === undefined
       ? []
       : [[operation.id, `cluster ${describePause(paused)}. To resume: slipway resume cluster ${state.identity.name}`] as const]),
     ...hostWaits(progress).map(({ reasons }) => [operation.id, `waits: ${reasons.join('; ')}`] as const),
+    ...(failures.length === 0 ? [] : [[`cluster/${state.identity.name}`, describeFailures(failures).join('; ')] as const]),
     ...holdUps.map(({ subject, reasons }) => [subject, `held up: ${reasons.join('; ')}`] as const),
     ...state.steps
       .filter((step) => step.state === 'Running')

@@ -46,7 +46,8 @@ export function startCli(env: NodeJS.ProcessEnv, args: readonly string[], option
   const silence = setTimeout(() => child.kill('SIGKILL'), silenceMs);
   const tell = tellNowAndThen(args[0] ?? '');
   const hear = (chunk: Buffer): void => {
-    silence.refresh();
+    // A command whose operation hangs still prints reminders.
+    if (!chunk.includes(' is still Running')) silence.refresh();
     tell(chunk);
   };
   const out = collect(child.stdout.on('data', hear));

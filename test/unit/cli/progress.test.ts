@@ -4,7 +4,7 @@ import { describeMachineWork } from '../../../cli/follow/activity-text.ts';
 import { describeChanges } from '../../../cli/follow/operation-lines.ts';
 import { renderOperationTree } from '../../../cli/follow/operation-tree.ts';
 import type { Progress } from '../../../client/follow/progress.ts';
-import { WaitLines } from '../../../cli/follow/wait-lines.ts';
+import { ReminderLines, WaitLines } from '../../../cli/follow/wait-lines.ts';
 import { paintLines } from '../../../cli/render/text.ts';
 import type { PhaseRecord } from '../../../domain/state/step.ts';
 import { at, creatingState, runningState, sampleMachine, sampleOperation, sampleState, sampleStep } from './support/sample-cluster.ts';
@@ -152,6 +152,37 @@ describe('progress lines about waiting steps', () => {
     expect(waits.next(draining(6, 'Pod web-2: PodDisruptionBudget web'))).toEqual([]);
     expect(waits.next(draining(9, 'Pod web-2: PodDisruptionBudget web'))).toEqual([
       'demo-md-0-bbbbb remove: waits for Pod web-2: PodDisruptionBudget web',
+    ]);
+  });
+
+  it.each([
+    ['stays the same', () => 'no answer', [70, 250, 430]],
+    ['differs at each poll', (seconds: number) => `no answer at ${seconds}`, [60, 240, 420]],
+  ])('the log is not silent for minutes while the reason of a wait %s', (_name, reason, expected) => {
+    const [waits, reminders] = [new WaitLines(), new ReminderLines()];
+    const lines = Array.from({ length: 48 }, (_, poll) => poll * 10).flatMap((seconds) => {
+      const holdUps = [{ subject: 'demo-control-plane', reasons: [reason(seconds)], since: at(0) }];
+      const progress = { at: at(seconds), state: sampleState({ holdUps }), steps: {} };
+      return reminders.next(progress, waits.next(progress).length > 0).map((line) => [seconds, line]);
+    });
+    expect(lines).toEqual(
+      expected.map((seconds) => [seconds, `demo-create-1 is still Running: demo-control-plane: held up: ${reason(seconds)}`]),
+    );
+  });
+
+  it('the log names the error of a phase that is retried for minutes', () => {
+    const reminders = new ReminderLines();
+    const phases = [{ name: 'uncordon', startedAt: at(0), trouble: 'no answer' }] as const;
+    expect([0, 60].flatMap((seconds) => reminders.next(draining(seconds, '', phases), false))).toEqual([
+      expect.stringContaining('tried again: no answer'),
+    ]);
+  });
+
+  it('the log says why a step was postponed', () => {
+    const before = draining(0, '');
+    const steps = before.state.steps.map((step) => ({ ...step, state: 'Cancelled' as const, evidence: 'postponed: no leader' }));
+    expect(describeChanges(before, { ...before, state: { ...before.state, steps } })).toEqual([
+      expect.stringContaining('(postponed: no leader)'),
     ]);
   });
 
