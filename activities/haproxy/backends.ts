@@ -44,10 +44,11 @@ export async function changeBackends(haproxy: RunningHaproxy, backends: readonly
 }
 
 /** Returns HAProxy's backends with their health. */
-export function backendStates({ slots, assigned }: HaproxyObservation): readonly BackendState[] {
+export function backendStates({ slots, assigned, isNoneReady }: HaproxyObservation): readonly BackendState[] {
   return slots.flatMap(({ slot, address, port, admin, health }): readonly BackendState[] => {
     const name = assigned.get(slot)?.name;
-    return name === undefined ? [] : [{ name, address, port, state: admin === 'ready' ? health : 'maintenance' }];
+    const readiness = isNoneReady ? 'down' : health;
+    return name === undefined ? [] : [{ name, address, port, state: admin === 'ready' ? readiness : 'maintenance' }];
   });
 }
 

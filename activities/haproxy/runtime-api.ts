@@ -1,7 +1,7 @@
-import { parseServersState, type SlotState } from '../../domain/network/haproxy-backends.ts';
+import { forBothBackends, parseServersState, type SlotState } from '../../domain/network/haproxy-backends.ts';
 import {
-  haproxyBackendName,
   haproxySlots,
+  readinessBackendName,
   readSlots,
   type HaproxyPaths,
   type SlotAssignment,
@@ -12,6 +12,8 @@ export type HaproxyObservation = {
   readonly slots: readonly SlotState[];
   /** The API server in each of HAProxy's server slots, according to its configuration file. */
   readonly assigned: SlotAssignment;
+  /** True if no API server is ready. HAProxy then keeps those in use that lack only etcd. */
+  readonly isNoneReady: boolean;
 };
 
 const separator = '----slipway----';
@@ -28,7 +30,7 @@ export const runtimeApiScript = [
 ].join('\n');
 
 export function runtimeApiVariables(paths: HaproxyPaths, commands: readonly string[]): Readonly<Record<string, string>> {
-  return { CONFIG: paths.config, SOCKET: paths.socket, COMMANDS: [...commands, `show servers state ${haproxyBackendName}`].join('; ') };
+  return { CONFIG: paths.config, SOCKET: paths.socket, COMMANDS: [...forBothBackends(commands), 'show servers state'].join('; ') };
 }
 
 /**
@@ -38,7 +40,9 @@ export function runtimeApiVariables(paths: HaproxyPaths, commands: readonly stri
 export function readAnswer(output: string, { name, log }: { readonly name: string; readonly log: string }): HaproxyObservation {
   const [config = '', answer = ''] = output.split(`${separator}\n`);
   const slots = parseServersState(answer);
-  if (slots.length === haproxySlots.length) return { slots, assigned: readSlots(config) };
+  const readiness = parseServersState(answer, readinessBackendName);
+  const isNoneReady = readiness.length > 0 && readiness.every(({ health }) => health === 'down');
+  if (slots.length === haproxySlots.length) return { slots, assigned: readSlots(config), isNoneReady };
   throw new LoadBalancerError(
     `${name}: HAProxy's answer names ${slots.length} servers, not ${haproxySlots.length}: ${answer.trim().slice(0, 500)}. ` +
       `Existing connections continue. Check its log with \`${log}\`; the step can be retried.`,

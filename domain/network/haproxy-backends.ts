@@ -1,4 +1,11 @@
-import { emptySlot, haproxyBackendName, haproxySlots, type HaproxyBackend, type SlotAssignment } from './haproxy-config.ts';
+import {
+  emptySlot,
+  haproxyBackendName,
+  haproxySlots,
+  readinessBackendName,
+  type HaproxyBackend,
+  type SlotAssignment,
+} from './haproxy-config.ts';
 
 /** State of one backend server in the running HAProxy. A `drained` server is still health-checked, but gets no new connections. */
 export type SlotState = {
@@ -19,7 +26,7 @@ const drainBits = 0x08 | 0x10;
 const running = 2;
 
 /** Parses the output of `show servers state`. Ignores servers of other backends. */
-export function parseServersState(answer: string): readonly SlotState[] {
+export function parseServersState(answer: string, backend = haproxyBackendName): readonly SlotState[] {
   const lines = answer.split('\n').map((line) => line.trim());
   const header =
     lines
@@ -30,7 +37,7 @@ export function parseServersState(answer: string): readonly SlotState[] {
   return lines
     .filter((line) => /^\d+ \S+ /.test(line))
     .map((line) => line.split(/\s+/))
-    .filter((values) => field(values, 'be_name') === haproxyBackendName)
+    .filter((values) => field(values, 'be_name') === backend)
     .map((values) => {
       const admin = Number(field(values, 'srv_admin_state'));
       return {
@@ -66,6 +73,11 @@ export function planBackends(current: readonly SlotState[], backends: readonly H
   });
   const leaving = current.filter(({ slot, admin, health }) => !slots.has(slot) && admin === 'ready' && health === 'up');
   return { slots, drain: leaving.map(({ slot }) => `set server ${haproxyBackendName}/${slot} state drain`), commands };
+}
+
+/** Repeats the commands for the backend that only checks readiness. A HAProxy that started without that backend refuses only the copies. */
+export function forBothBackends(commands: readonly string[]): readonly string[] {
+  return [...commands, ...commands.map((command) => command.replace(` ${haproxyBackendName}/`, ` ${readinessBackendName}/`))];
 }
 
 function assignSlots(current: readonly SlotState[], backends: readonly HaproxyBackend[]): SlotAssignment {

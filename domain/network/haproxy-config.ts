@@ -11,6 +11,8 @@ export type SlotAssignment = ReadonlyMap<string, HaproxyBackend>;
 export const haproxySlots = Array.from({ length: 9 }, (_, index) => `cp-${index + 1}`);
 
 export const haproxyBackendName = 'api-servers';
+/** A second backend with the same servers, which gets no connections. Its checks show whether etcd answers any API server. */
+export const readinessBackendName = 'readiness';
 
 export type HaproxyPaths = { readonly config: string; readonly serverState: string; readonly socket: string };
 
@@ -46,8 +48,18 @@ export function renderHaproxyConfig(request: HaproxyRequest): string {
       ? `  server ${slot} ${emptySlot.address}:${emptySlot.port} disabled`
       : `  server ${slot} ${backend.address}:${backend.port} # ${backend.name}`;
   });
-  return [...head(request), ...servers, ''].join('\n');
+  return [...head(request), ...servers, ...readinessHead, ...servers, ''].join('\n');
 }
+
+const readinessHead = [
+  '',
+  `backend ${readinessBackendName}`,
+  '  load-server-state-from-file none',
+  '  option httpchk GET /readyz',
+  '  http-check expect status 200',
+  // These servers must go down before those that have connections.
+  '  default-server check check-ssl verify none inter 1s fall 2 rise 1',
+];
 
 /**
  * Returns the state file that HAProxy reads at start. It marks each server as "down, not yet checked", because HAProxy
@@ -121,7 +133,9 @@ function head({ frontendPort, paths = haproxyPaths, askedLocally = false }: Hapr
     // Fixes the backend's ID at 1, because HAProxy's state file and runtime socket refer to it by this number.
     '  id 1',
     '  balance leastconn',
-    '  option httpchk GET /readyz',
+    '  option httpchk',
+    // While no API server is ready, the check leaves etcd out. A slow etcd would otherwise end all connections, with no better server to go to.
+    `  http-check send meth GET uri-lf %[nbsrv(${readinessBackendName}),iif(/readyz,/readyz?exclude=etcd&exclude=etcd-readiness)]`,
     '  http-check expect status 200',
     // The health check only tests readiness and skips TLS verification, because clients verify the API server's certificate themselves. A
     // busy API server that answers checks late stays in use: marking it down would end all its watches, and the reconnecting clients would

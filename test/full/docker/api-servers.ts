@@ -6,7 +6,7 @@ import { haproxyImage } from '../../../api/versions.mjs';
 import { apiServerPort, lookInside, type TestCluster } from './test-cluster.ts';
 
 /** A fake API server. It answers /readyz with 200 or 503 depending on `setReady`, and other HTTPS requests with its name. */
-export type ApiServer = { readonly backend: Backend; readonly setReady: (ready: boolean) => Promise<void> };
+export type ApiServer = { readonly backend: Backend; readonly setReady: (ready: boolean | 'but for etcd') => Promise<void> };
 
 const config = `global
   stats socket /tmp/admin.sock mode 600 level admin
@@ -18,6 +18,7 @@ defaults
 frontend api
   bind *:${apiServerPort} ssl crt /etc/server/tls.pem
   http-request return status 503 if { path /readyz } { str(ready),map_str(/etc/server/ready.map,no) -m str no }
+  http-request return status 500 if { url /readyz } { str(ready),map_str(/etc/server/ready.map,no) -m str etcd }
   http-request return status 200 content-type text/plain file /etc/server/name
 `;
 
@@ -49,7 +50,7 @@ export async function startApiServer(testCluster: TestCluster, name: string, add
   return {
     backend: { name, address, port: apiServerPort },
     setReady: async (ready) => {
-      const command = `set map /etc/server/ready.map ready ${ready ? 'yes' : 'no'}`;
+      const command = `set map /etc/server/ready.map ready ${ready === true ? 'yes' : ready === false ? 'no' : 'etcd'}`;
       // Repeats the command until the socket exists, because HAProxy may still be starting.
       await lookInside(docker, container.id, `until echo '${command}' | socat - UNIX-CONNECT:/tmp/admin.sock; do sleep 0.1; done`);
     },

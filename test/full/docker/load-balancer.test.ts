@@ -88,7 +88,7 @@ test('an API server gets requests only while its /readyz answers', async () => {
 
   await a.setReady(false);
   await untilBackends(at, { a: 'down' });
-  await expect(ask(at)).rejects.toThrow(refused);
+  await expect.poll(() => ask(at).catch(String)).toMatch(refused);
 });
 
 test('the load balancer keeps the sessions of an API server that does not answer for some seconds', async () => {
@@ -105,6 +105,29 @@ test('the load balancer keeps the sessions of an API server that does not answer
   await server.unpause();
   expect(await ask(at)).toBe('a');
   expect(watch.closed).toBe(false);
+});
+
+test('API servers without etcd keep their sessions until another one is ready', async () => {
+  const at = await withApiServers('a', 'b');
+  const [a, b] = at.servers;
+  if (a === undefined || b === undefined) throw new Error('no servers');
+  await at.provider.endpoint.setBackends(at.scope, [a.backend], at.signal);
+  await untilBackends(at, { a: 'up' });
+  const watch = (await openWatch(at)).resume();
+  await at.provider.endpoint.setBackends(at.scope, [a.backend, b.backend], at.signal);
+  await untilBackends(at, { a: 'up', b: 'up' });
+
+  await Promise.all([a.setReady('but for etcd'), b.setReady('but for etcd')]);
+  await untilBackends(at, { a: 'down', b: 'down' });
+  // HAProxy gives a server up after five checks, one a second.
+  await delay(8_000);
+  expect(await ask(at)).toMatch(/^[ab]$/);
+  expect(watch.closed).toBe(false);
+
+  await b.setReady(true);
+  await untilBackends(at, { a: 'down', b: 'up' });
+  await expect.poll(() => watch.closed).toBe(true);
+  expect(await ask(at)).toBe('b');
 });
 
 test('no request fails while API servers are added and removed, and sessions of the others continue', async () => {
