@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs';
@@ -6,7 +7,7 @@ import type { RunningCli } from '../e2e/harness/cli.ts';
 import { docker, execInside, readInside } from '../e2e/harness/docker.ts';
 import { expectMembers } from '../e2e/harness/expect-sound.ts';
 import { countServersUp } from '../e2e/harness/haproxy.ts';
-import { moveEtcdLeader } from '../e2e/harness/inside-machine.ts';
+import { etcdctl, moveEtcdLeader } from '../e2e/harness/inside-machine.ts';
 import { getNodes, isReady, kubectlFor, type Kubectl } from '../e2e/harness/kubectl.ts';
 import { ofVersion, writeManifest } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
@@ -42,7 +43,7 @@ test('an upgrade finishes after all machines have lost power, although a control
   const all = await runningContainers();
   await Promise.all(all.map((name) => docker.getContainer(name).kill()));
   note('the power is off');
-  await untilPrinted(upgrade, 'next for');
+  await delay(10_000);
   await Promise.all(all.filter((name) => name !== kept).map(switchOn));
 
   await followToSuccess(upgrade);
@@ -61,8 +62,10 @@ test("a rollout waits while etcd's members cannot reach each other, and finishes
   await Promise.all(old.map((name) => cutPeers(name, 'insert')));
   note('all members are cut off');
 
-  await untilPrinted(rollout, 'next for');
+  // By then, five checks have failed on each API server, and no kubelet has restarted one yet.
+  await delay(25_000);
   expect(await countServersUp(cluster)).toBeGreaterThan(0);
+  await untilPrinted(rollout, `next for ${cluster}-control-plane:`);
   const { next = [] } = (await listWaits()).find(({ kind }) => kind === 'QuorumLost') ?? {};
   expect(next).toEqual([expect.stringContaining('slipway get machines')]);
   expect(await runningContainers()).toEqual(expect.arrayContaining(old));
@@ -81,6 +84,8 @@ test("a control plane is replaced when the disk of etcd's leader is full, and th
   const [full = ''] = await machineNames();
   await readInside(full, smallDiskScript);
   await until('etcd to lead from the small disk', () => moveEtcdLeader(full, full).then(() => true), slowly);
+  // A database with free pages would need no more space for a long time.
+  await etcdctl(full, 'defrag');
   expect((await execInside(full, fillScript)).stderr).toContain('No space left');
   note(`the disk of ${full} is full`);
 
