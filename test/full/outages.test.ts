@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 
 test('an upgrade finishes after all machines have lost power, although a control plane in breakfix stays off', async () => {
-  const writer = await startWriter();
+  const writer = await startWriter('power');
   const [kept = ''] = await machineNames();
   await slipway('remediate', kept, '--action', 'breakfix');
   const upgrade = installed().start(['apply', '-f', await manifest(newestRelease), '--yes']);
@@ -55,7 +55,7 @@ test('an upgrade finishes after all machines have lost power, although a control
 });
 
 test("a rollout waits while etcd's members cannot reach each other, and finishes although one stays cut off", async () => {
-  const writer = await startWriter();
+  const writer = await startWriter('network');
   const old = await machineNames();
   const rollout = installed().start(['rollout', 'restart', `kubeadmcontrolplane/${cluster}-control-plane`, '--yes']);
   await untilPrinted(rollout, 'remove: ');
@@ -80,7 +80,7 @@ test("a rollout waits while etcd's members cannot reach each other, and finishes
 });
 
 test("a control plane is replaced when the disk of etcd's leader is full, and the others keep serving", async () => {
-  const writer = await startWriter();
+  const writer = await startWriter('disk');
   const [full = ''] = await machineNames();
   await readInside(full, smallDiskScript);
   await until('etcd to lead from the small disk', () => moveEtcdLeader(full, full).then(() => true), slowly);
@@ -157,10 +157,9 @@ async function followToSuccess(command: RunningCli): Promise<void> {
   await slipway(...wordsOf(advice));
 }
 
-async function startWriter(): Promise<SequenceWriter> {
-  // The numbers of an earlier test would hide lost writes.
-  await kubectl('delete', '--raw', '/api/v1/namespaces/default/configmaps?labelSelector=e2e-sequence');
-  const writer = writeSequence(join(installed().home.root, `${cluster}.kubeconfig`), { pauseMs: 500 });
+/** Each test needs its own `label`, because the numbers of an earlier test would hide lost writes. */
+async function startWriter(label: string): Promise<SequenceWriter> {
+  const writer = writeSequence(join(installed().home.root, `${cluster}.kubeconfig`), { pauseMs: 500, label });
   onTestFinished(writer.abort);
   await untilWritten(writer);
   return writer;

@@ -8,7 +8,6 @@ import { openKeptConnection, type KeptConnection } from './kept-connection.ts';
  */
 const timeoutMs = 2000;
 /** The test writes each number of its sequence as a ConfigMap of its own, so that every write can be found later. */
-const label = 'e2e-sequence';
 const path = '/api/v1/namespaces/default/configmaps';
 
 export type SequenceWriter = {
@@ -26,14 +25,14 @@ export type SequenceWriter = {
  * Writes the numbers 1, 2, 3 … as ConfigMaps to a cluster, and retries each write until it is acknowledged. "Already exists" counts as
  * acknowledged, because the response to an earlier attempt may have been lost.
  */
-export function writeSequence(kubeconfigFile: string, { pauseMs = 25 } = {}): SequenceWriter {
+export function writeSequence(kubeconfigFile: string, { pauseMs = 25, label = 'e2e-sequence' } = {}): SequenceWriter {
   const connection = openKeptConnection(kubeconfigFile);
   const stopped = new AbortController();
   const startedAt = performance.now();
   const acknowledgedAt: number[] = [];
   const writing = (async () => {
     while (!stopped.signal.aborted) {
-      const answer = await connection.send('POST', path, { body: configMap(acknowledgedAt.length + 1), timeoutMs });
+      const answer = await connection.send('POST', path, { body: configMap(label, acknowledgedAt.length + 1), timeoutMs });
       if (answer?.code === 201 || answer?.code === 409) acknowledgedAt.push(performance.now());
       await delay(pauseMs);
     }
@@ -45,7 +44,7 @@ export function writeSequence(kubeconfigFile: string, { pauseMs = 25 } = {}): Se
     async stop() {
       stopped.abort();
       await writing;
-      const found = await readNumbers(connection);
+      const found = await readNumbers(connection, label);
       connection.close();
       const lost = acknowledgedAt.map((_at, index) => index + 1).filter((number) => !found.has(number));
       return { acknowledged: acknowledgedAt.length, lost };
@@ -57,7 +56,7 @@ export function writeSequence(kubeconfigFile: string, { pauseMs = 25 } = {}): Se
   };
 }
 
-function configMap(number: number): object {
+function configMap(label: string, number: number): object {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -82,7 +81,7 @@ const listSchema = z.object({
 });
 
 /** Lists the written numbers that the cluster has. The list sets no resourceVersion, so it is a quorum read and never stale. */
-async function readNumbers(connection: KeptConnection): Promise<ReadonlySet<number>> {
+async function readNumbers(connection: KeptConnection, label: string): Promise<ReadonlySet<number>> {
   const numbers = new Set<number>();
   let next = '';
   do {
