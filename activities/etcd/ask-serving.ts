@@ -45,7 +45,7 @@ export async function askFirstServing<T>(request: Question, ask: (via: SshTarget
   const refusals: string[] = [];
   let before: Promise<unknown> = Promise.resolve();
   const attempts = servingMachines(request).map((machine, index) => {
-    const turn = index === 0 ? before : Promise.race([before, sleep(momentMs, undefined, { signal: answered.signal })]);
+    const turn = index === 0 ? before : Promise.race([before, sleep(index * momentMs, undefined, { signal: answered.signal })]);
     const attempt = turn.then(() => ask(sshTarget({ cluster: request.cluster, machine })));
     // Asks the next control-plane Machine as soon as this one fails, or after momentMs if it has not answered.
     before = attempt.then(

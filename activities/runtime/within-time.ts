@@ -7,7 +7,7 @@ export async function withinTime<T>(signal: AbortSignal, ms: number, work: (limi
   const abort = (): void => limit.abort(signal.reason);
   if (signal.aborted) abort();
   signal.addEventListener('abort', abort, { once: true });
-  const timer = setTimeout(() => limit.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError')), ms);
+  const timer = setTimeout(() => limit.abort(new DOMException(`no answer within the timeout of ${ms / 1000} s`, 'TimeoutError')), ms);
   try {
     return await work(limit.signal);
   } finally {

@@ -30,11 +30,14 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 
 /** Timeout in milliseconds for each read of a cluster's state. After it the result counts as unknown, and the planner waits. */
 const patienceMs = 8000;
+/** Timeout for reading etcd's members, which takes three etcdctl commands in a row. Each takes seconds on a busy Machine. */
+const etcdPatienceMs = 15_000;
 
 /** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
 export function createPlanActivities(services: Services) {
   const { clusters, provider, workload, maintenance, members, bootstrapper, secrets, box, now } = services;
   const observe = createObserver({ now, patienceMs });
+  const observeEtcd = createObserver({ now, patienceMs: etcdPatienceMs });
   const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
 
   return {
@@ -56,7 +59,7 @@ export function createPlanActivities(services: Services) {
       const [nodes, infrastructure, etcd, components, freeHosts, data, checks] = await Promise.all([
         observe((signal) => workload.listNodes(access, signal)),
         observe(async (signal) => (await provider.machines.list(cluster, signal)).map(({ machine, state }) => ({ name: machine, state }))),
-        observe((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
+        observeEtcd((signal) => askFirstServing({ cluster, machines, signal }, (via) => members.observe(via, signal))),
         observe((signal) => workload.listComponents(access, signal)),
         hosts === undefined ? undefined : observe((signal) => countFreeHosts(provider, { cluster, hosts }, signal)),
         request.data === true ? observeAll((signal) => readData(workload, access, signal)) : undefined,

@@ -23,8 +23,9 @@ describe('asking the first control-plane Machine that answers', () => {
     expect([answer, asked]).toEqual(['cp-1', ['cp-1']]);
   });
 
-  test('an etcd query asks the next control-plane Machine if one hangs', async () => {
-    expect(await asking({ 'cp-2': async () => 'two' })).toBe('two');
+  test('an etcd query asks the next control-plane Machine if one hangs, but not all at once', async () => {
+    const slower = () => new Promise<string>((resolve) => setTimeout(resolve, 20, 'two'));
+    expect(await asking({ 'cp-2': slower, 'cp-3': async () => 'three' })).toBe('two');
   });
 
   test('an etcd query asks the next control-plane Machine at once if one refuses', async () => {
