@@ -36,8 +36,9 @@ export async function waitForAddons(request: {
     if (toCome.length === 0) return;
     const stalled = rollouts.flatMap(({ stalledAt }) => stalledAt ?? []);
     // Two polls must agree, because the controller may be just about to replace another Pod.
-    for (const pod of stalled.filter(({ name }) => stalledBefore.includes(name)))
+    for (const pod of stalled.filter(({ name }) => stalledBefore.includes(name))) {
       await maintenance.deletePod(access, pod, graceSeconds, signal);
+    }
     stalledBefore = stalled.map(({ name }) => name);
     const waitingFor = toCome.join(', ');
     onProgress(waitingFor);

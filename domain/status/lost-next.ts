@@ -34,8 +34,9 @@ export function nextForLost(seen: Seen, now: number): readonly NextCommand[] {
   const operation = currentOperation(state, seen.operation);
   const open = operation !== undefined && isOpen(operation) ? operation : undefined;
   if (phase === 'Deleting' || hasRank(open, 'recovery')) return [];
-  if (isMajorityLost(seen))
+  if (isMajorityLost(seen)) {
     return [{ subject: owner.name, command: nextForExpired(state) ?? nextWhileItMayReturn(seen, now) ?? nextWithoutMajority(seen) }];
+  }
   // Suggests replacing lost control-plane Machines only if no operation is open, or if the control plane's next change has to wait.
   if (open !== undefined && !holdUps.some((holdUp) => concerns(holdUp, owner))) return [];
   return lostControlPlanes(seen)
