@@ -121,13 +121,18 @@ function judgeApiServers(running: readonly Machine[], backends: NonNullable<Watc
     }));
 }
 
-function judgeMachines(machines: readonly Machine[], { infrastructure }: WatchedFacts): readonly LostMachine[] | undefined {
+function judgeMachines(machines: readonly Machine[], { infrastructure, apiServer }: WatchedFacts): readonly LostMachine[] | undefined {
   if (!infrastructure.known) return undefined;
   const found = new Map(infrastructure.value.map(({ name, state }) => [name, state]));
-  return machines.filter(hasJoined).flatMap(({ name }) => {
-    const state = found.get(name) ?? 'absent';
-    return state === 'running' ? [] : [{ name, state }];
-  });
+  // A control plane votes until its removal is nearly over, so it may be why the API is down.
+  const isMissed = ({ role, phase, name }: Machine): boolean =>
+    role === 'control-plane' && phase === 'Deleting' && found.get(name) === 'stopped' && !(apiServer.known && apiServer.value);
+  return machines
+    .filter((machine) => hasJoined(machine) || isMissed(machine))
+    .flatMap(({ name }) => {
+      const state = found.get(name) ?? 'absent';
+      return state === 'running' ? [] : [{ name, state }];
+    });
 }
 
 /** Returns why etcd has no majority; undefined if it has one. If this health check cannot tell, returns the previous report's finding. */

@@ -5,6 +5,7 @@ import type { LanePlan } from '../state/plan-parts.ts';
 import { remediationsUnderWay } from '../state/remediation.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { isHeldBack } from '../state/machine-annotations.ts';
+import { quorumOf } from '../quorum/membership.ts';
 
 /**
  * Plans the restarts that remediations have decided on. Also returns why further remediations of this operation are
@@ -36,7 +37,10 @@ function neededToLeave(state: ClusterState): readonly { readonly machine: string
   const off = health.lost.filter((lost) => lost.state === 'stopped').map(({ name: machine, since }) => ({ machine, since }));
   const withoutNode = (health.nodes ?? []).filter(({ signal }) => signal === 'NodeGone');
   const isNoneLeft = members.every(({ name }) => [...off, ...withoutNode].some(({ machine }) => machine === name));
-  const failures = [...(isNoneLeft || health.quorumLost !== undefined ? off : []), ...(isNoneLeft ? withoutNode : [])];
+  const failures = [
+    ...(members.length - off.length < quorumOf(members.length) || health.quorumLost !== undefined ? off : []),
+    ...(isNoneLeft ? withoutNode : []),
+  ];
   return members
     .filter((member) => !isStaying(member) && !isHeldBack(state, member))
     .filter(({ name, restartedToLeaveAt = 0 }) => failures.some(({ machine, since }) => machine === name && since > restartedToLeaveAt))

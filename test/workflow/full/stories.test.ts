@@ -31,6 +31,7 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
     ['scale', 10],
     ['apply unchanged'],
   ],
+  ['the leaving one of two members loses power', {}, ['set a hook', 8], ['delete a Machine'], ['all Machines lose power']],
   ['a failing check can be skipped', { hasCheck: true }, ['change a pool'], ['the check fails'], ['undo'], ['skip']],
   ['production does not get what staging has undone', fleet, ['change a pool'], ['undo'], ['approve the wave']],
   ['an unchanged apply ends no stop', fleet, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['apply unchanged']],

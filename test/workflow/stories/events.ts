@@ -175,6 +175,15 @@ const surroundings = {
     simulate(turn, 'control/setCondition', { cluster, node, type: 'KernelDeadlock', status: 'True', reason: 'Hung', message: 'hung' }),
   ),
   'a Machine loses power': fail((turn, cluster, machine) => simulate(turn, 'control/setPower', { cluster, machine, on: false })),
+  'all Machines lose power': async (turn) => {
+    const { story, cluster } = turn;
+    const { uid, machines } = cluster.simulated;
+    for (const { name: machine } of machines) {
+      cluster.judge.excuse(machine);
+      await simulate(turn, 'control/setPower', { cluster: uid, machine, on: false });
+    }
+    story.installation.checkHealth(cluster.name);
+  },
   'a Node is deleted': fail((turn, cluster, node) => simulate(turn, 'deleteNode', { cluster, node })),
   'joins fail': failing('kubeadm/discovery'),
   'volumes cannot be listed': failing('listObjects'),
