@@ -10,8 +10,9 @@ export type MemberChoice<M extends SnapshotMachine> =
   | { readonly action: 'refuse'; readonly reasons: readonly string[] };
 
 /**
- * Chooses the Machine that takes the etcd snapshot. Its member must be a responsive voter with intact data that is not about to be removed.
- * Prefers followers, then sorts by name. Ignores etcd's disk space alarm, because a snapshot only reads.
+ * Chooses the Machine that takes the etcd snapshot. Its member must be a responsive voter with intact data whose removal has not begun.
+ * Prefers Machines that stay, then followers, then sorts by name. Ignores etcd's disk space alarm, because
+ * a snapshot only reads.
  */
 export function chooseSnapshotMember<M extends SnapshotMachine>(request: {
   readonly machines: readonly M[];
@@ -25,7 +26,8 @@ export function chooseSnapshotMember<M extends SnapshotMachine>(request: {
     const member = members.find((listed) => isMemberOf(listed, machine));
     return { machine, member, refusal: refusalOf(machine, member, leaving) };
   });
-  const good = judged.filter(({ refusal }) => refusal === undefined);
+  const fit = judged.filter(({ refusal }) => refusal === undefined);
+  const good = fit.some(({ machine }) => isStaying(machine)) ? fit.filter(({ machine }) => isStaying(machine)) : fit;
   const chosen = good.find(({ member }) => member?.leader !== true) ?? good[0];
   const refusals = judged.flatMap(({ machine, refusal }) => (refusal === undefined ? [] : [`${machine.name} ${refusal}`]));
   if (chosen === undefined) return { action: 'refuse', reasons: refusals.length === 0 ? ['there is no control-plane Machine'] : refusals };
@@ -35,7 +37,7 @@ export function chooseSnapshotMember<M extends SnapshotMachine>(request: {
 }
 
 function refusalOf(machine: SnapshotMachine, member: EtcdMember | undefined, leaving: readonly string[]): string | undefined {
-  if (!isStaying(machine) || leaving.includes(machine.name)) return 'is being removed';
+  if (machine.phase === 'Deleting' || leaving.includes(machine.name)) return 'is being removed';
   if (!hasJoined(machine)) return 'has not joined yet';
   if (member === undefined) return 'has no etcd member';
   if (member.learner) return 'has an etcd member that does not vote yet';

@@ -6,6 +6,7 @@ import { operationOfOwner, unfinishedOperations } from '../state/operations-of.t
 import { ownerOfControlPlane, ownersIn, type Owner } from '../state/owner.ts';
 import { concerns } from '../state/wait.ts';
 import { agreedBefore, mayBeSideBySide, type ChangeRequest } from './change-cluster.ts';
+import { replacedPools } from '../rollout/hand-over.ts';
 
 /**
  * Continues rollouts after a pause ends or a gate is approved. If a rollout's operation has already ended, starts a new operation with the
@@ -28,5 +29,7 @@ function rolloutsLeft(state: ClusterState): readonly Owner[] {
   const isControlPlaneHeld = isHeld(ownerOfControlPlane(desired));
   const waiting = desired.machineDeployments.filter((deployment) => isControlPlaneHeld && behindTemplate(state, deployment).size > 0);
   const waits = ({ role, name }: Owner): boolean => role === 'worker' && waiting.some((deployment) => deployment.name === name);
-  return ownersIn(desired).filter((owner) => operationOfOwner(state, owner) === undefined && (isHeld(owner) || waits(owner)));
+  return [...ownersIn(desired), ...replacedPools(state)].filter(
+    (owner) => operationOfOwner(state, owner) === undefined && (isHeld(owner) || waits(owner)),
+  );
 }

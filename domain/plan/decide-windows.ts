@@ -181,8 +181,8 @@ export function continueInWindow(state: ClusterState, ended: Operation, now: num
   if (state.windows === undefined) return state;
   const hasSteps = clusterStepsWait(state)?.subject === ended.id;
   const isLeft = (owner: Owner): boolean => isToRollOut(state, owner) || (hasSteps && owner.role === 'control-plane');
-  const scope = ownersIn(state.desired).filter(
-    (owner) => touchesOwner(ended.scope, owner) && operationOfOwner(state, owner) === undefined && isLeft(owner),
+  const scope = [...ownersIn(state.desired).filter(isLeft), ...replacedPools(state)].filter(
+    (owner) => touchesOwner(ended.scope, owner) && operationOfOwner(state, owner) === undefined,
   );
   if (scope.every((owner) => !hasSteps && closedWindow(state, owner) === undefined)) return state;
   return startAutomatic(state, { verb: 'apply', scope, reason: `${ended.id} has left a rollout for the next maintenance window`, now });

@@ -12,6 +12,7 @@ import { isAvailable } from '../scale/view-worker.ts';
 import { addonsFirst, behindTemplate, turnReasons } from './rollout-turn.ts';
 import { describePause } from '../state/pause-cluster.ts';
 import { listImageUpdates } from './host-images.ts';
+import { replacedPools } from './hand-over.ts';
 
 /** Progress of one owner's rollout. */
 export type OwnerRollout = {
@@ -40,7 +41,12 @@ export type RolloutStatus = { readonly owners: readonly OwnerRollout[]; readonly
 export function rolloutStatus(state: ClusterState, nodes: Observed<readonly ObservedNode[]>): RolloutStatus {
   const { controlPlane, machineDeployments } = state.desired;
   const owners = [controlPlane, ...machineDeployments].map((wanted) => ownerRollout(state, wanted, nodes));
-  const waitsFor = [...stopped(state), ...unpublished(state), ...behindImage(state)];
+  const waitsFor = [
+    ...stopped(state),
+    ...unpublished(state),
+    ...behindImage(state),
+    ...replacedPools(state).map(({ name }) => `the workers of ${name} are not removed yet`),
+  ];
   return { owners, complete: waitsFor.length === 0 && owners.every(({ complete }) => complete), waitsFor };
 }
 

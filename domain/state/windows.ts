@@ -46,5 +46,7 @@ export function restsUntilWindow(state: ClusterState, owner: Owner): boolean {
 export function isWaitingForWindow(state: ClusterState, operation: Operation): boolean {
   if (state.windows === undefined || operation.phase !== 'Running' || runningStepsOf(state, operation).length > 0) return false;
   if (windowWaitOf(state, operation) !== undefined || clusterStepsWait(state)?.subject === operation.id) return true;
-  return ownersIn(state.desired).some((owner) => includesOwner(operation.scope, owner) && restsUntilWindow(state, owner));
+  return (operation.scope ?? ownersIn(state.desired)).some(
+    (owner) => includesOwner(operation.scope, owner) && restsUntilWindow(state, owner),
+  );
 }

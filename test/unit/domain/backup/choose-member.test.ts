@@ -50,6 +50,7 @@ describe('choosing the etcd member to take a snapshot from', () => {
       },
       'c',
     ],
+    ['takes the only member while it waits for its replacement', { machines: [machine('a', { deletion })], members: [member('a')] }, 'a'],
     ['avoids a learner', { members: [member('a', { learner: true }), member('b', { leader: true })] }, 'b'],
     ['avoids a Machine without a member', { members: [member('c', { leader: true })] }, 'c'],
     [
