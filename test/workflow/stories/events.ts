@@ -34,8 +34,8 @@ const commits = {
   revert: edit((_manifest, { story }) => story.earlier),
   'apply unchanged': async ({ story }) => {
     if ((await story.commit(story.manifest, '--timeout 1s')).code !== 0) return;
-    const [difference] = story.clusters.flatMap(({ judge, simulated, isAutoscaled }) =>
-      isAutoscaled ? [] : judge.differences(simulated, story.manifest),
+    const [difference] = story.clusters.flatMap(({ judge, simulated, isAutoscaled, keepsMachines }) =>
+      isAutoscaled ? [] : judge.differences(simulated, story.manifest, { drained: Number(keepsMachines) }),
     );
     if (difference !== undefined) throw new Error(`rule 6: the apply has ended with 0, but there are ${difference}`);
   },

@@ -54,10 +54,13 @@ export async function followAdviceOnce(story: Story, choice: number): Promise<'f
 
 /** Ends the faults, and does what Slipway advises until nothing runs or waits. */
 async function followAdvice(story: Story, firstChoice: number): Promise<void> {
-  let [commands, seen, changedAt] = [0, '', Date.now()];
+  const startedAt = Date.now();
+  let [commands, seen, changedAt] = [0, '', startedAt];
   for (;;) {
     for (const cluster of story.clusters) await cluster.heal();
     await story.settle();
+    // A new worker may need minutes to replay the histories of all stories. That time does not count, up to a limit.
+    changedAt = Math.max(changedAt, Math.min(story.unansweredAt, startedAt + 4 * patienceMs));
     // After one free choice the person takes the first advice, which is meant to be the most useful.
     const result = await followAdviceOnce(story, commands === 0 ? firstChoice : 0);
     if (result === 'done' && (await story.look()) && story.clusters.every(isWell)) return;

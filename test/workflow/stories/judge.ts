@@ -141,14 +141,18 @@ export class Judge {
     this.#holds.clear();
   }
 
-  /** Returns how the world differs from a manifest. Machines that have failed since do not count, unless `isExact`. */
-  differences(cluster: SimulatedCluster, { version, controlPlane, pools }: Manifest, { isExact = false } = {}): readonly string[] {
+  /** Returns how the world differs from a manifest. Machines that have failed, and `drained` others, do not count, unless `isExact`. */
+  differences(
+    cluster: SimulatedCluster,
+    { version, controlPlane, pools }: Manifest,
+    { isExact = false, drained = 0 } = {},
+  ): readonly string[] {
     const wanted = [controlPlane, ...pools].flatMap(({ name, replicas, template }) =>
       Array.from({ length: replicas }, () => `${cluster.name}-${name} at ${version} with template ${template}`),
     );
     const healthy = serving(cluster).filter(({ name }) => isExact || !this.#excused.has(name));
     const found = healthy.map((machine) => `${machine.owner} at ${machine.version} with template ${machine.timing.node}`);
-    const slack = isExact ? 0 : this.#excused.size;
+    const slack = isExact ? 0 : this.#excused.size + drained;
     return [
       ...[...new Set([...wanted, ...found])].flatMap((kind) => {
         const [asked = 0, there = 0] = [wanted, found].map((list) => list.filter((each) => each === kind).length);

@@ -2,12 +2,14 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { howMany, seed as firstSeed } from '../../how-many.ts';
+import { howMany, isFull, seed as randomSeed } from '../../how-many.ts';
 import { startInstallation } from './installation.ts';
 import { anyStoryEndsRight } from './tell-story.ts';
 
 const count = Number(process.env['SLIPWAY_TEST_STORIES'] ?? howMany(3, 500));
-const sideBySide = Number(process.env['LANES'] ?? 12);
+/** `npm test` always tells the same stories, because a random one may wait for minutes. */
+const firstSeed = isFull || 'SLIPWAY_TEST_SEED' in process.env ? randomSeed : 1001;
+const sideBySide = 10;
 const output = join(import.meta.dirname, '../../../test-output/stories');
 
 test(`${count} random stories end right (seed ${firstSeed})`, { timeout: (10 + count) * 60_000 }, async () => {
@@ -19,7 +21,7 @@ test(`${count} random stories end right (seed ${firstSeed})`, { timeout: (10 + c
       // Shrinking tells a story dozens of times, so only a story that runs alone is shrunk.
       const options = { seed, numRuns: 1, unbiased: true, endOnFailure: count > 1, includeErrorInReport: true };
       const report = await fc.asyncDefaultReportMessage(await fc.check(anyStoryEndsRight(installation, seed), options));
-      process.stderr.write(`story ${seed} ${report === undefined ? 'ends right' : 'FAILS'}\n`);
+      if (isFull) process.stderr.write(`story ${seed} ends ${report === undefined ? 'right' : 'wrong'}\n`);
       if (report === undefined) continue;
       await mkdir(output, { recursive: true });
       await writeFile(join(output, `${seed}.txt`), report);

@@ -102,8 +102,7 @@ const releases = [
   [/^approve cluster/, 'gate'],
   [/--outside-window/, 'window'],
   [/^annotate .*-$/, 'hook'],
-  [/--skip/, 'check'],
   [/^host patch/, 'gate', 'rollout pause', 'cancel'],
   [/^rollout (?:restart|undo)|--abort|^resume fleet|^apply -f \S+\.yaml/, 'cancel'],
-  [/^rollout undo cluster|--abort/, 'window', 'gate', 'check', 'rollout pause'],
+  [/^rollout undo cluster|--abort/, 'window', 'gate', 'rollout pause'],
 ] as const;

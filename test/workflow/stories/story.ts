@@ -40,6 +40,8 @@ export class Story {
   /** The reason that CI gives its applies of `manifest`. */
   commitId = 'commit-0';
   fleet: FleetView | undefined;
+  /** When the worker last failed to answer. */
+  unansweredAt = 0;
   readonly #opening: Opening;
   readonly #fleetJudge = new FleetJudge();
   readonly #startedAt = Date.now();
@@ -109,7 +111,6 @@ export class Story {
     for (const { judge } of this.clusters) {
       if (!manifest.isWindowClosed) judge.release('window');
       if (manifest.gate !== this.manifest.gate) judge.release('gate');
-      if (!manifest.hasCheck) judge.release('check');
       judge.allowUnavailable(manifest.maxUnavailable * Math.max(manifest.pools.length, this.manifest.pools.length));
     }
     if (isChanged || flags.includes('--force')) this.#fleetJudge.changeManifest();
@@ -133,7 +134,8 @@ export class Story {
 
   #noteApplied(cluster: StoryCluster): void {
     const { judge, view } = cluster;
-    const { isWindowClosed, gate, maxUnavailable, pools } = (cluster.asked = this.manifest);
+    const { isWindowClosed, gate, maxUnavailable, pools } = this.manifest;
+    cluster.asked = this.manifest;
     judge.allowUnavailable(maxUnavailable * pools.length);
     // An approval or --outside-window may still count for a rollout that was under way.
     if (view.operations.length > 0 || view.rollout !== null) return;
@@ -167,8 +169,9 @@ export class Story {
       for (const cluster of this.clusters) await cluster.look();
     } catch (error) {
       // Another story may have killed the worker.
-      if (error instanceof NoWorkerError || error instanceof ClusterUnreadableError) return false;
-      throw error;
+      if (!(error instanceof NoWorkerError || error instanceof ClusterUnreadableError)) throw error;
+      this.unansweredAt = Date.now();
+      return false;
     }
     const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet) && !this.#isFleetMoving();
     if (this.fleet !== undefined && production !== undefined)
