@@ -6,6 +6,7 @@ const cluster = { installation: 'i', name: 'demo', uid: 'u' };
 const machines = ['cp-1', 'cp-2', 'cp-3'].map((name) => machine(name, 'Running'));
 const refuse = async (): Promise<string> => Promise.reject(new Error('gone'));
 const never = (): Promise<string> => new Promise(() => undefined);
+const slower = (): Promise<string> => new Promise((resolve) => setTimeout(resolve, 20, 'two'));
 
 function asking(answers: Readonly<Record<string, () => Promise<string>>>) {
   return askFirstServing({ cluster, machines, signal: AbortSignal.timeout(10_000) }, async ({ machine: name }) =>
@@ -24,7 +25,6 @@ describe('asking the first control-plane Machine that answers', () => {
   });
 
   test('an etcd query asks the next control-plane Machine if one hangs, but not all at once', async () => {
-    const slower = () => new Promise<string>((resolve) => setTimeout(resolve, 20, 'two'));
     expect(await asking({ 'cp-2': slower, 'cp-3': async () => 'three' })).toBe('two');
   });
 
