@@ -54,11 +54,11 @@ test('an upgrade finishes after all machines have lost power, although a control
   expect(proxies.split(' ').filter((image) => image.endsWith(newestRelease)).length).toBeGreaterThanOrEqual(3);
 });
 
-test("a rollout waits while etcd's members cannot reach each other, and finishes although one stays cut off", async () => {
+test("a rollout waits while etcd's members cannot reach each other, at its start and in a removal, and then finishes", async () => {
   const writer = await startWriter('network');
   const old = await machineNames();
   const rollout = installed().start(['rollout', 'restart', `kubeadmcontrolplane/${cluster}-control-plane`, '--yes']);
-  await untilPrinted(rollout, 'remove: ');
+  await untilPrinted(rollout, ': Running');
   await Promise.all(old.map((name) => cutPeers(name, 'insert')));
   note('all members are cut off');
 
@@ -70,10 +70,15 @@ test("a rollout waits while etcd's members cannot reach each other, and finishes
   expect(next).toEqual([expect.stringContaining('slipway get machines')]);
   expect(await runningContainers()).toEqual(expect.arrayContaining(old));
 
-  // etcd now needs the vote of the Machine whose removal has begun.
-  const alone = old.find((name) => !rollout.story().includes(`${name} remove`));
-  await Promise.all(old.filter((name) => name !== alone).map((name) => cutPeers(name, 'delete')));
-  note(`only ${alone} is cut off`);
+  // One member stays cut off until Slipway restarts its machine, which removes the rules.
+  await Promise.all(old.slice(1).map((name) => cutPeers(name, 'delete')));
+  note(`only ${old[0]} is cut off`);
+
+  await untilPrinted(rollout, 'remove: load balancer backend');
+  await Promise.all(old.map((name) => cutPeers(name, 'insert')));
+  note("all members are cut off after a removal's preflight");
+  await delay(40_000);
+  await Promise.all(old.map((name) => cutPeers(name, 'delete')));
   await followToSuccess(rollout);
   await expectWhole(writer);
   expect((await machineNames()).filter((name) => old.includes(name))).toEqual([]);
@@ -144,7 +149,7 @@ async function listWaits() {
 }
 
 function untilPrinted(command: RunningCli, text: string): Promise<void> {
-  return untilTrue(`the line "${text}"`, () => command.story().includes(text), { everyMs: 50 });
+  return untilTrue(`the line "${text}"`, () => command.story().includes(text), { ...slowly, everyMs: 50 });
 }
 
 /** Waits for a command's end. If its operation is Blocked, the first command that it suggests must finish the operation. */
