@@ -1,4 +1,5 @@
 import { quote } from '../../domain/kubeadm/quote.ts';
+import { hasLostQuorum } from '../../domain/quorum/membership.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
@@ -48,11 +49,16 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
 
   const list = async (via: SshTarget, signal: AbortSignal): Promise<readonly ListedMember[]> => {
     const members = parseMembers(await run(via, 'member list -w json', signal));
-    // Exit code 1 means that an endpoint is unhealthy or an alarm is active. Standard output contains the answer
-    // anyway.
-    const health = await runner.run(via, `${probe} endpoint health --cluster -w json`, { signal, timeoutMs: 20_000 });
-    const answering = parseAnswering(health.stdout);
-    return members.map((member) => ({ ...member, healthy: member.clientUrls.some((url) => answering.has(url)) }));
+    const withHealth = async (command: string): Promise<readonly ListedMember[]> => {
+      // Exit code 1 means that an endpoint is unhealthy or an alarm is active. Standard output contains the answer
+      // anyway.
+      const health = await runner.run(via, `${command} endpoint health --cluster -w json`, { signal, timeoutMs: 20_000 });
+      const answering = parseAnswering(health.stdout);
+      return members.map((member) => ({ ...member, healthy: member.clientUrls.some((url) => answering.has(url)) }));
+    };
+    const probed = await withHealth(probe);
+    // Listing the members needs a majority, so members that now seem to lack one are probably slow, and get more time.
+    return hasLostQuorum(probed) ? withHealth(etcdctl) : probed;
   };
 
   const readStatus = (via: SshTarget, signal: AbortSignal) =>

@@ -58,6 +58,14 @@ describe('etcdctl on a Machine', () => {
     ]);
   });
 
+  test('members that only answer slowly do not count as a lost majority', async () => {
+    const run: CommandRunner['run'] = async (_target, script) => {
+      const probed = script.includes('--command-timeout=2s') ? '[]' : health;
+      return { exitCode: 0, stderr: '', stdout: script.includes('member list') ? memberList : probed };
+    };
+    expect(hasLostQuorum(await createEtcdctlMembers(fakeRunner({ run })).list(via, signal))).toBe(false);
+  });
+
   test('an etcd member that is already gone is not removed again', async () => {
     const { members, scripts } = runnerOf();
     await members.remove(via, 'abc', signal);
