@@ -109,21 +109,19 @@ test("a control plane is replaced when the disk of etcd's leader is full, and th
 /** The count bounds the file even if the small disk is not mounted. */
 const fillScript = 'dd if=/dev/zero of=/var/lib/etcd/filler bs=1M count=401';
 
-/** Moves etcd's data to a tmpfs of 400 MB. A reboot empties a tmpfs, so the Machine mounts a full one before it starts the kubelet. */
+/** Moves etcd's data to a tmpfs of 400 MB. A reboot removes that, so the Machine then mounts one without room. */
 const smallDiskScript = `set -eu
-systemctl stop kubelet
-pid=$(pgrep -x etcd); kill -KILL "$pid"; while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
+pid=$(pgrep -x etcd)
+kill -STOP "$pid"
 mv /var/lib/etcd/member /var/lib/etcd-member
-cat >/usr/local/bin/small-disk <<'END'
-mountpoint -q /var/lib/etcd && exit
-mount -t tmpfs -o size=400m,mode=700 tmpfs /var/lib/etcd && cp -a /var/lib/etcd-member /var/lib/etcd/member || exit
-[ "$1" != full ] || ${fillScript} || true
-END
-sh /usr/local/bin/small-disk empty
+mount -t tmpfs -o size=400m,mode=700 tmpfs /var/lib/etcd
+cp -a /var/lib/etcd-member /var/lib/etcd/member
+kill -KILL "$pid"
 mkdir -p /etc/systemd/system/kubelet.service.d
-printf '[Service]\\nExecStartPre=/bin/sh /usr/local/bin/small-disk full\\n' >/etc/systemd/system/kubelet.service.d/small-disk.conf
-systemctl daemon-reload
-systemctl start kubelet`;
+cat >/etc/systemd/system/kubelet.service.d/full-disk.conf <<'END'
+[Service]
+ExecStartPre=/bin/sh -c 'mountpoint -q /var/lib/etcd || mount -t tmpfs -o size=4k tmpfs /var/lib/etcd'
+END`;
 
 /** Inserts or deletes the rules that drop all packets between this Machine's etcd member and the others. */
 async function cutPeers(machine: string, action: 'insert' | 'delete'): Promise<void> {
