@@ -59,11 +59,13 @@ describe('etcdctl on a Machine', () => {
   });
 
   test('members that only answer slowly do not count as a lost majority', async () => {
-    const run: CommandRunner['run'] = async (_target, script) => {
-      const probed = script.includes('--command-timeout=2s') ? '[]' : health;
-      return { exitCode: 0, stderr: '', stdout: script.includes('member list') ? memberList : probed };
-    };
-    expect(hasLostQuorum(await createEtcdctlMembers(fakeRunner({ run })).list(via, signal))).toBe(false);
+    const runner = fakeRunner({
+      run: async (_target, script) => {
+        const probed = script.includes('--command-timeout=2s') ? '[]' : health;
+        return { exitCode: 0, stderr: '', stdout: script.includes('member list') ? memberList : probed };
+      },
+    });
+    expect(hasLostQuorum(await createEtcdctlMembers(runner).list(via, signal))).toBe(false);
   });
 
   test('an etcd member that is already gone is not removed again', async () => {
