@@ -54,11 +54,11 @@ test('an upgrade finishes after all machines have lost power, although a control
   expect(proxies.split(' ').filter((image) => image.endsWith(newestRelease)).length).toBeGreaterThanOrEqual(3);
 });
 
-test("a rollout waits while etcd's members cannot reach each other, and finishes although one stays cut off", async () => {
+test("a rollout waits while etcd's members cannot reach each other, at its start and in a removal, and then finishes", async () => {
   const writer = await startWriter('network');
   const old = await machineNames();
   const rollout = installed().start(['rollout', 'restart', `kubeadmcontrolplane/${cluster}-control-plane`, '--yes']);
-  await untilPrinted(rollout, 'remove: ');
+  await untilPrinted(rollout, ': Running');
   await Promise.all(old.map((name) => cutPeers(name, 'insert')));
   note('all members are cut off');
 
@@ -70,10 +70,15 @@ test("a rollout waits while etcd's members cannot reach each other, and finishes
   expect(next).toEqual([expect.stringContaining('slipway get machines')]);
   expect(await runningContainers()).toEqual(expect.arrayContaining(old));
 
-  // etcd now needs the vote of the Machine whose removal has begun.
-  const alone = old.find((name) => !rollout.story().includes(`${name} remove`));
-  await Promise.all(old.filter((name) => name !== alone).map((name) => cutPeers(name, 'delete')));
-  note(`only ${alone} is cut off`);
+  // One member stays cut off until Slipway restarts its machine, which removes the rules.
+  await Promise.all(old.slice(1).map((name) => cutPeers(name, 'delete')));
+  note(`only ${old[0]} is cut off`);
+
+  await untilPrinted(rollout, 'remove: load balancer backend');
+  await Promise.all(old.map((name) => cutPeers(name, 'insert')));
+  note("all members are cut off after a removal's preflight");
+  await delay(40_000);
+  await Promise.all(old.map((name) => cutPeers(name, 'delete')));
   await followToSuccess(rollout);
   await expectWhole(writer);
   expect((await machineNames()).filter((name) => old.includes(name))).toEqual([]);
@@ -104,21 +109,19 @@ test("a control plane is replaced when the disk of etcd's leader is full, and th
 /** The count bounds the file even if the small disk is not mounted. */
 const fillScript = 'dd if=/dev/zero of=/var/lib/etcd/filler bs=1M count=401';
 
-/** Moves etcd's data to a tmpfs of 400 MB. A reboot empties a tmpfs, so the Machine mounts a full one before it starts the kubelet. */
+/** Moves etcd's data to a tmpfs of 400 MB. A reboot removes that, so the Machine then mounts one without room. */
 const smallDiskScript = `set -eu
-systemctl stop kubelet
-pid=$(pgrep -x etcd); kill -KILL "$pid"; while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done
+pid=$(pgrep -x etcd)
+kill -STOP "$pid"
 mv /var/lib/etcd/member /var/lib/etcd-member
-cat >/usr/local/bin/small-disk <<'END'
-mountpoint -q /var/lib/etcd && exit
-mount -t tmpfs -o size=400m,mode=700 tmpfs /var/lib/etcd && cp -a /var/lib/etcd-member /var/lib/etcd/member || exit
-[ "$1" != full ] || ${fillScript} || true
-END
-sh /usr/local/bin/small-disk empty
+mount -t tmpfs -o size=400m,mode=700 tmpfs /var/lib/etcd
+cp -a /var/lib/etcd-member /var/lib/etcd/member
+kill -KILL "$pid"
 mkdir -p /etc/systemd/system/kubelet.service.d
-printf '[Service]\\nExecStartPre=/bin/sh /usr/local/bin/small-disk full\\n' >/etc/systemd/system/kubelet.service.d/small-disk.conf
-systemctl daemon-reload
-systemctl start kubelet`;
+cat >/etc/systemd/system/kubelet.service.d/full-disk.conf <<'END'
+[Service]
+ExecStartPre=/bin/sh -c 'mountpoint -q /var/lib/etcd || mount -t tmpfs -o size=4k tmpfs /var/lib/etcd'
+END`;
 
 /** Inserts or deletes the rules that drop all packets between this Machine's etcd member and the others. */
 async function cutPeers(machine: string, action: 'insert' | 'delete'): Promise<void> {
@@ -144,7 +147,7 @@ async function listWaits() {
 }
 
 function untilPrinted(command: RunningCli, text: string): Promise<void> {
-  return untilTrue(`the line "${text}"`, () => command.story().includes(text), { everyMs: 50 });
+  return untilTrue(`the line "${text}"`, () => command.story().includes(text), { ...slowly, everyMs: 50 });
 }
 
 /** Waits for a command's end. If its operation is Blocked, the first command that it suggests must finish the operation. */
