@@ -31,7 +31,7 @@ const tests = (name, selection) => ({
   report: join(output, `${name.replaceAll(' ', '-')}.json`),
 });
 
-const slowFolders = ['test/full/**', 'test/workflow/{full,fault-matrix}/**'];
+const slowFolders = ['test/full/**', 'test/workflow/{full,fault-matrix}/**', ...(isFull ? ['test/workflow/stories/**'] : [])];
 
 /** @param {string} project @param {{name?: string, without?: readonly string[]}} [part] @returns {Check} */
 const vitest = (project, { name = `${project} tests`, without = [] } = {}) =>

@@ -92,8 +92,9 @@ function decideApply(state: ClusterState | undefined, request: ApplyRequest, now
   // A changed manifest may be the remedy for a Blocked operation, but it would also continue what a person has cancelled.
   const cancelled = kept.find(({ phase }) => phase === 'Cancelled');
   if (cancelled !== undefined) return refuse('Conflict', `operation ${cancelled.id} was cancelled, and this change would continue it`);
-  if (!hasSpecification(state.desired, request.seenSpecification))
+  if (!hasSpecification(state.desired, request.seenSpecification)) {
     return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
+  }
   const ofNetwork = checkNetworkCharts(state, desired);
   if (ofNetwork.length > 0) return refuse('ChangeNotSupported', ...ofNetwork);
   const impossible = changes.filter(({ effect }) => effect === 'immutable');

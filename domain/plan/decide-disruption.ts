@@ -127,8 +127,9 @@ function forChecks(state: ClusterState, step: PlannedStep, { machine, facts, dis
   }
   const only = onlyOperationOf(step.kind);
   const skipping = operations.filter((operation) => operation.skipsChecks === true && isOpen(operation));
-  if (skipping.some(({ verb, scope }) => (only === undefined ? touchesOwner(scope, ownerOf(machine)) : verb === only.verb)))
+  if (skipping.some(({ verb, scope }) => (only === undefined ? touchesOwner(scope, ownerOf(machine)) : verb === only.verb))) {
     return undefined;
+  }
   const reasons = failingChecks(desired, facts).map(({ name, problems }) => `ClusterCheck ${name}: ${problems.join('; ')}`);
   return reasons.length === 0 ? undefined : { action: 'wait', cause: 'check', reasons };
 }

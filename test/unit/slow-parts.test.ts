@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { slowParts } from '../slow-parts.mjs';
 
-const files = globSync('test/{full,workflow/full,workflow/fault-matrix}/**/*.test.ts', { cwd: join(import.meta.dirname, '../..') });
+const files = globSync('test/{full,workflow/full,workflow/fault-matrix,workflow/stories}/**/*.test.ts', {
+  cwd: join(import.meta.dirname, '../..'),
+});
 const paths = Object.values(slowParts).flat();
 
 test('each slow test file is in exactly one part', () => {

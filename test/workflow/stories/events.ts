@@ -110,14 +110,16 @@ const commands = {
 const rareCommands = {
   pause: async ({ story, cluster }) => {
     const isRecovering = cluster.view.operations.some(({ verb }) => verb === 'recover');
-    if (!isRefusal(await story.slipway(`pause cluster ${cluster.name}`)) && !isRecovering)
+    if (!isRefusal(await story.slipway(`pause cluster ${cluster.name}`)) && !isRecovering) {
       cluster.judge.hold('pause', undefined, { isStrict: true });
+    }
   },
   resume: run((name) => `resume cluster ${name}`),
   'pause a rollout': onOwner(async ({ story, cluster }, { name, target }) => {
     const exists = (): boolean => [cluster.view.controlPlane, ...cluster.view.machineDeployments].some((owner) => owner.name === name);
-    if (!isRefusal(await story.slipway(`rollout pause ${target}`)))
+    if (!isRefusal(await story.slipway(`rollout pause ${target}`))) {
       cluster.judge.hold(`rollout pause of ${name}`, ({ owner }) => owner === name && exists());
+    }
   }),
   restart: onOwner(({ story }, { target }) => story.slipway(`rollout restart ${target}`)),
   'undo all': run((name) => `rollout undo cluster/${name}`),
@@ -131,8 +133,9 @@ const rareCommands = {
   'set a hook': onMachine(async ({ story, cluster, choice }, machine) => {
     const hook = choice < 8 ? 'pre-drain' : 'pre-terminate';
     const ended = await story.slipway(`annotate machine/${machine} ${hook}.delete.hook.machine.cluster.x-k8s.io/story=on`);
-    if (!isRefusal(ended) && hook === 'pre-drain' && !cluster.keepsMachines)
+    if (!isRefusal(ended) && hook === 'pre-drain' && !cluster.keepsMachines) {
       cluster.judge.hold(`hook of ${machine}`, ({ name }) => name === machine, { isStrict: true });
+    }
   }),
   patch: ({ story, cluster }) => {
     cluster.keepMachines();

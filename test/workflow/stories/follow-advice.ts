@@ -64,12 +64,14 @@ async function followAdvice(story: Story, firstChoice: number): Promise<void> {
     // After one free choice the person takes the first advice, which is meant to be the most useful.
     const result = await followAdviceOnce(story, commands === 0 ? firstChoice : 0);
     if (result === 'done' && (await story.look()) && story.clusters.every(isWell)) return;
-    if (result === 'followed' && ((commands += 1) > mostCommands || (commands > 3 && new Set(story.commands.slice(-4)).size === 1)))
+    if (result === 'followed' && ((commands += 1) > mostCommands || (commands > 3 && new Set(story.commands.slice(-4)).size === 1))) {
       throw new Error('rule 5: the advice does not lead out');
+    }
     const now = story.clusters.map(({ version }) => version).join();
     if (now !== seen) [seen, changedAt] = [now, Date.now()];
-    if (Date.now() - changedAt > patienceMs)
+    if (Date.now() - changedAt > patienceMs) {
       throw new Error(`rule 5: nothing happens, and ${result === 'done' ? 'no wait is shown' : 'no advice leads out'}`);
+    }
     if (result !== 'followed') await delay(2000 + (Date.now() - changedAt) / 4);
   }
 }

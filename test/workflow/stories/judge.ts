@@ -38,17 +38,20 @@ export class Judge {
   #isRecovering = false;
 
   witness({ operation, before, after }: Deed): void {
-    if (operation === 'takeSnapshot')
+    if (operation === 'takeSnapshot') {
       this.#backedUpVersions = [...this.#backedUpVersions, ...members(before).map(({ version }) => version)];
+    }
     const lost = withData(before).filter((name) => !withData(after).includes(name) && !this.#givenUp.has(name));
     if (lost.length > 0) this.faults.push(`rule 1: the data on ${lost.join()} is lost without an agreement`);
     if (this.#isRecovering) return;
-    if (operation !== 'restartMachine' && hasQuorum(before) && !hasQuorum(after))
+    if (operation !== 'restartMachine' && hasQuorum(before) && !hasQuorum(after)) {
       this.faults.push(`rule 1: ${operation} has cost the quorum`);
+    }
     for (const { name, version } of without(members(before), members(after))) {
       const isLast = members(after).every((other) => other.version > version);
-      if (isLast && !this.#backedUpVersions.includes(version))
+      if (isLast && !this.#backedUpVersions.includes(version)) {
         this.faults.push(`rule 3: ${name}, the last member of ${version}, went without a backup`);
+      }
     }
     if (without(after.machines, before.machines).length > 0 && this.#holds.get('pause')?.spare !== undefined) {
       this.faults.push('rule 3: a Machine was made in a paused cluster');
@@ -69,8 +72,9 @@ export class Judge {
       if (isExcused) continue;
       if ((this.#planned -= 1) < 0) this.faults.push(`rule 3: no plan has shown the drain of ${machine.name}`);
       const needed = this.#fewestWorkers - this.#maxUnavailable;
-      if (isWorker(machine) && left < needed)
+      if (isWorker(machine) && left < needed) {
         this.faults.push(`rule 2: without ${machine.name}, ${left} workers serve instead of ${needed}`);
+      }
     }
     for (const [name, { isStrict, spare = 0, taken: names }] of this.#holds) {
       if (names.length > (isStrict ? 0 : spare)) this.faults.push(`rule 3: ${names.join()} was drained against the ${name}`);
@@ -88,8 +92,9 @@ export class Judge {
     this.#fewestWorkers -= fewer(isWorker);
     for (const hold of this.#holds.values()) {
       const scaledDown = sum(this.#owners.filter(hold.covers).map(({ owner }) => fewer((each) => each.owner === owner)));
-      if (hold.spare !== undefined)
+      if (hold.spare !== undefined) {
         hold.spare += scaledDown + (before.length === this.#owners.length && scaledDown > 0 ? 0 : fewer(hold.covers));
+      }
     }
   }
 

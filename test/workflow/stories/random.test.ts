@@ -8,7 +8,7 @@ import { anyStoryEndsRight } from './tell-story.ts';
 
 const count = Number(process.env['SLIPWAY_TEST_STORIES'] ?? howMany(3, 500));
 /** `npm test` always tells the same stories, because a random one may wait for minutes. */
-const firstSeed = isFull || 'SLIPWAY_TEST_SEED' in process.env ? randomSeed : 1001;
+const firstSeed = isFull || 'SLIPWAY_TEST_SEED' in process.env ? randomSeed : 1006;
 const sideBySide = 10;
 const output = join(import.meta.dirname, '../../../test-output/stories');
 

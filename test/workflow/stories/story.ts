@@ -120,8 +120,9 @@ export class Story {
       const goesOn =
         this.fleet?.clusters.some(({ phase }) => phase === 'Pending') === true &&
         ['Running', 'WaitingForApproval'].includes(this.fleet.phase);
-      if (isChanged && goesOn && !/(?:pause|cancel) fleet/.test(ended.stderr))
+      if (isChanged && goesOn && !/(?:pause|cancel) fleet/.test(ended.stderr)) {
         throw new Error('rule 3: the fleet goes on with the earlier commit, and the refusal does not say so');
+      }
       await this.#write(this.manifest);
       return ended;
     }
@@ -174,8 +175,9 @@ export class Story {
       return false;
     }
     const isAtRest = this.clusters.every((cluster) => cluster.isAtRest) && before === JSON.stringify(this.fleet) && !this.#isFleetMoving();
-    if (this.fleet !== undefined && production !== undefined)
+    if (this.fleet !== undefined && production !== undefined) {
       this.#fleetJudge.look(this.fleet, production.view, { doubt: this.#doubt(staging), commitId: this.commitId, isAtRest });
+    }
     const [fault] = [...this.clusters.flatMap(({ judge }) => judge.faults), ...this.#fleetJudge.faults];
     if (fault !== undefined) throw new Error(fault);
     return isAtRest;

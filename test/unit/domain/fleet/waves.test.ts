@@ -145,8 +145,9 @@ function findBroken(events: readonly Event[]): ReadonlySet<string> {
         broken.add(rules.order);
       }
       state = seen(state, 'Changing', step.members.map(({ identity }) => identity.name).join(''));
-      if (state.waves.some((each) => each.members.filter((member) => member.phase === 'Changing').length > each.maxConcurrency))
+      if (state.waves.some((each) => each.members.filter((member) => member.phase === 'Changing').length > each.maxConcurrency)) {
         broken.add(rules.room);
+      }
     } else if (step.action === 'pass' || 'soakEnd' in step) state = passWave(state, now);
     else if ('members' in step) {
       state = seen(state, phase, step.members[0]?.identity.name ?? '', phase === 'Failed' && index % 2 === 0 && { hasStopped: true });
