@@ -230,7 +230,9 @@ const viewRule = ({ rung: action, afterSeconds, taint }: RemediationRule) => ({
   ...defined({ taint }),
 });
 
-/** Shows the fingerprint of a release's values as a secret, so that a plan says only that they change. It also stands for `templateObjects`. */
+/**
+ * Shows the fingerprint of a release's values as a secret, so that a plan says only that they change. It also stands for `templateObjects`.
+ */
 const viewRelease = ({ fetched, templateObjects: _objects, ...release }: HelmRelease) => ({
   ...release,
   chart: fetched && `${release.chartName} ${fetched.version} (sha256:${fetched.digest.slice(0, 12)})`,

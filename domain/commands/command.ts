@@ -9,7 +9,10 @@ export type Caller = {
   readonly reason?: string;
   /** Revision of the cluster that the user saw. The command is refused if the cluster has another revision by now. */
   readonly seenRevision?: number;
-  /** Claims whose data the user agrees to lose in the command's operation (--allow-data-loss), each as "namespace/name". Other objects of a chart begin with their kind. */
+  /**
+   * Claims whose data the user agrees to lose in the command's operation (--allow-data-loss), each as "namespace/name". Other objects of a
+   * chart begin with their kind.
+   */
   readonly mayLose?: readonly string[];
   /** Why the command's operation need not wait for a maintenance window (--outside-window). */
   readonly outsideWindow?: string;

@@ -33,7 +33,10 @@ export function recordReport(state: FleetState, { name, ...report }: MemberRepor
   return after.phase === 'Failed' ? toBeSaved(told) : told;
 }
 
-/** Records a cluster's answer to the change with this hash. If an apply has replaced or removed that change meanwhile, its operation is still watched. */
+/**
+ * Records a cluster's answer to the change with this hash. If an apply has replaced or removed that change meanwhile, its operation is
+ * still watched.
+ */
 export function recordSent(state: FleetState, hash: string, report: MemberReport): FleetState {
   const { name, specification, operation, since } = report;
   const member = membersOf(state).find(({ identity }) => identity.name === name);

@@ -134,7 +134,8 @@ function head({ frontendPort, paths = haproxyPaths, askedLocally = false }: Hapr
     '  id 1',
     '  balance leastconn',
     '  option httpchk',
-    // While no API server is ready, the check leaves etcd out. A slow etcd would otherwise end all connections, with no better server to go to.
+    // While no API server is ready, the check leaves etcd out. A slow etcd would otherwise end all connections, with no better server to go
+    // to.
     `  http-check send meth GET uri-lf %[nbsrv(${readinessBackendName}),iif(/readyz,/readyz?exclude=etcd&exclude=etcd-readiness)]`,
     '  http-check expect status 200',
     // The health check only tests readiness and skips TLS verification, because clients verify the API server's certificate themselves. A

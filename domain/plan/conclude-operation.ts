@@ -92,7 +92,10 @@ function succeed(state: ClusterState, { scope }: Operation, plan: StepPlan): Clu
   };
 }
 
-/** Copies the current replicas within a scope into the specification that an abort restores, so that a later abort does not undo a finished scale. */
+/**
+ * Copies the current replicas within a scope into the specification that an abort restores, so that a later abort does not undo a finished
+ * scale.
+ */
 function withReplicasOf(previous: DesiredCluster, desired: DesiredCluster, scope: Scope): DesiredCluster {
   return mapOwners(previous, (before, owner) =>
     includesOwner(scope, owner) ? { ...before, replicas: (findDesired(desired, owner) ?? before).replicas } : before,

@@ -43,18 +43,15 @@ export function limitHandOver(
   { pool, removals }: { readonly pool: string; readonly removals: readonly PoolRemoval[] },
   { value: nodes, at: seenAt }: { readonly value: readonly ObservedNode[]; readonly at: number },
 ): { readonly remove: readonly PoolRemoval[]; readonly waiting: readonly Wait[] } {
-  const [{ desired, machines }, handOvers] = [state, handOversLeft(state)];
-  if (!handOvers.includes(pool)) return { remove: removals, waiting: [] };
+  const { desired, machines } = state;
+  if (!handOversLeft(state).includes(pool)) return { remove: removals, waiting: [] };
   const byName = new Map(nodes.map((node) => [node.name, node]));
   const availableIn = (name: string): readonly Machine[] =>
     workersOf(machines, name).filter(
       (each) => isStaying(each) && isAvailable(each, byName.get(each.name), { pool: poolIn(desired, name), seenAt }),
     );
   const surplusOf = (name: string): number => availableIn(name).length - replicasIn(desired, name);
-  const lacking = desired.machineDeployments.map(({ name }) => name).filter((name) => name !== pool && surplusOf(name) < 0);
-  // Pools hand over in their order, so the later ones stand in for missing workers first.
-  const standIns = handOvers.slice(handOvers.indexOf(pool)).filter((name) => surplusOf(name) > 0);
-  const spare = lacking.length === 0 ? Infinity : [...standIns, ...lacking].reduce((sum, name) => sum + surplusOf(name), 0);
+  const { spare, lacking } = countSpare(state, pool, surplusOf);
   const owner = { role: 'worker', name: pool } as const;
   const held =
     spare > 0 && poolIn(desired, pool) === undefined ? (gateWait(state, 'after-canary', owner) ?? windowWait(state, owner)) : undefined;
@@ -67,4 +64,13 @@ export function limitHandOver(
       .map(({ machine }) => ({ machine, reasons: ['a worker of another pool takes its place'] })),
     waiting: kept.size === 0 ? [] : [held ?? { subject: pool, role: 'worker', reasons, recheck: true }],
   };
+}
+
+/** Returns how many available workers a pool can give up now, and which other pools lack some. */
+function countSpare(state: ClusterState, pool: string, surplusOf: (pool: string) => number) {
+  const handOvers = handOversLeft(state);
+  const lacking = state.desired.machineDeployments.map(({ name }) => name).filter((name) => name !== pool && surplusOf(name) < 0);
+  // Pools hand over in their order, so the later ones stand in for missing workers first.
+  const standIns = handOvers.slice(handOvers.indexOf(pool)).filter((name) => surplusOf(name) > 0);
+  return { lacking, spare: lacking.length === 0 ? Infinity : [...standIns, ...lacking].reduce((sum, name) => sum + surplusOf(name), 0) };
 }

@@ -6,6 +6,8 @@ import type { SimulatedCluster } from '../../../simulator/rules/state.ts';
 import type { Installation } from './installation.ts';
 import { Judge } from './judge.ts';
 import { checkedObject, type Manifest } from './manifest.ts';
+import { plannedOperations } from '../../../domain/state/operations-of.ts';
+import { isStopped } from '../../../domain/state/operation.ts';
 
 /** A cluster of a story. It reads the workflow's state only to know when steps run; the judge gets what a user sees. */
 export class StoryCluster {
@@ -49,13 +51,10 @@ export class StoryCluster {
       this.#state = await findCluster(this.#installation.session, this.name);
       return this.view;
     });
-    const { operations, rollout, paused } = this.view;
-    const isHeld =
-      paused !== undefined ||
-      this.#state?.holdUps !== undefined ||
-      this.#state?.operations.some(({ phase, supersededBy }) => supersededBy === undefined && ['Blocked', 'Cancelled'].includes(phase)) ===
-        true;
-    const isIdle = this.#state !== undefined && runningSteps(this.#state).length === 0;
+    if (this.#state === undefined) return;
+    const { operations, rollout } = this.view;
+    const isHeld = (this.#state.paused ?? this.#state.holdUps) !== undefined || plannedOperations(this.#state).some(isStopped);
+    const isIdle = runningSteps(this.#state).length === 0;
     this.isAtRest = isIdle && (operations.length === 0 || (isHeld && before === this.version));
     if (this.isAtRest) this.judge.rest(this.simulated, { isWhole: operations.length === 0 && rollout === null && !isHeld });
   }
