@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { docker } from '../e2e/harness/docker.ts';
 import { expectSound } from '../e2e/harness/expect-sound.ts';
 import { moveEtcdLeader } from '../e2e/harness/inside-machine.ts';
-import { kubectlFor } from '../e2e/harness/kubectl.ts';
+import { kubectlFor, getNodes, isReady } from '../e2e/harness/kubectl.ts';
 import { writeManifest } from '../e2e/harness/manifest.ts';
 import { note } from '../e2e/harness/note.ts';
 import { until } from '../e2e/harness/until.ts';
@@ -29,6 +29,20 @@ const tell = (what: string, { since, endedAt, tried }: Remediation): void =>
   note(
     `${what}: ${tried.map(({ rung }) => rung).join(', ')} in ${((Date.parse(endedAt ?? '') - Date.parse(since)) / 1000).toFixed(1)} s after it was noticed`,
   );
+
+test('the only control plane is replaced after its Node was deleted', async () => {
+  const installation = installed();
+  const cluster = installation.clusterName('lone');
+  await installation.succeed(['apply', '-f', await writeManifest(installation, { cluster, controlPlanes: 1, workers: 0 }), '--yes']);
+  const kubectl = await kubectlFor(installation, cluster);
+  const names = async () => (await getMachines(installation, cluster)).map(({ name }) => name);
+  const [old = ''] = await names();
+  await kubectl('delete', 'node', old);
+  await expect.poll(names, { interval: 5000 }).not.toContain(old);
+  await installation.succeed(['watch', 'cluster', cluster]);
+  expect((await getNodes(kubectl)).map(isReady)).toEqual([true]);
+  await installation.succeed(['delete', 'cluster', cluster, '--yes']);
+});
 
 test('in a cluster of 3 control planes and 2 workers, each failed machine gets the mildest remediation that helps', async () => {
   const installation = installed();
