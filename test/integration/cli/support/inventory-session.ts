@@ -39,6 +39,7 @@ export function inventorySession(
       return { operationId: 'demo-apply-1', result: 'unchanged', revision: 2, message: 'cluster demo is as the manifest says' };
     },
     planCluster: async () => ({ cluster: 'demo', action: 'change', reasons: [], changes: [], steps: [], waiting: [] }),
+    findFleets: async () => [],
   };
   const payloads: string[] = [];
   const session = {
