@@ -69,11 +69,16 @@ test.each([
   'backup schedule cluster/in-memory --pause',
   'recover cluster/in-memory --backup 20261121-144055-x7k2p9 --yes',
   'rollout undo cluster/in-memory --to-revision 99 --yes',
-  'scale kubeadmcontrolplane/in-memory-control-plane --replicas 2 --yes',
   'host describe nope',
   'host remove nope',
 ])('the commands that the CLI suggests after "%s" succeed', async (line) => {
   expect(await follow(line)).not.toEqual([]);
+});
+
+test('an invalid number of replicas is answered with the valid ones, and with no command', async () => {
+  const result = await run('scale kubeadmcontrolplane/in-memory-control-plane --replicas 2 --yes');
+  expect(result.stderr).toMatch(/use 1\b.*3/);
+  expect(suggestionsOf(result)).toEqual([]);
 });
 
 test('slipway ssh to a simulated Machine fails, and suggests slipway describe machine instead', async () => {
@@ -145,8 +150,8 @@ test('a recovery that is refused suggests commands that succeed', async () => {
   await succeed('backup create cluster/copy');
   await succeed('delete cluster copy --yes');
   const { stderr } = await installed().run(wordsOf('recover cluster/copy --yes'));
-  expect(stderr).toContain('recover cluster/NEW --from cluster/copy');
-  await succeed('recover cluster/second --from cluster/copy --yes');
+  const [advice = ''] = /recover cluster\/NEW --from \d\S+/.exec(stderr) ?? [];
+  await succeed(`${advice.replace('NEW', 'second')} --yes`);
   await succeed('delete cluster second --yes');
 });
 
