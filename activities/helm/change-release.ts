@@ -29,7 +29,7 @@ export class HelmGaveUpError extends Error {
   override readonly name = 'HelmGaveUpError';
 }
 
-/** A release, and helm in a folder with the file `kubeconfig` for its cluster. */
+/** What is needed to change a release. `run` starts helm in a folder that has the cluster's `kubeconfig`. */
 export type HelmOnCluster = ReleaseInCluster & Pick<Services, 'withHelm' | 'workload'> & Pick<HelmFolder, 'run'>;
 
 /** Names of the files that `upgradeRelease` needs in helm's folder. */

@@ -4,7 +4,7 @@ import { HIDDEN } from '../../api/validation/hidden.ts';
 /** Shorter values stay, because words such as "true" or "http" are also part of every message. */
 const shortest = 6;
 
-/** Matches where the check of a chart's schema, or the YAML parser, quotes a value. They escape or shorten it in their own ways. */
+/** Matches where the check of a chart's schema, or the YAML parser, quotes a value. Such a value may be escaped or shortened. */
 const quoted =
   /(?<=': )'.*'(?= does not match pattern| is not valid )|(?<=' is not valid [\w-]+: ).*|(?<=!!\w+ )`.*`|(?<=invalid map key: ).*|(?<=unknown anchor )'.*'/g;
 

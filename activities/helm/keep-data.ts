@@ -81,7 +81,7 @@ export async function protectFromUninstall(target: ReleaseInCluster, revision: S
   return kept;
 }
 
-/** Gives the release those of its objects that an earlier release has left behind, as after a rename, and returns them. */
+/** Makes this release the owner of the `objects` that Slipway kept from an earlier release, as after a rename. Returns them. */
 export async function adoptKept(target: ReleaseInCluster, objects: readonly DeliveredObject[]): Promise<readonly Examined[]> {
   const { releaseName, namespace } = target.release;
   const left = (await examineObjects(target, objects, namespace)).filter(({ live }) => isMarked(live));

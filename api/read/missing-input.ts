@@ -14,9 +14,9 @@ export type MissingInput = {
   readonly why: string;
   /** How the user makes the input count. */
   readonly remedy: string;
-  /** Kinds of its documents. Undefined: it may hold any. */
+  /** Kinds of the documents in the missing input. Undefined: unknown. */
   readonly kinds?: readonly string[];
-  /** Its documents' names are among these. Undefined: they may have any. */
+  /** Names that the documents in the missing input may have. Undefined: unknown. */
   readonly names?: readonly string[];
   /** The add-on's clusterSelector. */
   readonly selector?: LabelSelector;

@@ -11,7 +11,7 @@ import { describePause } from '../../domain/state/pause-cluster.ts';
 
 /** Milliseconds that an operation must wait for something before the CLI prints the reason. Most waits end sooner. */
 const LASTING_MS = 3_000;
-/** Milliseconds without any line after which the CLI repeats what the operation waits for: at first, and from then on. */
+/** Milliseconds of silence after which the CLI prints an operation's waits again: `first` for the first reminder, `again` for others. */
 const REMIND_MS = { first: 60_000, again: 180_000 };
 
 /**

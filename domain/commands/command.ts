@@ -36,7 +36,7 @@ export type CommandAccepted = {
    */
   readonly result: 'started' | 'changed' | 'unchanged' | 'attached' | 'resumed';
   readonly revision: number;
-  /** `specificationHash` after an apply that has named the one before it. */
+  /** The cluster's `specificationHash` after an apply. Set only if the request has `seenSpecification`. */
   readonly specification?: string;
   /** Summary of the command's result, which the CLI prints. */
   readonly message: string;

@@ -34,7 +34,7 @@ export function decideDefinition(
   }
   // Charts bundle definitions of other projects, such as the Gateway API, of which the cluster may have a newer version.
   if (!isUpgrade) return { action: 'leave', reasons: ['it exists already, and only an upgrade of the release replaces it'] };
-  // The API server would refuse it, and so block every way back to an older chart.
+  // The API server refuses a definition that lacks a stored version. Applying one would block the return to an older chart.
   const lacking = (live.status?.storedVersions ?? []).filter(
     (stored) => !(wanted.spec?.versions ?? []).some(({ name }) => name === stored),
   );

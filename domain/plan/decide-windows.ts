@@ -97,7 +97,7 @@ function nextImage(state: ClusterState, operation: Operation): readonly WindowWo
 function isToRollOut(state: ClusterState, owner: Owner): boolean {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined || pauseOf(state, owner) !== undefined) return false;
-  // The only control plane counts even while it is being remediated, because its replacement keeps the version until a window opens.
+  // `behindTemplate` ignores leaving Machines. If all control planes are leaving, their minor upgrade must still wait for a window.
   if (owner.role === 'control-plane' && waysBack(state).size > 0 && !controlPlanesOf(state.machines).some(isStaying)) return true;
   return !('nodeRegistration' in wanted && wanted.rollout?.strategy === 'OnDelete') && behindTemplate(state, wanted).size > 0;
 }

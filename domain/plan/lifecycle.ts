@@ -72,7 +72,7 @@ export function planLanes(state: ClusterState, operation: Operation, facts?: Pla
   return life.flatMap(({ after, plan }) => (after === undefined || after(state) ? plan(state, operation, facts) : []));
 }
 
-/** Leaves the steps of a cancelled change that would disturb the whole cluster, or change a Helm release. */
+/** While the control plane's change is cancelled, drops the steps that would disturb the whole cluster or change a Helm release. */
 function keepToCancel(state: ClusterState, lanes: readonly LanePlan[]): readonly LanePlan[] {
   if (cancelOf(state, ownerOfControlPlane(state.desired)) === undefined) return lanes;
   return lanes.map((lane) => ({ ...lane, start: lane.start.filter((step) => !disturbsCluster(step) && step.release === undefined) }));
