@@ -26,7 +26,7 @@ import { isMadeBy, nextImageUpdate } from '../rollout/host-images.ts';
 import { disturbsCluster, stepKinds } from '../steps/step-kinds.ts';
 import { planLanes } from './lifecycle.ts';
 import { replacedPools } from '../rollout/hand-over.ts';
-import { waysBack } from '../rollout/point-of-no-return.ts';
+import { isOlder } from '../version/oldest-version.ts';
 
 /** The next Machine of a rollout or patch, or steps that disturb the whole cluster. It must fit into a maintenance window. */
 export type WindowWork = Pick<WindowWait, 'subject' | 'role' | 'finishing' | 'ofClusterSteps'> & { readonly estimate: Estimate };
@@ -97,8 +97,9 @@ function nextImage(state: ClusterState, operation: Operation): readonly WindowWo
 function isToRollOut(state: ClusterState, owner: Owner): boolean {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined || pauseOf(state, owner) !== undefined) return false;
-  // `behindTemplate` ignores leaving Machines. If all control planes are leaving, their minor upgrade must still wait for a window.
-  if (owner.role === 'control-plane' && waysBack(state).size > 0 && !controlPlanesOf(state.machines).some(isStaying)) return true;
+  // `behindTemplate` ignores leaving Machines. If all control planes are leaving, their upgrade must still wait for a window.
+  const machines = owner.role === 'control-plane' ? controlPlanesOf(state.machines) : [];
+  if (!machines.some(isStaying) && machines.some(({ version }) => isOlder(version, wanted.version))) return true;
   return !('nodeRegistration' in wanted && wanted.rollout?.strategy === 'OnDelete') && behindTemplate(state, wanted).size > 0;
 }
 

@@ -11,6 +11,7 @@ import { actor, applying, replaced, restarted, rolloutPaused, scaled } from '../
 import { settle } from '../support/lifecycle.ts';
 import { image, newer, older, withControlPlane, withPools } from './support/desired-changes.ts';
 import { asking, controlPlaneOwner, poolOwner, wholeCluster, withVersion } from './support/rolling.ts';
+import { recordWindows } from '../../../../domain/plan/decide-windows.ts';
 
 const whole = wholeCluster(1, 2, older);
 const applied = (desired: DesiredCluster, state = whole): ClusterState => accepted(applying(state, desired));
@@ -56,4 +57,10 @@ describe('the version of a new control plane before an upgrade has begun', () =>
     ['but not if nothing holds the upgrade', applied(next), undefined],
     ['or if the old settings are gone', cancelled(applied(withControlPlane(image('new'))(next))), undefined],
   ] as const)('%s', ([, state, version]) => expect(templateWhileHeld(state)?.version).toBe(version));
+});
+
+test.for(['v1.33.14', newer])('replacing the only control plane does not begin an upgrade to %s outside its window', (version) => {
+  const maintenanceSchedule = { blackouts: [{ from: '1970-01-01', to: '2999-01-01' }] };
+  const waiting = recordWindows(applied({ ...withVersion(whole.desired, version), maintenanceSchedule }), now);
+  expect(templateWhileHeld(recordWindows(replaced(waiting, whole.machines[0]?.name ?? ''), now))?.version).toBe(older);
 });
