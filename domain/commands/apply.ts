@@ -1,8 +1,7 @@
-import { describeChange, describeImpossible, describeValue } from '../../api/compare/compare-desired.ts';
+import { describeChange, describeValue } from '../../api/compare/compare-desired.ts';
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { checkNetworkCharts } from '../helm/keep-network.ts';
 import { canonicalHash } from '../rollout/canonical-hash.ts';
 import { newCluster } from '../state/new-cluster.ts';
 import { mapOwners } from '../state/owner.ts';
@@ -95,16 +94,12 @@ function decideApply(state: ClusterState | undefined, request: ApplyRequest, now
   if (!hasSpecification(state.desired, request.seenSpecification)) {
     return refuse('Conflict', 'the cluster was changed after the plan was made; apply again');
   }
-  const ofNetwork = checkNetworkCharts(state, desired);
-  if (ofNetwork.length > 0) return refuse('ChangeNotSupported', ...ofNetwork);
-  const impossible = changes.filter(({ effect }) => effect === 'immutable');
-  if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
+  const unreachable = mayReach(state, changes, desired);
+  if (unreachable !== undefined) return unreachable;
   const taken = [...conflicts.map(describeConflict), ...scheduleConflicts(state, manifest)];
   if (taken.length > 0 && (!force || conflicts.some(({ override }) => override.at > askedAt))) return refuse('Conflict', ...taken);
   const tooLarge = checkGrowth(state, desired);
   if (tooLarge !== undefined) return refuse('ChangeNotSupported', `${tooLarge} (replicas that the manifest leaves out stay as they are)`);
-  const unreachable = mayReach(state, changes, desired);
-  if (unreachable !== undefined) return unreachable;
   const versions = decideClusterVersions({ desired, machines: state.machines, known: knownReleases });
   if (versions.action === 'refuse') return refuse('ChangeNotSupported', ...versions.reasons);
   const coreDns = checkCoreDns(state.desired, desired);

@@ -1,4 +1,4 @@
-import type { DesiredChange } from '../../api/compare/compare-desired.ts';
+import { type DesiredChange, describeImpossible } from '../../api/compare/compare-desired.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
@@ -9,6 +9,7 @@ import { mayChange, touches } from './change-cluster.ts';
 import { checkStorage } from './check-storage.ts';
 import { refuse, type Refusal } from './command.ts';
 import { checkEncryption } from './settle-safeguards.ts';
+import { checkNetworkCharts } from '../helm/keep-network.ts';
 
 /** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
 export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
@@ -19,8 +20,12 @@ export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal 
   return state.phase === 'Provisioned' ? undefined : refuse('Conflict', `${cluster} is ${state.phase}: try again when it has been created`);
 }
 
-/** Refuses control-plane changes that can be made neither by replacing Machines nor by upgrading them in place. */
+/** Refuses changes that can be made neither by replacing Machines nor by upgrading them in place. */
 export function mayReach(state: ClusterState, changes: readonly DesiredChange[], desired: DesiredCluster): Refusal | undefined {
+  const ofNetwork = checkNetworkCharts(state, desired);
+  if (ofNetwork.length > 0) return refuse('ChangeNotSupported', ...ofNetwork);
+  const impossible = changes.filter(({ effect }) => effect === 'immutable');
+  if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const against = noWayBackInPlace(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
   const unreadable = checkEncryption(desired, state) ?? checkStorage(state, desired);

@@ -1,8 +1,7 @@
-import { compareDesired, describeChange, describeImpossible } from '../../api/compare/compare-desired.ts';
+import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { checkSkew } from '../../api/validation/versions.ts';
-import { checkNetworkCharts } from '../helm/keep-network.ts';
 import { pauseReasons } from '../rollout/hold-rollout.ts';
 import { noWayBack } from '../rollout/point-of-no-return.ts';
 import { withEarlierTemplate } from '../rollout/undo-template.ts';
@@ -36,10 +35,6 @@ export function undo(state: ClusterState, request: UndoRequest, now: number): De
   if (desired === undefined) return refuse('NotFound', `revision ${target.revision} has no ${subject}`);
   const changes = compareDesired(state.desired, desired);
   if (changes.length === 0) return accept(state, 'unchanged', { reasons: [`${subject} is as in revision ${target.revision} already`] });
-  const ofNetwork = checkNetworkCharts(state, desired);
-  if (ofNetwork.length > 0) return refuse('ChangeNotSupported', ...ofNetwork);
-  const impossible = changes.filter(({ effect }) => effect === 'immutable');
-  if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const unreachable = mayReach(state, changes, desired);
   if (unreachable !== undefined) return unreachable;
   const against = [...skewed(desired, owner), ...noWayBack(state, desired)];
