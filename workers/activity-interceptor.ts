@@ -71,7 +71,7 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
     if (this.#context.cancellationSignal.aborted) return new CancelledFailure('cancelled');
     const details: FailureDetails = { attempt: this.#context.info.attempt };
     const failure = ApplicationFailure.create({
-      type: error instanceof Error ? error.name : 'Error',
+      type: (error instanceof ApplicationFailure ? error.type : undefined) ?? (error instanceof Error ? error.name : 'Error'),
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),
       nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : false,
       details: [details],

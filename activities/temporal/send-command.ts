@@ -20,7 +20,7 @@ export type ClusterStart = {
 
 /**
  * Sends a command to a cluster's workflow, which an apply starts if there is none. The workflow carries out each `updateId` only once.
- * @throws ApplicationFailure, not retryable and named after the refusal, if the cluster refuses the command
+ * @throws ApplicationFailure, not retryable and with the refusal's type, if the cluster refuses the command
  */
 export async function sendCommand(
   { client, start }: { readonly client: WorkflowClient; readonly start: ClusterStart },
@@ -44,6 +44,6 @@ export async function sendCommand(
     const cause = error instanceof WorkflowUpdateFailedError ? error.cause : undefined;
     // A retry of the activity sends a lost update again.
     if (!(cause instanceof ApplicationFailure) || isLostUpdate(cause)) throw error;
-    throw Object.assign(ApplicationFailure.nonRetryable(cause.message, cause.type), { name: cause.type });
+    throw ApplicationFailure.nonRetryable(cause.message, cause.type);
   }
 }
