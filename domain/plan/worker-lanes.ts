@@ -1,4 +1,3 @@
-import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { isStaying, type Machine, workersOf } from '../state/machine.ts';
@@ -6,16 +5,14 @@ import { allStepKinds, stepKinds, workOf } from '../steps/step-kinds.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, readyToBootstrap, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
-import { planPool, poolHeldUp, poolToComeLater } from '../rollout/plan-pool.ts';
+import { planPool, poolHeldUp, poolToComeLater, surgeWhileHeld } from '../rollout/plan-pool.ts';
 import { machinesToRemediate } from '../signals/signals.ts';
 import { strandedWorkers } from '../recovery/plan-recovery.ts';
 import { isRecovering } from '../state/recovery.ts';
-import { resolveAmounts } from '../state/resolve-amount.ts';
-import { addonsFirst, outdatedWorkers, type Outdated } from '../rollout/rollout-turn.ts';
+import { addonsFirst, outdatedWorkers } from '../rollout/rollout-turn.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isReadyLongEnough, viewWorker } from '../scale/view-worker.ts';
 import { toRemoval, type PoolRemoval } from '../rollout/decide-worker-rollout.ts';
-import { restsUntilWindow } from '../state/windows.ts';
 import { cancelWait } from '../rollout/hold-rollout.ts';
 import { limitHandOver } from '../rollout/hand-over.ts';
 
@@ -57,8 +54,10 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   const heldUp = isRolling && deployment !== undefined ? poolHeldUp(state, deployment) : undefined;
   const later = isRolling || isByHand || deployment === undefined ? undefined : poolToComeLater(state, deployment);
   const waiting = [heldUp, later].filter((wait) => wait !== undefined);
-  const keepsSurge = heldUp !== undefined && !restsUntilWindow(state, { role: 'worker', name: owner });
-  const excess = staying.length - (deployment?.replicas ?? 0) - (keepsSurge ? begunSurge(staying, deployment, outdated) : 0);
+  const excess =
+    staying.length -
+    (deployment?.replicas ?? 0) -
+    (deployment === undefined || heldUp === undefined ? 0 : surgeWhileHeld(state, deployment));
   const isBack = state.recovery?.restored === true;
   if (excess <= 0 && (!isRolling || heldUp !== undefined) && !isBack) return { start, waiting };
   const cancelled = cancelWait(state, { role: 'worker', name: owner }, 'surplus');
@@ -109,12 +108,6 @@ function planRemovals(state: ClusterState, owner: string, operation: Operation, 
   );
   const removals = removeInTurn(state, { pool: owner, removals: selected.map(toRemoval) }, facts.nodes);
   return { start: [...start, ...removals.start], waiting: [...waiting, ...removals.waiting] };
-}
-
-/** Returns how many surge Machines a MachineDeployment may keep while its rollout is paused or waits for approval. */
-function begunSurge(staying: readonly Machine[], deployment: DesiredMachineDeployment | undefined, outdated: Outdated): number {
-  if (deployment === undefined || outdated.size === staying.length) return 0;
-  return resolveAmounts(deployment.replicas, deployment.rollout ?? {}).maxSurge;
 }
 
 /** Plans the removals that wait neither for the workers of another pool nor for the end of their own join. */

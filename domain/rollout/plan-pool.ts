@@ -3,14 +3,14 @@ import type { DesiredMachineDeployment } from '../../api/desired-cluster.ts';
 import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { hooksOf } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Machine } from '../state/machine.ts';
+import { type Machine, isStaying, workersOf } from '../state/machine.ts';
 import type { ObservedNode, ObservedData } from '../state/observation.ts';
 import type { Operation } from '../state/operation.ts';
 import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { selectWorkerVictims } from '../scale/select-worker-victims.ts';
 import { isAvailable, viewWorker } from '../scale/view-worker.ts';
 import type { Wait } from '../state/wait.ts';
-import { closedWindow, windowWait } from '../state/windows.ts';
+import { closedWindow, windowWait, restsUntilWindow } from '../state/windows.ts';
 import {
   toRemoval,
   decideWorkerRollout,
@@ -22,7 +22,7 @@ import {
 } from './decide-worker-rollout.ts';
 import { holdReasons, gateWait } from './hold-rollout.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
-import { laterReasons, turnReasons, type Outdated } from './rollout-turn.ts';
+import { laterReasons, turnReasons, type Outdated, outdatedWorkers } from './rollout-turn.ts';
 import { hostsNotCounted, needsHostCount, planUpgrade } from './upgrade-way.ts';
 
 type Pool = {
@@ -50,6 +50,13 @@ export function poolHeldUp(state: ClusterState, deployment: DesiredMachineDeploy
   return paused.length === 0
     ? windowWait(state, { role: 'worker', name: subject })
     : { subject, role: 'worker', reasons: paused, person: true };
+}
+
+/** Returns how many surge Machines a pool keeps while its rollout is held: those that it has begun with, unless it rests until a window. */
+export function surgeWhileHeld(state: ClusterState, deployment: DesiredMachineDeployment): number {
+  const { name, replicas, rollout = {} } = deployment;
+  const hasBegun = outdatedWorkers(state, deployment).size < workersOf(state.machines, name).filter(isStaying).length;
+  return hasBegun && !restsUntilWindow(state, { role: 'worker', name }) ? resolveAmounts(replicas, rollout).maxSurge : 0;
 }
 
 /** Returns the wait of a pool whose desired Kubernetes version needs a newer control plane first. Undefined: it does not wait for one. */

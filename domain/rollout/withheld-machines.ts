@@ -3,7 +3,7 @@ import { joinedControlPlanes, isStaying, type Machine, type MachinePhase, worker
 import { operationKind } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { controlPlaneRollout } from './control-plane-rollout.ts';
-import { poolHeldUp } from './plan-pool.ts';
+import { poolHeldUp, surgeWhileHeld } from './plan-pool.ts';
 import { resolveAmounts } from '../state/resolve-amount.ts';
 import { outdatedWorkers } from './rollout-turn.ts';
 
@@ -41,9 +41,11 @@ function withheldOf(state: ClusterState, owner: string, isBlind: boolean): reado
   const staying = workersOf(state.machines, owner).filter(isStaying);
   const { replicas = 0, rollout = {} } = deployment ?? {};
   const outdated = rollout.strategy === 'OnDelete' ? new Map<string, readonly string[]>() : outdatedWorkers(state, deployment);
-  const room = replicas + (outdated.size === 0 ? 0 : resolveAmounts(replicas, rollout).maxSurge);
-  const mayGo =
-    isBlind && (staying.length > room || (outdated.size > 0 && deployment !== undefined && poolHeldUp(state, deployment) === undefined));
+  const isBehind = outdated.size > 0 && deployment !== undefined;
+  const isRolling = isBehind && poolHeldUp(state, deployment) === undefined;
+  const kept = isBehind ? surgeWhileHeld(state, deployment) : 0;
+  const room = replicas + (isRolling ? resolveAmounts(replicas, rollout).maxSurge : kept);
+  const mayGo = isBlind && (staying.length > room || isRolling);
   return staying.filter(({ name, phase }) => {
     if (phase === 'Running') return false;
     if (outdated.has(name) && failed.includes(phase)) return true;

@@ -12,6 +12,7 @@ import { settle } from '../support/lifecycle.ts';
 import { image, newer, older, withControlPlane, withPools } from './support/desired-changes.ts';
 import { asking, controlPlaneOwner, poolOwner, wholeCluster, withVersion } from './support/rolling.ts';
 import { recordWindows } from '../../../../domain/plan/decide-windows.ts';
+import { withheldMachines } from '../../../../domain/rollout/withheld-machines.ts';
 
 const whole = wholeCluster(1, 2, older);
 const applied = (desired: DesiredCluster, state = whole): ClusterState => accepted(applying(state, desired));
@@ -63,4 +64,13 @@ test.for(['v1.33.14', newer])('replacing the only control plane does not begin a
   const maintenanceSchedule = { blackouts: [{ from: '1970-01-01', to: '2999-01-01' }] };
   const waiting = recordWindows(applied({ ...withVersion(whole.desired, version), maintenanceSchedule }), now);
   expect(templateWhileHeld(recordWindows(replaced(waiting, whole.machines[0]?.name ?? ''), now))?.version).toBe(older);
+});
+
+test('a surplus Machine of a paused rollout is not made, because a Node would then be drained for it', () => {
+  const [worker] = whole.machines
+    .filter(({ role }) => role === 'worker')
+    .map((each) => ({ ...each, name: 'surplus', phase: 'Pending' as const }));
+  const state = rolloutPaused(applied(withPools(image('new'))(whole.desired)), poolOwner);
+  const machines = [...state.machines, ...(worker === undefined ? [] : [worker])];
+  expect([...withheldMachines({ ...state, machines }, { verb: 'apply' }, { isBlind: true })]).toEqual(['surplus']);
 });
