@@ -13,6 +13,9 @@ import { serveSimulator } from '../../start-simulator.ts';
 import { namespaceOf } from '../temporal.ts';
 import type { Ended } from './terminal-thread.ts';
 import { World } from './world.ts';
+import { exitCodeOf } from '../../../cli/exit-codes.ts';
+
+const replayMs = 5 * 60_000;
 
 export type Installation = Awaited<ReturnType<typeof startInstallation>>;
 
@@ -37,17 +40,21 @@ export async function startInstallation(terminalCount: number) {
   );
   const terminals = lend(threads);
   let worker = await startWorker(env);
+  let killedAt = 0;
   const session = await openSession({ address, namespace, origin: 'environment', connection: { address } });
   return {
     home,
     world,
     session,
     async slipway(words: readonly string[]): Promise<Ended> {
-      const terminal = await terminals.take();
-      terminal.postMessage(words, []);
-      const [ended] = await once(terminal, 'message');
-      terminals.giveBack(terminal);
-      return ended;
+      for (;;) {
+        const terminal = await terminals.take();
+        terminal.postMessage(words, []);
+        const [ended] = await once(terminal, 'message');
+        terminals.giveBack(terminal);
+        // A new worker first replays the histories of all stories. A person repeats a command that times out meanwhile.
+        if (ended.code !== exitCodeOf('noWorker') || Date.now() > killedAt + replayMs) return ended;
+      }
     },
     checkHealth: (name: string) => worker.stdin?.write(`${name} ${world.find(name)?.uid}\n`),
     /** Kills the worker between two commands, because no judge could know whether an unanswered command counts. */
@@ -55,6 +62,7 @@ export async function startInstallation(terminalCount: number) {
       const all = await Promise.all(threads.map(terminals.take));
       worker.kill('SIGKILL');
       worker = await startWorker(env);
+      killedAt = Date.now();
       all.forEach(terminals.giveBack);
     },
     async [Symbol.asyncDispose](): Promise<void> {
