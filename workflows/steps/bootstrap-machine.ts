@@ -118,7 +118,13 @@ async function runStage(input: OnMachine, run: StepRun, { suffix, ...command }: 
   );
   return run.phase(
     `${stageNames[command.stage]}${suffix}`,
-    ({ kubeadm }, retries) => kubeadm.runKubeadm({ ...machineTask(input), ...command, retries, options }),
+    async ({ brief, boot, kubeadm }, retries) => {
+      const task = machineTask(input);
+      // No remediation switches on a Machine that is joining, and it cannot be made again, because etcd may count on its member.
+      const isOff = retries > 0 && !beginning.includes(command.stage) && (await brief.lookAtMachine(task)).state === 'stopped';
+      if (isOff) await boot.restartMachine({ ...task, since: Date.now() });
+      await kubeadm.runKubeadm({ ...task, ...command, retries, options });
+    },
     beginning.includes(command.stage) ? 'whileItRuns' : 'full',
   );
 }
