@@ -341,7 +341,9 @@ export type DesiredEndpoint = {
   readonly port: number;
   /** Set if Slipway runs the load balancer on machines that it orders from a pool's provisioner. Never set together with `loadBalancer`. */
   readonly ordered?: { readonly pool: string; readonly replicas: number };
-  /** Load balancer that Slipway runs; undefined: the user provides the endpoint. */
+  /** Set if the address in `host` moves between the control planes themselves. Never set together with `loadBalancer` or `ordered`. */
+  readonly onControlPlanes?: { readonly virtualRouterID: number };
+  /** Load balancer that Slipway runs on hosts of its own. If none of these three is set, the user provides the endpoint. */
   readonly loadBalancer?: {
     /** Names of hosts of the inventory that run the load balancer. The address in `host` moves between them. */
     readonly hosts: readonly string[];

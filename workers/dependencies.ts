@@ -106,6 +106,8 @@ import { openStore } from './open-store.ts';
 import { createProviderLookup, createProviders, etcdImageTag } from './providers.ts';
 import { keepPoolsStarted, startPool } from './pools.ts';
 import { composeWatch } from './watch.ts';
+import { createEndpointActivities } from '../activities/hosts/endpoint-activities.ts';
+import { createSettingsActivities } from '../activities/kubeadm/settings-activities.ts';
 
 const workerVersion: string = packageJson.version;
 
@@ -248,6 +250,8 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createDetectorActivities(services),
     ...createEgressActivities(services),
     ...createLoginActivities(services),
+    ...createSettingsActivities(services),
+    ...createEndpointActivities(services),
     ...createEtcdActivities(services),
     ...createUpgradeActivities({ ...services, etcdImageTag }),
     ...createPatchActivities(services),

@@ -42,6 +42,8 @@ export { takeBackup } from './steps/take-backup.ts';
 export { updateImage } from './steps/update-image.ts';
 export { updateNodes } from './steps/update-nodes.ts';
 export { upgradeAddons } from './steps/upgrade-addons.ts';
+export { configureMachine } from './steps/configure-machine.ts';
+export { closeEndpoints, moveClients, openEndpoint } from './steps/move-endpoint.ts';
 export { upgradeMachine } from './steps/upgrade-machine.ts';
 export { uploadConfig } from './steps/upload-config.ts';
 export { takeOverClusters } from './requests/take-over-clusters.ts';

@@ -30,6 +30,8 @@ const pollMs = 100;
 const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
 type Followed = {
+  /** URL of the endpoint through which the objects are watched. */
+  readonly server: string;
   readonly objects: ClusterObjects;
   readonly stopped: AbortController;
   memory: AutoscalerMemory;
@@ -84,10 +86,13 @@ export function createAutoscaler(deps: {
 
   const follow = ({ identity: cluster, allocation }: Pick<ClusterState, 'identity' | 'allocation'>): Followed | undefined => {
     const before = followed.get(cluster.uid);
-    if (before !== undefined || allocation === undefined) return before;
+    if (allocation === undefined) return before;
+    const access = apiAccess({ cluster, allocation });
+    if (before?.server === access.server) return before;
+    leave(cluster.uid);
     const stopped = new AbortController();
     const objects = new ClusterObjects({
-      connect: () => deps.connect(apiAccess({ cluster, allocation })),
+      connect: () => deps.connect(access),
       signal: stopped.signal,
       failed: (path, reason) =>
         deps.warn('the autoscaler cannot read all objects of a cluster', {
@@ -96,7 +101,7 @@ export function createAutoscaler(deps: {
           reason: reason instanceof Error ? reason.message : String(reason),
         }),
     });
-    const next: Followed = { objects, stopped, memory: NO_MEMORY, isScaled: false };
+    const next: Followed = { server: access.server, objects, stopped, memory: NO_MEMORY, isScaled: false };
     followed.set(cluster.uid, next);
     track(objects.ended);
     // Stops watching a cluster that a user has only asked about. `meet` does that too, but is not called for a cluster that is deleted.

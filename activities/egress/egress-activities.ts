@@ -26,7 +26,8 @@ export function createEgressActivities({ bootstrapper, secrets }: Services) {
     async configureEgress(request: Request): Promise<void> {
       const { cluster, allocation, desired, machines, only, beforeSoftware } = request;
       const own = listOwnPlaces(desired.network, allocation, machines);
-      const setup = desired.egress && (await prepareEgress(secrets, desired.egress, { own, hasRuntime: beforeSoftware !== true }));
+      const movedTo = allocation.formerEndpoints && allocation.loadBalancerAddress;
+      const setup = desired.egress && (await prepareEgress(secrets, desired.egress, { own, hasRuntime: beforeSoftware !== true, movedTo }));
       const chosen = machines.filter(({ name }) => only.includes(name));
       await inBatches(chosen, atOnce, (machine) => {
         reportProgress({ phase: 'proxy and registries', waitingFor: `Machine ${machine.name}` });

@@ -9,11 +9,12 @@ import type { Services } from '../runtime/services.ts';
 /**
  * Returns the files of a ClusterEgress, with its secrets in them.
  * @param own what is reached without the proxy
+ * @param movedTo the endpoint's host, if the cluster has had another
  */
 export async function prepareEgress(
   secrets: Services['secrets'],
   egress: ClusterEgress,
-  { own, hasRuntime }: { readonly own: readonly string[]; readonly hasRuntime: boolean },
+  { own, hasRuntime, movedTo }: { readonly own: readonly string[]; readonly hasRuntime: boolean; readonly movedTo?: string | undefined },
 ): Promise<EgressSetup> {
   const values = [
     egress.caCertificates,
@@ -30,5 +31,5 @@ export async function prepareEgress(
   const revealed = { text, login: (value: SecretValue) => parseLogin(text(value)) };
   const files = [...renderForSystem(egress, revealed, own), ...(hasRuntime ? renderForRuntime(egress, revealed) : [])];
   // Leaves `own` out, so that a new Machine restarts no containerd.
-  return { files, hasRuntime, mark: canonicalHash([egress, hasRuntime]) };
+  return { files, hasRuntime, mark: canonicalHash([egress, hasRuntime, ...(movedTo === undefined ? [] : [movedTo])]) };
 }

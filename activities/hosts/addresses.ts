@@ -82,7 +82,7 @@ export function createHostAddresses(deps: {
         host: deps.host,
         loadBalancerAddress: address,
         ...(port === apiServerPort ? {} : { loadBalancerPort: port }),
-        ...defined({ loadBalancer: ordered?.loadBalancer ?? endpoint?.loadBalancer }),
+        ...defined({ loadBalancer: ordered?.loadBalancer ?? endpoint?.loadBalancer, onControlPlanes: endpoint?.onControlPlanes }),
         apiServerHost: address,
         apiServerHostPort: port,
       };

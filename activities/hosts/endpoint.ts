@@ -15,13 +15,17 @@ const ownersEndpoint: Endpoint = {
   },
 };
 
-/** Returns an Endpoint that uses Slipway's load balancer for clusters that have one, and does nothing for all other clusters. */
-export function createHostEndpoint(loadBalancer: Endpoint): Endpoint {
-  const of = ({ allocation }: ClusterScope): Endpoint => (allocation.loadBalancer === undefined ? ownersEndpoint : loadBalancer);
+/** Returns an Endpoint that uses Slipway's load balancer or virtual address for clusters that have one, and does nothing for all other clusters. */
+export function createHostEndpoint(loadBalancer: Endpoint, virtualAddress: Endpoint): Endpoint {
+  const of = ({ allocation }: ClusterScope): Endpoint => {
+    if (allocation.onControlPlanes !== undefined) return virtualAddress;
+    return allocation.loadBalancer === undefined ? ownersEndpoint : loadBalancer;
+  };
   return {
     ensure: async (request, signal) => of(request).ensure(request, signal),
     setBackends: async (scope, backends, signal) => of(scope).setBackends(scope, backends, signal),
     listBackends: async (scope, signal) => of(scope).listBackends(scope, signal),
+    remove: async (scope, signal) => of(scope).remove?.(scope, signal),
     checkHosts: async (scope, signal) => of(scope).checkHosts?.(scope, signal),
   };
 }

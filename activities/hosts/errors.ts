@@ -142,3 +142,8 @@ export class HostImageError extends Error {
 export class ReinstallError extends Error {
   override readonly name = 'ReinstallError';
 }
+
+/** An endpoint cannot work until a person changes the manifest or the network. */
+export class EndpointError extends Error {
+  override readonly name = 'EndpointError';
+}

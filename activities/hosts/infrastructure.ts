@@ -9,6 +9,10 @@ import { createHostLoadBalancer } from './load-balancer.ts';
 import { createHostMachines } from './machines.ts';
 import type { HostSoftware } from './software.ts';
 import { untilCleanedUp } from '../provisioner/order-hosts.ts';
+import type { ClusterScope } from '../seams/cluster-scope.ts';
+import { createVirtualAddress } from './virtual-address.ts';
+import { namedCarriers } from '../../domain/network/cluster-network.ts';
+import { untilAllEnded } from '../runtime/until-all-ended.ts';
 
 /** Runs clusters on the hosts of the inventory. */
 export function createHostInfrastructure(deps: {
@@ -26,9 +30,16 @@ export function createHostInfrastructure(deps: {
 }): Infrastructure {
   const { inventory } = deps;
   const { release, ...machines } = createHostMachines({ now: Date.now, ...deps });
+  const freeCarriers = async ({ cluster, allocation }: ClusterScope, signal: AbortSignal): Promise<void> => {
+    const names = namedCarriers(allocation.loadBalancer);
+    const carriers = (await inventory.listOf(cluster)).filter(
+      ({ host, claim }) => claim?.machine === undefined && names.includes(host.name),
+    );
+    await untilAllEnded(carriers.map((entry) => release(entry, signal)));
+  };
   return {
     machines,
-    endpoint: createHostEndpoint(createHostLoadBalancer(deps)),
+    endpoint: createHostEndpoint({ ...createHostLoadBalancer(deps), remove: freeCarriers }, createVirtualAddress(deps)),
     addresses: createHostAddresses(deps),
     images: createHostImages(deps),
     async deleteCluster(cluster, signal) {

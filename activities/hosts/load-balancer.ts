@@ -14,7 +14,6 @@ import { configureEgress } from '../kubeadm/configure-egress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { RunOptions } from '../seams/command-runner.ts';
 import type { Endpoint } from '../seams/endpoint.ts';
-import { SshError } from '../ssh/errors.ts';
 import { ClusterDeletedError } from '../store/errors.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import { claimLoadBalancer } from './claim-load-balancer.ts';
@@ -22,7 +21,7 @@ import { hostTarget } from './host-target.ts';
 import type { HostDeps } from './inventory.ts';
 import { listCarriers } from './order-load-balancer.ts';
 import { checkOrderedHosts, releaseReplaced, replaceFailedHost } from './replace-load-balancer-host.ts';
-import { createRunOnHost } from './run-on-host.ts';
+import { createRunOnHost, askAll } from './run-on-host.ts';
 import { lookAtCarrier, nodeAddress, renderHaproxyFiles, setUpCarriers, type Carrier } from './set-up-load-balancer.ts';
 
 /** Timeout for reading the state of one load balancer host. It is short, so that one unresponsive host does not time out the caller. */
@@ -150,22 +149,4 @@ function heldAddress(allocation: ClusterAllocation): HostAndPort {
 function loadBalancerOf({ loadBalancer }: ClusterAllocation): NonNullable<ClusterAllocation['loadBalancer']> {
   if (loadBalancer === undefined) throw new TypeError('the cluster has no load balancer on hosts');
   return loadBalancer;
-}
-
-/**
- * Runs `ask` on all hosts in parallel. Returns the answers, and the SSH errors of the other hosts. @throws any other
- * error, after all have ended
- */
-async function askAll<T>(
-  hosts: readonly Host[],
-  ask: (host: Host) => Promise<T>,
-): Promise<{ readonly answers: readonly T[]; readonly silent: readonly SshError[] }> {
-  const outcomes = await Promise.allSettled(hosts.map(ask));
-  const failures = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as unknown] : []));
-  const other = failures.find((error) => !(error instanceof SshError));
-  if (other !== undefined) throw other;
-  return {
-    answers: outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : [])),
-    silent: failures.filter((error) => error instanceof SshError),
-  };
 }

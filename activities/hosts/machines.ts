@@ -33,6 +33,7 @@ import { restartHost, switchOn } from './restart-host.ts';
 import { answers, answerTimeoutMs, createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
 import type { HostSoftware, SoftwareFile } from './software.ts';
 import { discardHost } from '../provisioner/order-hosts.ts';
+import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
@@ -107,10 +108,15 @@ export function createHostMachines(
       const { stdout } = await runOn(host, 'setting up its disks', script, { signal, timeoutMs: disksTimeoutMs });
       return [...stdout.matchAll(/^warning: (.+)$/gm)].map(([, warning]) => `host ${host.name}: ${warning}`);
     },
-    async install({ cluster, machine, version, needsNft = false, onProgress }, signal) {
-      const { host } = await requireHostOf(inventory, cluster, machine);
+    async install({ cluster, allocation, machine, version, needsNft = false, onProgress }, signal) {
+      const { host, claim } = await requireHostOf(inventory, cluster, machine);
       const { id, read } = await openSoftware(host, { version, onProgress }, signal);
-      const look = needsNft ? `${lookForSoftwareScript}\n${lookForNftScript}` : lookForSoftwareScript;
+      const holdsEndpoint = claim?.made?.role === 'control-plane' && allocation.onControlPlanes !== undefined;
+      const look = [
+        lookForSoftwareScript,
+        ...(needsNft ? [lookForNftScript] : []),
+        ...(holdsEndpoint ? [lookForKeepalivedScript] : []),
+      ].join('\n');
       const { stdout } = await runOn(host, 'looking for software', look, { signal, timeoutMs: changeTimeoutMs });
       const missing = [...new Set(stdout.split('\n').flatMap((line) => /^missing=(.+)$/.exec(line)?.[1] ?? []))];
       if (missing.length > 0) {

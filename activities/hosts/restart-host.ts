@@ -55,7 +55,7 @@ export async function restartHost(deps: Deps, { host, since, signal, keepsPower 
   };
   if (isUp) {
     if (await hasRestarted()) return;
-    await runOn(host, 'restarting', restartScript, { signal, timeoutMs });
+    await runOn(host, 'restarting', restartScript, { signal, timeoutMs: 30_000 });
   }
   const deadline = now() + bootTimeoutMs;
   do {

@@ -62,3 +62,21 @@ export async function answers(runner: Pick<CommandRunner, 'run'>, host: Host, si
     return error instanceof HostKeyChangedError || error instanceof SshAuthenticationError;
   }
 }
+
+/**
+ * Runs `ask` on all hosts in parallel. Returns the answers, and the SSH errors of the other hosts. @throws any other
+ * error, after all have ended
+ */
+export async function askAll<T>(
+  hosts: readonly Host[],
+  ask: (host: Host) => Promise<T>,
+): Promise<{ readonly answers: readonly T[]; readonly silent: readonly SshError[] }> {
+  const outcomes = await Promise.allSettled(hosts.map(ask));
+  const failures = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as unknown] : []));
+  const other = failures.find((error) => !(error instanceof SshError));
+  if (other !== undefined) throw other;
+  return {
+    answers: outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : [])),
+    silent: failures.filter((error) => error instanceof SshError),
+  };
+}

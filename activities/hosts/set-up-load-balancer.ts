@@ -13,6 +13,7 @@ import type { HostAndPort } from '../../domain/network/reach.ts';
 import { LoadBalancerError } from '../haproxy/errors.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';
 import type { RunOnHost } from './run-on-host.ts';
+import { EndpointError } from './errors.ts';
 
 const lookTimeoutMs = 10_000;
 const changeTimeoutMs = 45_000;
@@ -28,7 +29,7 @@ export async function lookAtCarrier(run: RunOnHost, host: Host, signal: AbortSig
 
 /**
  * Installs and starts HAProxy and keepalived on the hosts that lack them. Existing backends are kept.
- * @throws LoadBalancerError, before starting the load balancer, if a host cannot take the virtual IP address or another machine uses it
+ * @throws LoadBalancerError | EndpointError, before starting the load balancer, if a host cannot take the virtual IP address or another machine uses it
  */
 export async function setUpCarriers(request: {
   readonly run: RunOnHost;
@@ -63,17 +64,7 @@ export async function setUpCarriers(request: {
     }),
   );
   const [first] = carriers;
-  if (first !== undefined && !carriers.some(({ look }) => look.active)) {
-    const { stdout } = await run(first.host, 'checking whether the address is in use', findHolderScript(endpoint.host), {
-      signal,
-      timeoutMs: lookTimeoutMs,
-    });
-    if (stdout.trim() !== '') {
-      throw new LoadBalancerError(
-        `the address ${endpoint.host} is already in use by the device with the MAC address ${stdout.trim()}, as seen from host ${first.host.name}. No load balancer was started. Free the address, or choose an unused one outside the DHCP range`,
-      );
-    }
-  }
+  if (first !== undefined && !carriers.some(({ look }) => look.active)) await requireUnused(run, first, endpoint.host, signal);
   // Sets the load balancer hosts up one after the other, so that the first one takes the virtual address.
   // Running hosts come first, because a new host would take the address too if its peer did not yet send it VRRP packets.
   for (const { host, look, links, address } of carriers.toSorted((a, b) => Number(b.look.active) - Number(a.look.active))) {
@@ -93,6 +84,20 @@ export async function setUpCarriers(request: {
     });
     await run(host, 'starting the load balancer', script, { signal, timeoutMs: changeTimeoutMs });
   }
+}
+
+/** @throws EndpointError if this host has the address, or sees a device that has it */
+export async function requireUnused(run: RunOnHost, { host, look }: Carrier, address: string, signal: AbortSignal): Promise<void> {
+  const { stdout } = await run(host, 'checking whether the address is in use', findHolderScript(address), {
+    signal,
+    timeoutMs: lookTimeoutMs,
+  });
+  const isOwn = look.links.some((link) => link.address === address);
+  if (stdout.trim() === '' && !isOwn) return;
+  const user = isOwn ? `host ${host.name}` : `the device with the MAC address ${stdout.trim()}, as seen from host ${host.name}`;
+  throw new EndpointError(
+    `the address ${address} is already in use by ${user}. No load balancer was started. Free the address, or choose an unused one outside the DHCP range`,
+  );
 }
 
 /** Returns the IP address at which the cluster's other hosts reach the given host. */

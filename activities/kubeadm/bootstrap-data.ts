@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, NodeRegistration } from '../../api/desired-cluster.ts';
 import { dnsPatch } from '../../domain/kubeadm/dns-patch.ts';
 import { joinRegistrationOf } from '../../domain/kubeadm/node-registration.ts';
 import { discoveryPath, encryptionConfigPath, kubeadmConfigPath } from '../../domain/kubeadm/paths.ts';
@@ -51,7 +51,9 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
         role === 'init' ? [...startupProbePatches(init), dnsPatch] : startupProbePatches(join, longestWaitSeconds(desired, machine));
       files.push(...patches.map((patch) => ({ ...patch, mode: '0600' })));
     }
-    files.push(...(await safeguardFiles(task, { bootstrapper, secrets })));
+    const owner = findOwner(desired, machine) ?? desired.controlPlane;
+    const registration = role === 'init' ? desired.controlPlane.initNodeRegistration : joinRegistrationOf(owner);
+    files.push(...(await safeguardFiles({ ...task, registration }, { bootstrapper, secrets })));
     const etcdImageTag = deps.etcdImageTag(machine.version);
     const config =
       role === 'init'
@@ -68,19 +70,17 @@ export function createBootstrapDataWriter({ bootstrapper, secrets, credentials, 
 }
 
 /** Returns the kubelet's drop-in file and, for a control plane, the API server's policy and configuration files. */
-async function safeguardFiles(
-  task: BootstrapData,
+export async function safeguardFiles(
+  task: Omit<BootstrapData, 'role'> & { readonly registration: NodeRegistration },
   { bootstrapper, secrets }: Pick<BootstrapDataSources, 'bootstrapper' | 'secrets'>,
 ): Promise<readonly RemoteFile[]> {
-  const { cluster, machine, desired, role } = task;
+  const { cluster, machine, desired, registration } = task;
   const { controlPlane } = desired;
   const owner = findOwner(desired, machine) ?? controlPlane;
   const size = dependsOnSize(owner) ? await bootstrapper.readSize(sshTarget(task), cancellationSignal()) : undefined;
-  const files = [
-    ...renderDropIn(owner, { registration: role === 'init' ? controlPlane.initNodeRegistration : joinRegistrationOf(owner), size }),
-  ];
-  if (role !== 'join-worker') files.push(...guardApiServer(controlPlane).files, authenticationFile(desired.oidc, machine.version));
-  if (role !== 'join-worker' && controlPlane.secretsKey !== undefined) {
+  const files = [...renderDropIn(owner, { registration, size })];
+  if (machine.role !== 'worker') files.push(...guardApiServer(controlPlane).files, authenticationFile(desired.oidc, machine.version));
+  if (machine.role !== 'worker' && controlPlane.secretsKey !== undefined) {
     const keys = await secrets.ensureSecretsKeys(cluster.uid, controlPlane.secretsKey);
     files.push({ path: encryptionConfigPath, content: renderEncryptionConfig(keys, controlPlane.secretsKey) });
   }

@@ -4,7 +4,13 @@ import { findUpdatesScript, installUpdatesScript } from '../../domain/hosts/syst
 import { printCertificatesScripts, renewalScript } from '../../domain/kubeadm/certificate-scripts.ts';
 import { removeFormerDataScript, reuseScript } from '../../domain/kubeadm/reuse-machine.ts';
 import { loadedWithinSeconds, waitForReloadScript } from '../../domain/kubeadm/wait-for-api-server.ts';
-import { bootstrapFolder, encryptionConfigPath, uploadKubeconfigPath, writtenFilesPath } from '../../domain/kubeadm/paths.ts';
+import {
+  bootstrapFolder,
+  encryptionConfigPath,
+  uploadKubeconfigPath,
+  writtenFilesPath,
+  kubeadmConfigPath,
+} from '../../domain/kubeadm/paths.ts';
 import { quote } from '../../domain/kubeadm/quote.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
@@ -19,6 +25,7 @@ import { configureEgress } from './configure-egress.ts';
 import { configureLogin } from './configure-login.ts';
 import { CertificateUnreadableError, NoPackageSourcesError, UpdatesFailedError } from './errors.ts';
 import { kubeletProblemScript, readKubeletProblem } from './kubelet-problem.ts';
+import { settingsPaths, settingsScript } from '../../domain/kubeadm/settings-script.ts';
 
 const filesTimeoutMs = 30_000;
 const readTimeoutMs = 10_000;
@@ -130,6 +137,19 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       const result = await runner.runDurable(target, { operation, generation, script, ...limits }, options);
       // The script deletes the admin kubeconfig, but a retry writes it again, and the Machine then only repeats the script's result.
       if (command.part === 'upload-config') await read(target, `rm -f ${uploadKubeconfigPath}`, options.signal);
+      return result;
+    },
+    hasRunInit: async (target, signal) =>
+      (await read(target, `grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}`, signal)).exitCode === 0,
+    async changeSettings(target, { staged, step, generation, ...change }, options) {
+      await runner.writeFiles(target, staged, { signal: options.signal, timeoutMs: filesTimeoutMs });
+      const limits = kubeadmLimits(longestWaitSeconds(change.desired, change.machine));
+      const result = await runner.runDurable(
+        target,
+        { operation: `settings-${step}`, generation, script: settingsScript(change), ...limits },
+        options,
+      );
+      await read(target, `rm -rf ${settingsPaths.staged}`, options.signal);
       return result;
     },
     async kubeletProblem(target, signal) {

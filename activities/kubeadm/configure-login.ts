@@ -9,6 +9,7 @@ import type { LoginSetup } from '../seams/bootstrapper.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { LoginRefusedError } from './errors.ts';
+import { handOverAddress } from '../../domain/network/virtual-address.ts';
 
 const podPath = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 /** The Pod's manifest from before the flag was added. It exists until the API server has started with the flag. */
@@ -55,7 +56,7 @@ export async function configureLogin(
     const own = command.map((argument) => argument.replace(/^--|=.*/gs, '')).find((name) => OWN_LOGIN_FLAG.test(name));
     if (own !== undefined) return `the API server of ${target.machine} has its own --${own}, so the ClusterLogin does not apply to it`;
     pod.addIn(commandPath, flag);
-    await run(`cp -p ${podPath} ${podBeforePath}`);
+    await run(`${handOverAddress}\ncp -p ${podPath} ${podBeforePath}`);
     await write(podPath, pod.toString({ lineWidth: 0 }));
   }
   // Also waits for a restart that an interrupted attempt has begun.

@@ -3,6 +3,7 @@ import { EXIT_TIMED_OUT } from '../ssh/durable-status.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult } from '../seams/command-runner.ts';
+import { settingsRestoredError } from '../../domain/steps/record-upgrade.ts';
 
 /** A Machine has none of the certificates that were asked for. */
 export class CertificateUnreadableError extends Error {
@@ -40,6 +41,19 @@ export class SettingRefusedError extends Error {
   constructor({ machine, command, reasons }: { readonly machine: string; readonly command: string; readonly reasons: readonly string[] }) {
     super(
       `${command} on Machine ${machine} cannot succeed, so Slipway does not retry it: a Kubernetes component refuses its settings.\n${reasons.map((reason) => scrub(reason)).join('\n')}\nCorrect the setting in the manifest, and apply that.`,
+    );
+  }
+}
+
+/** A running Machine did not work with new settings, and has its former ones again. */
+export class SettingsRestoredError extends Error {
+  override readonly name = settingsRestoredError;
+
+  constructor(machine: string, said: string) {
+    // kubeadm's warnings would hide the cause.
+    const words = lastLines(scrub(said).replaceAll(/^W\d{4} .*\n/gm, ''), 6);
+    super(
+      `Machine ${machine} does not work with the new settings, and runs with its former ones again.\n${words}\nCorrect the setting in the manifest, and apply that. If it needs a newer Kubernetes, upgrade without it first.`,
     );
   }
 }

@@ -1,5 +1,5 @@
 import type { V1DaemonSet, V1Deployment, V1StatefulSet } from '@kubernetes/client-node';
-import { moveKubeconfig } from '../../domain/kubeadm/move-kubeconfig.ts';
+import { moveKubeconfig, moveClusterConfiguration } from '../../domain/kubeadm/move-kubeconfig.ts';
 import { urlAddress } from '../../domain/network/reach.ts';
 import { moveContainers, type PodTemplateSpec } from '../../domain/recovery/move-containers.ts';
 import type { EndpointMove } from '../seams/workload-cluster.ts';
@@ -10,7 +10,11 @@ import { listAll } from './list-all.ts';
 import { nameOf, type PlainObject } from './object-api.ts';
 
 const kubeProxy = { name: 'kube-proxy', namespace: 'kube-system' };
-const kubeconfigKey = 'kubeconfig.conf';
+const configMaps = [
+  { metadata: { name: 'kubeadm-config', namespace: 'kube-system' }, key: 'ClusterConfiguration', change: moveClusterConfiguration },
+  { metadata: { name: 'cluster-info', namespace: 'kube-public' }, key: 'kubeconfig', change: moveKubeconfig },
+  { metadata: kubeProxy, key: 'kubeconfig.conf', change: moveKubeconfig },
+];
 /**
  * Annotation on kube-proxy's Pod template with the API server's current URL. Changing it makes the DaemonSet replace
  * its Pods.
@@ -18,12 +22,17 @@ const kubeconfigKey = 'kubeconfig.conf';
 const movedAnnotation = 'slipway.dev/api-server';
 
 /**
- * Replaces the API server's old address in kube-proxy's kubeconfig, and in workloads that reach the API server directly instead of through
- * its Service. kubeadm has already updated kubeadm-config and cluster-info.
+ * Replaces the API server's old address in kubeadm's ConfigMaps, and in workloads that reach the API server directly instead of through its
+ * Service.
  */
 export async function moveEndpoint(clients: ApiClients, move: EndpointMove, signal: AbortSignal): Promise<void> {
   if (move.keys === 'own') await distrustOldKeys(clients, signal);
-  await moveKubeProxy(clients, move, signal);
+  for (const { metadata, key, change } of configMaps) {
+    const text = (await ifThere(clients.core(signal).readNamespacedConfigMap(metadata)))?.data?.[key];
+    const moved = text && change(text, move.to);
+    if (moved) await patch(clients, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [key]: moved } }, signal);
+  }
+  await restartKubeProxy(clients, move, signal);
   const [from, to] = [urlAddress(move.from), urlAddress(move.to)];
   for (const { workload, kind } of await listWorkloads(clients, signal)) {
     const spec: PodTemplateSpec = workload.spec?.template.spec ?? {};
@@ -38,15 +47,7 @@ export async function moveEndpoint(clients: ApiClients, move: EndpointMove, sign
   }
 }
 
-async function moveKubeProxy(clients: ApiClients, { to }: EndpointMove, signal: AbortSignal): Promise<void> {
-  const configMap = await ifThere(clients.core(signal).readNamespacedConfigMap(kubeProxy));
-  const kubeconfig = configMap?.data?.[kubeconfigKey];
-  // Without kube-proxy's kubeconfig the cluster does not run kube-proxy, so there is nothing to update.
-  if (kubeconfig === undefined) return;
-  const moved = moveKubeconfig(kubeconfig, to);
-  if (moved !== undefined) {
-    await patch(clients, { apiVersion: 'v1', kind: 'ConfigMap', metadata: kubeProxy, data: { [kubeconfigKey]: moved } }, signal);
-  }
+async function restartKubeProxy(clients: ApiClients, { to }: EndpointMove, signal: AbortSignal): Promise<void> {
   const daemonSet = await ifThere(clients.apps(signal).readNamespacedDaemonSet(kubeProxy));
   if (daemonSet === undefined || daemonSet.spec?.template.metadata?.annotations?.[movedAnnotation] === to) return;
   // A running kube-proxy does not read its kubeconfig again, so its Pods must be replaced.

@@ -39,6 +39,7 @@ export function byProvider<Name extends string>(
       ensure: on(({ endpoint }, ...args) => endpoint.ensure(...args)),
       setBackends: on(({ endpoint }, ...args) => endpoint.setBackends(...args)),
       listBackends: on(({ endpoint }, ...args) => endpoint.listBackends(...args)),
+      remove: on(async ({ endpoint }, ...args) => endpoint.remove?.(...args)),
       checkHosts: on(async ({ endpoint }, ...args) => endpoint.checkHosts?.(...args)),
     },
     addresses: {
@@ -78,6 +79,8 @@ export function byProvider<Name extends string>(
       hasBegun: on(({ bootstrapper }, ...args) => bootstrapper.hasBegun(...args)),
       run: on(({ bootstrapper }, ...args) => bootstrapper.run(...args)),
       runUpgrade: on(({ bootstrapper }, ...args) => bootstrapper.runUpgrade(...args)),
+      hasRunInit: on(({ bootstrapper }, ...args) => bootstrapper.hasRunInit(...args)),
+      changeSettings: on(({ bootstrapper }, ...args) => bootstrapper.changeSettings(...args)),
       journal: on(({ bootstrapper }, ...args) => bootstrapper.journal(...args)),
       configureDetector: on(({ bootstrapper }, ...args) => bootstrapper.configureDetector(...args)),
       configureEgress: on(({ bootstrapper }, ...args) => bootstrapper.configureEgress(...args)),

@@ -25,6 +25,7 @@ function matchHosts(...hosts: readonly string[]): RegExp {
 export function findAnnounced(specification: Specification): CheckedSource['source']['announced'] {
   const host = specification.desired.endpoint?.host;
   if (host === undefined) return undefined;
+  if (specification.desired.endpoint?.onControlPlanes !== undefined) return { address: host };
   const texts = listTexts(specification).map(([, text]) => text);
   const pod = texts.map(readKubeVipPod).find((found) => found !== undefined);
   // A command may write the Pod or fill in its address.

@@ -7,6 +7,7 @@ import type { Reuse } from '../../domain/kubeadm/reuse-machine.ts';
 import type { BootstrapRole, KubeadmStage, StageRequest } from '../../domain/kubeadm/scripts.ts';
 import type { UpgradeRequest } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { CommandResult, RemoteFile, SshTarget } from './command-runner.ts';
+import type { SettingsChange } from '../../domain/kubeadm/settings-script.ts';
 
 export type BootstrapOptions = {
   readonly signal: AbortSignal;
@@ -105,6 +106,14 @@ export interface Bootstrapper {
   runUpgrade(
     target: SshTarget,
     command: UpgradeRequest & { readonly step: number; readonly generation: number; readonly waitSeconds?: number },
+    options: BootstrapOptions,
+  ): Promise<CommandResult>;
+  /** True if the Machine was bootstrapped by `kubeadm init`, and not by `kubeadm join`. */
+  hasRunInit(target: SshTarget, signal: AbortSignal): Promise<boolean>;
+  /** Writes the `staged` files and changes the Machine's settings, once for each workflow step (`step`). Resolves with any exit code. */
+  changeSettings(
+    target: SshTarget,
+    command: SettingsChange & { readonly staged: readonly RemoteFile[]; readonly step: number; readonly generation: number },
     options: BootstrapOptions,
   ): Promise<CommandResult>;
   /** Returns the kubelet's own message about why it cannot register its Node, or undefined if it logs none. */

@@ -24,6 +24,8 @@ export interface Endpoint {
    * manage the endpoint
    */
   listBackends(scope: ClusterScope, signal: AbortSignal): Promise<readonly BackendState[]>;
-  /** Only for providers that can replace a failed host of the load balancer. Returns undefined if none is to be replaced. */
+  /** Stops an endpoint that the cluster has left, and frees its hosts. Only for providers whose endpoints can change. */
+  remove?(scope: ClusterScope, signal: AbortSignal): Promise<void>;
+  /** Only for providers that can repair or replace a failed host of the endpoint. Returns undefined if none has failed. */
   checkHosts?(scope: ClusterScope, signal: AbortSignal): Promise<EndpointNeed | undefined>;
 }

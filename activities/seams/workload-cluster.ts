@@ -28,9 +28,9 @@ export type ApiServerLocation = {
   readonly infrastructure: MachineInfrastructure;
 };
 
-/** Change of the API server's address and keys after a restore from another cluster's snapshot. */
+/** Change of the API server's address, and of its keys after a restore from another cluster's snapshot. */
 export type EndpointMove = {
-  /** URL of the backed-up cluster's API server, such as "https://172.30.4.2:6443". */
+  /** Former URL of the API server, such as "https://172.30.4.2:6443". */
   readonly from: string;
   readonly to: string;
   /** With 'own', the restored cluster has new keys and stops trusting everything that the backed-up cluster's keys signed. */

@@ -6,6 +6,8 @@ import type { BootstrapOptions, Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandResult, SshTarget } from '../seams/command-runner.ts';
 import { at, longPoll, type SimulatorClient } from './client.ts';
 import { SimulatedRefusalError } from './errors.ts';
+import { restartedFor } from '../../domain/rollout/template-parts.ts';
+import { restoredExitCode } from '../../domain/kubeadm/settings-script.ts';
 
 const succeeded: CommandResult = { exitCode: 0, stdout: '', stderr: '' };
 
@@ -18,6 +20,16 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
   ): Promise<CommandResult> => {
     const { exitCode, output } = await longPoll((waitMs) => send('runCommand', { ...at(target), ...command, waitMs }, signal), onOutput);
     return { exitCode, stdout: exitCode === 0 ? output : '', stderr: exitCode === 0 ? '' : output };
+  };
+  /** Turns an injected fault into the exit code with which the real script reports a service that does not start. */
+  const restartServices = async (target: SshTarget, exitCode: number, signal: AbortSignal): Promise<CommandResult> => {
+    try {
+      await send('restartServices', at(target), signal);
+      return succeeded;
+    } catch (error) {
+      if (!(error instanceof SimulatedRefusalError) || error.name !== 'InjectedFaultError') throw error;
+      return { exitCode, stdout: '', stderr: error.message };
+    }
   };
   return {
     async writeBootstrapData(target, { role, files }, signal) {
@@ -43,15 +55,12 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
       run(target, { operation: `reuse-${step}`, stage: 'reset', generation, version }, options),
     // A simulated reset sets nothing aside.
     removeFormerData: async () => succeeded,
-    async restartServices(target, _generation, signal) {
-      try {
-        await send('restartServices', at(target), signal);
-        return succeeded;
-      } catch (error) {
-        // Turns an injected fault into exit code 1, which is how systemctl reports a service that does not start.
-        if (!(error instanceof SimulatedRefusalError) || error.name !== 'InjectedFaultError') throw error;
-        return { exitCode: 1, stdout: '', stderr: error.message };
-      }
+    restartServices: (target, _generation, signal) => restartServices(target, 1, signal),
+    // A simulated Machine keeps no settings of initConfiguration.
+    hasRunInit: async () => false,
+    async changeSettings(target, { written, changed }, { signal }) {
+      await send('writeFiles', { ...at(target), paths: [...written] }, signal);
+      return restartedFor(changed).length === 0 ? succeeded : restartServices(target, restoredExitCode, signal);
     },
     async configureDetector(target, detector, { signal }) {
       const setup = detector === undefined ? undefined : renderProblemDetector(detector, { name: target.machine, hasOwnKernel: false });

@@ -7,7 +7,7 @@ import { writeSeconds } from '../validation/durations.ts';
 /**
  * What a changed field does to an existing cluster.
  * - immutable: the change is refused
- * - rollout: existing Machines are replaced
+ * - rollout: existing Machines are replaced, or changed in place one after the other
  * - nodes: existing Machines and their Nodes are updated in place
  * - machines: Machines are added or removed; the others are not touched
  * - record: only stored settings change, such as how Machines are made, replaced and removed, or an object's own labels
@@ -53,9 +53,10 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['transitionVariables'], field: 'spec.topology.variables', effect: 'record' },
   { path: ['backend'], kind: 'DevCluster', field: 'spec.backend', effect: 'immutable' },
   { path: ['infrastructureKind'], field: 'spec.infrastructureRef.kind', effect: 'immutable' },
-  { path: ['endpoint', 'loadBalancer'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
+  { path: ['endpoint', 'loadBalancer'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'nodes' },
+  { path: ['endpoint', 'onControlPlanes'], kind: 'SSHCluster', field: 'spec.loadBalancer.onControlPlanes', effect: 'nodes' },
   { path: ['endpoint', 'ordered'], kind: 'SSHCluster', field: 'spec.loadBalancer', effect: 'immutable' },
-  { path: ['endpoint'], kind: 'SSHCluster', field: 'spec.controlPlaneEndpoint', effect: 'immutable' },
+  { path: ['endpoint'], kind: 'SSHCluster', field: 'spec.controlPlaneEndpoint', effect: 'nodes' },
   { path: ['hostFailureDomains'], kind: 'SSHCluster', field: 'spec.failureDomains', effect: 'record' },
   { path: ['failureDomains'], kind: 'DevCluster', field: 'spec.backend.docker.failureDomains', effect: 'record' },
   { path: ['pki'], kind: 'Secret', field: 'data', effect: 'immutable' },

@@ -68,14 +68,13 @@ export const convertEndpoint = (
   }
   if (controlPlaneEndpoint === undefined) return undefined;
   const host = controlPlaneEndpoint.host.toLowerCase();
+  const virtualRouterID = loadBalancer?.virtualRouterID ?? defaultRouterID(host);
   return {
     host,
     port: controlPlaneEndpoint.port ?? apiServerPort,
     ...defined({
-      loadBalancer: loadBalancer?.hosts && {
-        hosts: loadBalancer.hosts,
-        virtualRouterID: loadBalancer.virtualRouterID ?? defaultRouterID(host),
-      },
+      loadBalancer: loadBalancer?.hosts && { hosts: loadBalancer.hosts, virtualRouterID },
+      onControlPlanes: loadBalancer?.onControlPlanes === true ? { virtualRouterID } : undefined,
     }),
   };
 };

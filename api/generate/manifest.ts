@@ -21,6 +21,8 @@ export type GenerateOptions = {
   readonly infrastructure?: 'docker' | 'ssh';
   /** API endpoint of a cluster on hosts. Required if there are several control-plane Machines. */
   readonly controlPlaneEndpoint?: { readonly host: string; readonly port?: number };
+  /** Instead of `controlPlaneEndpoint`: an unused address that the control planes hold themselves. */
+  readonly virtualAddress?: string;
 };
 
 /**
@@ -82,9 +84,14 @@ const FLANNEL_NETWORK = '10.244.0.0/16';
 /** Pod network for large clusters: Flannel's usual /16, widened to a /14. It has room for 1024 Nodes with a /24 each. */
 const LARGE_POD_NETWORK = '10.244.0.0/14';
 
+const UNTAINTED = { nodeRegistration: { taints: [] } };
+/** Lets control planes run Pods. Only hosts get it, because in Docker taking it out again would replace the control plane. */
+const RUNS_PODS = { initConfiguration: UNTAINTED, joinConfiguration: UNTAINTED };
+
 const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
   const { name, kubernetesVersion: version, controlPlaneMachineCount, workerMachineCount } = options;
-  const { apiVersion = 'v1beta2', namespace = 'default', controlPlaneEndpoint: endpoint } = options;
+  const { apiVersion = 'v1beta2', namespace = 'default', virtualAddress } = options;
+  const endpoint = virtualAddress === undefined ? options.controlPlaneEndpoint : { host: virtualAddress };
   const form = FORMS[apiVersion];
   const { infrastructureCluster, machineTemplate, machineSpec, infrastructureSpec } = options.infrastructure === 'ssh' ? HOSTS : form;
   const controlPlaneEndpoint = endpoint === undefined ? undefined : { port: DEFAULT_NETWORK.apiServerPort, ...endpoint };
@@ -105,13 +112,15 @@ const makeDocuments = (options: GenerateOptions): readonly Fields[] => {
     make(
       infrastructureCluster,
       name,
-      controlPlaneEndpoint === undefined ? infrastructureSpec : { ...infrastructureSpec, controlPlaneEndpoint },
+      controlPlaneEndpoint === undefined
+        ? infrastructureSpec
+        : { ...infrastructureSpec, controlPlaneEndpoint, ...(virtualAddress !== undefined && { loadBalancer: { onControlPlanes: true } }) },
     ),
     make(machineTemplate, controlPlane, machineSpec),
     make('KubeadmControlPlane', controlPlane, {
       kubeadmConfigSpec: {
         clusterConfiguration: { apiServer: { certSANs: ['localhost', '127.0.0.1', '0.0.0.0'] } },
-        ...form.initAndJoin,
+        ...(options.infrastructure === 'ssh' && workerMachineCount === 0 ? RUNS_PODS : form.initAndJoin),
       },
       machineTemplate: form.wrapMachine({ infrastructureRef: refer(machineTemplate, controlPlane) }),
       replicas: controlPlaneMachineCount,

@@ -13,8 +13,7 @@ export type ProblemReason =
   | 'Not used'
   | 'Insecure'
   | 'Ends soon'
-  | 'Differs'
-  | 'Permanent';
+  | 'Differs';
 
 export type ManifestProblem = {
   /** Name of the manifest file that has the problem. */

@@ -11,16 +11,20 @@ import { providerID } from './machines.ts';
 import { conflictsWith, missing } from '../validation/wrong.ts';
 
 const controlPlaneEndpoint = chosenEndpoint.describe(
-  'Where clients reach the API servers. Default: the address of the only control-plane Machine, which then cannot be replaced.',
+  'Where clients reach the API servers. Default: the address of the only control-plane Machine, which cannot be replaced until the cluster gets an endpoint.',
 );
 
 const loadBalancer = object({
+  onControlPlanes: z
+    .boolean()
+    .optional()
+    .describe('The control planes hold the address themselves. If its holder fails, it moves to another.'),
   hosts: checked(
     list(text(checkObjectName), { max: LIMITS.loadBalancerHosts, key: (name) => name }),
     notEmpty('name two hosts of the inventory; they are then not used for Machines'),
   )
     .optional()
-    .describe('Names of the inventory hosts that run HAProxy. If one fails, the address moves to another.'),
+    .describe('Instead of `onControlPlanes`: names of the inventory hosts that run HAProxy. If one fails, the address moves to another.'),
   pool: text(checkObjectName)
     .optional()
     .describe("Instead of `hosts`: an SSHHostPool whose provisioner makes the endpoint's address, and two machines that run HAProxy."),
@@ -29,8 +33,15 @@ const loadBalancer = object({
     .describe('VRRP router ID, unique in the network. Default: the last number of the address.'),
 })
   .superRefine((given, context) => {
-    if (given.pool === undefined && given.hosts === undefined) {
-      addWrong(context, ['hosts'], missing('name two hosts of the inventory, or write pool with an SSHHostPool that has a provisioner'));
+    if (given.pool === undefined && given.hosts === undefined && given.onControlPlanes !== true) {
+      addWrong(
+        context,
+        ['hosts'],
+        missing('write onControlPlanes: true, name two hosts of the inventory, or write pool with an SSHHostPool that has a provisioner'),
+      );
+    }
+    for (const field of ['hosts', 'pool'] as const) {
+      if (given.onControlPlanes === true && given[field] !== undefined) addWrong(context, [field], conflictsWith('onControlPlanes'));
     }
     for (const field of ['hosts', 'virtualRouterID'] as const) {
       if (given.pool === undefined || given[field] === undefined) continue;

@@ -35,6 +35,7 @@ export const checkEndpoint = (resources: readonly Resource[]): readonly Manifest
   ...checkEndpointOfCluster(resources),
   ...onlyErrors(judgeDockerEndpoints(resources)),
   ...checkAddressOfLoadBalancer(resources),
+  ...checkPortOnControlPlanes(resources),
   ...requireEndpoint(resources),
 ];
 
@@ -77,11 +78,23 @@ export const findUnusedEndpoints = (resources: readonly Resource[]): readonly Ma
 /** Checks the address that the hosts of a loadBalancer share, in the object that sets it. */
 const checkAddressOfLoadBalancer = (resources: readonly Resource[]): readonly ManifestProblem[] =>
   ofKind(resources, 'SSHCluster')
-    .filter(({ manifest }) => manifest?.spec?.loadBalancer?.hosts !== undefined)
+    .filter(({ manifest }) => manifest?.spec?.loadBalancer?.hosts !== undefined || manifest?.spec?.loadBalancer?.onControlPlanes === true)
     .flatMap(({ document }) => {
       const source = [document, findResource(resources, 'Cluster')?.document].find((one) => !isUnset(textAt(one, HOST))) ?? document;
       return problemsAt(source, HOST, checkSharedAddress(textAt(source, HOST) ?? ''));
     });
+
+const checkPortOnControlPlanes = (resources: readonly Resource[]): readonly ManifestProblem[] => {
+  const [cluster, hosts] = [findResource(resources, 'Cluster'), findResource(resources, 'SSHCluster')];
+  const apiServerPort = numberAt(cluster?.document, ['spec', 'clusterNetwork', 'apiServerPort']) ?? DEFAULT_NETWORK.apiServerPort;
+  const { port = apiServerPort } = readEndpoint(resources);
+  if (hosts?.manifest?.spec?.loadBalancer?.onControlPlanes !== true || port === apiServerPort) return [];
+  const wrong = {
+    message: `the API servers listen on port ${apiServerPort}, but the endpoint has ${port}`,
+    expected: "leave the endpoint's port out",
+  };
+  return [problemAt(hosts.document, ['spec', 'loadBalancer', 'onControlPlanes'], wrong)];
+};
 
 /**
  * Requires an API endpoint for a cluster on SSH hosts with several control-plane Machines. Without one, all clients would depend on a
@@ -95,21 +108,7 @@ const requireEndpoint = (resources: readonly Resource[]): readonly ManifestProbl
       reason: 'Required value',
       message: `is missing: with ${replicas} control planes ${FAILS_WITH_MACHINE}`,
       expected:
-        'write host and port of a load balancer, or an unused address and the hosts that share it (loadBalancer); or use 1 control plane',
+        'write an unused address with loadBalancer.onControlPlanes: true, or host and port of your own load balancer; or use 1 control plane',
     }),
   );
 };
-
-/**
- * Warns if a cluster of SSH hosts has no API endpoint, because its control-plane Machine can then never be replaced. The user would
- * otherwise learn that only when first changing the control plane's settings.
- */
-export const findFixedControlPlanes = (resources: readonly Resource[]): readonly ManifestProblem[] =>
-  listWithoutEndpoint(resources).map(({ document }) =>
-    problemAt(document, ENDPOINT, {
-      reason: 'Permanent',
-      message:
-        'without an endpoint, clients use the address of the only control plane, which then can never be replaced: only its version can change',
-      expected: 'set an endpoint now, with loadBalancer if Slipway should run it: it cannot be added later',
-    }),
-  );

@@ -13,7 +13,7 @@ import { findCloudInitWarnings } from './cloud-init-rules.ts';
 import { findDoubtfulOptions } from './known-options.ts';
 import { findWrongUnits } from './quantities.ts';
 import { findEmptyDeliveries } from './provided-rules.ts';
-import { findFixedControlPlanes, findUnusedEndpoints } from './endpoint-rules.ts';
+import { findUnusedEndpoints } from './endpoint-rules.ts';
 import { holdsSecret } from './hidden.ts';
 import { isImageOfKind } from './images.ts';
 import { findIgnoredMetadata } from './metadata-warnings.ts';
@@ -55,7 +55,6 @@ export const findWarnings = (resources: readonly Resource[]): readonly ManifestP
   ...findUnselected(resources),
   ...findUnusedDrainRules(resources),
   ...findUnusedProxyMode(resources),
-  ...findFixedControlPlanes(resources),
   ...findUnusedEndpoints(resources),
   ...findEmptyDeliveries(resources),
   ...findMissingPrograms(resources),

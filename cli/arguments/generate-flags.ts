@@ -6,6 +6,7 @@ import type { Wrong } from '../../api/validation/wrong.ts';
 import { versions } from '../../api/versions.mjs';
 import { UsageError } from '../../client/errors.ts';
 import { countArgument, endpointArgument } from '../flags.ts';
+import { FAILS_WITH_MACHINE } from '../../api/own-endpoint.ts';
 
 export type GenerateFlags = {
   readonly kubernetesVersion: string;
@@ -15,6 +16,7 @@ export type GenerateFlags = {
   readonly apiVersion?: 'v1beta1' | 'v1beta2';
   readonly infrastructure?: 'docker' | 'ssh';
   readonly controlPlaneEndpoint?: { readonly host: string; readonly port?: number };
+  readonly virtualAddress?: string;
 };
 
 /** Adds the flags for generating a manifest. Their names are those of clusterctl. */
@@ -29,9 +31,15 @@ export function addGenerateFlags(command: Command): Command {
         .choices(['docker', 'ssh'])
         .default('docker'),
     )
+    .addOption(
+      new Option(
+        '--virtual-address <address>',
+        "with ssh: an unused IPv4 address that the control planes hold as the cluster's endpoint",
+      ).conflicts('controlPlaneEndpoint'),
+    )
     .option(
       '--control-plane-endpoint <host[:port]>',
-      "with ssh: address of the API servers' load balancer; needed for more than one control plane",
+      'with ssh, instead of --virtual-address: address of your own load balancer for the API servers',
       endpointArgument,
     );
 }
@@ -41,12 +49,28 @@ export function addGenerateFlags(command: Command): Command {
  * @throws UsageError that names each flag with an invalid value
  */
 export async function generateFrom(name: string, { targetNamespace: namespace, ...flags }: GenerateFlags): Promise<string> {
+  if (flags.virtualAddress !== undefined && flags.infrastructure !== 'ssh') {
+    throw new UsageError({ what: '--virtual-address is only for clusters on hosts', next: ['add --infrastructure ssh'] });
+  }
+  if (
+    flags.infrastructure === 'ssh' &&
+    flags.controlPlaneMachineCount > 1 &&
+    (flags.virtualAddress ?? flags.controlPlaneEndpoint) === undefined
+  ) {
+    throw new UsageError({
+      what: `with ${flags.controlPlaneMachineCount} control planes ${FAILS_WITH_MACHINE}`,
+      next: [
+        "add --virtual-address with an unused address of the hosts' network",
+        'or add --control-plane-endpoint with your own load balancer',
+      ],
+    });
+  }
   // The manifest generator is imported lazily, because loading YAML and the schemas would delay messages about wrong flags.
   const { generateManifest, InvalidGenerateOptionsError } = await import('../../api/generate/manifest.ts');
   try {
     return generateManifest({ ...flags, name, ...defined({ namespace }) });
   } catch (error) {
-    if (error instanceof InvalidGenerateOptionsError) throw wrongFlags(error.problems);
+    if (error instanceof InvalidGenerateOptionsError) throw wrongFlags(error.problems, flags);
     throw error;
   }
 }
@@ -75,8 +99,8 @@ export function refuseWrong(flag: string, wrong: Wrong | undefined): void {
 /**
  * Reports validation errors of the generated manifest as errors of the flags that caused them, because the user has not seen the manifest.
  */
-function wrongFlags(problems: readonly ManifestProblem[]): UsageError {
-  const wrong = problems.map((problem) => ({ ...problem, flag: flagOf(problem) }));
+function wrongFlags(problems: readonly ManifestProblem[], given: GenerateFlags): UsageError {
+  const wrong = problems.map((problem) => ({ ...problem, flag: flagOf(problem, given) }));
   const state = ({ flag, reason, value, message }: (typeof wrong)[number]): string =>
     [flag, reason, value ?? '', message].filter((part) => part !== '').join(': ');
   return new UsageError({
@@ -86,8 +110,8 @@ function wrongFlags(problems: readonly ManifestProblem[]): UsageError {
   });
 }
 
-function flagOf({ kind, path }: ManifestProblem): string {
-  if (path.startsWith('spec.controlPlaneEndpoint')) return '--control-plane-endpoint';
+function flagOf({ kind, path }: ManifestProblem, { virtualAddress }: GenerateFlags): string {
+  if (path.startsWith('spec.controlPlaneEndpoint')) return virtualAddress === undefined ? '--control-plane-endpoint' : '--virtual-address';
   const flags: Readonly<Record<string, string>> = {
     'metadata.name': 'NAME',
     'metadata.namespace': '--target-namespace',

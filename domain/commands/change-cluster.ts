@@ -15,6 +15,8 @@ import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
 import { findHandOvers } from '../rollout/hand-over.ts';
+import { rememberParts } from '../rollout/template-parts.ts';
+import { beginMove } from '../network/endpoint-move.ts';
 
 export type ChangeRequest = Omit<OperationStart, 'verb' | 'scope' | 'unpatched'>;
 
@@ -122,6 +124,8 @@ export function withDesired(state: ClusterState, desired: DesiredCluster): Clust
     ...rest,
     ...(stillSkipped.length === 0 ? {} : { skipped: stillSkipped }),
     ...words,
+    ...beginMove(state, desired),
+    machines: rememberParts(state.machines, state.desired, desired),
     published,
     desired,
     addonsReady: state.addonsReady && addonsHash(desired) === addonsHash(state.desired),

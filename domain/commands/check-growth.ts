@@ -1,6 +1,6 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { LIMITS } from '../../api/limits.ts';
-import { FAILS_WITH_MACHINE, isReachedAtMachine } from '../../api/own-endpoint.ts';
+import { FAILS_WITH_MACHINE, isReachedAtMachine, ADD_ENDPOINT } from '../../api/own-endpoint.ts';
 import { readNodeMask } from '../../api/validation/arguments.ts';
 import { checkPodNetworkSize, parseNetwork } from '../../api/validation/networks.ts';
 import { countMachineAddresses } from '../network/allocation.ts';
@@ -14,7 +14,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 export function checkGrowth({ desired: before, allocation }: ClusterState, after: DesiredCluster): string | undefined {
   const { replicas } = after.controlPlane;
   if (replicas > 1 && isReachedAtMachine(after)) {
-    return `with ${replicas} control planes ${FAILS_WITH_MACHINE}. The endpoint cannot be changed: for more control planes, create a new cluster with a controlPlaneEndpoint in its SSHCluster`;
+    return `with ${replicas} control planes ${FAILS_WITH_MACHINE}. ${ADD_ENDPOINT}`;
   }
   const machines = countMachines(after);
   const grows = machines > countMachines(before);

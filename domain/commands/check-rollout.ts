@@ -4,12 +4,13 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import { noWayBackInPlace } from '../rollout/point-of-no-return.ts';
 import { findObstacle } from '../rollout/upgrade-way.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { ownerOfControlPlane, type Owner, kindOf } from '../state/owner.ts';
-import { mayChange, touches } from './change-cluster.ts';
+import { ownerOfControlPlane, type Owner } from '../state/owner.ts';
+import { mayChange, touches, withDesired } from './change-cluster.ts';
 import { checkStorage } from './check-storage.ts';
 import { refuse, type Refusal } from './command.ts';
 import { checkEncryption } from './settle-safeguards.ts';
 import { checkNetworkCharts } from '../helm/keep-network.ts';
+import { checkMove } from '../network/endpoint-move.ts';
 
 /** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
 export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {
@@ -28,18 +29,14 @@ export function mayReach(state: ClusterState, changes: readonly DesiredChange[],
   if (impossible.length > 0) return refuse('ChangeNotSupported', ...impossible.map(describeImpossible));
   const against = noWayBackInPlace(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
-  const unreadable = checkEncryption(desired, state) ?? checkStorage(state, desired);
-  if (unreadable !== undefined) return refuse('ChangeNotSupported', unreadable);
+  const unsafe = checkEncryption(desired, state) ?? checkStorage(state, desired) ?? checkMove(state, desired);
+  if (unsafe !== undefined) return refuse('ChangeNotSupported', unsafe);
   const owner = ownerOfControlPlane(desired);
   const why = whyIrreplaceable(desired, owner);
   const fields = changes.filter((change) => change.effect === 'rollout' && touches(change, owner)).map(({ field }) => field);
   if (why === undefined || fields.length === 0) return undefined;
-  const others = fields.filter((field) => field !== `${kindOf(owner.role)}/${owner.name}.spec.version`);
-  if (others.length > 0) {
-    return refuse('ChangeNotSupported', `${others.join(', ')}: an upgrade in place changes only the version, and ${why}`);
-  }
-  const obstacle = findObstacle({ ...state, desired }, owner);
+  const obstacle = findObstacle(withDesired(state, desired), owner);
   return obstacle === undefined
     ? undefined
-    : refuse('ChangeNotSupported', `${fields.join(', ')}: no upgrade in place, because ${obstacle}; and ${why}`);
+    : refuse('ChangeNotSupported', `${fields.join(', ')}: no change in place, because ${obstacle}; and ${why}`);
 }

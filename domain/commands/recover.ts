@@ -1,7 +1,7 @@
 import { compareDesired, describeChange } from '../../api/compare/compare-desired.ts';
 import { acceptRecovery, lostWrites } from '../recovery/accept-recovery.ts';
 import { type RecoverySurvey, decideRecovery } from '../recovery/decide-recovery.ts';
-import { type Restorable, atVersions } from '../recovery/restorable.ts';
+import { type Restorable, restoredSpecification } from '../recovery/restorable.ts';
 import { webhooksNote } from '../recovery/webhooks/put-back.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { isOpen } from '../state/operation.ts';
@@ -41,7 +41,7 @@ export function recover(state: ClusterState, request: RecoverRequest, now: numbe
   }
   const decision = decideRecovery(state, backup, survey);
   if (decision.action === 'refuse') return refuse('Conflict', ...decision.reasons);
-  const changes = compareDesired(state.desired, atVersions(backup.desired, backup.kubernetesVersion));
+  const changes = compareDesired(state.desired, restoredSpecification(state.desired, backup));
   const reasons = [
     lostWrites(backup),
     ...decision.reasons,

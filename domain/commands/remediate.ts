@@ -121,7 +121,7 @@ export function remediate(state: ClusterState, request: RemediateRequest, now: n
     const busy = state.paused === undefined ? 'being created, recovered or deleted' : 'paused';
     return refuse('Conflict', `cluster ${state.identity.name} is ${busy}, so no Machine can be remediated now`);
   }
-  if (isStepRunning(state, machine, ['UpgradeMachine'])) {
+  if (isStepRunning(state, machine, ['UpgradeMachine', 'ConfigureMachine'])) {
     return refuse('Conflict', `Machine ${name} is being upgraded: try again when that has ended`);
   }
   const running = runningRemediation(state, name);

@@ -7,7 +7,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { unfinishedOperations } from '../state/operations-of.ts';
 
 /**
- * Safeguards that a worker Machine can only get when it is created. They include networkPolicies, because the Machine needs the container
+ * Safeguards that belong to the template of a worker Machine. They include networkPolicies, because the Machine needs the container
  * image that enforces NetworkPolicies.
  */
 const ofWorkers: readonly SafeguardName[] = ['kubeletServingCertificates', 'privateFiles', 'nodeLimits', 'networkPolicies'];
@@ -69,7 +69,7 @@ export function checkEncryption(desired: DesiredCluster, state?: ClusterState): 
   if (before === undefined) {
     return secretsKey === 0
       ? undefined
-      : `${field}.secretsEncryption takes two applies on a cluster that exists, because its API servers cannot read encrypted Secrets yet. Apply it with secretsKey: 0, which replaces the control plane, and then with secretsKey: 1`;
+      : `${field}.secretsEncryption takes two applies on a cluster that exists, because its API servers cannot read encrypted Secrets yet. Apply it with secretsKey: 0, which restarts or replaces the API servers, and then with secretsKey: 1`;
   }
   return isReadyForKey(state, desired)
     ? undefined
@@ -83,5 +83,8 @@ function isReadyForKey(state: ClusterState, desired: DesiredCluster): boolean {
   if (phase !== 'Provisioned' || (mayAbort && previous.controlPlane.secretsKey === undefined)) return false;
   // A new control plane writes with the manifest's key at once, before the others have loaded it.
   if (desired.controlPlane.replicas > state.desired.controlPlane.replicas) return false;
-  return machines.every((machine) => machine.role === 'worker' || machine.template === templateHash(desired, machine));
+  return machines.every(
+    (machine) =>
+      machine.role === 'worker' || (machine.template === templateHash(desired, machine) && machine.upgrading?.settings === undefined),
+  );
 }

@@ -45,7 +45,10 @@ export type JudgedProbe = ProbeDecision & { readonly machine: string; /** The pr
 export function probedSince(machine: Machine, remediations: readonly Remediation[]): number | undefined {
   if (machine.upgrading !== undefined || machine.cordonedForPatch === true) return undefined;
   const remediatedAt = remediations.findLast((each) => each.machine === machine.name && each.endedAt !== undefined)?.endedAt;
-  return Math.max(machine.phaseSince, ...[machine.upgradedAt, machine.patchEndedAt, remediatedAt].filter((at) => at !== undefined));
+  return Math.max(
+    machine.phaseSince,
+    ...[machine.upgradedAt, machine.configuredAt, machine.patchEndedAt, remediatedAt].filter((at) => at !== undefined),
+  );
 }
 
 export function addResult(before: ProbeStatus | undefined, result: ProbeResult, sent: { probe: Probe; at: number }): ProbeStatus {

@@ -76,7 +76,7 @@ function installStep(release: HelmRelease, installed: InstalledRelease | undefin
     installed === undefined
       ? 'it is new in the manifest'
       : installed.hash === undefined
-        ? 'its last change did not finish, or etcd was restored'
+        ? 'its last change did not finish, etcd was restored, or the endpoint is new'
         : 'it has changed';
   const reasons = [`chart ${release.chartName} ${release.fetched?.version ?? ''}`.trim(), why];
   return { kind: 'InstallRelease', release: releaseKey(release), brings: releaseHash(release), reasons };

@@ -19,9 +19,11 @@ const configFiles = Object.values(balancerPaths).filter((path) => path.startsWit
 /** File that exists on a host from the time it becomes part of a load balancer until it has been cleaned. */
 const balancerTrace = `${unitFolder}/${balancerUnits.keepalived}`;
 
+export const listLinks = `ip -4 -o address show | awk '{ print "address=" $2 " " $4 }'`;
+
 /** Prints the state of a host of a load balancer, for parseBalancerLook. */
 export const lookForBalancerScript = `${lookForTools(tools)}
-ip -4 -o address show | awk '{ print "address=" $2 " " $4 }'
+${listLinks}
 ! ${isHolderActive} || echo keepalived=active
 echo config:
 cat ${balancerPaths.config} 2>/dev/null
@@ -44,6 +46,22 @@ sleep 1
 ip neighbour show to ${quote(address)} | sed -n 's/.* lladdr \\([^ ]*\\).*/\\1/p'`;
 }
 
+export const serviceFunctions = `put() { # PATH CONTENT; fails where it was like that before
+  printf '%s' "$2" >"$1.new" || exit 1
+  if cmp -s "$1.new" "$1"; then rm -f "$1.new"; return 1; fi
+  mv -f "$1.new" "$1" || exit 1
+}
+serve() { # UNIT CHANGED
+  if ! systemctl is-active --quiet "$1"; then
+    systemctl reset-failed "$1" 2>/dev/null || true
+    systemctl restart "$1" && return
+  else
+    [ "$2" = no ] || systemctl reload "$1" && return
+  fi
+  journalctl --unit "$1" --lines 8 --no-pager --output cat >&2
+  exit 1
+}`;
+
 /**
  * Writes the load balancer's changed files and starts its stopped services. Running services only reload, so that connections stay open.
  */
@@ -59,21 +77,7 @@ export function configureBalancerScript(request: {
   const [holder, unused] = request.keepalived === undefined ? [address, keepalived] : [keepalived, address];
   const units = Object.entries(renderBalancerUnits(request)).map(([name, text]) => `put ${unitFolder}/${name} ${quote(text)} || true`);
   return `set -eu
-put() { # PATH CONTENT; fails where it was like that before
-  printf '%s' "$2" >"$1.new" || exit 1
-  if cmp -s "$1.new" "$1"; then rm -f "$1.new"; return 1; fi
-  mv -f "$1.new" "$1" || exit 1
-}
-serve() { # UNIT CHANGED
-  if ! systemctl is-active --quiet "$1"; then
-    systemctl reset-failed "$1" 2>/dev/null || true
-    systemctl restart "$1" && return
-  else
-    [ "$2" = no ] || systemctl reload "$1" && return
-  fi
-  journalctl --unit "$1" --lines 8 --no-pager --output cat >&2
-  exit 1
-}
+${serviceFunctions}
 install -d -m 0755 /etc/slipway
 haproxy=no keepalived=no
 ${units.join('\n')}

@@ -67,7 +67,7 @@ export function parseStanding(host: string, stdout: string): Standing {
 }
 
 /** Returns a sentence if the virtual address is on no host or on several; undefined if exactly one host has it. */
-export function explainHolders(standings: readonly Standing[], virtualAddress: string): string | undefined {
+export function explainHolders(standings: readonly Pick<Standing, 'host' | 'holds'>[], virtualAddress: string): string | undefined {
   const holders = standings.filter(({ holds }) => holds).map(({ host }) => host);
   if (holders.length === 1) return undefined;
   if (holders.length === 0) {

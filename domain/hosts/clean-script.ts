@@ -7,6 +7,7 @@ import { hasOwnMounts, unmountDisks } from './disk-scripts.ts';
 import { removeClusterKeyScript, hostFolder, softwarePath } from './machine-scripts.ts';
 import { removeNtpServers } from './ntp-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
+import { dropAddress } from '../network/virtual-address.ts';
 
 /** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');
@@ -61,6 +62,7 @@ systemctl daemon-reload
 # kube-network-policies deletes its nftables table on SIGINT, and on no other signal. That works also on a host without nft.
 ! pkill -INT -x netpol || sleep 1
 ${stopKubeVip}
+${dropAddress()}
 if [ -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/kubelet.conf ] || [ -d /etc/kubernetes/manifests ]; then
   # etcd's member list has one writer, and that is the cluster's workflow.
   timeout 90 kubeadm reset --force --skip-phases=remove-etcd-member 2>&1 | tail -n 3

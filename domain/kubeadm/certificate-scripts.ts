@@ -8,6 +8,7 @@ import { renderDocuments } from './render-documents.ts';
 import { removeEmptySuperAdmin, stopKubeVip } from './kube-vip.ts';
 import { kubeadmOptions } from './kubeadm-options.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
+import { handOverAddress } from '../network/virtual-address.ts';
 
 /** Certificates that kubeadm issues for a control plane: paths below its certificate folder, without file extension. */
 export const issuedCertificates = [
@@ -41,10 +42,9 @@ for name in ${issuedKubeconfigs.join(' ')}; do client "/etc/kubernetes/$name.con
 /** `etcd` renews only etcd's certificates. `kubernetes` renews all, and restarts the components that use them. */
 export type Renewal = { readonly part: 'etcd' | 'kubernetes'; readonly desired: DesiredCluster; readonly machine: Machine };
 
-/** Returns the script that renews a control plane's certificates. It needs no API server, so it also works after they have expired. */
-export function renewalScript({ part, desired, machine }: Renewal): string {
-  // Without a file kubeadm asks the API server for the validity period, and falls back to a year if that is down.
-  const config = renderDocuments([
+/** Returns as much of kubeadm's configuration as issuing a certificate needs. `more` has further fields of its ClusterConfiguration. */
+export function renderCertificateConfig(desired: DesiredCluster, machine: Machine, more: object = {}): string {
+  return renderDocuments([
     {
       apiVersion: 'kubeadm.k8s.io/v1beta4',
       kind: 'InitConfiguration',
@@ -56,8 +56,15 @@ export function renewalScript({ part, desired, machine }: Renewal): string {
       kind: 'ClusterConfiguration',
       kubernetesVersion: machine.version,
       ...certificateSettings(desired),
+      ...more,
     },
   ]);
+}
+
+/** Returns the script that renews a control plane's certificates. It needs no API server, so it also works after they have expired. */
+export function renewalScript({ part, desired, machine }: Renewal): string {
+  // Without a file kubeadm asks the API server for the validity period, and falls back to a year if that is down.
+  const config = renderCertificateConfig(desired, machine);
   // etcd needs no restart, because it reads its certificates for each new connection. A renewal therefore never risks the quorum.
   const names = part === 'etcd' ? ['etcd-server', 'etcd-peer', 'etcd-healthcheck-client'] : ['all'];
   return [
@@ -79,7 +86,7 @@ export function renewalScript({ part, desired, machine }: Renewal): string {
  * Shell function that lists a component's processes. The kernel keeps 15 characters of their names. Processes outside of the host's network
  * are left out, because a Pod may run a control plane of its own.
  */
-const findProcesses = `processes() { pgrep --ns 1 --nslist net -x "$1"; }`;
+export const findProcesses = `processes() { pgrep --ns 1 --nslist net -x "$1"; }`;
 const components = 'kube-apiserver|kube-controller|kube-scheduler';
 
 /**
@@ -88,6 +95,7 @@ const components = 'kube-apiserver|kube-controller|kube-scheduler';
  * because it reads admin.conf only when it starts.
  */
 const restartComponents = `${findProcesses}
+${handOverAddress}
 ${stopKubeVip}
 echo "[slipway] Restarting the API server, the controller manager and the scheduler"
 old=$(processes '${components}' || true)

@@ -57,6 +57,7 @@ export function clusterConfiguration(request: {
           '127.0.0.1',
           'localhost',
           apiAddress(allocation).host,
+          ...(allocation.formerEndpoints ?? []).map(({ host }) => host),
           ...configuration.apiServer.certSANs,
         ]),
       ],

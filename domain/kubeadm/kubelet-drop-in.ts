@@ -97,6 +97,8 @@ function folderOf({ kubeletExtraArgs }: NodeRegistration): string {
   return [kubeletExtraArgs['config-dir'] ?? []].flat().at(-1) ?? '/etc/kubernetes/kubelet.conf.d';
 }
 
+export const dropInPath = (registration: NodeRegistration): string => `${folderOf(registration)}/00-slipway.conf`;
+
 /** Returns the flag with which the kubelet finds its drop-ins, if Slipway or the manifest writes one. */
 export function dropInArgs(owner: Owner, registration: NodeRegistration): ExtraArgs {
   const folder = folderOf(registration);
@@ -116,5 +118,5 @@ export function renderDropIn(
   const settings = settingsToWrite(owner, size);
   if (Object.keys(settings).length === 0) return [];
   const content = renderDocuments([{ apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...settings }]);
-  return [{ path: `${folderOf(registration)}/00-slipway.conf`, content }];
+  return [{ path: dropInPath(registration), content }];
 }

@@ -2,7 +2,7 @@
  * Matches lines in which a kubelet, etcd or a control-plane component reports a fatal error. Valid for both grep -E and
  * JavaScript.
  */
-const ending = '(Error: |panic: |"command failed" err=|flag provided but not defined|"level":"fatal")';
+export const ending = '(Error: |panic: |"command failed" err=|flag provided but not defined|"level":"fatal")';
 
 /** Matches errors that repeat until a user changes a setting. Refused connections and timeouts are not among them. */
 const permanent =

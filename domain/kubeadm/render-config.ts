@@ -1,5 +1,5 @@
 import { defined } from '../../api/defined.ts';
-import type { DesiredCluster, KubeadmCommand } from '../../api/desired-cluster.ts';
+import type { DesiredCluster, KubeadmCommand, NodeRegistration } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { findOwner } from '../state/owner.ts';
 import type { Machine } from '../state/machine.ts';
@@ -54,6 +54,25 @@ export function renderJoinConfig(request: KubeadmConfigRequest): string {
         : {}),
       ...commandSettings(machine.role === 'control-plane' ? { patches: patchesFolder, ...owner.join } : owner.join),
     },
+  ]);
+}
+
+/** Returns the configuration for single phases of `kubeadm init` on a Machine that has joined. `patches` is a folder. */
+export function renderPhaseConfig(
+  request: KubeadmConfigRequest & { readonly registration: NodeRegistration; readonly patches?: string; readonly certificatesDir?: string },
+): string {
+  const { desired, machine, registration, patches, certificatesDir } = request;
+  const owner = findOwner(desired, machine) ?? desired.controlPlane;
+  return renderDocuments([
+    {
+      apiVersion: 'kubeadm.k8s.io/v1beta4',
+      kind: 'InitConfiguration',
+      localAPIEndpoint: { advertiseAddress: machine.address, bindPort: desired.network.apiServerPort },
+      nodeRegistration: nodeRegistration(machine, owner, registration),
+      ...commandSettings(defined({ patches, timeouts: owner.join?.timeouts })),
+    },
+    { ...clusterConfiguration({ ...request, version: machine.version }), ...defined({ certificatesDir }) },
+    { ...kubeletConfiguration(desired), authentication: { x509: { clientCAFile: '/etc/kubernetes/pki/ca.crt' } } },
   ]);
 }
 

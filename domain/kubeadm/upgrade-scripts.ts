@@ -17,6 +17,7 @@ import {
 } from './paths.ts';
 import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
+import { handOverAddress } from '../network/virtual-address.ts';
 
 /**
  * A kubeadm task that runs on one Machine after a change of version or configuration. `node` upgrades that Machine in place, and
@@ -62,7 +63,7 @@ export function nodeOptions(desired: DesiredCluster, machine: Pick<Machine, 'rol
     patches:
       'nodeRegistration' in owner
         ? defined({ join: owner.join?.patches })
-        : { init: owner.init?.patches ?? patchesFolder, join: owner.join?.patches ?? patchesFolder },
+        : { init: owner.init?.patches ?? owner.join?.patches ?? patchesFolder, join: owner.join?.patches ?? patchesFolder },
   };
 }
 
@@ -122,6 +123,7 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
     `if grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}; then patches=${quote(request.node?.patches.init ?? '')}; fi`,
     '[ -d "$patches" ] || patches=',
     removeEmptySuperAdmin,
+    handOverAddress,
     `${stagedKubeadmPath} upgrade node --skip-phases=addon --patches="$patches" ${ignoring(request)}${detail}`,
     // Installing the new version stops the kubelet, which must run again even if the installation fails.
     `trap 'systemctl start kubelet' EXIT`,

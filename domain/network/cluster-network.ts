@@ -25,7 +25,20 @@ export type ClusterAllocation = {
    */
   readonly apiServerHostPort: number;
   readonly apiServerHost?: string;
+  readonly onControlPlanes?: NonNullable<DesiredEndpoint['onControlPlanes']>;
+  /** The cluster's earlier endpoints. Certificates keep their names, and older backups contain them. */
+  readonly formerEndpoints?: readonly { readonly host: string; readonly port: number }[];
+  /** Set from a change of the manifest's endpoint until the cluster has only that one. */
+  readonly move?: {
+    /** Endpoints that may be up beside the present one, in the order in which they were opened. */
+    readonly others: readonly NamedEndpoint[];
+    /** True while clients in the cluster may use one of them. */
+    readonly hasOldClients?: true;
+  };
 };
+
+/** An endpoint whose address no provisioner chooses. */
+export type NamedEndpoint = Omit<DesiredEndpoint, 'ordered'> & { readonly host: string };
 
 /** True if a provisioner makes the load balancer's hosts. `hosts` then names the first ones, which may have been replaced since. */
 export function isOrdered(loadBalancer: ClusterAllocation['loadBalancer']): boolean {

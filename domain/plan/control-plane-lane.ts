@@ -29,10 +29,11 @@ import { planLostMachines } from '../recovery/plan-recovery.ts';
 import type { FreeStep, QuorumStep } from '../scale/control-plane-plan.ts';
 import { planControlPlane } from '../scale/plan-control-plane.ts';
 import type { Wait } from '../state/wait.ts';
-import { allStepKinds, bootstraps, workOf } from '../steps/step-kinds.ts';
+import { allStepKinds, bootstraps, workOf, disturbsCluster } from '../steps/step-kinds.ts';
 import { stepWarnings } from './cluster-plan.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { mapObserved } from '../state/observation.ts';
+import { interruptsApi } from '../rollout/template-parts.ts';
 
 /**
  * Plans the control plane of a running cluster. At most one membership change runs at a time, and the next starts only when the new etcd
@@ -241,13 +242,33 @@ function discard(state: ClusterState, step: FreeStep): readonly PlannedStep[] {
  * @param upgrades upgrades that are left, in their order
  */
 function planControlPlaneUpgrade(state: ClusterState, view: ControlPlaneView, upgrades: readonly PlannedStep[]): LanePlan {
-  const [next] = upgrades;
+  const cure = upgrades.find((step) => mayCure(view, step));
+  const next = cure ?? upgrades[0];
   const machine = view.machines.find(({ name }) => name === next?.machine);
   if (next?.upgrade === undefined || machine === undefined) return { start: [], waiting: [] };
-  const busy = runningSteps(state).find((step) => step.machine === machine.name);
+  const busy = runningSteps(state).find((step) => step.machine === machine.name || disturbsCluster(step));
   if (busy !== undefined) return { start: [], waiting: [{ subject: machine.name, reasons: [`${busy.id} ends first`] }] };
   const result = preflight(view, { kind: 'upgrade', machine });
-  if (result.action !== 'go') return { start: [], waiting: [controlPlaneWait(state, result)] };
-  const warning = endsWayBack(state, machine.name, next.upgrade.version) ? [stepWarnings.noReturn] : [];
-  return { start: [{ ...next, reasons: [...next.reasons, ...warning] }], waiting: [] };
+  if (result.action !== 'go' && cure === undefined) return { start: [], waiting: [controlPlaneWait(state, result)] };
+  const { version, settings } = next.upgrade;
+  const stopsApi = view.machines.length === 1 && interruptsApi(settings?.changed ?? []);
+  const warnings = [
+    ...(settings === undefined && endsWayBack(state, machine.name, version) ? [stepWarnings.noReturn] : []),
+    ...(stopsApi ? [stepWarnings.apiRestarted] : []),
+  ];
+  return { start: [{ ...next, reasons: [...next.reasons, ...warnings] }], waiting: [] };
+}
+
+const conditionOfPod = {
+  'kube-apiserver': 'APIServerPodHealthy',
+  'kube-controller-manager': 'ControllerManagerPodHealthy',
+  'kube-scheduler': 'SchedulerPodHealthy',
+} as const;
+
+/** True if the step gives new settings to a component that is down, and leaves a healthy etcd alone. Waiting for its health would not end. */
+function mayCure({ machines, etcd }: ControlPlaneView, { machine, upgrade }: PlannedStep): boolean {
+  const { changed = [] } = upgrade?.settings ?? {};
+  if (changed.includes('etcd') || !etcd.known || !etcd.value.every(({ healthy }) => healthy)) return false;
+  const down = machines.find(({ name }) => name === machine)?.conditions.filter(({ status }) => status === 'False') ?? [];
+  return Object.entries(conditionOfPod).some(([pod, type]) => changed.includes(pod) && down.some((each) => each.type === type));
 }

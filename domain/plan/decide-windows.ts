@@ -115,9 +115,8 @@ function nextOfRollout(state: ClusterState, owner: Owner): WindowWork {
   const hasBegun = hasSurge || staying.some(({ upgrading }) => upgrading !== undefined);
   const work = { subject: owner.name, role: owner.role, ...(hasBegun && { finishing: true as const }) };
   const next = staying.find(({ name }) => outdated.has(name));
-  if (next !== undefined && planUpgrade(state, next) !== undefined) {
-    return { ...work, estimate: estimateSteps(state, owner, ['UpgradeMachine']) };
-  }
+  const inPlace = next && planUpgrade(state, next);
+  if (inPlace !== undefined) return { ...work, estimate: estimateSteps(state, owner, [inPlace.kind]) };
   const join: readonly StepKind[] = pool === undefined ? ['PrepareControlPlane', 'JoinControlPlane'] : ['JoinWorker'];
   const { ms, isMeasured } = estimateSteps(state, owner, ['ProvisionMachine', ...join, 'RemoveMachine']);
   return { ...work, estimate: { ms: ms + (pool?.minReadySeconds ?? 0) * 1000, isMeasured } };

@@ -7,7 +7,7 @@ import { operationOfStep } from '../state/operations-of.ts';
 import { describeOwner, ownerOf, type Owner } from '../state/owner.ts';
 import { runningSteps, type LanePlan, type PlannedStep } from '../state/plan-parts.ts';
 import { concerns, heldMachines, type Wait } from '../state/wait.ts';
-import { destroys, draining } from '../steps/step-kinds.ts';
+import { destroys, draining, stepKinds } from '../steps/step-kinds.ts';
 import { decideData, decideDisruption, failingChecks, type Disruption, type DisruptionFacts, describeData } from './decide-disruption.ts';
 import type { PlanFacts } from './plan-facts.ts';
 
@@ -27,7 +27,11 @@ export function guardSteps(
 ): { readonly start: readonly PlannedStep[]; readonly lanes: readonly LanePlan[] } {
   if (!planned.some(isGuarded)) return { start: planned, lanes: [] };
   const machines = new Map(state.machines.map((machine) => [machine.name, machine]));
-  const running = new Set(runningSteps(state).flatMap(({ kind, machine = [] }) => (draining.includes(kind) ? machine : [])));
+  const running = new Set(
+    runningSteps(state)
+      .filter(isGuarded)
+      .flatMap(({ machine = [] }) => machine),
+  );
   const disrupted = new Set(running);
   const held: Held[] = [];
   const start = planned.flatMap((step) => {
@@ -50,7 +54,7 @@ export function guardSteps(
 }
 
 function isGuarded(step: PlannedStep): boolean {
-  return draining.includes(step.kind) || destroys(step, 'Machine');
+  return draining.includes(step.kind) || stepKinds[step.kind].onMachine === 'settings' || destroys(step, 'Machine');
 }
 
 /** Lets a step of a preview pass. Its reasons say what happens to the data on its Machine. */

@@ -25,6 +25,7 @@ import { planLogin } from './plan-login.ts';
 import { addonsHash } from '../rollout/published.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 import { cancelOf } from '../state/operations-of.ts';
+import { endpointFirst, planEndpoint, waitForEndpoint } from './plan-endpoint.ts';
 
 /**
  * A part of the cluster lifecycle, such as creating Machines or installing add-ons. `after` is its precondition. `plan` returns the steps
@@ -43,6 +44,7 @@ const apiServer = isInitialized;
  * pass, because different Machines have got to different ones.
  */
 const life: readonly Part[] = [
+  { plan: (state) => [startAll(planEndpoint(state))] },
   { plan: createInfrastructure },
   { after: infrastructure, plan: stopOldControlPlane },
   { after: infrastructure, plan: (state) => [startAll(planResets(state))] },
@@ -59,7 +61,7 @@ const life: readonly Part[] = [
 
 /** Plans all steps that bring the cluster to its desired state and that belong to this operation. */
 export function planLife(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): StepPlan {
-  const lanes = keepToWindow(state, operation, keepToCancel(state, planLanes(state, operation, facts)));
+  const lanes = endpointFirst(state, keepToWindow(state, operation, keepToCancel(state, planLanes(state, operation, facts))));
   const withheld = withheldMachines(state, operation, { isBlind: facts === undefined });
   const wanted = lanes.flatMap((lane) => lane.start).filter(({ kind, machine = '' }) => kind === 'RemoveMachine' || !withheld.has(machine));
   const { start, lanes: held } = guardSteps(state, wanted, facts);
@@ -197,7 +199,9 @@ function updateRunningCluster(state: ClusterState, operation: Operation): readon
 
 /** Joins, replaces, removes and upgrades control-plane Machines, with one etcd membership change at a time. */
 function changeControlPlanes(state: ClusterState, operation: Operation, facts: PlanFacts | undefined): readonly LanePlan[] {
-  return [{ ...planControlPlaneLane(state, operation, facts), owner: ownerOfControlPlane(state.desired) }];
+  const wait = waitForEndpoint(state);
+  const lane = wait === undefined ? planControlPlaneLane(state, operation, facts) : { start: [], waiting: [wait] };
+  return [{ ...lane, owner: ownerOfControlPlane(state.desired) }];
 }
 
 function startAll(start: readonly PlannedStep[]): LanePlan {

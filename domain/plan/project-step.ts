@@ -23,13 +23,14 @@ export function projectStep(state: ClusterState, planned: PlannedStep): Omit<Pro
   };
 }
 
-/** Returns why a Machine on an SSH host is replaced instead of upgraded in place. Empty unless the step removes it for a new version. */
+/** Returns why a Machine on an SSH host is replaced instead of upgraded in place. Empty unless the step removes it for a new template. */
 function whyNotInPlace(state: ClusterState, { kind }: PlannedStep, machine: Machine | undefined): readonly string[] {
   if (kind !== 'RemoveMachine' || machine === undefined || !isStaying(machine)) return [];
   if (machine.infrastructure.ssh === undefined && choiceOf(state, machine) !== 'in-place') return [];
-  if (machine.version === (findOwner(state.desired, machine) ?? machine).version) return [];
+  const isNewVersion = machine.version !== (findOwner(state.desired, machine) ?? machine).version;
+  if (!isNewVersion && (machine.parts === undefined || findOwner(state.desired, machine) === undefined)) return [];
   const { action, reasons } = decideUpgradeWay(state, machine);
-  return action === 'replace' ? reasons.map((reason) => `not upgraded in place: ${reason}`) : [];
+  return action === 'replace' ? reasons.map((reason) => `not ${isNewVersion ? 'upgraded' : 'changed'} in place: ${reason}`) : [];
 }
 
 function healthy(voters: number): Membership {

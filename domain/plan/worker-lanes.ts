@@ -123,7 +123,7 @@ function removeInTurn(...wanted: Parameters<typeof limitHandOver>): LanePlan {
 }
 
 const joining = allStepKinds.filter(
-  (kind) => workOf(kind).adds !== undefined || ['remediation', 'upgrade'].includes(stepKinds[kind].onMachine),
+  (kind) => workOf(kind).adds !== undefined || ['remediation', 'upgrade', 'settings'].includes(stepKinds[kind].onMachine),
 );
 
 /**

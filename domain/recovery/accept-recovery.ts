@@ -15,8 +15,9 @@ import { type Machine, controlPlanesOf } from '../state/machine.ts';
 import { wantedPublished, noDetector, noEgress, publishedBefore } from '../rollout/published.ts';
 import { withoutReturn } from '../steps/take-back.ts';
 import { type RecoveryLayout, isNewNode } from './decide-recovery.ts';
-import { type Restorable, atVersions } from './restorable.ts';
+import { type Restorable, restoredSpecification } from './restorable.ts';
 import { webhooksNote } from './webhooks/put-back.ts';
+import { rememberParts } from '../rollout/template-parts.ts';
 
 type ChangeRequest = { readonly actor: string; readonly reason?: string; readonly changes: readonly string[]; readonly now: number };
 
@@ -29,7 +30,7 @@ export function acceptRecovery(
 ): ClusterState {
   const { id, createdAt, kubernetesVersion, etcdRevision } = restorable;
   const { now } = changeRequest;
-  const desired = atVersions(restorable.desired, kubernetesVersion);
+  const desired = restoredSpecification(state.desired, restorable);
   const dropped = layout.dropped.map((each) => drop(each, changeRequest));
   const changed = new Map(
     [...dropped, ...layout.reused.map((machine) => reuse(machine, desired, now))].map((machine) => [machine.name, machine]),
@@ -50,7 +51,7 @@ export function acceptRecovery(
     published: { ...wantedPublished(desired, { version: kubernetesVersion }), ...defined({ egress, detector }) },
     // The backup's etcd snapshot already contains the add-ons, unless it was taken before they were installed.
     addonsReady: restorable.beforeAddons !== true,
-    machines: state.machines.map((machine) => changed.get(machine.name) ?? machine),
+    machines: rememberParts(state.machines, state.desired, desired).map((machine) => changed.get(machine.name) ?? machine),
     recovery: {
       backup: { id, createdAt, kubernetesVersion, ...defined({ etcdRevision }) },
       acceptedAt: now,
@@ -69,7 +70,7 @@ function drop({ machine, why, claims }: RecoveryLayout['dropped'][number], { act
 
 /** Takes a Machine back to its first phase, with the template of the backup. */
 function reuse(machine: Machine, desired: DesiredCluster, now: number): Machine {
-  const { deletion: _deletion, drained: _drained, upgrading: _upgrading, etcd: _etcd, ...rest } = withoutReturn(machine);
+  const { deletion: _deletion, drained: _drained, upgrading: _upgrading, etcd: _etcd, parts: _parts, ...rest } = withoutReturn(machine);
   const { version, infrastructure } = findOwner(desired, machine) ?? machine;
   const template = templateHash(desired, { ...machine, version });
   // The snapshot may have a cordon of Slipway's on its Node, which `takenBack` has the planner remove.

@@ -55,10 +55,18 @@ export function decideEndpoint({ checked, allowClone, endpoint: choice }: Endpoi
   if (problem !== undefined) return refuse(`${problem}: ${advise(checked)}`);
   // Two keepalived clusters in one network must not share a router ID.
   const usual = defaultRouterID(host);
-  const virtualRouterID = !mayKeep && usual === old.loadBalancer?.virtualRouterID ? (usual % 255) + 1 : usual;
+  const virtualRouterID = !mayKeep && usual === (old.loadBalancer ?? old.onControlPlanes)?.virtualRouterID ? (usual % 255) + 1 : usual;
   return {
     action: 'change',
-    endpoint: { host, port, ...defined({ ordered: old.ordered, loadBalancer: hosts && { hosts, virtualRouterID } }) },
+    endpoint: {
+      host,
+      port,
+      ...defined({
+        ordered: old.ordered,
+        onControlPlanes: old.onControlPlanes && { virtualRouterID },
+        loadBalancer: hosts && { hosts, virtualRouterID },
+      }),
+    },
     reasons: [
       `its endpoint is https://${host}:${port}, ${hosts === undefined ? describeServer(checked) : `on ${hosts.join(' and ')} with virtualRouterID ${virtualRouterID}`}`,
       `Helm values, ClusterResourceSets and other objects keep the addresses of cluster ${name}, so a DaemonSet of kube-vip or MetalLB would announce them`,
@@ -102,6 +110,7 @@ function advise({ backup, source: { announced } }: CheckedSource): string {
 }
 
 function describeServer({ backup, source: { announced } }: CheckedSource): string {
+  if (backup.desired.endpoint?.onControlPlanes !== undefined) return 'which its control planes hold';
   if (announced !== undefined) return `and replaces ${announced.address} in the control plane's files and commands`;
   const pool = backup.desired.endpoint?.ordered?.pool;
   return `which you must point to ${pool === undefined ? 'the new control planes' : `the address that pool ${pool} makes`}`;

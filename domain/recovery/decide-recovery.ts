@@ -12,7 +12,7 @@ import type { HeldData } from '../state/observation.ts';
 import { describeOwner, findDesired, findOwner, machinesOf, ownerOf, ownerOfControlPlane, ownersIn } from '../state/owner.ts';
 import { type Recovery, isReused } from '../state/recovery.ts';
 import { isOlder } from '../version/oldest-version.ts';
-import { type Restorable, atVersions } from './restorable.ts';
+import { type Restorable, restoredSpecification } from './restorable.ts';
 
 /** What Slipway finds of a cluster before it recovers it. */
 export type RecoverySurvey = {
@@ -57,7 +57,7 @@ type Situation = {
 
 /** Decides which Machines a recovery reuses and which it drops, or that it could not finish. The reasons are for the user to confirm. */
 export function decideRecovery(state: ClusterState, backup: Restorable, survey: RecoverySurvey): RecoveryDecision {
-  const situation = { state, backup, survey, desired: atVersions(backup.desired, backup.kubernetesVersion) };
+  const situation = { state, backup, survey, desired: restoredSpecification(state.desired, backup) };
   const machines = state.machines.map((machine) => {
     const running = survey.kubelets?.[machine.name];
     return running !== undefined && isOlder(machine.version, running) ? { ...machine, version: running } : machine;
@@ -166,7 +166,7 @@ function whyNoNewControlPlane({ state, desired, backup }: Situation, { dropped, 
   const which = lost.map(({ machine, why }) => `${machine.name} at ${machine.address}: ${why}`).join('; ');
   const { host = 'ADDRESS', user = 'USER' } = lost[0]?.machine.ssh ?? {};
   const advice = `Start the host. If its system is new, confirm its key: slipway host add ${host} --user ${user} --key-file FILE --fingerprint SHA256`;
-  if (isReachedAtMachine(state.desired)) {
+  if (isReachedAtMachine(state.desired) || lost.some(({ machine }) => machine.address === state.allocation?.loadBalancerAddress)) {
     const anew = `run slipway delete cluster ${desired.name}, which keeps the backups, and slipway recover cluster/NEW --from ${backup.id}`;
     return `the cluster's endpoint is the address of its only control plane (${which || 'it is gone'}). ${advice}. If no host can have that address again, ${anew}`;
   }

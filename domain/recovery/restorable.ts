@@ -4,6 +4,7 @@ import { templateHash } from '../rollout/machine-template.ts';
 import { type Machine, joinedControlPlanes } from '../state/machine.ts';
 import type { Recovery } from '../state/recovery.ts';
 import { isOlder } from '../version/oldest-version.ts';
+import { isReachedAtMachine } from '../../api/own-endpoint.ts';
 
 /** The metadata of a backup and the cluster specification stored in it, from which a recovery starts. */
 export type Restorable = Recovery['backup'] & {
@@ -24,6 +25,13 @@ export function atVersions(desired: DesiredCluster, version: string): DesiredClu
     version: isOlder(version, deployment.version) ? version : deployment.version,
   }));
   return { ...desired, controlPlane: { ...desired.controlPlane, version }, machineDeployments };
+}
+
+/** Returns the specification of a cluster that is recovered under its own name. It keeps its endpoint, which its kubelets and users have. */
+export function restoredSpecification({ endpoint }: DesiredCluster, backup: Restorable): DesiredCluster {
+  const { endpoint: _former, ...rest } = atVersions(backup.desired, backup.kubernetesVersion);
+  const desired = { ...rest, ...defined({ endpoint }) };
+  return isReachedAtMachine(desired) ? { ...desired, controlPlane: { ...desired.controlPlane, replicas: 1 } } : desired;
 }
 
 /**

@@ -45,7 +45,9 @@ export function decideRemediation(
   const own = (state.remediations ?? []).filter((remediation) => remediation.machine === machine.name);
   const restart = lastRestart(own, now);
   // A rule's delay counts from the end of an upgrade, patch or renewal, because these take the Machine's services down themselves.
-  const workEndedAt = Math.max(...[machine.upgradedAt, machine.patchEndedAt, machine.renewedAt].filter((at) => at !== undefined));
+  const workEndedAt = Math.max(
+    ...[machine.upgradedAt, machine.configuredAt, machine.patchEndedAt, machine.renewedAt].filter((at) => at !== undefined),
+  );
   const found = signalsOf(state).flatMap((signal): readonly Due[] => {
     const rule = signal.machine === machine.name ? rules.get(signal.signal) : undefined;
     if (rule === undefined || rule.rung === 'ignore') return [];

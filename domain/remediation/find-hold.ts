@@ -3,7 +3,7 @@ import { whyIrreplaceable } from '../network/only-address.ts';
 import { runningMaintenanceStep } from '../state/maintenance.ts';
 import { amountOf } from '../state/resolve-amount.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoined, isStaying, type Machine } from '../state/machine.ts';
+import { hasJoined, isStaying, type Machine, describeUpgrade } from '../state/machine.ts';
 import { describeOwner, findDesired, isSameOwner, ownerOf } from '../state/owner.ts';
 import { remediationsUnderWay, type Remediation } from '../state/remediation.ts';
 import type { Wait } from '../state/wait.ts';
@@ -69,7 +69,7 @@ function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
   }
   if (machine.upgrading === undefined || asked || isStart(wanted)) return undefined;
   return {
-    reasons: [`the upgrade of Machine ${machine.name} to ${machine.upgrading.version} has stopped halfway: ${goAhead(machine)}`],
+    reasons: [`on Machine ${machine.name}, ${describeUpgrade(machine.upgrading)} has stopped halfway: ${goAhead(machine)}`],
     waitsFor: 'a person to resume the upgrade',
     person: true,
   };

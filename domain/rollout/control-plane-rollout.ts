@@ -87,9 +87,14 @@ export function planBackup(state: ClusterState, operation: Operation, rollout: C
   const isBegunByOthers = upgrades === undefined && waysBack(state).size > 0 && planUploadConfig(state, rollout) !== undefined;
   const isReplacing = outdated.size > 0 || isBegunByOthers;
   if (!isReplacing && (upgrades === undefined || isHalfway)) return undefined;
-  const risk = isReplacing ? 'the removal of the last old member' : 'kubeadm upgrade';
+  const inPlace = changesVersion(upgrades) ? 'kubeadm upgrade' : 'what new settings do to stored objects';
+  const risk = isReplacing ? 'the removal of the last old member' : inPlace;
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
   return isTaken ? undefined : { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`] };
+}
+
+function changesVersion(upgrades: readonly PlannedStep[] = []): boolean {
+  return upgrades.some(({ kind }) => kind === 'UpgradeMachine');
 }
 
 /**
@@ -106,10 +111,9 @@ export function planUploadConfig(state: ClusterState, { heldUp, upgrades }: Cont
   if (templateWhileHeld(state) !== undefined) return undefined;
   if (heldUp !== undefined && controlPlanesOf(state.machines).every(mayHaveJoined)) return undefined;
   const { olderEtcd, reasons } = nextVersion(state);
-  const reader =
-    upgrades === undefined
-      ? 'Machines with the new template read this configuration when they join'
-      : 'kubeadm upgrade reads the version from this configuration';
+  const reader = changesVersion(upgrades)
+    ? 'kubeadm upgrade reads the version from this configuration'
+    : 'Machines with the new template read this configuration when they join';
   return { kind: 'UploadConfig', brings: config, reasons: [...(olderEtcd === true ? reasons : []), reader] };
 }
 

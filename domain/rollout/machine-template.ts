@@ -7,7 +7,7 @@ import { remember } from '../state/once.ts';
 /** What new Machines of an owner are created from. */
 export type MachineTemplate = {
   /**
-   * Hash of all settings that can be changed only by replacing the Machine. It leaves out the kubelet's cloud-provider, which earlier
+   * Hash of all settings whose change needs a rollout. It leaves out the kubelet's cloud-provider, which earlier
    * versions dropped from manifests.
    */
   readonly hash: string;

@@ -3,7 +3,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredControlPlane, DesiredMachineDeployment, DesiredCluster } from '../../api/desired-cluster.ts';
 import { describeDateTime } from '../../api/validation/dates.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
-import type { Machine } from '../state/machine.ts';
+import { type Machine, describeUpgrade } from '../state/machine.ts';
 import { canonicalHash } from './canonical-hash.ts';
 import type { MachineTemplate } from './machine-template.ts';
 
@@ -27,7 +27,7 @@ export function outdatedReasons(machine: Machine, wanted: OutdatedBy): readonly 
 
 function templateReasons(machine: Machine, { template, infrastructure }: OutdatedBy): readonly string[] {
   if (machine.version !== template.version) return [`version ${machine.version} → ${template.version}`];
-  if (machine.upgrading !== undefined) return [`its upgrade to ${machine.upgrading.version} has begun`];
+  if (machine.upgrading !== undefined) return [`${describeUpgrade(machine.upgrading)} has begun`];
   if (machine.template === undefined) {
     // Older Slipway versions recorded no template hash for a Machine, so only its infrastructure can be compared.
     return canonicalHash(machine.infrastructure) === canonicalHash(infrastructure) ? [] : ['its infrastructure template has changed'];

@@ -74,7 +74,8 @@ export function planPool(state: ClusterState, pool: Pool): LanePlan & { readonly
   }
   const machines = pool.machines.map((machine) => viewMachine(state, machine, pool));
   const upgrades = pool.machines.filter(({ name }) => pool.outdated.has(name)).flatMap((machine) => planUpgrade(state, machine) ?? []);
-  const amounts = resolveAmounts(replicas, upgrades.length === 0 ? rollout : { ...rollout, maxSurge: 0 });
+  const pace = upgrades.some(({ kind }) => kind === 'ConfigureMachine') ? { maxUnavailable: 1 } : rollout;
+  const amounts = resolveAmounts(replicas, upgrades.length === 0 ? rollout : { ...pace, maxSurge: 0 });
   const isProven = machines.some(({ outdated, available }) => !outdated && available);
   const gate = isProven ? gateWait(state, 'after-canary', { role: 'worker', name: owner }) : undefined;
   const goal: PoolGoal = { replicas, deletePolicy, leaving: pool.leaving, ...amounts };
@@ -173,7 +174,7 @@ function waitFor(
     decided,
     operation.startedAt,
     windows?.waitEndedAt ?? 0,
-    ...machines.map(({ phaseSince, upgradedAt = 0 }) => Math.max(phaseSince, upgradedAt)),
+    ...machines.map(({ phaseSince, upgradedAt = 0, configuredAt = 0 }) => Math.max(phaseSince, upgradedAt, configuredAt)),
   );
   if (!hasDeadline || seenAt - lastProgress <= progressDeadlineSeconds * 1000) {
     return { waiting: [{ subject, role: 'worker', reasons, recheck: true }] };

@@ -5,7 +5,7 @@ import { abilitiesOf } from '../../api/provider-abilities.ts';
 import { dataAtStake, claimsOn } from '../state/machine-data.ts';
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasGeneratedName, type Machine, type MachineUpgrade } from '../state/machine.ts';
+import { hasGeneratedName, type Machine, type MachineUpgrade, describeUpgrade } from '../state/machine.ts';
 import type { Observed, ObservedData } from '../state/observation.ts';
 import { lastChange } from '../state/operations-of.ts';
 import { machinesOf, describeOwner, findDesired, findOwner, ownerOf, ownersIn, type Owner } from '../state/owner.ts';
@@ -18,8 +18,9 @@ import { canonicalHash } from './canonical-hash.ts';
 import { templateHash } from './machine-template.ts';
 import { behindTemplate } from './rollout-turn.ts';
 import { rolloutId, wantedTemplates } from './wanted-templates.ts';
+import { isPath, needsNewMachine, partsOf, restartedFor, templateParts } from './template-parts.ts';
 
-/** Decides whether an outdated Machine is replaced, or upgraded in place by `kubeadm upgrade` (ADR 23). */
+/** Decides whether an outdated Machine is replaced, or gets its version and settings in place (ADR 23, ADR 48). */
 
 export type UpgradeWay =
   | { readonly action: 'upgrade'; readonly to: MachineUpgrade; readonly reasons: readonly string[] }
@@ -40,10 +41,12 @@ export function decideUpgradeWay(state: ClusterState, machine: Machine): Upgrade
   return replace(findObstacle(state, ownerOf(machine)) ?? 'a host is free for a new Machine');
 }
 
-/** Plans the next upgrade in place of an outdated Machine. Undefined: the Machine is replaced. */
+/** Plans the next change in place of an outdated Machine. Undefined: the Machine is replaced. */
 export function planUpgrade(state: ClusterState, machine: Machine): PlannedStep | undefined {
   const way = whyInPlace(state, machine) === undefined ? undefined : decideUpgradeWay(state, machine);
-  return way?.action === 'upgrade' ? { kind: 'UpgradeMachine', machine: machine.name, upgrade: way.to, reasons: way.reasons } : undefined;
+  if (way?.action !== 'upgrade') return undefined;
+  const kind = way.to.settings === undefined ? 'UpgradeMachine' : 'ConfigureMachine';
+  return { kind, machine: machine.name, upgrade: way.to, reasons: way.reasons };
 }
 
 /** Returns why this Machine has to be upgraded in place instead of replaced. Undefined: nothing requires that. */
@@ -56,7 +59,7 @@ function whyInPlace(state: ClusterState, machine: Machine): string | undefined {
   const { inPlace = [], preferred = [] } = choice === 'replace' ? {} : (rollouts?.ways ?? {});
   if (preferred.includes(owner)) return choice === 'in-place' ? `${UPGRADE_ANNOTATION} asks for it` : `Machines of ${owner} hold data`;
   if (inPlace.includes(owner)) return 'no host is free for a new Machine';
-  return machine.upgrading === undefined ? undefined : 'its upgrade has begun';
+  return machine.upgrading === undefined ? undefined : `${describeUpgrade(machine.upgrading)} has begun`;
 }
 
 export function choiceOf({ desired }: ClusterState, machine: Pick<Machine, 'role' | 'owner'>): ReturnType<typeof upgradeChoice> {
@@ -64,19 +67,19 @@ export function choiceOf({ desired }: ClusterState, machine: Pick<Machine, 'role
 }
 
 /**
- * Decides whether `kubeadm upgrade` can bring the Machine closer to the wanted version. Only the version may differ
- * from the Machine's template, because kubeadm applies no files, users, commands, kubelet flags or certificate names.
- * Workers skip no minor version either, because each kubeadm migrates only the files of the version before it.
+ * Decides whether kubeadm can bring the Machine closer to its template at the wanted version. Settings come first, because they can be taken
+ * back. Workers skip no minor version either, because each kubeadm migrates only the files of the version before it.
  */
 function decideKubeadmUpgrade(state: ClusterState, machine: Machine, wanted: string): UpgradeWay {
   const { desired } = state;
   const { version: current, infrastructure, upgrading, createdAt } = machine;
   if (abilitiesOf(infrastructure).upgradesInPlace !== true) return replace('its provider makes a new Machine for each change');
-  if (machine.template !== templateHash(desired, machine)) return replace('the template changes more than the Kubernetes version');
   const after = findOwner(desired, machine)?.rollout?.after;
   if (after !== undefined && createdAt < after && after <= lastChange(state, ownerOf(machine))) {
     return replace('rollout.after asks for new Machines');
   }
+  if (isOlder(wanted, (upgrading ?? machine).version)) return replace('kubeadm upgrades to newer versions only');
+  if (hasOtherSettings(desired, machine)) return decideSettings(desired, machine);
   const { action, hops } = decideVersionChange({ current, wanted, known: knownFor(infrastructure, knownReleases) });
   const [version] = hops;
   const template = version === undefined ? undefined : templateHash(desired, { ...machine, version });
@@ -86,22 +89,53 @@ function decideKubeadmUpgrade(state: ClusterState, machine: Machine, wanted: str
   return { action: 'upgrade', to: { version, template }, reasons: [`version ${current} → ${version}`] };
 }
 
+function hasOtherSettings(desired: DesiredCluster, machine: Machine): boolean {
+  return machine.template !== templateHash(desired, machine) || machine.upgrading?.settings !== undefined;
+}
+
+function decideSettings(desired: DesiredCluster, machine: Machine): UpgradeWay {
+  const { version, upgrading } = machine;
+  const [owner, before, template] = [findOwner(desired, machine), partsOf(desired, machine), templateHash(desired, machine)];
+  if (owner === undefined || before === undefined || template === undefined) return replace('its present settings are not known');
+  const parts = templateParts(owner);
+  const differing = Object.keys({ ...before, ...parts }).filter((name) => before[name] !== parts[name]);
+  const fixed = differing.filter(needsNewMachine);
+  if (fixed.length > 0) return replace(`a change of ${fixed.join(', ')} needs a new Machine`);
+  if (machine.phase !== 'Running') return replace('its Node has never been Ready');
+  if (upgrading !== undefined && upgrading.settings === undefined) {
+    return { action: 'upgrade', to: upgrading, reasons: [`version ${version} → ${upgrading.version}`] };
+  }
+  // After an interrupted change, its parts may be in either state.
+  const changed = [...new Set([...differing, ...(upgrading?.settings?.changed ?? [])])];
+  const reasons = [
+    `restarts ${restartedFor(changed).join(', ') || 'nothing'}`,
+    ...(changed.some(isPath) ? [`changes ${changed.filter(isPath).join(', ')}, but runs no command of the manifest again`] : []),
+  ];
+  return { action: 'upgrade', to: { version, template, settings: { parts, changed } }, reasons };
+}
+
 function replace(reason: string): UpgradeWay {
   return { action: 'replace', reasons: [reason] };
 }
 
-/** Returns why the owner's Machines cannot all reach the desired version in place. Undefined: they can. */
+/** Returns why the owner's Machines cannot all get the desired version and settings in place. Undefined: they can. */
 export function findObstacle(state: ClusterState, owner: Owner): string | undefined {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined) return 'its owner is removed';
   const behind = behindTemplate(state, wanted);
   for (const machine of state.machines.filter(({ name }) => behind.has(name))) {
+    if (isReplacedAlone(state.desired, machine)) continue;
     const { action, reasons } = decideKubeadmUpgrade(state, machine, wanted.version);
     if (action === 'replace') return reasons[0];
     // Hosts of an adopted cluster have other packages, units and containerd settings than those that Slipway installs.
     if (!hasGeneratedName(machine)) return `Slipway has not installed Kubernetes on ${machine.name}`;
   }
   return undefined;
+}
+
+/** True for a Machine whose outdated settings may be why it has never run. The others of its owner can still change in place. */
+function isReplacedAlone(desired: DesiredCluster, machine: Machine): boolean {
+  return machine.phase !== 'Running' && hasOtherSettings(desired, machine) && whyIrreplaceable(desired, machine) === undefined;
 }
 
 export const hostsNotCounted = 'whether a host is free for a new Machine is not known yet';
@@ -116,7 +150,11 @@ function hasBothWays(state: ClusterState, owner: Owner): boolean {
   const wanted = findDesired(state.desired, owner);
   if (wanted === undefined || abilitiesOf(wanted.infrastructure).upgradesInPlace !== true) return false;
   if (whyIrreplaceable(state.desired, owner) !== undefined) return false;
-  return behindTemplate(state, wanted).size > 0 && findObstacle(state, owner) === undefined;
+  const behind = behindTemplate(state, wanted);
+  return (
+    state.machines.some((machine) => behind.has(machine.name) && !isReplacedAlone(state.desired, machine)) &&
+    findObstacle(state, owner) === undefined
+  );
 }
 
 /** Records which control planes and MachineDeployments are upgraded in place: for lack of hosts, for their data, or by choice. */

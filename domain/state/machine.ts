@@ -32,7 +32,11 @@ export type Machine = SshReach & {
   readonly version: string;
   /** Hash of the template that the Machine was created from or upgraded to. Undefined in records of older Slipway versions. */
   readonly template?: string;
-  /** Set from the start of an upgrade in place until it is done, or has stopped before kubeadm started. */
+  /** The parts of that template. Set only while the manifest has other settings. */
+  readonly parts?: TemplateParts;
+  /** When the Machine's settings were last changed in place (epoch milliseconds, workflow time). */
+  readonly configuredAt?: number;
+  /** Set from the start of an upgrade or a change of settings in place, until it is done or is known to have left the Machine as it was. */
   readonly upgrading?: MachineUpgrade;
   /** When the last upgrade in place ended (epoch milliseconds, workflow time). kubeadm has renewed the certificates then. */
   readonly upgradedAt?: number;
@@ -95,7 +99,16 @@ export type Machine = SshReach & {
 };
 
 /** Version and template hash that an in-place upgrade gives a Machine. `again`: an earlier attempt may already have run kubeadm. */
-export type MachineUpgrade = { readonly version: string; readonly template: string; readonly again?: true };
+export type MachineUpgrade = {
+  readonly version: string;
+  readonly template: string;
+  readonly again?: true;
+  /** Set if the settings change instead of the version: all parts of the new template, and the names of those that differ. */
+  readonly settings?: { readonly parts: TemplateParts; readonly changed: readonly string[] };
+};
+
+/** A hash for each part of a template, by names such as "kube-apiserver", "users" or a file's path. */
+export type TemplateParts = Readonly<Record<string, string>>;
 
 /** Who asked to remove a Machine, and when (epoch milliseconds, workflow time). */
 export type MachineDeletion = {
@@ -164,4 +177,8 @@ export function controlPlanesOf<M extends Pick<Machine, 'role'>>(machines: reado
 /** Returns the control-plane Machines that have joined and so have an etcd member and an API server. */
 export function joinedControlPlanes<M extends Pick<Machine, 'role' | 'phase'>>(machines: readonly M[]): readonly M[] {
   return controlPlanesOf(machines).filter(hasJoined);
+}
+
+export function describeUpgrade({ version, settings }: MachineUpgrade): string {
+  return settings === undefined ? `its upgrade to ${version}` : 'a change of its settings';
 }

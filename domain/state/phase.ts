@@ -2,7 +2,12 @@
  * Name of a phase of a step. The journal stores these names, `--skip` refers to them, and the planner reads from them how far a step has
  * got. They are therefore identifiers: a new one is added here, and none is reworded.
  */
-export type PhaseName = FixedPhase | `${FixedPhase}${AttemptSuffix}` | `ClusterResourceSet ${string}` | `${string}: ${OnControlPlane}`;
+export type PhaseName =
+  | FixedPhase
+  | `${FixedPhase}${AttemptSuffix}`
+  | `ClusterResourceSet ${string}`
+  | `endpoint on ${string}`
+  | `${string}: ${OnControlPlane}`;
 
 /** Phases that a step of the whole cluster runs on each control-plane Machine in turn. The Machine's name precedes them. */
 type OnControlPlane =
@@ -69,6 +74,7 @@ type Upgrading =
   | 'kubeadm add-ons'
   | 'kubeadm preflight'
   | 'kubeadm upgrade'
+  | 'settings'
   | 'flannel version'
   | 'flannel'
   | 'add-ons rolled out'
@@ -90,6 +96,8 @@ type Maintaining = 'find control planes' | 'certificates of kubelets' | 'disarm'
 
 type OfCluster =
   | 'network, load balancer and keys'
+  | 'new endpoint'
+  | 'former endpoint'
   | 'network add-on'
   | 'Pod network'
   | 'helm upgrade --install'

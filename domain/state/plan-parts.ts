@@ -20,7 +20,7 @@ export type PlannedStep = {
   readonly brings?: string;
   /** True if an InstallAddons step leaves out the ClusterResourceSets that follow the Helm releases. */
   readonly beforeCharts?: true;
-  /** Target of an UpgradeMachine step. Undefined for other steps. */
+  /** Target of an UpgradeMachine or ConfigureMachine step. Undefined for other steps. */
   readonly upgrade?: MachineUpgrade;
   /** Data on the Machine that a RemoveMachine step removes. Undefined: none. */
   readonly data?: RemovalData;

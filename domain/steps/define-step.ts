@@ -80,6 +80,8 @@ export const machineWork = {
   /** A remediation that fails blocks no operation, because the next action follows. */
   remediation: { outOfService: 'at once' },
   upgrade: { outOfService: 'drained' },
+  /** Kubernetes' own programs restart, and Pods keep running. */
+  settings: { outOfService: 'at once' },
   /** It may reboot the host, and uncordons the Node however it ends. */
   'host update': { outOfService: 'drained' },
   removal: { start: 'Deleting', outOfService: 'drained' },

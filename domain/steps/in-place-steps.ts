@@ -9,9 +9,9 @@ import { drainPhases } from '../state/phase.ts';
 import { recordRestart, recordRestartOfLeaving } from '../state/record-remediation.ts';
 import type { Step } from '../state/step.ts';
 import { defineStep } from './define-step.ts';
-import { drainInput, isLeaving, machineOfStep } from './machine-inputs.ts';
+import { drainInput, isLeaving, machineOfStep, machineInput } from './machine-inputs.ts';
 import { passHost, recordImage, recordImageStart, recordPatchEnd, recordPatchStart } from './record-patch.ts';
-import { recordUpgradeStarted, recordUpgradeStopped, recordUpgraded } from './record-upgrade.ts';
+import { recordUpgradeStarted, recordUpgradeStopped, recordUpgraded, recordConfigured, recordSettingsStopped } from './record-upgrade.ts';
 
 /** Steps that work on a Machine which stays. */
 
@@ -61,6 +61,36 @@ export const upgradeMachineStep = defineStep({
     const machine = machineOfStep(state, step);
     return machine !== undefined && (!isStaying(machine) || planUpgrade(state, machine)?.upgrade?.template !== machine.upgrading?.template);
   },
+});
+
+export const configureMachineStep = defineStep({
+  id: 'machine/*/settings',
+  workflow: 'configureMachine',
+  shown: {
+    mark: '~',
+    plan: 'change settings in place',
+    progress: 'change settings',
+    noun: 'change of settings',
+    history: 'configure',
+    total: ['Machine', 'changed in place'],
+  },
+  onMachine: 'settings',
+  disturbs: 'API',
+  destroys: 'nothing',
+  skippable: ['Node ready'],
+  inPlan: 'listed',
+  takes: { minutes: 5 },
+  sees: 'control planes',
+  input: (state, planned) => {
+    const [input, changed] = [machineInput(state, planned), machineOfStep(state, planned)?.upgrading?.settings?.changed];
+    return input && changed && { ...input, changed };
+  },
+  record: {
+    started: recordUpgradeStarted,
+    done: (state, step, _result, now) => recordConfigured(state, step, now),
+    stopped: recordSettingsStopped,
+  },
+  isObsolete: isLeaving,
 });
 
 export const patchMachineStep = defineStep({

@@ -7,7 +7,7 @@ import { awaitResourceSetsStep, installAddonsStep, installReleaseStep, uninstall
 import { restoreControlPlaneStep, stopControlPlaneStep, takeBackupStep, removeFormerDataStep, resetMachineStep } from './backup-steps.ts';
 import { defragmentEtcdStep, deleteClusterStep, ensureInfrastructureStep, renewCertificatesStep } from './cluster-steps.ts';
 import { type MachineWork, type StepDefinition, machineWork } from './define-step.ts';
-import { patchMachineStep, restartMachineStep, updateImageStep, upgradeMachineStep } from './in-place-steps.ts';
+import { patchMachineStep, restartMachineStep, updateImageStep, upgradeMachineStep, configureMachineStep } from './in-place-steps.ts';
 import {
   initControlPlaneStep,
   joinControlPlaneStep,
@@ -25,6 +25,7 @@ import {
   uploadConfigStep,
 } from './settings-steps.ts';
 import { putWebhooksBackStep } from './webhook-steps.ts';
+import { closeEndpointsStep, moveClientsStep, openEndpointStep } from './endpoint-steps.ts';
 
 const definitions = {
   ProvisionMachine: provisionMachineStep,
@@ -37,6 +38,10 @@ const definitions = {
   RemoveEtcdMember: removeEtcdMemberStep,
   RestartMachine: restartMachineStep,
   UpgradeMachine: upgradeMachineStep,
+  ConfigureMachine: configureMachineStep,
+  OpenEndpoint: openEndpointStep,
+  MoveClients: moveClientsStep,
+  CloseEndpoints: closeEndpointsStep,
   PatchMachine: patchMachineStep,
   UpdateImage: updateImageStep,
   UploadConfig: uploadConfigStep,

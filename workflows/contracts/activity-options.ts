@@ -35,6 +35,8 @@ export const finalErrors: readonly string[] = [
   'RevisionNotFoundError',
   'SecretBoxError',
   'SettingRefusedError',
+  'SettingsRestoredError',
+  'EndpointError',
   'SecretNotFoundError',
   'CertificateLifetimeError',
   'IdentityRefusedError',

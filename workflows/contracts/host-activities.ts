@@ -23,6 +23,8 @@ import type { createSoftwareActivities } from '../../activities/providers/softwa
 import type { createUpgradeActivities } from '../../activities/kubeadm/upgrade-activities.ts';
 import type { createWebhookActivities } from '../../activities/recovery/webhook-activities.ts';
 import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from './contracts.ts';
+import type { createSettingsActivities } from '../../activities/kubeadm/settings-activities.ts';
+import type { createEndpointActivities } from '../../activities/hosts/endpoint-activities.ts';
 
 /** Activities that need the Docker engine or the networks of a provider host. */
 export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
@@ -39,6 +41,8 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createHelmActivities> &
   ReturnType<typeof createKubernetesActivities> &
   ReturnType<typeof createLoginActivities> &
+  ReturnType<typeof createSettingsActivities> &
+  ReturnType<typeof createEndpointActivities> &
   ReturnType<typeof createRemovalActivities> &
   ReturnType<typeof createPatchActivities> &
   ReturnType<typeof createRemediationActivities> &

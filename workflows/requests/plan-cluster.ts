@@ -25,6 +25,7 @@ import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
 import { withReleases } from './preview-releases.ts';
+import { warnOfMove } from '../../domain/network/endpoint-move.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -49,7 +50,9 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
   const warnings = [
     ...(plan.warnings ?? []),
     ...rules.warnings,
-    ...(state !== undefined && decision.action === 'accept' ? warnOfContinuedCancels(state, decision.state) : []),
+    ...(state !== undefined && decision.action === 'accept'
+      ? [...warnOfContinuedCancels(state, decision.state), ...warnOfMove(state, decision.state.desired)]
+      : []),
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),

@@ -42,6 +42,9 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
         const { apiServerPort } = input.desired.network;
         await run.phase("API server's new address", ({ remote }) => remote.moveEndpoint({ ...clusterScope(input), apiServerPort, from }));
       }
+      if (task.allocation.formerEndpoints !== undefined) {
+        await run.phase("API server's new address", ({ remote }) => remote.moveWorkloads(clusterScope(input)));
+      }
       await updateFlannel(input, run, { machine: task.machine, isRestore: true, lost: recovery.lost });
       await run.joined('at once');
     }

@@ -93,7 +93,7 @@ async function upgrade(input: StepInput<'UpgradeMachine'>, run: RunOf<'UpgradeMa
  * Waits for minReadySeconds after an in-place upgrade. The Node's Ready timestamp is no help, because it does not change when the kubelet
  * restarts.
  */
-async function waitMinReady(input: OnMachine, run: StepRun): Promise<void> {
+export async function waitMinReady(input: OnMachine, run: StepRun): Promise<void> {
   const { role, owner } = machineTask(input).machine;
   const seconds = role === 'worker' ? (input.desired.machineDeployments.find(({ name }) => name === owner)?.minReadySeconds ?? 0) : 0;
   try {

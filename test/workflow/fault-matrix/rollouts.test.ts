@@ -31,15 +31,20 @@ describeMatrix({
   },
 });
 
-/** Upgrades to the next patch release without a free machine, and checks that no Machine was replaced. */
+/** Gives the kubelets an argument and the next patch release without a free machine, and checks that no Machine was replaced. */
 async function upgradeInPlace(cluster: DrivenCluster): Promise<void> {
   const version = to.replace(/\d+$/, (patch) => String(Number(patch) + 1));
   const { state: before } = await cluster.look();
   await cluster.simulate('control/setFreeMachines', (uid) => ({ cluster: uid, count: 0 }));
-  await cluster.apply((desired) => ofVersion(labelled(desired), version));
+  await cluster.apply((desired) => withArgument(ofVersion(labelled(desired), version)));
   const { state } = await cluster.look();
   const odd = before.machines.filter(({ uid }) => !state.machines.some((machine) => machine.uid === uid && machine.version === version));
   if (odd.length > 0) throw new Error(`not upgraded in place: ${odd.map(({ name }) => name).join(', ')}`);
+}
+
+function withArgument(desired: DesiredCluster): DesiredCluster {
+  const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, nodeRegistration: { ...pool.nodeRegistration, kubeletExtraArgs: { v: '3' } } }));
+  return { ...desired, machineDeployments };
 }
 
 /** Returns the specification with changed labels on the workers, a change that replaces no Machine. */

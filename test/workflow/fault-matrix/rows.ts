@@ -36,6 +36,7 @@ const lent = { not: 'changes the inventory for somebody at a terminal: test/inte
 const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kills the worker during it' } as const;
 export const ofPool = { not: "belongs to a pool's workflow: pools.test.ts strikes it" } as const;
 const ofReinstall = { not: 'only for servers: test/integration/hosts/reinstall.test.ts runs it twice' } as const;
+const ofEndpoint = { not: 'only for hosts: test/full/hosts/change-endpoint.test.ts kills the worker after it' } as const;
 const ofFleet = { not: 'belongs to a fleet: test/full/fleet.test.ts kills the worker during its waves' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
@@ -139,6 +140,13 @@ export const rows: Readonly<Record<Subject, Row>> = {
   removeFormerData: recovering,
   uploadConfig: { in: ['rollouts'] },
   stageSoftware: { in: ['rollouts'] },
+  changeSettings: { in: ['rollouts'] },
+  certifyEndpoint: ofEndpoint,
+  tryEndpoint: ofEndpoint,
+  reachEndpoint: ofEndpoint,
+  moveKubeconfigs: ofEndpoint,
+  moveWorkloads: ofEndpoint,
+  removeEndpoint: ofEndpoint,
   upgradeNode: { in: ['rollouts'] },
   waitForUpgrade: { in: ['rollouts'] },
   upgradeAddons: { in: ['rollouts'] },
