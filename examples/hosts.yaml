@@ -1,5 +1,5 @@
-# Machines that you own: eight hosts, and a cluster of three control planes and two workers on them. Two hosts carry the
-# endpoint, one is spare: an upgrade replaces Machines one after the other, and each new one needs a host.
+# A highly available cluster on three hosts that you own. Each is a control plane and runs Pods, and one of them holds the
+# endpoint's address. No host is spare, so versions and settings change in place.
 #
 # Fill in the hosts, and an address of their network that no machine has. Then:
 #
@@ -15,19 +15,6 @@ spec:
     - {name: node-1, address: 192.0.2.11}
     - {name: node-2, address: 192.0.2.12}
     - {name: node-3, address: 192.0.2.13}
-    - {name: node-4, address: 192.0.2.14, labels: {disk: ssd}}
-    - {name: node-5, address: 192.0.2.15, labels: {disk: ssd}}
-    - {name: node-6, address: 192.0.2.16, labels: {disk: ssd}}
----
-apiVersion: slipway.dev/v1alpha1
-kind: SSHHostPool
-metadata:
-  name: load-balancers
-spec:
-  user: ubuntu
-  hosts:
-    - {name: lb-1, address: 192.0.2.21}
-    - {name: lb-2, address: 192.0.2.22}
 ---
 apiVersion: cluster.x-k8s.io/v1beta2
 kind: Cluster
@@ -56,7 +43,7 @@ spec:
   controlPlaneEndpoint:
     host: 192.0.2.10
   loadBalancer: # left out: the endpoint is a load balancer that is there already
-    hosts: [lb-1, lb-2]
+    onControlPlanes: true
 ---
 apiVersion: controlplane.cluster.x-k8s.io/v1beta2
 kind: KubeadmControlPlane
@@ -65,6 +52,13 @@ metadata:
 spec:
   replicas: 3
   version: v1.37.3
+  kubeadmConfigSpec: # without their usual taint, control planes run Pods
+    initConfiguration:
+      nodeRegistration:
+        taints: []
+    joinConfiguration:
+      nodeRegistration:
+        taints: []
   machineTemplate:
     spec:
       infrastructureRef:
@@ -80,49 +74,6 @@ spec:
   template:
     spec:
       pool: rack-a
----
-apiVersion: cluster.x-k8s.io/v1beta2
-kind: MachineDeployment
-metadata:
-  name: hosts-md-0
-spec:
-  clusterName: hosts
-  replicas: 2
-  selector:
-    matchLabels: {}
-  template:
-    spec:
-      clusterName: hosts
-      version: v1.37.3
-      bootstrap:
-        configRef:
-          apiGroup: bootstrap.cluster.x-k8s.io
-          kind: KubeadmConfigTemplate
-          name: hosts-md-0
-      infrastructureRef:
-        apiGroup: infrastructure.cluster.x-k8s.io
-        kind: SSHMachineTemplate
-        name: hosts-md-0
----
-apiVersion: infrastructure.cluster.x-k8s.io/v1beta2
-kind: SSHMachineTemplate
-metadata:
-  name: hosts-md-0
-spec:
-  template:
-    spec:
-      pool: rack-a
-      hostSelector:
-        matchLabels:
-          disk: ssd
----
-apiVersion: bootstrap.cluster.x-k8s.io/v1beta2
-kind: KubeadmConfigTemplate
-metadata:
-  name: hosts-md-0
-spec:
-  template:
-    spec: {}
 ---
 apiVersion: slipway.dev/v1alpha1
 kind: BackupSchedule

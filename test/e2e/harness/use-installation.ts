@@ -10,13 +10,15 @@ import { isGone, ownerLabel } from './owner.ts';
 
 /**
  * Provides an installation for all tests of a file, started before the first and removed after the last. After a
- * failed test, it first saves evidence and prints its path. `env` has further variables for its worker.
+ * failed test, it first saves evidence and prints its path. `env` has further variables for its worker. With `isUp` false,
+ * the test starts it.
  */
-export function useInstallation(name: string, env?: NodeJS.ProcessEnv): () => Installation {
+export function useInstallation(name: string, env?: NodeJS.ProcessEnv, { isUp = true } = {}): () => Installation {
   let installation: Installation | undefined;
   beforeAll(async () => {
     await sweepAbandoned();
     installation = await createInstallation(name);
+    if (!isUp) return;
     await installation.up(env);
     note(`installation ${name} is up: ${installation.home.root}`);
   });

@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest';
+import { resume } from '../../../../domain/commands/resume.ts';
+import { accepted } from '../support/clusters.ts';
+import { actor, applying } from '../support/commands.ts';
+import { changed, end, factsOf, later, onHosts, pass, planOf, to, untilStep } from './support/on-hosts.ts';
+import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
+import type { DesiredControlPlane, ExtraArgs } from '../../../../api/desired-cluster.ts';
+import { mapObserved } from '../../../../domain/state/observation.ts';
+import { runningSteps } from './support/happenings.ts';
+import { settingsRestoredError } from '../../../../domain/steps/record-upgrade.ts';
+
+const lone = onHosts({ lone: true });
+const { clusterConfiguration: config, bootstrap, joinNodeRegistration: join } = lone.desired.controlPlane;
+type Change = Partial<DesiredControlPlane>;
+
+const apiServer = (fields: object): Change => ({ clusterConfiguration: { ...config, apiServer: { ...config.apiServer, ...fields } } });
+const etcd = (extraArgs: ExtraArgs): Change => ({ clusterConfiguration: { ...config, etcd: { extraArgs } } });
+const kubelet = (kubeletExtraArgs: ExtraArgs): Change => ({ joinNodeRegistration: { ...join, kubeletExtraArgs } });
+const file = (path: string, ref = 'a', append = false): Change => ({
+  bootstrap: { ...bootstrap, files: [{ path, owner: 'root:root', permissions: '0600', content: { ref }, append }] },
+});
+const argument = apiServer({ extraArgs: { v: '3' } });
+const apply = (state: ClusterState, controlPlane: Change) => applying(state, changed(state.desired, { controlPlane }), {}, later);
+const inPlace = (state: ClusterState) => planOf(state).filter(({ kind }) => kind === 'ConfigureMachine');
+
+test.for<readonly [string, Change, string]>([
+  ["an API server's argument", argument, 'kube-apiserver, kubelet'],
+  ["etcd's argument", etcd({ 'quota-backend-bytes': '1' }), 'etcd, kubelet'],
+  ["a kubelet's argument", kubelet({ v: '3' }), 'kubelet'],
+  ['a name in the certificate', apiServer({ certSANs: ['api.example.com'] }), 'nothing'],
+  ['a file that no program reads', file('/etc/motd'), 'nothing'],
+  ['the usual taint', { joinNodeRegistration: { ...join, taints: [] } }, 'nothing'],
+  ['noProfiling', { safeguards: { noProfiling: true } }, 'kube-apiserver, kube-controller-manager, kube-scheduler, kubelet'],
+])('%s changes in place', ([, change, restarted]) => {
+  expect(inPlace(accepted(apply(lone, change))).map(({ reasons }) => reasons[0])).toEqual([`restarts ${restarted}`]);
+});
+
+test('a file restarts the component that mounts it', () => {
+  const mounted = apiServer({ extraVolumes: [{ name: 'policy', hostPath: '/etc/policy/', mountPath: '/policy' }] });
+  const state = onHosts({ controlPlane: { ...mounted, ...file('/etc/policy/a') } });
+  expect(inPlace(accepted(apply(state, file('/etc/policy/a', 'b'))))[0]?.reasons).toContain('restarts kube-apiserver, kubelet');
+});
+
+test.for<readonly [string, Change]>([
+  ['preKubeadmCommands', { bootstrap: { ...bootstrap, preKubeadmCommands: [{ ref: 'a' }] } }],
+  ['the file /etc/hosts', file('/etc/hosts', 'a', true)],
+  ['kubelet --node-labels', kubelet({ 'node-labels': 'a=b' })],
+  ['etcd --data-dir', etcd({ 'data-dir': '/srv' })],
+])('refusal and plan name %s as what needs a new Machine', ([part, change]) => {
+  const words = `a change of ${part} needs a new Machine`;
+  expect(apply(lone, change)).toMatchObject({ action: 'refuse', reasons: [expect.stringContaining(words)] });
+  expect(planOf(accepted(apply(onHosts(), change)), 1).flatMap(({ reasons }) => reasons)).toContain(`not changed in place: ${words}`);
+});
+
+test('Machines change one at a time, whatever maxUnavailable allows', () => {
+  const state = onHosts({ controlPlanes: 3, workers: 3, pool: { rollout: { maxUnavailable: 3 } } });
+  const desired = changed(state.desired, { controlPlane: argument, pool: { nodeRegistration: { ...join, kubeletExtraArgs: { v: '3' } } } });
+  expect(new Set(inPlace(accepted(applying(state, desired, {}, later))).map(({ round }) => round)).size).toBe(6);
+});
+
+test('settings come before the version', () => {
+  const steps = planOf(accepted(apply(lone, { ...argument, version: to })));
+  expect(steps.flatMap(({ kind, machine }) => (machine === undefined ? [] : kind))).toEqual(['ConfigureMachine', 'UpgradeMachine']);
+});
+
+test.for([
+  [settingsRestoredError, 0],
+  ['SshTimeoutError', 1],
+] as const)('an abort after a %s changes %i Machines back', ([error, count]) => {
+  const running = untilStep(accepted(apply(lone, argument)), 'ConfigureMachine');
+  const blocked = pass(end(running, { kind: 'blocked', evidence: { at: 'there', error, message: 'it failed', attempts: 1 } }));
+  expect(inPlace(accepted(resume(blocked, { how: 'abort', actor }, later)))).toHaveLength(count);
+});
+
+test('a revert during the step changes the Machine back afterwards', () => {
+  const reverted = accepted(applying(untilStep(accepted(apply(lone, argument)), 'ConfigureMachine'), lone.desired, {}, later));
+  expect(inPlace(end(reverted, { kind: 'done' }))[0]?.reasons).toContain('restarts kube-apiserver, kubelet');
+});
+
+test.for([
+  ['APIServerPodHealthy', ['ConfigureMachine']],
+  ['SchedulerPodHealthy', []],
+] as const)('only a component that gets the new settings may be down: %s', ([down, expected]) => {
+  const state = end(untilStep(accepted(apply(lone, argument)), 'UploadConfig'), { kind: 'done' });
+  const facts = factsOf(state);
+  const components = mapObserved(facts.components, (all) => all.map((pod) => ({ ...pod, healthy: pod.type !== down })));
+  expect(runningSteps(pass(state, { ...facts, components })).map(({ kind }) => kind)).toEqual(expected);
+});
