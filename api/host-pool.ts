@@ -50,6 +50,8 @@ export type WantedHost = {
   readonly address: string;
   readonly port: number;
   readonly user: string;
+  /** The host's `nodeAddress`, or else its pool's `nodeNetwork`. */
+  readonly nodeAddress?: string;
   /** The host's public SSH key without a comment, for example "ssh-ed25519 AAAA…". */
   readonly hostKey?: string;
   /**
@@ -97,6 +99,8 @@ export type ProvisionedPool = {
   readonly port: number;
   readonly packageRepository?: PackageRepository;
   readonly jumpHost?: JumpLogin;
+  /** Network in CIDR notation in which each new machine has the address for its Node. */
+  readonly nodeNetwork?: string;
   readonly provisioner: Provisioner;
 };
 

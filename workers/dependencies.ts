@@ -244,7 +244,10 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createAutoscalerActivities(autoscaler, ledger),
     ...createNetworkActivities(services),
     ...createInfrastructureActivities(services),
-    ...createFlannelActivities(services),
+    ...createFlannelActivities({
+      ...services,
+      namesNodeAddress: async (cluster) => (await hosts.inventory.listOf(cluster)).some((entry) => entry.host.nodeAddress !== undefined),
+    }),
     ...createSoftwareActivities(services),
     ...createBootstrapActivities({ ...services, etcdImageTag }),
     ...createDetectorActivities(services),

@@ -11,7 +11,7 @@ import {
   type FlannelImages,
 } from '../../domain/addons/flannel-images.ts';
 import type { Machine } from '../../domain/state/machine.ts';
-import { flannelContainers, flannelObjects, flannelPlace } from './flannel.ts';
+import { flannelContainers, flannelDaemonSet, flannelObjects, flannelPlace } from './flannel.ts';
 import { machineOf, machineReference, type MachineTask } from '../providers/infrastructure-activities.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { FlannelImagesMissingError } from '../kubernetes/errors.ts';
@@ -27,17 +27,35 @@ const pinned = { flannel: flannelImage, policies: networkPoliciesImage };
 type Dependencies = {
   readonly provider: { readonly images: Pick<Images, 'list' | 'carry'> };
   readonly workload: Pick<WorkloadCluster, 'readObjects' | 'apply'>;
+  /** True if the user has named the node address of one of the cluster's hosts. */
+  readonly namesNodeAddress?: (cluster: ClusterScope['cluster']) => Promise<boolean>;
 };
 
 type Network = ClusterScope & { readonly podCIDR: string; readonly apiServerPort: number };
 
 /** Installs and upgrades flannel, and copies its images between Machines. Each activity is idempotent. */
-export function createFlannelActivities({ provider, workload }: Dependencies) {
-  const readRunning = async (scope: ClusterScope): Promise<FlannelImages | undefined> => {
+export function createFlannelActivities({ provider, workload, namesNodeAddress = async () => false }: Dependencies) {
+  const readContainers = async (scope: ClusterScope): Promise<Containers> => {
     const found: unknown[] = [];
     const query = { apiVersion: 'apps/v1', kind: 'DaemonSet', ...flannelPlace };
     await workload.readObjects(apiAccess(scope), query, { signal: cancellationSignal(), onPage: (objects) => found.push(...objects) });
-    return found.length === 0 ? undefined : imagesOf(found[0]);
+    return found.length === 0 ? [] : daemonSet.parse(found[0]).spec.template.spec.containers;
+  };
+  const readRunning = async (scope: ClusterScope): Promise<FlannelImages | undefined> => imagesOf(await readContainers(scope));
+  /** Moves a running flannel to the Nodes' addresses when the cluster gets its first host with a named one. Keeps a user's own --iface. */
+  const followNodeAddresses = async (scope: ClusterScope): Promise<void> => {
+    if (!(await namesNodeAddress(scope.cluster))) return;
+    const running = await readContainers(scope);
+    const images = imagesOf(running);
+    if (images === undefined || running.some(({ args = [] }) => args.some((arg) => arg.startsWith('--iface')))) return;
+    const apiServer = { address: scope.allocation.loadBalancerAddress, port: scope.allocation.apiServerHostPort };
+    const moved = flannelDaemonSet({
+      image: images.flannel,
+      apiServer,
+      usesNodeAddress: true,
+      ...defined({ policiesImage: images.policies }),
+    });
+    await workload.apply(apiAccess(scope), [moved], cancellationSignal());
   };
   const list = (task: MachineTask): Promise<readonly string[]> => provider.images.list(machineOf(task), cancellationSignal());
   const look = async (task: MachineTask): Promise<FlannelFacts> => {
@@ -60,11 +78,12 @@ export function createFlannelActivities({ provider, workload }: Dependencies) {
       // Asks the Machine only for a new container, because a Machine that is down must not block other changes of the add-ons.
       const isComplete = running !== undefined && (!hasPolicies || running.policies !== undefined);
       const images = imagesToInstall({ running, available: isComplete ? [] : await list(request), pinned }, hasPolicies);
-      await workload.apply(apiAccess(request), objectsOf(request, images), cancellationSignal());
+      await workload.apply(apiAccess(request), objectsOf(request, images, await namesNodeAddress(request.cluster)), cancellationSignal());
     },
 
-    /** Copies the DaemonSet's images to a new Machine that lacks them, from the first Machine of `from` that answers and has them. */
+    /** Prepares flannel for a new Machine. Copies the images that it lacks from the first Machine of `from` that answers and has them. */
     async fetchFlannelImages(task: MachineTask & { readonly from: readonly Machine[] }): Promise<void> {
+      await followNodeAddresses(task);
       let missing = imagesToFetch(await look(task));
       const failures: unknown[] = [];
       for (const source of task.from) {
@@ -112,23 +131,25 @@ export function createFlannelActivities({ provider, workload }: Dependencies) {
     /** Starts the rolling update of the DaemonSet, unless a user has removed it meanwhile. Keeps flannel's ConfigMap, as kubeadm keeps the Corefile. */
     async updateFlannel(request: Network & { readonly images: FlannelImages }): Promise<void> {
       if ((await readRunning(request)) === undefined) return;
-      const objects = objectsOf(request, request.images).filter(({ kind }) => kind !== 'ConfigMap');
+      const objects = objectsOf(request, request.images, await namesNodeAddress(request.cluster)).filter(
+        ({ kind }) => kind !== 'ConfigMap',
+      );
       await workload.apply(apiAccess(request), objects, cancellationSignal());
     },
   };
 }
 
-function objectsOf({ podCIDR, allocation, apiServerPort }: Network, { flannel, policies }: FlannelImages) {
+function objectsOf({ podCIDR, allocation, apiServerPort }: Network, { flannel, policies }: FlannelImages, usesNodeAddress: boolean) {
   const apiServer = { address: allocation.loadBalancerAddress, port: allocation.loadBalancerPort ?? apiServerPort };
-  return flannelObjects({ podCIDR, image: flannel, apiServer, ...defined({ policiesImage: policies }) });
+  return flannelObjects({ podCIDR, image: flannel, apiServer, usesNodeAddress, ...defined({ policiesImage: policies }) });
 }
 
-const containers = z.array(z.object({ name: z.string(), image: z.string() }));
+const containers = z.array(z.object({ name: z.string(), image: z.string(), args: z.array(z.string()).optional() }));
+type Containers = z.output<typeof containers>;
 const daemonSet = z.object({ spec: z.object({ template: z.object({ spec: z.object({ containers }) }) }) });
 
 /** Returns undefined for a DaemonSet without Slipway's container, because a user has replaced it. */
-function imagesOf(object: unknown): FlannelImages | undefined {
-  const found = daemonSet.parse(object).spec.template.spec.containers;
+function imagesOf(found: Containers): FlannelImages | undefined {
   const imageOf = (container: string): string | undefined => found.find(({ name }) => name === container)?.image;
   const flannel = imageOf(flannelContainers.flannel);
   return flannel === undefined ? undefined : { flannel, ...defined({ policies: imageOf(flannelContainers.policies) }) };

@@ -14,9 +14,11 @@ export function flannelObjects(request: {
    * kube-proxy.
    */
   readonly apiServer: { readonly address: string; readonly port: number };
+  /** True: flannel uses each Node's address. Otherwise it uses the interface of the default route. */
+  readonly usesNodeAddress?: boolean;
 }): readonly DeliveredObject[] {
   const role = request.policiesImage === undefined ? clusterRole : { ...clusterRole, rules: [...clusterRole.rules, ...policyRules] };
-  return [namespace, serviceAccount, role, clusterRoleBinding, configMap(request.podCIDR), daemonSet(request)];
+  return [namespace, serviceAccount, role, clusterRoleBinding, configMap(request.podCIDR), flannelDaemonSet(request)];
 }
 
 const name = 'flannel';
@@ -68,7 +70,12 @@ function configMap(podCIDR: string) {
   };
 }
 
-function daemonSet({ image, policiesImage, apiServer }: Parameters<typeof flannelObjects>[0]) {
+export function flannelDaemonSet({
+  image,
+  policiesImage,
+  apiServer,
+  usesNodeAddress = false,
+}: Omit<Parameters<typeof flannelObjects>[0], 'podCIDR'>) {
   const api = [
     { name: 'KUBERNETES_SERVICE_HOST', value: apiServer.address },
     { name: 'KUBERNETES_SERVICE_PORT', value: String(apiServer.port) },
@@ -87,10 +94,15 @@ function daemonSet({ image, policiesImage, apiServer }: Parameters<typeof flanne
     image,
     imagePullPolicy: 'IfNotPresent',
     // flannel checks its iptables rules every 30 s, as kube-proxy does. Its default of 5 s causes 5 % of an idle Node's load.
-    args: ['--ip-masq', '--kube-subnet-mgr', '--iptables-resync=30'],
+    args: ['--ip-masq', '--kube-subnet-mgr', '--iptables-resync=30', ...(usesNodeAddress ? ['--iface=$(NODE_IP)'] : [])],
     resources: { requests: { cpu: '50m', memory: '50Mi' } },
     securityContext: { privileged: false, capabilities: { add: ['NET_ADMIN', 'NET_RAW'] } },
-    env: [{ name: 'POD_NAME', ...fieldRef('metadata.name') }, { name: 'POD_NAMESPACE', ...fieldRef('metadata.namespace') }, ...api],
+    env: [
+      { name: 'POD_NAME', ...fieldRef('metadata.name') },
+      { name: 'POD_NAMESPACE', ...fieldRef('metadata.namespace') },
+      ...api,
+      ...(usesNodeAddress ? [{ name: 'NODE_IP', ...fieldRef('status.hostIP') }] : []),
+    ],
     volumeMounts: [
       { name: 'run', mountPath: '/run/flannel' },
       { name: 'config', mountPath: '/etc/kube-flannel/' },

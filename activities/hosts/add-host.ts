@@ -3,8 +3,10 @@ import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
 import type { Host, OrderedHost } from '../../domain/hosts/host.ts';
 import { networkOf } from '../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
+import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { matchHost, type DescribedHost, type HostRefusal } from '../../domain/hosts/match-host.ts';
 import { moveNodeScript } from '../../domain/hosts/move-node-script.ts';
+import { explainMissingAddress, hasSecondNetwork } from '../../domain/hosts/node-address.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
 import { createSshCommandRunner } from '../ssh/command-runner.ts';
@@ -15,6 +17,7 @@ import { lookAtHost } from './look-at-host.ts';
 import { pinJumpHost } from './pin-jump-host.ts';
 import { NoHostKeyError, readHostKey } from './read-host-key.ts';
 import { createRunOnHost } from './run-on-host.ts';
+import { checkTunnel } from './tunnel.ts';
 
 const keyTimeoutMs = 10_000;
 /** Timeout for giving a host's kubelet a new address. That restarts the kubelet, which can be slow to stop. */
@@ -77,7 +80,11 @@ export async function addHost({
   if (copied !== undefined) return { refused: copied };
   const look = await withKey({ privateKey, hostKey: host.hostKey, jump }, async (runner) => {
     const found = await lookAtHost(runner, host, signal);
-    const nodeAddress = 'failure' in found ? undefined : found.facts.nodeAddress;
+    if ('failure' in found) return found;
+    const { nodeAddress, otherAddresses } = found.facts;
+    if (host.nodeAddress !== undefined && otherAddresses !== undefined) {
+      return { failure: explainMissingAddress(host.nodeAddress, otherAddresses) };
+    }
     if (isMoved && known.claim !== undefined && nodeAddress !== undefined) {
       await createRunOnHost(runner)(host, "setting the kubelet's address", moveNodeScript(nodeAddress), {
         signal,
@@ -87,12 +94,14 @@ export async function addHost({
     return found;
   });
   if ('failure' in look) return { refused: { kind: 'unfit', what: `${where}: ${look.failure.message}`, next: [look.failure.next] } };
+  const facts = summarizeFacts(look.facts, now());
+  const ofTunnel =
+    facts && hasSecondNetwork({ ...host, facts }) ? await checkTunnel(asJumpLogin(host, privateKey), jump, facts.nodeAddress) : [];
   // Saves the host before checking it for conflicts with other hosts. If two conflicting hosts are added at the same time, at least one of
   // the checks then finds the conflict.
   await inventory.save(host, privateKey, jumpLogin ?? 'none');
   await inventory.noteAddress(host, known?.host);
-  const findings = judgeHost({ ...known, host, ...look, others: await inventory.list() });
-  const facts = summarizeFacts(look.facts, now());
+  const findings = [...judgeHost({ ...known, host, ...look, others: await inventory.list() }), ...ofTunnel];
   return {
     host: await inventory.update(host.name, (before) => ({ ...before, findings, ...defined({ facts }) })),
     updated: known !== undefined,

@@ -2,6 +2,7 @@ import { isIPv4 } from 'node:net';
 import { defined } from '../../api/defined.ts';
 import { chooseHosts, type HostRequest } from '../../domain/hosts/choose-hosts.ts';
 import type { Host, HostEntry } from '../../domain/hosts/host.ts';
+import { hasSecondNetwork } from '../../domain/hosts/node-address.ts';
 import { namedCarriers } from '../../domain/network/cluster-network.ts';
 import { networksOverlap, parseIpv4Network } from '../../domain/network/ipv4.ts';
 import type { MachinePlace } from '../../domain/network/reach.ts';
@@ -67,10 +68,11 @@ export function createHostAddresses(deps: {
   return {
     async allocate({ cluster, avoid, apiServerPort, endpoint, firstPlace }) {
       for (const { host } of (await listOwn(cluster)).values()) {
-        const network = avoid.find((cidr) => isWithin(cidr, host.facts?.nodeAddress ?? host.address));
-        if (network !== undefined) {
+        for (const own of [host.facts?.nodeAddress ?? host.address, ...(hasSecondNetwork(host) ? [host.address] : [])]) {
+          const network = avoid.find((cidr) => isWithin(cidr, own));
+          if (network === undefined) continue;
           throw new AllocationError(
-            `cluster ${cluster.name}: host ${host.name} has the address ${host.facts?.nodeAddress}, which is inside the Pod or Service network ${network}, so Pods could not reach it. Nothing was created. Delete the cluster, and create it with another spec.clusterNetwork.`,
+            `cluster ${cluster.name}: host ${host.name} has the address ${own}, which is inside the Pod or Service network ${network}, so Pods could not reach it. Nothing was created. Delete the cluster, and create it with another spec.clusterNetwork.`,
           );
         }
       }

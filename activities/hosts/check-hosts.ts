@@ -5,6 +5,8 @@ import type { Host, HostEntry } from '../../domain/hosts/host.ts';
 import { summarizeFacts } from '../../domain/hosts/host-facts.ts';
 import { networkOf } from '../../domain/hosts/judge-among-others.ts';
 import { judgeHost } from '../../domain/hosts/judge-host.ts';
+import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
+import { hasSecondNetwork } from '../../domain/hosts/node-address.ts';
 import type { ReachFinding } from '../../domain/hosts/reach-between.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import { HostPowerError } from './errors.ts';
@@ -13,6 +15,7 @@ import type { HostDeps } from './inventory.ts';
 import { lookAtHost } from './look-at-host.ts';
 import { isOff } from './power.ts';
 import type { testReachBetween } from './reach-between.ts';
+import { checkTunnel } from './tunnel.ts';
 
 /**
  * Number of hosts that are checked in parallel. Checking a powered-off host takes ten seconds, and each host tests its connections to all
@@ -52,13 +55,21 @@ export async function checkHosts(
         return { ...entry, host: { ...entry.host, findings: 'failure' in look ? [look.failure] : [] } };
       }
       const between = reached.flatMap(({ host, ...finding }) => (host === name ? [finding] : []));
+      const facts = 'failure' in look ? undefined : summarizeFacts(look.facts, now());
+      const ofTunnel =
+        facts && hasSecondNetwork({ ...entry.host, facts })
+          ? await checkTunnel(
+              asJumpLogin(entry.host, await inventory.loadKey(name)),
+              await inventory.findJump(entry.host),
+              facts.nodeAddress,
+            )
+          : [];
       const findings =
         'failure' in look
           ? (await isResting(entry, look.failure, signal))
             ? withRest(entry.host)
             : [look.failure]
-          : [...judgeHost({ ...entry, ...look, others }), ...between];
-      const facts = 'failure' in look ? undefined : summarizeFacts(look.facts, now());
+          : [...judgeHost({ ...entry, ...look, others }), ...between, ...ofTunnel];
       // Does not store the problems found on a host that a cluster uses, because they would be outdated once the host is cleaned.
       // A failing jump host is not stored either, because the host would stay in quarantine when the jump host is back.
       const isUnknown = 'failure' in look && look.failure.check === 'jump-host';

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { JumpLogin } from '../../api/host-pool.ts';
 import type { Host, HostClaim, HostEntry, MadeMachine } from '../../domain/hosts/host.ts';
+import { asJumpLogin } from '../../domain/hosts/jump-host.ts';
 import { describeAddress, type HostAndPort } from '../../domain/network/reach.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
@@ -62,6 +63,8 @@ export type Inventory = {
   loadJumpLogin(host: Host): Promise<JumpLogin | undefined>;
   /** Returns the way through the host's jump host, or undefined if it has none. @throws HostNotFoundError */
   findJump(host: Host): Promise<Jump | undefined>;
+  /** Returns the way through the host's own sshd into its Node's network. @throws HostNotFoundError */
+  findTunnel(host: Host): Promise<Jump>;
   /** Claims a host. Returns true on success or if the claimant already has it. Of several concurrent claimants, only one succeeds. */
   claim(name: string, claimant: Claimant): Promise<boolean>;
   /** Records the Machine that runs on the host. @throws HostNotClaimedError */
@@ -139,6 +142,10 @@ export function createInventory({
   const loadJumpLogin: Inventory['loadJumpLogin'] = async ({ name, jumpHost }) =>
     jumpHost && { ...jumpHost, privateKey: await loadSecret(name, jumpSecretKey(name)) };
   const jumpHosts = createJumpHosts();
+  const findJump: Inventory['findJump'] = async (host) => {
+    const login = await loadJumpLogin(host);
+    return login && jumpHosts.through(login);
+  };
   /** The hosts of the latest `list`. `findAt` takes only a name from them, so that a new SSH connection reads one host and not all. */
   let listed: readonly HostEntry[] = [];
   const list: Inventory['list'] = async () => {
@@ -206,10 +213,9 @@ export function createInventory({
       return keys;
     },
     loadJumpLogin,
-    async findJump(host) {
-      const login = await loadJumpLogin(host);
-      return login && jumpHosts.through(login);
-    },
+    findJump,
+    findTunnel: async (host) =>
+      jumpHosts.through(asJumpLogin(host, await loadSecret(host.name, secretKey(host.name))), await findJump(host)),
     async claim(name, { cluster, machine }) {
       const claim: HostClaim = { cluster, ...defined({ machine }), at: now() };
       if (await store.createIfAbsent(claimKey(name), encodeJson(claim))) return true;

@@ -1,5 +1,6 @@
 import { parseHostFacts, type HostFacts } from '../../domain/hosts/host-facts.ts';
 import { fail, type HostFinding } from '../../domain/hosts/host-finding.ts';
+import type { Host } from '../../domain/hosts/host.ts';
 import type { Installation } from '../../domain/hosts/judge-among-others.ts';
 import { lookScript } from '../../domain/hosts/look-script.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
@@ -18,14 +19,14 @@ export type HostLook = { readonly facts: HostFacts; readonly installation: Insta
 /** Inspects a host over SSH without changing it. `failure` explains why that was not possible. Rejects only if the signal aborts. */
 export async function lookAtHost(
   runner: CommandRunner,
-  host: HostLogin,
+  host: HostLogin & Pick<Host, 'nodeAddress' | 'facts'>,
   signal: AbortSignal,
   now = Date.now,
 ): Promise<HostLook | { readonly failure: HostFinding }> {
   try {
     const result = await runner.run(hostTarget(host), lookScript, { signal, timeoutMs: lookTimeoutMs });
     const clock = now();
-    const facts = parseHostFacts(result.stdout, host.address);
+    const facts = parseHostFacts(result.stdout, host.address, host);
     return facts === undefined ? { failure: explainAnswer(host, result) } : { facts, installation: { clock } };
   } catch (error) {
     if (!(error instanceof SshError)) throw error;

@@ -5,6 +5,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { bringToolsScript, hasToolsScript, ownTools } from '../../domain/hosts/kubeadm-look-scripts.ts';
 import type { Host } from '../../domain/hosts/host.ts';
+import { withNodeAddress } from '../../domain/hosts/node-address.ts';
 import type { HostCheck } from '../../domain/hosts/host-finding.ts';
 import { admitClusterScript } from '../../domain/hosts/machine-scripts.ts';
 import { adoptedMachines } from '../../domain/recovery/adopt-kubeadm/adopted-machines.ts';
@@ -134,7 +135,7 @@ async function noteMachine(inventory: Inventory, cluster: ClusterIdentity, machi
   // Drops host check failures that the adopted cluster itself causes. Otherwise they would keep new Machines off the host even after it is
   // cleaned.
   await inventory.update(host.name, ({ findings, ...rest }) => ({
-    ...rest,
+    ...(rest.facts?.nodeAddress === machine.address ? rest : withNodeAddress(rest, machine.address)),
     ...defined({ findings: findings?.filter(({ check }) => !ofItsCluster.includes(check)) }),
   }));
 }

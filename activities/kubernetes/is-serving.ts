@@ -2,6 +2,7 @@ import { request } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { onePerJumpHost } from '../../domain/hosts/jump-host.ts';
+import { hasSecondNetwork } from '../../domain/hosts/node-address.ts';
 import { urlAddress } from '../../domain/network/reach.ts';
 import type { Inventory } from '../hosts/inventory.ts';
 import type { ApiServerLocation } from '../seams/workload-cluster.ts';
@@ -22,11 +23,19 @@ export async function isServing(
   return answers.includes(true);
 }
 
-/** Returns `isServing` for clusters on hosts. It also asks through each jump host, because the inventory may not know the cluster. */
-export function isServingOnHosts(inventory: Pick<Inventory, 'list' | 'findJump'>): typeof isServing {
+/**
+ * Returns `isServing` for clusters on hosts. It also asks through each jump host, and through each host with two networks that may be a
+ * control plane, because the inventory may not know the cluster.
+ */
+export function isServingOnHosts(inventory: Pick<Inventory, 'list' | 'findJump' | 'findTunnel'>): typeof isServing {
   return async (where, signal) => {
-    const hosts = onePerJumpHost((await inventory.list()).map(({ host }) => host));
-    const jumps = await Promise.all(hosts.map((host) => inventory.findJump(host)));
+    const entries = await inventory.list();
+    const jumps = await Promise.all([
+      ...onePerJumpHost(entries.map(({ host }) => host)).map((host) => inventory.findJump(host)),
+      ...entries
+        .filter(({ host, claim }) => hasSecondNetwork(host) && claim?.made?.role !== 'worker')
+        .map(({ host }) => inventory.findTunnel(host)),
+    ]);
     const answers = jumps.flatMap((jump) =>
       where.servers.map(async (server) => {
         const socket = await jump?.forward(urlAddress(server), timeoutMs).catch(() => undefined);

@@ -53,6 +53,7 @@ export async function admitMachine(
       isWhole: true,
       ...defined({
         failureDomain: spec.failureDomain,
+        nodeAddress: pool.nodeNetwork,
         packageRepository: pool.packageRepository,
         jumpHost,
         jumpHostKey: jumpHost?.hostKey,

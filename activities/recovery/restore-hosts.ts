@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { BackupHost } from '../../domain/backup/backup-manifest.ts';
 import type { Host } from '../../domain/hosts/host.ts';
+import { withNodeAddress } from '../../domain/hosts/node-address.ts';
 import { namedCarriers, type ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import { hasLostMachine, nodeNameScript } from '../../domain/recovery/restore-orders.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
@@ -51,6 +52,10 @@ export async function restoreHosts(inventory: Inventory, { cluster, hosts, machi
       // Stays in quarantine until it is claimed, so that no other cluster takes it.
       const quarantined = host.quarantined ?? (claim && keptOut(cluster, claim.machine));
       await inventory.save({ ...host, ...defined({ quarantined }) }, privateKey, jump ?? 'none');
+    } else if (same.nodeAddress === undefined && host.nodeAddress !== undefined && host.facts !== undefined) {
+      // The user has added the host again without its node address, at which the cluster's Machine still is.
+      const entry = await inventory.find(same.name);
+      if (entry.claim === undefined) await inventory.save(withNodeAddress(entry.host, host.facts.nodeAddress, host.nodeAddress));
     }
     if (claim?.machine !== undefined) ofMachine.set(claim.machine, same ?? host);
     else if (claim !== undefined) await claimHost(inventory, (same ?? host).name, cluster);

@@ -75,6 +75,9 @@ export class JumpHostError extends Error {
   }
 }
 
+/** An SSH server's configuration forbids TCP forwarding. */
+export class ForwardingRefusedError extends JumpHostError {}
+
 /** A command gave no result because of the Machine's jump host. The Machine's own state is unknown. */
 export class SshJumpHostError extends SshError {
   override readonly name = 'SshJumpHostError';

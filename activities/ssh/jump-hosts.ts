@@ -9,12 +9,23 @@ import { withinTime } from '../runtime/within-time.ts';
 import { DEFAULT_LIMITS } from './command-runner.ts';
 import { createConnectionPool, type ConnectionPool } from './connection-pool.ts';
 import { jumpCheckMs, type Jump, type SshConnection } from './connection.ts';
-import { HostKeyChangedError, JumpHostError, SshAuthenticationError, SshError, SshUnreachableError } from './errors.ts';
+import {
+  ForwardingRefusedError,
+  HostKeyChangedError,
+  JumpHostError,
+  SshAuthenticationError,
+  SshError,
+  SshUnreachableError,
+} from './errors.ts';
 
 /** The only reason for refusing a channel (RFC 4254, 5.1) that says something about its destination. */
 const CONNECT_FAILED = 2;
 
-export type JumpHosts = { readonly through: (login: JumpLogin) => Jump; readonly close: () => Promise<void> };
+export type JumpHosts = {
+  /** `via`: the way to this SSH server, if it is itself behind a jump host. */
+  readonly through: (login: JumpLogin, via?: Jump) => Jump;
+  readonly close: () => Promise<void>;
+};
 
 /**
  * Keeps one SSH connection for each login to a jump host. All hosts behind it share that connection, because sshd drops connections when
@@ -22,11 +33,14 @@ export type JumpHosts = { readonly through: (login: JumpLogin) => Jump; readonly
  */
 export function createJumpHosts(): JumpHosts {
   const pools = new Map<string, ConnectionPool>();
+  /** The latest way to each SSH server, because a host can get another jump host. */
+  const ways = new Map<string, Jump | undefined>();
   return {
-    through(login) {
+    through(login, via) {
       const { address, port, user, hostKey, privateKey } = login;
       const id = hash('sha256', JSON.stringify([address, port, user, hostKey, privateKey]));
-      const keys = { clientKey: async () => privateKey, hostKey: async () => hostKey };
+      ways.set(id, via);
+      const keys = { clientKey: async () => privateKey, hostKey: async () => hostKey, findJump: async () => ways.get(id) };
       const pool = pools.get(id) ?? createConnectionPool({ keys, limits: DEFAULT_LIMITS });
       pools.set(id, pool);
       return createJump(login, pool);
@@ -63,7 +77,7 @@ function createJump(login: JumpLogin, pool: ConnectionPool): Jump {
           }
           if (typeof reason === 'number') {
             const next = 'Allow it in its sshd_config and authorized_keys: AllowTcpForwarding, PermitOpen, permitopen.';
-            throw new JumpHostError(login, `refuses to forward to ${describeAddress(to)}`, next);
+            throw new ForwardingRefusedError(login, `refuses to forward to ${describeAddress(to)}`, next);
           }
           // Either the destination is silent, or the jump host.
           await check(jumpCheckMs);

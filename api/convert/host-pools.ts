@@ -40,6 +40,7 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
       ...defined({
         hostKey: host.hostKey === undefined ? undefined : readHostKey(host.hostKey),
         hostKeyFingerprint: host.hostKeyFingerprint?.replace(/=$/, ''),
+        nodeAddress: host.nodeAddress ?? manifest.spec.nodeNetwork,
         failureDomain: host.failureDomain,
         power: powerOf(host, host.power ?? power),
         reinstall: reinstallOf(host, host.reinstall ?? reinstall),
@@ -55,13 +56,13 @@ export const convertHostPools = (resources: readonly Resource[]): readonly Wante
 export const convertProvisionedPools = (resources: readonly Resource[]): readonly ProvisionedPool[] => {
   const pools = ofKind(resources, 'SSHHostPool').flatMap(({ name, manifest }): readonly ProvisionedPool[] => {
     if (manifest?.spec.provisioner === undefined) return [];
-    const { user = DEFAULT_HOST.user, port = DEFAULT_HOST.port } = manifest.spec;
+    const { user = DEFAULT_HOST.user, port = DEFAULT_HOST.port, nodeNetwork } = manifest.spec;
     const provisioner = convertProvisioner(resources, manifest.spec.provisioner);
     const jump = convertJumpHost(resources, manifest.spec);
     // The schema requires both keys of a provisioner's jump host.
     const jumpHost = jump && { hostKey: '', privateKey: '', ...jump };
     const packageRepository = convertRepository(manifest.spec.packageRepository);
-    return [{ name, user, port, ...defined({ packageRepository, jumpHost }), provisioner }];
+    return [{ name, user, port, ...defined({ packageRepository, jumpHost, nodeNetwork }), provisioner }];
   });
   return withOpenStackPool(resources, pools, (given) => convertProvisioner(resources, given));
 };

@@ -1,7 +1,7 @@
 import { DEFAULT_HOST, DEFAULT_HOST_TIMEOUTS } from '../defaults.ts';
 import { LIMITS } from '../limits.ts';
 import { checkBetween, checkDuration } from '../validation/durations.ts';
-import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin } from '../validation/hosts.ts';
+import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin, checkNodeAddress, checkNodeNetwork } from '../validation/hosts.ts';
 import { checkFailureDomain } from '../validation/labels.ts';
 import { checkObjectName } from '../validation/names.ts';
 import { checkComponent, checkRepositoryUri, checkSigningKey, checkSuite } from '../validation/package-repository.ts';
@@ -86,6 +86,9 @@ const host = object({
     .optional()
     .describe("Name of the host in `slipway host list` and in a load balancer's hosts. Default: its address."),
   address: text(checkHostAddress).describe("IP address or DNS name at which Slipway's worker reaches the host."),
+  nodeAddress: text(checkNodeAddress)
+    .optional()
+    .describe("The host's IPv4 address for etcd, the kubelet and flannel. It overrides the pool's `nodeNetwork`."),
   port: port.describe("Default: the pool's."),
   user: text(checkLogin).optional().describe("Default: the pool's."),
   hostKey: text(checkHostKey)
@@ -135,6 +138,11 @@ export const sshHostPoolSchema = object({
     livenessProbes: list(probe, { max: LIMITS.probes })
       .optional()
       .describe("Probes that the worker sends to the address of each of the pool's hosts that runs a Machine."),
+    nodeNetwork: text(checkNodeNetwork)
+      .optional()
+      .describe(
+        "Kubernetes uses each host's address in this network, such as `10.0.0.0/24`. A provisioner's existing machines keep theirs. Default: `address` if the host has it, else that of its default route.",
+      ),
     jumpHost: jumpHost.optional().describe('An SSH server through which Slipway reaches the hosts and their API servers.'),
     provisioner: provisioner.optional().describe('A program that makes and removes machines when clusters need them.'),
     hosts: list(host, { max: LIMITS.hosts }).optional(),

@@ -1,5 +1,6 @@
 import ipaddr from 'ipaddr.js';
 import { isDnsSubdomain } from './names.ts';
+import { checkCidr } from './networks.ts';
 import { checkPublicKey } from './ssh-keys.ts';
 import { checkThat, type Check, type Wrong } from './wrong.ts';
 
@@ -14,6 +15,13 @@ export const checkHostAddress: Check<string> = (address) => {
   if (part !== undefined) return { message: `must not have the ${part} in it`, expected: `write it into ${part}` };
   return { message: 'is neither an IP address nor a host name', expected: 'write "192.0.2.11" or "node-1.example.com"' };
 };
+
+export const checkNodeAddress = checkThat((address) => ipaddr.IPv4.isValidFourPartDecimal(address), {
+  message: 'is not an IPv4 address',
+  expected: 'write an address that the host has, such as "10.0.0.11"',
+});
+
+export const checkNodeNetwork = checkCidr('10.0.0.0/24');
 
 /** IP address ranges that are refused as an API endpoint, because they do not lead to a single remote machine. */
 const OWN_RANGES = new Set(['unspecified', 'loopback', 'broadcast', 'multicast']);

@@ -44,6 +44,7 @@ function registerAdd(command: Command): void {
     .requiredOption('--user <user>', 'root, or a user who may run sudo without a password')
     .requiredOption('--key-file <file>', 'private SSH key of that user; it is stored encrypted, so its passphrase is needed only now')
     .option('--port <port>', 'SSH port (default: 22)')
+    .option('--node-address <ip|cidr>', 'address for Kubernetes, or its network, which later hosts of the pool inherit; "none" removes it')
     .option('--name <name>', 'name of the host in Slipway (default: its address)')
     .option('--pool <pool>', 'group of hosts that clusters choose from (default: "default")')
     .option('--label <key=value>', 'label by which clusters can select the host; may be repeated', collectArgument)

@@ -17,6 +17,7 @@ type JumpFlags = { readonly jump?: string; readonly jumpKeyFile?: string; readon
 export type AddFlags = JumpFlags & {
   readonly user: string;
   readonly port?: string;
+  readonly nodeAddress?: string;
   readonly keyFile: string;
   readonly name?: string;
   readonly pool?: string;
@@ -63,7 +64,19 @@ async function requireKey(path: string): Promise<string> {
 function toFields(flags: Partial<AddFlags> & { readonly address?: string }): WrittenHost {
   const { address, user, port, keyFile, name, pool, label, failureDomain, fingerprint, jump, jumpKeyFile, jumpFingerprint } = flags;
   const ofJump = { jumpHost: jump, jumpKeyFile, jumpHostKey: jumpFingerprint };
-  const texts = { address, user, port, keyFile, name, pool, labels: label?.join(';'), failureDomain, hostKey: fingerprint, ...ofJump };
+  const texts = {
+    address,
+    nodeAddress: flags.nodeAddress,
+    user,
+    port,
+    keyFile,
+    name,
+    pool,
+    labels: label?.join(';'),
+    failureDomain,
+    hostKey: fingerprint,
+    ...ofJump,
+  };
   return Object.fromEntries(Object.entries(texts).flatMap(([field, text]) => (text === undefined ? [] : [[field, { text, line: 1 }]])));
 }
 

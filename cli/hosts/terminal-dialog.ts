@@ -41,7 +41,9 @@ export function tellAdded(
     writeSuccess(
       `${done}${whole || findings.length === 0 ? '' : `; ${counted(findings.length, 'warning')}: slipway host describe ${name}`}`,
     );
-    if (whole && findings.length > 0) writeStory(renderFindings(findings, colors));
+    // Always shows a refused tunnel, because it would otherwise appear only as an API server that does not answer.
+    const shown = findings.filter(({ check }) => whole || check === 'tunnel');
+    if (shown.length > 0) writeStory(renderFindings(shown, colors));
     return true;
   }
   writeProblem(`${colors.yellow('!')} ${done}, but in quarantine: it gets no Machine until its check passes`);

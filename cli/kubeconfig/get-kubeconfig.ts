@@ -6,10 +6,14 @@ import { checkName } from '../../api/validation/names.ts';
 import { currentCaller } from '../../client/actor.ts';
 import { ConflictError, UsageError } from '../../client/errors.ts';
 import { askInventory } from '../../client/hosts/ask-inventory.ts';
+import { shellWord } from '../../client/shell-word.ts';
 import { fetchCluster } from '../../client/temporal/clusters.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import type { TemporalSession } from '../../client/temporal/session.ts';
 import { describeJumpHost, findApiHosts } from '../../domain/hosts/jump-host.ts';
+import type { Host } from '../../domain/hosts/host.ts';
+import { hasSecondNetwork } from '../../domain/hosts/node-address.ts';
+import { describeAddress } from '../../domain/network/reach.ts';
 import { findIdentityProblem, findLifetimeProblem, type ClientIdentity } from '../../domain/state/client-identity.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
@@ -44,7 +48,7 @@ export async function writeKubeconfig(names: readonly string[], flags: Kubeconfi
   const issued = await withTemporal(async (session) => {
     const state = await fetchCluster(session, name);
     const asked = flags.oidc === true ? fetchOidcKubeconfig(session, state) : issueKubeconfig(session, state, holder);
-    const [kubeconfig] = await Promise.all([asked, tellJumpHost(session, state)]);
+    const [kubeconfig] = await Promise.all([asked, tellWayToApi(session, state)]);
     return kubeconfig;
   });
   if (merge === true) {
@@ -61,21 +65,42 @@ export async function fetchKubeconfig(session: TemporalSession, name: string, re
   return issueKubeconfig(session, await fetchCluster(session, name), { reason });
 }
 
-/** Says how kubectl reaches an API server that is behind a jump host. The kubeconfig names no proxy, because its user may need none. */
-async function tellJumpHost(session: TemporalSession, { identity, machines }: ClusterState): Promise<void> {
+/** Says how kubectl reaches an API server in another network. The kubeconfig names no proxy, because its user may need none. */
+async function tellWayToApi(session: TemporalSession, state: ClusterState): Promise<void> {
+  const { identity, machines } = state;
   if (machines.every(({ ssh }) => ssh === undefined)) return;
   const entries = await askInventory(session, 'listHosts', {});
   const [jumpHost] = findApiHosts(entries, identity).flatMap((host) => host.jumpHost ?? []);
+  const isBastion = entries.some(({ host }) => host.ordered?.isBastion === true && host.hostKey === jumpHost?.hostKey);
+  const controlPlane = findApiHosts(
+    entries.filter(({ claim }) => claim?.machine !== undefined),
+    identity,
+  ).find(hasSecondNetwork);
+  if (controlPlane !== undefined && !isBastion) return tellWayThroughHost(state, controlPlane);
   if (jumpHost === undefined) return;
-  const isBastion = entries.some(({ host }) => host.ordered?.isBastion === true && host.hostKey === jumpHost.hostKey);
-  const { address, port, user } = isBastion ? { ...jumpHost, user: 'USER' } : jumpHost;
   writeStory(
     isBastion
       ? "If kubectl cannot reach the endpoint, open a tunnel through the bastion, as its image's default user with the key of its sshKeyName:"
       : `The API server is behind jump host ${describeJumpHost(jumpHost)}. From outside its network, open a tunnel for kubectl:`,
   );
-  writeStory(`  ssh -fN -D 1080 ${port === DEFAULT_HOST.port ? '' : `-p ${port} `}${user}@${address}`);
-  writeStory(`  kubectl config set-cluster slipway-${identity.name} --proxy-url socks5://localhost:1080`);
+  tellTunnel(identity.name, isBastion ? { ...jumpHost, user: 'USER' } : jumpHost);
+}
+
+function tellWayThroughHost({ identity, desired }: ClusterState, host: Host): void {
+  // Only Slipway has the key of a provisioner's user.
+  const [user, as] = host.ordered === undefined ? [host.user, ''] : ['USER', ", as one of the manifest's users"];
+  writeStory(`If kubectl cannot reach the endpoint in the Nodes' network, open a tunnel through a control plane${as}:`);
+  tellTunnel(identity.name, { ...host, user });
+  if (host.jumpHost !== undefined) return;
+  const server = shellWord(`https://${describeAddress({ host: host.address, port: desired.network.apiServerPort })}`);
+  writeStory("Or, if the host's firewall allows it, use its API server directly:");
+  writeStory(`  kubectl config set-cluster slipway-${identity.name} --server ${server} --tls-server-name kubernetes`);
+}
+
+function tellTunnel(cluster: string, { address, port, user, jumpHost }: Pick<Host, 'address' | 'port' | 'user' | 'jumpHost'>): void {
+  const jump = jumpHost === undefined ? '' : `-J ${shellWord(describeJumpHost(jumpHost))} `;
+  writeStory(`  ssh -fN -D 1080 ${jump}${port === DEFAULT_HOST.port ? '' : `-p ${port} `}${user}@${address}`);
+  writeStory(`  kubectl config set-cluster slipway-${cluster} --proxy-url socks5://localhost:1080`);
 }
 
 async function issueKubeconfig(

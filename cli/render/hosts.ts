@@ -3,6 +3,7 @@ import type { HostFinding } from '../../domain/hosts/host-finding.ts';
 import { stateOfHost } from '../../domain/hosts/host-state.ts';
 import { shortCommit, type HostEntry, type HostNote } from '../../domain/hosts/host.ts';
 import { describeJumpHost } from '../../domain/hosts/jump-host.ts';
+import { isNetwork } from '../../domain/hosts/node-address.ts';
 import { describeAddress } from '../../domain/network/reach.ts';
 import type { Colors } from '../terminal.ts';
 import type { PoolView } from '../views/pool-view.ts';
@@ -87,6 +88,7 @@ export function renderHost(entry: HostEntry, colors: Colors, now: number): strin
     Image: facts?.image && printableLine(facts.image),
     Size: facts && `${facts.cpus} CPUs, ${formatMebibytes(facts.memoryMiB)} memory, ${formatMebibytes(facts.diskMiB)} disk free`,
     'Node address': facts?.nodeAddress,
+    'Node network': isNetwork(host.nodeAddress ?? '') ? host.nodeAddress : undefined,
     'Machine ID': facts?.machineId,
     Checked: facts === undefined ? 'never' : `${formatAge(now - facts.at)} ago${findings.length === 0 ? ', no problems found' : ''}`,
   });

@@ -16,6 +16,8 @@ export function viewHost(entry: HostEntry) {
     user,
     hostKey,
     jumpHost: host.jumpHost ?? null,
+    /** The address or network that the user named. `facts` has the address in effect. */
+    nodeAddress: host.nodeAddress ?? null,
     labels,
     failureDomain: host.failureDomain ?? null,
     packageRepository: host.packageRepository ?? null,

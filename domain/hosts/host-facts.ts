@@ -1,6 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import { parseFirewalld, type Firewalld } from './firewalld.ts';
-import type { HostSummary } from './host.ts';
+import type { Host, HostSummary } from './host.ts';
+import { isCovered } from './node-address.ts';
 
 /** The operating system, hardware and network settings that Slipway reads when it checks a host. */
 export type HostFacts = {
@@ -44,6 +45,8 @@ export type HostFacts = {
   readonly machineId: string;
   /** IPv4 address at which other hosts reach this one. */
   readonly nodeAddress?: string;
+  /** The host's IPv4 addresses. Set only if none of them is the one that the user named for its Node. */
+  readonly otherAddresses?: readonly string[];
   /**
    * Traces of a Kubernetes cluster on the host. `networks`: configuration files of its Pod network; `server`: address of its API server.
    */
@@ -70,14 +73,23 @@ type TakenPort = { readonly port: number; readonly process?: string };
  * Parses the output of lookScript; undefined if it is incomplete.
  * @param address where SSH reaches the host
  */
-export function parseHostFacts(stdout: string, address: string): HostFacts | undefined {
+export function parseHostFacts(
+  stdout: string,
+  address: string,
+  { nodeAddress: named, facts: before }: Pick<Host, 'nodeAddress' | 'facts'> = {},
+): HostFacts | undefined {
   const all = readNamedValues(stdout);
   const text = (name: string): string => all(name)[0] ?? '';
   const mebibytes = (name: string): number => Math.floor(Number(text(name)) / 1024);
   const clock = Math.round(Number(text('clock')) * 1000);
   if (!(clock > 0)) return undefined;
   const [id, version] = [text('system-id').toLowerCase(), text('system-version')];
-  const nodeAddress = findNodeAddress(all('link'), { address, defaultRoute: text('default-route') });
+  const own = listAddresses(all('link'));
+  const nodeAddress =
+    named === undefined
+      ? findNodeAddress(own, { address, defaultRoute: text('default-route') })
+      : findNamedAddress(own, named, before?.nodeAddress);
+  const lacksNamed = named !== undefined && nodeAddress === undefined && !all('missing-tool').includes('ip');
   const link =
     all('link')
       .find((line) => line.includes(` inet ${nodeAddress}/`))
@@ -103,6 +115,7 @@ export function parseHostFacts(stdout: string, address: string): HostFacts | und
     hostName: { name: text('host-name'), resolves: text('host-name-resolves') === 'yes' },
     machineId: /^[0-9a-f]{32}$/.exec(text('machine-id'))?.[0] ?? '',
     ...defined({ nodeAddress, firewalld, packageManager: all('package-manager')[0], selinux: all('selinux')[0] }),
+    ...(lacksNamed && { otherAddresses: own }),
     ...(text('usr') === 'read-only' && { isImmutable: true }),
     ...(all('read-only-folder').length > 0 && { readOnlyFolders: all('read-only-folder') }),
     ...(text('image') !== '' && { image: { commit: text('image'), hasKexec: text('kexec') === 'yes' } }),
@@ -157,14 +170,26 @@ function findPorts(listeners: readonly string[]): readonly TakenPort[] {
   return [...found.values()].toSorted((a, b) => a.port - b.port);
 }
 
+/** Returns the IPv4 addresses in lines of `ip address`. Those with /32 come last, because keepalived and kube-vip add theirs that way. */
+function listAddresses(links: readonly string[]): readonly string[] {
+  return links
+    .toSorted((a, b) => Number(a.includes('/32 ')) - Number(b.includes('/32 ')))
+    .flatMap((link) => / inet (\d+\.\d+\.\d+\.\d+)/.exec(link)?.[1] ?? []);
+}
+
+/** Returns the host's address that the user named. Of several in a named network, prefers the one from the previous check. */
+function findNamedAddress(own: readonly string[], named: string, previous: string | undefined): string | undefined {
+  const covered = own.filter((address) => isCovered(named, address));
+  return covered.find((address) => address === previous) ?? covered[0];
+}
+
 /**
  * Returns the IP address for the host's Node. Prefers the address that the user gave for SSH, if an interface of the host has it. Else
  * returns the source address of the default route.
  */
 function findNodeAddress(
-  links: readonly string[],
+  own: readonly string[],
   { address, defaultRoute }: { readonly address: string; readonly defaultRoute: string },
 ): string | undefined {
-  const own = links.flatMap((link) => / inet (\d+\.\d+\.\d+\.\d+)/.exec(link)?.[1] ?? []);
   return own.includes(address) ? address : / src (\d+\.\d+\.\d+\.\d+)/.exec(defaultRoute)?.[1];
 }

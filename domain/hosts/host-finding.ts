@@ -24,7 +24,8 @@ export type HostCheck =
   | 'sudo'
   | 'swap'
   | 'system'
-  | 'tools';
+  | 'tools'
+  | 'tunnel';
 
 export type HostFinding = {
   readonly check: HostCheck;

@@ -13,6 +13,8 @@ export type Host = {
   /** IP address or DNS name for SSH. */
   readonly address: string;
   readonly port: number;
+  /** IPv4 address that the user named for the host's Node, or a network (CIDR) that contains it. `facts` has the address in effect. */
+  readonly nodeAddress?: string;
   /** Login user: root, or a user with sudo rights that need no password. */
   readonly user: string;
   /** Public host key, "ssh-ed25519 AAAA…", stored at the first connection. Slipway refuses to connect if the key differs. */

@@ -57,7 +57,7 @@ export function* judgeAmongOthers(looked: Looked, others: readonly SeenHost[]): 
     yield fail(
       'address',
       `other hosts would reach it at ${facts.nodeAddress}, the same address as ${nameHosts(sameAddress)}`,
-      'Add the host with its own address in the network that the hosts share.',
+      'Add the host with its own address in the network that the hosts share, or name that address with --node-address.',
     );
   }
   yield* judgeClock(looked, others);

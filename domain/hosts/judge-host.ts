@@ -5,6 +5,7 @@ import type { HostFacts } from './host-facts.ts';
 import { fail, warn, type HostFinding } from './host-finding.ts';
 import { judgeAmongOthers, type Installation, type SeenHost } from './judge-among-others.ts';
 import { hostTools } from './look-script.ts';
+import { explainMissingAddress } from './node-address.ts';
 import { findSystem, installByHand, packageManagers } from './system/linux.ts';
 
 type Question = HostEntry & {
@@ -47,7 +48,7 @@ export function judgeHost({ host, claim, facts, installation, others }: Question
     ...judgeKernel(facts, isClaimed),
     ...(isClaimed ? [] : judgeLeftovers(facts, host)),
     ...judgePorts(facts, isClaimed),
-    ...judgeNetwork(facts),
+    ...judgeNetwork(facts, host),
     ...(facts.firewalld === undefined ? [] : judgeFirewalld(facts.firewalld)),
     ...judgeAmongOthers(
       { host, facts, installation },
@@ -247,8 +248,11 @@ function* judgePorts({ ports, cluster }: HostFacts, isClaimed: boolean): Iterabl
   );
 }
 
-function* judgeNetwork({ nodeAddress, hasDefaultRoute, missingTools, hostName, nameServers, firewall }: HostFacts): Iterable<HostFinding> {
-  if (nodeAddress === undefined && !missingTools.includes('ip')) {
+function* judgeNetwork(facts: HostFacts, { nodeAddress: named }: Host): Iterable<HostFinding> {
+  const { nodeAddress, otherAddresses, hasDefaultRoute, missingTools, hostName, nameServers, firewall } = facts;
+  if (named !== undefined && otherAddresses !== undefined) {
+    yield explainMissingAddress(named, otherAddresses);
+  } else if (nodeAddress === undefined && !missingTools.includes('ip')) {
     yield fail(
       'address',
       'it has no IPv4 address by which other hosts reach it',

@@ -4,6 +4,7 @@ import { nameHost, type PackageRepository } from '../../api/host-pool.ts';
 import { checkObjectName } from '../../api/validation/names.ts';
 import type { Host, HostClaim, HostEntry } from './host.ts';
 import type { ListedHost } from './import/listed-host.ts';
+import { isCovered, isNetwork } from './node-address.ts';
 
 /** Why a host was not added to the inventory. Nothing was changed. */
 export type HostRefusal = {
@@ -21,7 +22,7 @@ export type HostRefusal = {
 
 /**
  * A host's settings as the user gave them. `isWhole` is set if they come from a manifest: then an omitted failure domain, power commands,
- * reinstall, jump host or package repository is cleared instead of kept.
+ * reinstall, node address, jump host or package repository is cleared instead of kept.
  */
 export type DescribedHost = Omit<ListedHost, 'keyFile' | 'jumpKeyFile'> & { readonly user: string; readonly isWhole?: true };
 
@@ -55,7 +56,7 @@ export function matchHost(
     );
   }
   const before = known?.host;
-  const { packageRepository: _repository, jumpHost: stored, ...former }: Partial<Host> = before ?? {};
+  const { packageRepository: _repository, nodeAddress: _named, jumpHost: stored, ...former }: Partial<Host> = before ?? {};
   const { failureDomain: _domain, power: _power, reinstall: _reinstall, ...lasting } = former;
   const jumpHost = described.isWhole === true || described.jumpHost !== undefined ? undefined : stored;
   const isElsewhere = before?.address !== address || before.port !== port;
@@ -69,6 +70,10 @@ export function matchHost(
       [howToFree(own, known.claim)],
     );
   }
+  const nodeAddress = chooseNodeAddress(described, before, entries);
+  // A worker that moves to another SSH address may change its Node's address too.
+  const refusal = known && before?.address === address ? refuseNewNodeAddress(known, nodeAddress) : undefined;
+  if (refusal !== undefined) return refusal;
   return {
     host: {
       labels: {},
@@ -85,6 +90,7 @@ export function matchHost(
         power,
         reinstall,
         jumpHost,
+        nodeAddress,
         packageRepository: findRepository(described, pool ?? before?.pool, entries),
       }),
     },
@@ -105,6 +111,26 @@ export function howToFree(host: string, { cluster, machine, made }: HostClaim): 
 /** Returns whether the address of a host in use may change. Only a worker's may, because only SSH and its own kubelet use that address. */
 function mayMove({ claim }: HostEntry): boolean {
   return claim?.made?.role === 'worker';
+}
+
+/** Returns the address or network for a host's Node. A host that a command brings into a pool inherits the network of that pool's hosts. */
+function chooseNodeAddress(described: DescribedHost, before: Host | undefined, entries: readonly HostEntry[]): string | undefined {
+  const { nodeAddress: own, isWhole, pool = before?.pool ?? 'default' } = described;
+  if (own !== undefined || isWhole === true) return own === 'none' ? undefined : own;
+  const kept = before?.nodeAddress;
+  if (before?.pool === pool || (kept !== undefined && !isNetwork(kept))) return kept;
+  return entries.flatMap(({ host }) => (host.pool === pool ? (host.nodeAddress ?? []) : [])).find(isNetwork) ?? kept;
+}
+
+/** Refuses a setting that may change the Node's address on a host in use, because etcd, certificates and flannel have that address. */
+function refuseNewNodeAddress({ host, claim }: HostEntry, named: string | undefined): { readonly refused: HostRefusal } | undefined {
+  const used = host.facts?.nodeAddress;
+  if (claim === undefined || used === undefined || named === host.nodeAddress || isCovered(named ?? host.address, used)) return undefined;
+  const change = named === undefined ? 'removed' : `changed to ${named}`;
+  return refuse(`host ${host.name} is in use by cluster ${claim.cluster.name} at ${used}, so its node address cannot be ${change} now`, [
+    `To keep it, name ${used} as the host's node address`,
+    howToFree(host.name, claim),
+  ]);
 }
 
 /** Returns a host's package repository. A host added by command without one inherits the repository of another host in its pool. */

@@ -18,6 +18,7 @@ const fields: Readonly<Record<string, HostField>> = {
   ansible_ssh_user: 'user',
   ansible_private_key_file: 'keyFile',
   ansible_ssh_private_key_file: 'keyFile',
+  slipway_node_address: 'nodeAddress',
   slipway_pool: 'pool',
   slipway_failure_domain: 'failureDomain',
   slipway_host_key: 'hostKey',
@@ -53,6 +54,7 @@ export function readAnsibleHosts({ statements, problems: before }: AnsibleText):
     const { host, problems: wrong } = readHost(
       {
         address: { text: name, line },
+        ...defined({ nodeAddress: findIp(variables) }),
         ...toFields(variables),
         ...alias,
         ...('message' in jump ? {} : jump),
@@ -67,10 +69,17 @@ export function readAnsibleHosts({ statements, problems: before }: AnsibleText):
   return problems.length > 0 ? { problems } : withoutJumpHosts(hosts, [...unused]);
 }
 
+/** Returns kubespray's `ip`, unless it is a template or an IPv6 address. Those are valid there, so they do not refuse the inventory. */
+function findIp({ ip }: Variables): Written | undefined {
+  return ip === undefined || /\{\{|:/.test(ip.text) ? undefined : ip;
+}
+
 /** Names the variables about reaching a host, and kubespray's about its addresses, that Slipway does not use. */
 function listUnused(variables: Variables): readonly string[] {
   return Object.entries(variables).flatMap(([name, { text }]) => {
     if (sshArguments.includes(name)) return listUnusedOptions(text).map((option) => `${option} of ${name}`);
+    // An access_ip that differs from ip is behind NAT, so etcd and the kubelet cannot listen on it.
+    if (/^(access_)?ip$/.test(name) && text === findIp(variables)?.text) return [];
     if (/^(access_)?ip6?$/.test(name)) return [`${name} (does not set the Node's address)`];
     return /^(ansible|slipway)_\w+$/.test(name) && !(name in fields) && name !== 'ansible_connection' ? [name] : [];
   });

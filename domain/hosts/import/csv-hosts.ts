@@ -9,6 +9,7 @@ const columns: Readonly<Record<string, HostField>> = {
   ip: 'address',
   ipaddress: 'address',
   host: 'address',
+  nodeaddress: 'nodeAddress',
   port: 'port',
   sshport: 'port',
   user: 'user',

@@ -3,6 +3,7 @@ import type { HostPower, HostReinstall, PackageRepository } from '../../../api/h
 /** Fields of a host that an imported CSV file or Ansible inventory can set. */
 export type HostField =
   | 'address'
+  | 'nodeAddress'
   | 'port'
   | 'user'
   | 'name'
@@ -22,6 +23,8 @@ export type WrittenHost = Readonly<Partial<Record<HostField, Written>>>;
 /** A host from an imported CSV file or Ansible inventory. Omitted fields keep their stored values, or get defaults if the host is new. */
 export type ListedHost = {
   readonly address: string;
+  /** IPv4 address for the host's Node, or a network (CIDR) that contains it. "none" removes it from a known host. */
+  readonly nodeAddress?: string;
   readonly port?: number;
   readonly user?: string;
   readonly name?: string;

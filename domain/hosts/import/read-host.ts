@@ -1,15 +1,25 @@
 import { DEFAULT_HOST } from '../../../api/defaults.ts';
 import { defined } from '../../../api/defined.ts';
 import { looksSecret, showValue } from '../../../api/validation/hidden.ts';
-import { checkFingerprint, checkHostAddress, checkHostKey, checkLogin, readHostKey } from '../../../api/validation/hosts.ts';
+import {
+  checkFingerprint,
+  checkHostAddress,
+  checkHostKey,
+  checkLogin,
+  checkNodeAddress,
+  checkNodeNetwork,
+  readHostKey,
+} from '../../../api/validation/hosts.ts';
 import { checkFailureDomain, isLabelValue, isQualifiedName } from '../../../api/validation/labels.ts';
 import { findLookalike } from '../../../api/validation/lookalikes.ts';
 import { checkObjectName } from '../../../api/validation/names.ts';
 import type { Check, Wrong } from '../../../api/validation/wrong.ts';
+import { isNetwork } from '../node-address.ts';
 import type { HostField, ListedHost, ListedJumpHost, ListProblem, Written, WrittenHost } from './listed-host.ts';
 
 /** Display names of host fields for error messages. Fields without an entry are shown by their name in the code. */
 const fieldNames: Readonly<Partial<Record<HostField, string>>> = {
+  nodeAddress: 'node address',
   failureDomain: 'failure domain',
   keyFile: 'key file',
   hostKey: 'host key',
@@ -41,6 +51,7 @@ export function readHostFields(written: WrittenHost, line: number): Read<Partial
   const address = read('address', (text) => checked(checkHostAddress)(text.toLowerCase().replace(/^\[(.*)\]$/, '$1')));
   const host = defined({
     address,
+    nodeAddress: read('nodeAddress', readNodeAddress),
     port: read('port', readPort),
     user: read('user', checked(checkLogin)),
     name: read('name', (text) => checked(checkObjectName)(toObjectName(text))),
@@ -78,6 +89,10 @@ function checked(check: Check<string>): (text: string) => string | { readonly wr
 /** Converts a name to a valid name of a Kubernetes object: "Web_01" becomes "web-01". */
 function toObjectName(text: string): string {
   return text.toLowerCase().replaceAll(/[_ ]+/g, '-');
+}
+
+function readNodeAddress(text: string): string | { readonly wrong: Wrong } {
+  return text.toLowerCase() === 'none' ? 'none' : checked(isNetwork(text) ? checkNodeNetwork : checkNodeAddress)(text);
 }
 
 function readPort(text: string): number | { readonly wrong: Wrong } {

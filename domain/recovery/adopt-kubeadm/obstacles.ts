@@ -233,7 +233,7 @@ function* endpointObstacles({ hosts, isReached }: KubeadmFacts, cluster: Kubeadm
   if (isReached !== true) {
     yield {
       message: `the cluster's endpoint, ${describeAddress(endpoint)}, cannot be reached from the machine that runs Slipway's worker`,
-      next: 'Allow that connection: Slipway reaches the API server at that address.',
+      next: 'Allow that connection: Slipway reaches the API server at that address. If it is in a private network, add the hosts again with --node-address.',
     };
   }
 }

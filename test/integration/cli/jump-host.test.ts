@@ -252,6 +252,53 @@ test('the API server is reached through the jump host, by a proxy that serves no
   await expect(listNodes()).rejects.toThrow(`jump host ${nameOf(gate)}`);
 });
 
+test('a node address that the host lacks is refused by host add, and fails a later check', async () => {
+  const host = await lendHost();
+  const flags = [...(await through(gate)), '--jump-fingerprint', fingerprintOf(gate), '--node-address', '10.9.0.0/24'];
+  const lacks = /no address in 10.9.0.0\/24 for its Node; its IPv4\s+addresses\s+are:\s+192\.0\.2\./;
+  expect(await add(host, ...flags)).toMatchObject({ code: 70, stderr: expect.stringMatching(lacks) });
+  expect(await open.inventory.list()).toEqual([]);
+  await host.become({ link: '3: eth1 inet 10.9.0.5/24' });
+  expect(await add(host, ...flags)).toMatchObject({ code: 0 });
+  await host.become({});
+  expect((await slipway('host', 'check', 'web')).stdout).toMatch(lacks);
+});
+
+test('a private endpoint is reached through any control plane that answers, and directly if none forwards', async () => {
+  const { inventory } = open;
+  const hidden = 'private.invalid';
+  const [first, second] = await Promise.all([lendHost({ forwards: hidden }), lendHost({ forwards: hidden })]);
+  for (const [name, { port, hostKey, clientKey }] of Object.entries({ first, second, refusing: await lendHost() })) {
+    const login = { address: '127.0.0.1', port, user: 'admin', hostKey: hostKey.publicKey };
+    await inventory.save({ name, pool: 'default', labels: {}, nodeAddress: '10.9.0.0/24', ...login }, clientKey.privateKey);
+    await inventory.claim(name, { cluster, machine: name });
+    await inventory.noteMade(name, { cluster, machine: name }, { uid: name, role: 'control-plane', owner: 'cp', version: 'v1.34.4' });
+  }
+  const proxy = createApiProxy(inventory);
+  onTestFinished(() => proxy.close());
+  const { access, clientsOf } = await startApiServer(
+    (_request, response) => response.setHeader('connection', 'close').end('{"items": []}'),
+    {
+      host: hidden,
+      proxyFor: (asked) => proxy.urlFor(asked),
+    },
+  );
+  const listNodes = async (server = access.server) => (await clientsOf({ ...access, server })).core(signal).listNode();
+  for (const host of [first, second]) {
+    expect(await listNodes()).toMatchObject({ items: [] });
+    await host.leave();
+  }
+  expect(await listNodes(access.server.replace(hidden, '127.0.0.1'))).toMatchObject({ items: [] });
+});
+
+test('a cluster that the inventory does not know is found through a host with two networks', async () => {
+  const { port, hostKey, clientKey } = await lendHost({ forwards: inner });
+  const login = { address: '127.0.0.1', port, user: 'admin', hostKey: hostKey.publicKey };
+  await open.inventory.save({ name: 'web', pool: 'default', labels: {}, nodeAddress: '10.9.0.5', ...login }, clientKey.privateKey);
+  const { access, caCertificate } = await startApiServer((_request, response) => response.end(), { host: inner });
+  expect(await isServingOnHosts(open.inventory)({ servers: [access.server], caCertificate }, signal)).toBe(true);
+});
+
 const passphrase = 'canary 4711';
 
 function lock({ clientKey }: Pick<LentHost, 'clientKey'>): string {
@@ -331,8 +378,9 @@ test("a provisioner's pool is unchanged if the key of its jump host is decrypted
   }
 });
 
-test("host import reaches the hosts of kubespray's inventory through its bastion, and names what it ignores", async () => {
+test("host import reaches the hosts of kubespray's inventory through its bastion, and reads their ip", async () => {
   const host = await lendHost();
+  await host.become({ link: '3: eth1 inet 127.0.0.13/24' });
   const inventory = [
     '[kube_node]',
     `node1 ansible_host=${inner} ansible_port=${host.port} ansible_user=admin ip=127.0.0.13 access_ip=127.0.0.13`,
@@ -346,6 +394,8 @@ test("host import reaches the hosts of kubespray's inventory through its bastion
     await write('jump-key', gate.clientKey.privateKey),
   ];
   const ended = await slipway('host', 'import', '-f', await write('hosts.ini', inventory.join('\n')), ...keys, '--trust-on-first-use');
-  expect(ended).toMatchObject({ code: 0, stderr: expect.stringMatching(/ignored in .*: bastion \(a jump host\), ip .*, access_ip /) });
+  expect(ended).toMatchObject({ code: 0, stderr: expect.stringMatching(/ignored in .*: bastion \(a jump host\)\n/) });
+  expect(ended.stderr).toContain('its sshd refuses to forward to 127.0.0.13');
+  expect((await open.inventory.find('node1')).host.facts?.nodeAddress).toBe('127.0.0.13');
   expect((await slipway('host', 'describe', 'node1')).stdout).toContain(nameOf(gate));
 });

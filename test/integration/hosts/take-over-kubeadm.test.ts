@@ -96,6 +96,15 @@ async function createWorld(name: string) {
   };
 }
 
+test("a host whose adopted Node is in another network keeps the Node's address", async () => {
+  const { takeOver, inventory } = await createWorld('private');
+  const name = sampleFacts.hosts[0]?.name ?? '';
+  const { address } = await inventory.update(name, (host) => ({ ...host, facts: { ...storedFacts, nodeAddress: '192.0.2.1' } }));
+  await takeOver();
+  const named = (await inventory.list()).filter(({ host }) => host.nodeAddress !== undefined);
+  expect(named).toMatchObject([{ host: { name, nodeAddress: address, facts: { nodeAddress: address } } }]);
+});
+
 test('taking over a kubeadm cluster stores everything needed to manage it, and leaves no steps to run', async () => {
   const { takeOver, records, secrets, inventory, cluster } = await createWorld('once');
   await takeOver();

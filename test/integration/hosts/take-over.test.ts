@@ -8,6 +8,7 @@ import { restartHost } from '../../../activities/hosts/restart-host.ts';
 import { restoreHosts, setAsideChanged } from '../../../activities/recovery/restore-hosts.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { fail } from '../../../domain/hosts/host-finding.ts';
+import { storedFacts } from '../../unit/domain/hosts/example-facts.ts';
 import { wholeCluster } from '../../unit/domain/rollout/support/rolling.ts';
 import { machine } from '../../unit/domain/support/clusters.ts';
 import { sampleSecrets } from '../backup/sample-backup.ts';
@@ -50,6 +51,15 @@ test('a host that was added by hand gets its Machine back by its key, and is set
   await setAsideChanged(deps, cluster, signal);
   const { host, claim } = await deps.inventory.find('rack');
   expect([host.quarantined?.reason, claim, await lent.cleaned()]).toEqual([expect.stringContaining('newer'), undefined, 0]);
+});
+
+test('a host that was added again without its node address gets that of the backup', async () => {
+  const [{ inventory, host, saved }, { inventory: next }] = await Promise.all([openInstallation(), openInventory()]);
+  const named = { nodeAddress: '10.9.0.0/24', facts: { ...storedFacts, nodeAddress: '10.9.0.5' } };
+  await Promise.all([inventory.save({ ...host, ...named }), next.save({ ...host, facts: storedFacts }, 'key')]);
+  const { hosts = [] } = secretsSchema.parse({ ...sampleSecrets, hosts: await collectHosts(inventory, cluster) });
+  await restoreHosts(next, { ...saved, hosts });
+  expect(await next.list()).toMatchObject([{ host: named }]);
 });
 
 test("a backup brings back the cluster's hosts with their logins and jump hosts, and no other host", async () => {

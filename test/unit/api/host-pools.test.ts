@@ -30,6 +30,18 @@ const hostsOf = (text: string) => {
 };
 const refusalsOf = (text: string): readonly string[] => problemsOf(parseHostPools(text, { source: 'hosts.yaml' }));
 
+test("a pool's nodeNetwork goes to its provisioner, and to its hosts without a nodeAddress", () => {
+  const nodeNetwork = '10.0.0.0/24';
+  const text = write(
+    pool([{ address: 'a' }, { address: 'b', nodeAddress: '10.1.0.2' }], { nodeNetwork, provisioner: { command: 'cloud' } }),
+  );
+  expect(parseHostPools(text)).toMatchObject({
+    hosts: [{ nodeAddress: nodeNetwork }, { nodeAddress: '10.1.0.2' }],
+    pools: [{ nodeNetwork }],
+  });
+  expect(refusalsOf(write(pool([{ address: 'a', nodeAddress: 'a.lan' }], { nodeNetwork: '10.0.0.1/24' })))).toHaveLength(2);
+});
+
 describe('the jump host of an SSHHostPool', () => {
   const provisioner = { command: 'cloud' };
   const whole = { address: '192.0.2.1', hostKey: HOST_KEY, sshKeySecretRef: { name: 'gate' } };

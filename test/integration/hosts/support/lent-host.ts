@@ -51,7 +51,8 @@ let made = 0;
 export async function lendHost({
   hostKey,
   authorizedKey,
-}: { readonly hostKey?: KeyPair; readonly authorizedKey?: string } = {}): Promise<LentHost> {
+  forwards,
+}: { readonly hostKey?: KeyPair; readonly authorizedKey?: string; readonly forwards?: string } = {}): Promise<LentHost> {
   made += 1;
   const own = {
     'machine-id': String(made).padStart(32, '0'),
@@ -73,7 +74,11 @@ esac`;
         .join(''),
     );
   await become({});
-  const server = await serverOfTest({ user: 'admin', env: fakePrograms({ sudo }, folder), ...defined({ hostKey, authorizedKey }) });
+  const server = await serverOfTest({
+    user: 'admin',
+    env: fakePrograms({ sudo }, folder),
+    ...defined({ hostKey, authorizedKey, forwards }),
+  });
   const cleaned = async (): Promise<number> => (await readFile(cleans, 'utf8')).split('\n').length - 1;
   const cutClean = async (clean: () => Promise<void>): Promise<void> => {
     await writeFile(busy, '');

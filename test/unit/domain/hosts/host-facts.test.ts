@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseHostFacts, summarizeFacts, type HostFacts } from '../../../../domain/hosts/host-facts.ts';
+import { storedFacts } from './example-facts.ts';
 
 /** Output of the script that collects a host's facts, on an Ubuntu control plane whose login script prints a greeting first. */
 const controlPlane = `Welcome back!
@@ -118,6 +119,15 @@ describe('parsing the facts of a host', () => {
   ])("firewalld's facts follow %s", (_, settings, firewalld) => {
     const lines = ['trusted target: ACCEPT', ...settings].map((line) => `firewalld=${line}\n`).join('');
     expect(parseHostFacts(`firewalld-default=public\n${lines}${controlPlane}`, '10.0.0.5')).toMatchObject({ firewalld });
+  });
+
+  test("a named network gives the host's own address there, not an endpoint's, and firewalld's zone for it", () => {
+    const links = ['100/32', '5/24', '6/24'].map((end) => `link=3: ens9 inet 10.9.0.${end} scope global ens9\n`).join('');
+    const stdout = `firewalld-default=public\nfirewalld=internal interfaces: ens9\n${links}${controlPlane}`;
+    const nodeAddress = '10.9.0.0/24';
+    expect(parseHostFacts(stdout, '10.0.0.5', { nodeAddress })).toMatchObject({ nodeAddress: '10.9.0.5', firewalld: { zone: 'internal' } });
+    const facts = { ...storedFacts, nodeAddress: '10.9.0.6' };
+    expect(parseHostFacts(stdout, '10.0.0.5', { nodeAddress, facts })?.nodeAddress).toBe('10.9.0.6');
   });
 
   test('parseHostFacts returns undefined if the output of the host inspection script was cut off', () => {

@@ -385,11 +385,25 @@ describe("kubespray's inventory", () => {
     ]);
   });
 
+  test.for<readonly [string, string | undefined, readonly string[]]>([
+    ['a ip=10.0.0.5 access_ip=10.0.0.5', '10.0.0.5', []],
+    ['all:\n  hosts:\n    a: {ip: 10.0.0.5}', '10.0.0.5', []],
+    ['a ip=10.0.0.5 slipway_node_address=10.1.0.0/24', '10.1.0.0/24', []],
+    ['a ip="{{ private }}"', undefined, ["ip (does not set the Node's address)"]],
+    ['ip,node address\na,10.0.0.5', '10.0.0.5', []],
+  ])('%j has the node address %s', ([text, nodeAddress, unused]) => {
+    expect(parseHostList(text)).toMatchObject({ hosts: [{ address: 'a', ...(nodeAddress && { nodeAddress }) }], unused });
+  });
+
+  test('a mistyped ip refuses the inventory', () => {
+    expect(problemsOf('a ip=10.0.0.256')).toEqual([expect.stringContaining('is not an IPv4 address')]);
+  });
+
   test('each ignored address and SSH setting is named once, without its value', () => {
-    const settings = `ip=192.0.2.9 etcd_member_name=a ansible_password=canary ansible_ssh_common_args='-AF own -o User=bob -J gate'`;
+    const settings = `ip=192.0.2.9 access_ip=192.0.2.8 etcd_member_name=a ansible_password=canary ansible_ssh_common_args='-AF own -o User=bob -J gate'`;
     expect(parseHostList(`node[1:2] ansible_user=ann ${settings}`)).toMatchObject({
       unused: [
-        "ip (does not set the Node's address)",
+        "access_ip (does not set the Node's address)",
         'ansible_password',
         ...['-A', '-F', '-o User'].map((option) => `${option} of ansible_ssh_common_args`),
       ],
