@@ -3,7 +3,6 @@ import { EXIT_TIMED_OUT } from '../ssh/durable-status.ts';
 import { lastLines } from '../ssh/last-lines.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { CommandResult } from '../seams/command-runner.ts';
-import { settingsRestoredError } from '../../domain/steps/record-upgrade.ts';
 
 /** A Machine has none of the certificates that were asked for. */
 export class CertificateUnreadableError extends Error {
@@ -47,13 +46,13 @@ export class SettingRefusedError extends Error {
 
 /** A running Machine did not work with new settings, and has its former ones again. */
 export class SettingsRestoredError extends Error {
-  override readonly name = settingsRestoredError;
+  override readonly name = 'SettingsRestoredError';
 
   constructor(machine: string, said: string) {
     // kubeadm's warnings would hide the cause.
     const words = lastLines(scrub(said).replaceAll(/^W\d{4} .*\n/gm, ''), 6);
     super(
-      `Machine ${machine} does not work with the new settings, and runs with its former ones again.\n${words}\nCorrect the setting in the manifest, and apply that. If it needs a newer Kubernetes, upgrade without it first.`,
+      `Machine ${machine} has its former settings again. With the new ones: ${words}\nCorrect the setting in the manifest, and apply that. If it needs a newer Kubernetes, upgrade without it first.`,
     );
   }
 }

@@ -42,7 +42,7 @@ export function holdAddressScript(request: KeepalivedRequest): string {
   const { virtualAddress, own, port } = request;
   const [check, service] = [`${addressFolder}/api-ready`, quote(addressUnit(virtualAddress))];
   // An API server that refuses anonymous requests can only show that it answers.
-  const ask = `case $(curl -q --silent --insecure --max-time 3 --output /dev/null --write-out '%{http_code}' https://${own.address}:${port}/readyz) in 200 | 401 | 403) ;; *) exit 1 ;; esac\n`;
+  const ask = `case $(curl -q --silent --insecure --max-time 3 --output /dev/null --write-out '%{http_code}' https://${own.address}:${port}/readyz) in 200 | 401) ;; *) exit 1 ;; esac\n`;
   return `set -eu
 umask 022
 ${serviceFunctions}

@@ -7,12 +7,13 @@ import {
   restartedFor,
   type InPlacePart,
   type StaticPod,
+  isPath,
 } from '../rollout/template-parts.ts';
 import type { Machine } from '../state/machine.ts';
 import { findProcesses } from './certificate-scripts.ts';
 import { filesOfCertificate, issueCertificates, type ServingCertificate } from './issue-certificates.ts';
 import { ending } from './last-words.ts';
-import { bootstrapFolder } from './paths.ts';
+import { bootstrapFolder, writtenFilesPath } from './paths.ts';
 import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
 import { defaultWaitSeconds, longestWaitSeconds } from './time-limits.ts';
@@ -74,6 +75,8 @@ export function settingsScript(request: SettingsChange): string {
     // Saved files are left only if a power failure has interrupted an earlier run.
     '[ ! -d before ] || { put_back; rm -rf before; }',
     `save ${touched.map(quote).join(' ')}`,
+    // A recovery skips the manifest's files if this note says that the Machine has them.
+    ...(changed.some(isPath) ? [`echo changed >${writtenFilesPath}`] : []),
     'set +e; (set -e',
     ...written.map((path) => `put ${quote(`new${path}`)} ${quote(path)}`),
     ...removed.map((path) => `rm -f ${quote(path)}`),
@@ -137,7 +140,8 @@ ${findProcesses}
 running() { for pod in $pods; do processes "$(printf %.15s "$pod")" || true; done; }
 end_pods() {
   running | xargs -r kill -TERM || true
-  for _ in $(seq 15); do [ -z "$(running)" ] || sleep 0.2; done
+  # Requests get a second. An API server would wait a minute for its watches.
+  for _ in 1 2 3 4 5; do [ -z "$(running)" ] || sleep 0.2; done
   while [ -n "$(running)" ]; do running | xargs -r kill -KILL || true; sleep 0.2; done
   systemctl daemon-reload; systemctl reset-failed kubelet || true
   since=$(date +%s); touch since; : >logs
@@ -162,8 +166,8 @@ is_failing() {
 give_up() {
   grep "/$1/" logs | sort -u | xargs -r cat 2>/dev/null | sort | cut -d ' ' -f 4- >words
   [ -s words ] || journal | grep -E "$1-$node|^E|Error: " >words || true
-  echo "$1 does not come back. It said:" >&2
-  { grep -E '${ending}' words || tail -n 3 words; } | tail -n 3 | uniq | cut -c 1-1000 >&2
+  printf '%s does not come back: ' "$1" >&2
+  { tac words | grep -m 1 -E '${ending}' || tail -n 3 words; } | sed -E 's/^[EFIW][0-9]{4} [^]]*] //' | cut -c 1-1000 >&2
   exit 1
 }
 come_back() {

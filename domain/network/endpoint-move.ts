@@ -67,7 +67,10 @@ export function checkMove({ allocation, desired: before }: Cluster, { endpoint: 
     return `${beside}, so it cannot have the address ${wanted?.host}. Choose another; a later apply can return to this one`;
   }
   const shared = open.flatMap(({ loadBalancer }) => loadBalancer?.hosts ?? []).find((name) => wanted?.loadBalancer?.hosts.includes(name));
-  return shared && `${beside}, so it cannot use host ${shared}. Name other hosts, abort an unfinished change first, or go by way of loadBalancer.onControlPlanes`;
+  return (
+    shared &&
+    `${beside}, so it cannot use host ${shared}. Name other hosts, abort an unfinished change first, or go by way of loadBalancer.onControlPlanes`
+  );
 }
 
 /** Tells the user of a plan what a new endpoint means for kubeconfigs. */

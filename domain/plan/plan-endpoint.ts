@@ -7,6 +7,8 @@ import { endpointOf, isSameEndpoint, wantedEndpoint } from '../network/endpoint-
 import { isRecovering } from '../state/recovery.ts';
 import { operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { pendingReleases } from '../helm/plan-releases.ts';
+import { cancelWait } from '../rollout/hold-rollout.ts';
+import { ownerOfControlPlane } from '../state/owner.ts';
 
 /** Steps beside which no other may start, because it would give a Machine the former endpoint, or restart a second API server. */
 const exclusive: readonly StepKind[] = ['OpenEndpoint', 'MoveClients'];
@@ -33,7 +35,8 @@ export function waitForEndpoint(state: ClusterState): Wait | undefined {
   if (allocation?.move === undefined || desired.endpoint === undefined || !planEndpoint(state).some(isExclusive)) return undefined;
   const used = [endpointOf(allocation), ...(allocation.move.hasOldClients === true ? allocation.move.others : [])];
   const isAtMachine = machines.some(({ address }) => used.some(({ host }) => host === address));
-  return isAtMachine ? { subject: desired.controlPlane.name, role: 'control-plane', reasons: [firstReason] } : undefined;
+  const owner = ownerOfControlPlane(desired);
+  return isAtMachine ? (cancelWait(state, owner) ?? { subject: owner.name, role: owner.role, reasons: [firstReason] }) : undefined;
 }
 
 const firstReason = 'the cluster moves to its new endpoint first';

@@ -143,3 +143,12 @@ export function restartedFor(changed: readonly string[]): readonly (StaticPod | 
 }
 
 export const interruptsApi = (changed: readonly string[]): boolean => changed.includes('etcd') || changed.includes('kube-apiserver');
+
+/** Warns of a change that users of a single control plane would expect to reach it. */
+export function warnOfInitOnly({ controlPlane: before }: DesiredCluster, { controlPlane: after }: DesiredCluster): readonly string[] {
+  const differs = (field: 'initNodeRegistration' | 'joinNodeRegistration'): boolean =>
+    canonicalHash(before[field]) !== canonicalHash(after[field]);
+  return differs('initNodeRegistration') && !differs('joinNodeRegistration')
+    ? ['a change of initConfiguration.nodeRegistration alone reaches no running Machine: make it in joinConfiguration too']
+    : [];
+}

@@ -16,7 +16,7 @@ import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { versionsOnTheWay } from '../../domain/plan/project-step.ts';
 import { warnOfLimits } from '../../domain/remediation/warn-of-limits.ts';
 import { refusedReasons } from '../../domain/rollout/etcd-versions.ts';
-import { type ClusterState, currentOperation } from '../../domain/state/cluster-state.ts';
+import { type ClusterState, currentOperation, isInitialized } from '../../domain/state/cluster-state.ts';
 import { describeEnd } from '../../domain/state/expiring.ts';
 import { isOpen } from '../../domain/state/operation.ts';
 import { supportWarning } from '../../domain/version/support.ts';
@@ -26,6 +26,7 @@ import type { PlanInput } from '../contracts/request-contracts.ts';
 import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
 import { withReleases } from './preview-releases.ts';
 import { warnOfMove } from '../../domain/network/endpoint-move.ts';
+import { warnOfInitOnly } from '../../domain/rollout/template-parts.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -50,9 +51,7 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
   const warnings = [
     ...(plan.warnings ?? []),
     ...rules.warnings,
-    ...(state !== undefined && decision.action === 'accept'
-      ? [...warnOfContinuedCancels(state, decision.state), ...warnOfMove(state, decision.state.desired)]
-      : []),
+    ...(state !== undefined && decision.action === 'accept' ? warnOfChange(state, decision.state) : []),
     ...(state?.health?.expiring?.certificates ?? []).map(describeEnd),
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),
@@ -61,6 +60,11 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
     ...(input.command === 'apply' && decision.action === 'accept' ? warnOfNoSchedule(decision.state) : []),
   ];
   return warnings.length === 0 ? plan : { ...plan, warnings };
+}
+
+function warnOfChange(before: ClusterState, after: ClusterState): readonly string[] {
+  const ofRunning = isInitialized(before) ? [...warnOfMove(before, after.desired), ...warnOfInitOnly(before.desired, after.desired)] : [];
+  return [...warnOfContinuedCancels(before, after), ...ofRunning];
 }
 
 const nothing = { changes: [], steps: [], waiting: [] } as const;

@@ -29,7 +29,7 @@ const onControlPlane = (script: string): Promise<string> => readInside(lab.hosts
 
 const auditing = (level: string): Edits => ({
   [`${kubeadmSpec}.files`]: [
-    { path: "/etc/kubernetes/own/Jo's policy", content: `{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: ${level}}]}` },
+    { path: "/etc/kubernetes/own/Jo's policy", content: `apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: ${level}}]` },
   ],
   [`${configuration}.apiServer`]: {
     extraArgs: [

@@ -16,7 +16,10 @@ const fail = async () => Promise.reject(new Error('a load balancer was asked tha
 async function observe(apiServer: { readonly healthy: boolean }): Promise<ClusterObservation> {
   const activities = createObserveActivities({
     provider: {
-      endpoint: createHostEndpoint({ ensure: fail, setBackends: fail, listBackends: fail }, { ensure: fail, setBackends: fail, listBackends: fail }),
+      endpoint: createHostEndpoint(
+        { ensure: fail, setBackends: fail, listBackends: fail },
+        { ensure: fail, setBackends: fail, listBackends: fail },
+      ),
       machines: {
         list: async () =>
           state.machines.map((machine) => ({ ...machine, machine: machine.name, machineUid: machine.uid, state: 'running' as const })),

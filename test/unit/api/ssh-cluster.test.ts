@@ -36,14 +36,18 @@ describe('SSHCluster', () => {
     expect(read(alone, setting)).toEqual(read(alone));
   });
 
-  test('warns that a single control plane without an endpoint can never be replaced', () => {
-    const { warnings } = parseGood(writeManifest(alone));
-    expect(warnings).toEqual([
-      expect.stringMatching(
-        /SSHCluster\/demo-infra: spec\.controlPlaneEndpoint: Permanent: without an endpoint.* never be replaced.*; set an endpoint now/,
-      ),
-    ]);
-    expect(parseGood(writeManifest(cluster(shared))).warnings).toEqual([]);
+  test('a single control plane needs no endpoint, because it can get one later', () => {
+    expect(parseGood(writeManifest(alone)).warnings).toEqual([]);
+  });
+
+  test.for([
+    [{ host: 'api.example.com' }, {}, 'must be an IPv4 address'],
+    [{ host: '192.0.2.10', port: 8443 }, {}, 'the API servers listen on port 6443'],
+    [{ host: '192.0.2.10' }, { hosts: ['node-1'] }, 'onControlPlanes'],
+    [undefined, {}, 'is missing'],
+  ] as const)('control planes cannot hold the endpoint %j with %j', ([endpoint, more, words]) => {
+    const spec = { controlPlaneEndpoint: endpoint, loadBalancer: { onControlPlanes: true, ...more } };
+    expect(() => read(cluster(spec))).toThrow(words);
   });
 
   test.for<readonly [string, readonly Setting[], unknown]>([
@@ -144,16 +148,16 @@ const effects = (before: readonly Setting[], after: readonly Setting[]) =>
 describe('the effect of a change to a cluster of SSH hosts', () => {
   test.for<readonly [string, readonly Setting[], readonly Setting[], readonly (readonly [string, string])[]]>([
     [
-      'the endpoint is immutable',
+      'the endpoint changes in place',
       [cluster({ controlPlaneEndpoint })],
       [cluster({ controlPlaneEndpoint: { host: '192.0.2.11' } })],
-      [['SSHCluster(Cluster/demo).spec.controlPlaneEndpoint.host', 'immutable']],
+      [['SSHCluster(Cluster/demo).spec.controlPlaneEndpoint.host', 'nodes']],
     ],
     [
-      "the load balancer's hosts are immutable",
+      "the load balancer's hosts change in place",
       [cluster(shared)],
       [cluster({ ...shared, loadBalancer: { ...shared.loadBalancer, hosts: ['node-1'] } })],
-      [['SSHCluster(Cluster/demo).spec.loadBalancer.hosts', 'immutable']],
+      [['SSHCluster(Cluster/demo).spec.loadBalancer.hosts', 'nodes']],
     ],
     [
       'another host selector causes a rollout',

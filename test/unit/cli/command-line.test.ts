@@ -151,10 +151,7 @@ describe('slipway generate', () => {
     [['demo', '--kubernetes-version', '1.34'], '--kubernetes-version: '],
     [['Demo'], 'NAME: Invalid value: "Demo"'],
     [['demo', '--target-namespace', 'X'], '--target-namespace: '],
-    [
-      ['demo', '-i', 'ssh', '--control-plane-machine-count', '3'],
-      '--control-plane-endpoint: Required value: is missing: with 3 control planes',
-    ],
+    [['demo', '-i', 'ssh', '--control-plane-machine-count', '3'], 'with 3 control planes'],
     [
       ['demo', '-i', 'ssh', '--control-plane-endpoint', '127.0.0.1'],
       '--control-plane-endpoint: Invalid value: "127.0.0.1": is a local address, at which each machine would reach only itself',

@@ -43,7 +43,10 @@ async function upgradeInPlace(cluster: DrivenCluster): Promise<void> {
 }
 
 function withArgument(desired: DesiredCluster): DesiredCluster {
-  const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, nodeRegistration: { ...pool.nodeRegistration, kubeletExtraArgs: { v: '3' } } }));
+  const machineDeployments = desired.machineDeployments.map((pool) => ({
+    ...pool,
+    nodeRegistration: { ...pool.nodeRegistration, kubeletExtraArgs: { v: '3' } },
+  }));
   return { ...desired, machineDeployments };
 }
 

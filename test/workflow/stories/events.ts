@@ -55,6 +55,10 @@ const settings = {
     pools: pools.map((pool, index) => ({ ...pool, replicas: pools.at(index - 1)?.replicas ?? 0 })),
   })),
   'change the strategy': edit(({ maxUnavailable }) => ({ maxUnavailable: maxUnavailable === 0 ? 1 : 0 })),
+  'change a setting': edit(({ kubeletLevel = 0 }, { story }) => {
+    for (const cluster of story.clusters) cluster.keepMachines();
+    return { kubeletLevel: kubeletLevel + 1 };
+  }),
   'change a label': edit(({ nodeLabel }) => ({ nodeLabel: nodeLabel + 1 })),
   'change the window': edit(({ isWindowClosed }) => ({ isWindowClosed: !isWindowClosed })),
   'change the gate': edit((_manifest, { choice }) => ({ gate: choose(['control-plane', 'after-canary', undefined] as const, choice) })),

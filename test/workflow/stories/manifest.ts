@@ -16,6 +16,8 @@ export type Manifest = {
   readonly gate: ApprovalGate | undefined;
   readonly hasCheck: boolean;
   readonly nodeLabel: number;
+  /** Log level of all kubelets. Once it is set, the manifest asks for changes in place. */
+  readonly kubeletLevel?: number;
 };
 
 export const plainManifest: Manifest = {
@@ -67,7 +69,7 @@ export function renderCluster(clusterName: string, manifest: Manifest): string {
     capi(
       'KubeadmControlPlane',
       name,
-      { replicas: controlPlane.replicas, version, machineTemplate: { spec: machineRef(name) } },
+      { replicas: controlPlane.replicas, version, machineTemplate: { spec: machineRef(name) }, kubeadmConfigSpec: kubeadmConfig(manifest) },
       controlPlanes,
     ),
     machineTemplate(name, controlPlane),
@@ -77,8 +79,20 @@ export function renderCluster(clusterName: string, manifest: Manifest): string {
       : []),
     ...(hasCheck ? [own('ClusterCheck', clusterName, { clusterName, ...check })] : []),
   ]
+    .map((document) => (manifest.kubeletLevel === undefined ? document : inPlace(document)))
     .map((document) => JSON.stringify(document))
     .join('\n---\n');
+}
+
+function inPlace(document: { readonly kind: string; readonly metadata: object }) {
+  const metadata = { ...document.metadata, annotations: { 'slipway.dev/upgrade': 'in-place' } };
+  return ['KubeadmControlPlane', 'MachineDeployment'].includes(document.kind) ? { ...document, metadata } : document;
+}
+
+function kubeadmConfig({ kubeletLevel }: Manifest) {
+  return kubeletLevel === undefined
+    ? {}
+    : { joinConfiguration: { nodeRegistration: { kubeletExtraArgs: [{ name: 'v', value: String(kubeletLevel) }] } } };
 }
 
 function machineTemplate(name: string, { template }: Group) {
@@ -86,7 +100,8 @@ function machineTemplate(name: string, { template }: Group) {
   return capi('DevMachineTemplate', name, { template: { spec: { backend: { inMemory } } } }, infrastructure);
 }
 
-function poolDocuments(clusterName: string, pool: Group, { version, maxUnavailable, nodeLabel }: Manifest) {
+function poolDocuments(clusterName: string, pool: Group, manifest: Manifest) {
+  const { version, maxUnavailable, nodeLabel } = manifest;
   const name = `${clusterName}-${pool.name}`;
   const configRef = { apiGroup: bootstrap, kind: 'KubeadmConfigTemplate', name };
   return [
@@ -101,7 +116,7 @@ function poolDocuments(clusterName: string, pool: Group, { version, maxUnavailab
       },
     }),
     machineTemplate(name, pool),
-    capi('KubeadmConfigTemplate', name, { template: { spec: {} } }, bootstrap),
+    capi('KubeadmConfigTemplate', name, { template: { spec: kubeadmConfig(manifest) } }, bootstrap),
   ];
 }
 

@@ -48,7 +48,7 @@ describe('a cluster whose API endpoint is the address of its only control-plane 
     const decision = decide(onHosts());
     expect(decision.action).toBe('refuse');
     expect(decision.reasons.join()).toMatch(
-      /its address is the cluster's endpoint, and another Machine has another address\. .*create a new cluster with a controlPlaneEndpoint/,
+      /its address is the cluster's endpoint, and another Machine has another address\. Give the SSHCluster an endpoint/,
     );
   });
 
@@ -87,7 +87,7 @@ describe('several control planes without a controlPlaneEndpoint', () => {
     const decision = toThree(onHosts());
     expect(decision).toMatchObject({ action: 'refuse', refusal: 'Invalid' });
     expect(decision.reasons.join()).toMatch(
-      /with 3 control planes the endpoint would be one machine's address, and fail with that machine\. .*a new cluster with a controlPlaneEndpoint/,
+      /with 3 control planes the endpoint would be one machine's address, and fail with that machine\. Give the SSHCluster an endpoint/,
     );
     expect(resultOf(toThree(onHosts({ host: '192.0.2.10', port: 6443 })))).toBe('started');
   });

@@ -6,8 +6,9 @@ import { changed, end, factsOf, later, onHosts, pass, planOf, to, untilStep } fr
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { DesiredControlPlane, ExtraArgs } from '../../../../api/desired-cluster.ts';
 import { mapObserved } from '../../../../domain/state/observation.ts';
-import { runningSteps } from './support/happenings.ts';
+import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import { settingsRestoredError } from '../../../../domain/steps/record-upgrade.ts';
+import { warnOfInitOnly } from '../../../../domain/rollout/template-parts.ts';
 
 const lone = onHosts({ lone: true });
 const { clusterConfiguration: config, bootstrap, joinNodeRegistration: join } = lone.desired.controlPlane;
@@ -85,4 +86,12 @@ test.for([
   const facts = factsOf(state);
   const components = mapObserved(facts.components, (all) => all.map((pod) => ({ ...pod, healthy: pod.type !== down })));
   expect(runningSteps(pass(state, { ...facts, components })).map(({ kind }) => kind)).toEqual(expected);
+});
+
+test('a change of initConfiguration alone gets a warning', () => {
+  const init = { initNodeRegistration: { ...join, kubeletExtraArgs: { v: '3' } } };
+  const warnings = [init, { ...init, ...kubelet({ v: '3' }) }].map((controlPlane) =>
+    warnOfInitOnly(lone.desired, changed(lone.desired, { controlPlane })),
+  );
+  expect(warnings.map(({ length }) => length)).toEqual([1, 0]);
 });

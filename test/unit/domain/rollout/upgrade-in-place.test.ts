@@ -9,7 +9,6 @@ import { findHold } from '../../../../domain/remediation/find-hold.ts';
 import { recordEtcdVersions } from '../../../../domain/rollout/etcd-versions.ts';
 import { certificatesDueAt } from '../../../../domain/rollout/outdated.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
-import type { Machine } from '../../../../domain/state/machine.ts';
 import type { PhaseName } from '../../../../domain/state/phase.ts';
 import { runningSteps } from '../../../../domain/state/plan-parts.ts';
 import type { StepOutcome } from '../../../../domain/state/step.ts';
@@ -39,7 +38,7 @@ const [beforeKubeadm, inKubeadm] = [
 ] as const;
 const marked = ({ machines }: ClusterState) => machines.filter(({ upgrading }) => upgrading !== undefined);
 const withFlag = ({ desired }: ClusterState): Shape => ({
-  controlPlane: { joinNodeRegistration: { ...desired.controlPlane.joinNodeRegistration, kubeletExtraArgs: { v: '4' } } },
+  controlPlane: { joinNodeRegistration: { ...desired.controlPlane.joinNodeRegistration, kubeletExtraArgs: { 'node-labels': 'a=b' } } },
 });
 
 describe('whether a Machine on an SSH host is replaced or upgraded in place', () => {
@@ -69,7 +68,7 @@ describe('whether a Machine on an SSH host is replaced or upgraded in place', ()
       { pool: { failureDomain: 'north' } },
       0,
       [inPlace, noHost],
-      ['RemoveMachine', 'more than the Kubernetes version'],
+      ['RemoveMachine', 'failureDomain needs a new Machine'],
     ],
     [
       'a worker whose pool is restarted too is replaced, even without a free host',
@@ -122,7 +121,7 @@ describe('whether a Machine on an SSH host is replaced or upgraded in place', ()
     const state = onHosts({ lone: true });
     expect(applying(state, changed(withVersion(state.desired, to), withFlag(state)))).toMatchObject({
       refusal: 'ChangeNotSupported',
-      reasons: [expect.stringMatching(/kubeletExtraArgs.*: an upgrade in place changes only the version/)],
+      reasons: [expect.stringMatching(/kubeletExtraArgs.*--node-labels needs a new Machine/)],
     });
   });
 });
