@@ -1,4 +1,4 @@
-import type { DesiredControlPlane, ExtraArgs, HostPathMount } from '../../api/desired-cluster.ts';
+import type { ControlPlaneComponent, DesiredControlPlane, ExtraArgs, HostPathMount } from '../../api/desired-cluster.ts';
 import { hasOwnAuditLog } from '../../api/safeguards.ts';
 import { auditLogFolder, encryptionConfigPath } from './paths.ts';
 import { renderDocuments } from './render-documents.ts';
@@ -70,11 +70,13 @@ const auditArgs: ExtraArgs = {
   'audit-log-maxsize': '100',
 };
 
+type Guarded = Pick<DesiredControlPlane, 'safeguards'> & { readonly clusterConfiguration: { readonly apiServer: ControlPlaneComponent } };
+
 /**
  * Returns the manifest's API server arguments and mounts plus those for Slipway's safeguards, and the files that the safeguards need. The
  * manifest's arguments take precedence. If the manifest has a whole audit log or its own admission file, Slipway adds none.
  */
-export function guardApiServer({ safeguards = {}, clusterConfiguration: { apiServer } }: DesiredControlPlane): {
+export function guardApiServer({ safeguards = {}, clusterConfiguration: { apiServer } }: Guarded): {
   readonly extraArgs: ExtraArgs;
   readonly extraVolumes: readonly HostPathMount[];
   readonly files: readonly { readonly path: string; readonly content: string }[];
