@@ -43,6 +43,7 @@ export const verbGroups: Readonly<Record<string, readonly Verb[]>> = {
       summary: 'manage a cluster whose workflow was lost, or one made with kubeadm',
       load: () => import('./commands/adopt.ts'),
     },
+    { verb: 'release', summary: 'stop managing a cluster, and leave it running', load: () => import('./commands/release.ts') },
     { verb: 'delete', summary: 'delete a cluster and all that belongs to it', load: () => import('./commands/delete.ts') },
   ],
   'Looking at clusters': [

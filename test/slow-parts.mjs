@@ -63,7 +63,7 @@ export const slowParts = {
   'hosts-grow': full('hosts/grow'),
   'hosts-recovery': full('hosts/recover-one', 'hosts/recover-three'),
   'hosts-care': full('hosts/patch', 'hosts/certificates', 'hosts/probes', 'hosts/new-address', 'hosts/adopt-kubeadm'),
-  'hosts-adopt': full('hosts/adopt-from-backup'),
+  'hosts-adopt': full('hosts/adopt-from-backup', 'hosts/release'),
   'hosts-network': full('hosts/egress', 'hosts/jump-host', 'hosts/two-networks'),
   'hosts-endpoint': full('hosts/load-balancer', 'hosts/kube-vip', 'hosts/replace-load-balancer'),
   'hosts-pools': full('hosts/provisioner', 'hosts/recover-pool', 'hosts/autoscaler', 'hosts/cloud-controller'),

@@ -4,6 +4,7 @@ import { createAdoptActivities } from '../activities/adopt/adopt-activities.ts';
 import { createAdoptKubeadmActivities } from '../activities/adopt/adopt-kubeadm-activities.ts';
 import { assertOwnHost, fenceBackups, fenceDeletion, fenceHosts } from '../activities/adopt/behind-fence.ts';
 import { createFence } from '../activities/adopt/fence.ts';
+import { createClusterReleaseActivities } from '../activities/adopt/release-activities.ts';
 import { createAlertTaker, type AlertTaker } from '../activities/alerts/take-alerts.ts';
 import { createAutoscalerActivities } from '../activities/autoscaler/autoscaler-activities.ts';
 import { createAutoscaler, type Autoscaler } from '../activities/autoscaler/autoscaler.ts';
@@ -146,7 +147,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     installation: store.id,
     host: config.host,
     // Looks for a take-over first, because pools delete a cluster's machines as soon as it has a tombstone.
-    records: { ...records, markDeleted: (uid, at) => fence.refresh(uid).then(() => records.markDeleted(uid, at)) },
+    records: { ...records, markDeleted: (uid, ...rest) => fence.refresh(uid).then(() => records.markDeleted(uid, ...rest)) },
     secrets,
     credentials,
     kubeconfigs: createIssuedKubeconfigs(store),
@@ -158,6 +159,7 @@ export async function composeActivities({ config, client }: { readonly config: W
   };
 
   const ofInventory = createInventoryActivities({ ...hosts, forgetNode, box, now });
+  const { planClusterRelease, ...ofRelease } = createClusterReleaseActivities({ ...services, ...hosts });
   const local = {
     ...createRecordActivities(services, createStepLookup(client.workflow)),
     ...createRecoveryRequestActivities(services),
@@ -198,6 +200,7 @@ export async function composeActivities({ config, client }: { readonly config: W
       count: countNotices(),
     }),
     ...createAdoptActivities(services),
+    planClusterRelease,
     ...ofInventory,
     runReinstall: (request: { readonly name: string }) =>
       assertOwnHost(fence, hosts.inventory, request.name).then(() => ofInventory.runReinstall(request)),
@@ -262,6 +265,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createDefragmentActivities(services),
     ...createRemediationActivities({ ...services, ...hosts }),
     ...createRemovalActivities(services),
+    ...ofRelease,
     ...createKubernetesActivities(services),
     ...createHelmActivities({ ...services, apiClients }),
     ...createSecretsKeyActivities(services),

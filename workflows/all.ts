@@ -29,7 +29,7 @@ export { configureDetector } from './steps/configure-detector.ts';
 export { configureEgress } from './steps/configure-egress.ts';
 export { configureLogin } from './steps/configure-login.ts';
 export { issueKubeconfig, revokeKubeconfig } from './requests/kubeconfigs.ts';
-export { deleteCluster } from './steps/delete-cluster.ts';
+export { deleteCluster, releaseCluster } from './steps/delete-cluster.ts';
 export { ensureInfrastructure } from './steps/ensure-infrastructure.ts';
 export { initControlPlane } from './steps/init-control-plane.ts';
 export { installAddons } from './steps/install-addons.ts';

@@ -7,7 +7,7 @@ import type { Provider } from '../seams/provider.ts';
 import type { Fence } from './fence.ts';
 
 /** Returns the UID of the cluster that uses a host, or whose former Machine is still to be cleaned off it. */
-const clusterOn = ({ host, claim }: HostEntry): string | undefined => (claim ?? host.quarantined?.was)?.cluster.uid;
+export const clusterOn = ({ host, claim }: HostEntry): string | undefined => (claim ?? host.quarantined?.was)?.cluster.uid;
 
 /** @throws OwnedByAnotherError if another installation has taken the host's cluster over */
 export async function assertOwnHost(fence: Fence, inventory: Inventory, name: string): Promise<void> {
@@ -59,7 +59,8 @@ export function fenceDeletion(fence: Fence, inventory: Inventory, provider: Prov
   };
 }
 
-async function forgetHosts(inventory: Inventory, { uid }: ClusterIdentity): Promise<void> {
+/** Takes a cluster's hosts and orders out of the store. The pools must already leave the cluster alone. */
+export async function forgetHosts(inventory: Inventory, { uid }: ClusterIdentity): Promise<void> {
   for (const { name, orders } of await inventory.pools.list()) {
     for (const order of orders.filter(({ cluster }) => cluster.uid === uid)) {
       await inventory.forget(order.id, name);

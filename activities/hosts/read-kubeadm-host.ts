@@ -1,6 +1,10 @@
 import { hash, X509Certificate } from 'node:crypto';
 import { defined } from '../../api/defined.ts';
+import { SAFEGUARD_NAMES, type SafeguardName } from '../../api/safeguards.ts';
 import { readNamedValues } from '../../domain/hosts/host-facts.ts';
+import { readSecretsKeys, renderEncryptionConfig, writingKey } from '../../domain/kubeadm/encryption-config.ts';
+import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
+import { partsOfSafeguard } from '../../domain/recovery/adopt-kubeadm/safeguards.ts';
 import type { Flags, SeenControlPlane, SeenHost } from '../../domain/recovery/adopt-kubeadm/facts.ts';
 
 /** Finds the Node's name in the subject of a kubelet's certificate. */
@@ -30,6 +34,7 @@ export function readKubeadmHost(stdout: string): ReadHost | undefined {
         missingKeys: all('missing-key'),
         flags: readFlags(all('flag')),
         serviceAccounts: all('service-accounts')[0] ?? '',
+        ...defined({ released: readReleased(all('released')[0], all('file')) }),
       }
     : undefined;
   const kubeletFlags = Object.fromEntries(
@@ -43,6 +48,21 @@ export function readKubeadmHost(stdout: string): ReadHost | undefined {
     },
     ...defined({ caCertificate: authority?.toString() }),
   };
+}
+
+/** Parses the note of `slipway release`, and lines with a file's path and base64 content. The result has no keys. */
+function readReleased(note: string | undefined, lines: readonly string[]): SeenControlPlane['released'] {
+  if (note === undefined) return undefined;
+  const files = new Map(
+    lines.map((line) => line.split(' ')).map(([path, content = '']) => [path, Buffer.from(content, 'base64').toString()]),
+  );
+  const encryption = files.get(encryptionConfigPath) ?? '';
+  const secretsKey = writingKey(encryption);
+  const isUnchanged = (name: SafeguardName): boolean =>
+    name === 'secretsEncryption'
+      ? encryption === renderEncryptionConfig(readSecretsKeys(encryption), secretsKey)
+      : partsOfSafeguard(name).files.every(({ path, content }) => files.get(path) === content);
+  return { safeguards: SAFEGUARD_NAMES.filter((name) => note.split(' ').includes(name) && isUnchanged(name)), secretsKey };
 }
 
 /** Parses a line "apiserver LS0tLS1…". An invalid certificate counts as missing. */

@@ -1,6 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import type { Host } from '../../domain/hosts/host.ts';
 import { readAuthoritiesScript } from '../../domain/hosts/kubeadm-look-scripts.ts';
+import { readSecretsKeys, type SecretsKeys } from '../../domain/kubeadm/encryption-config.ts';
+import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { firstCertificate, type CertificateAndKey } from '../pki/certificate-authority.ts';
 import type { ClusterPki } from '../pki/cluster-pki.ts';
 import type { CommandRunner } from '../seams/command-runner.ts';
@@ -37,6 +39,19 @@ export async function readKubeadmPki(runner: Pick<CommandRunner, 'run'>, host: H
     etcdCa: readPair('etcd/ca'),
     serviceAccount: { privateKeyPem: read('sa.key'), publicKeyPem: read('sa.pub') },
   };
+}
+
+/** Reads the keys for Secrets of a cluster that Slipway has released. Callers may only pass them to the store. @throws PkiUnreadableError */
+export async function readKubeadmSecretsKeys(
+  runner: Pick<CommandRunner, 'run'>,
+  host: Host,
+  writing: number,
+  signal: AbortSignal,
+): Promise<SecretsKeys> {
+  const { exitCode, stdout } = await runner.run(hostTarget(host), `base64 ${encryptionConfigPath}`, { signal, timeoutMs: readTimeoutMs });
+  const keys = readSecretsKeys(Buffer.from(stdout, 'base64').toString('utf8'));
+  if (exitCode === 0 && (writing === 0 || writing in keys)) return keys;
+  throw new PkiUnreadableError(host.name, 'encryption.yaml', 'the file is missing, or lacks the key of the other control planes');
 }
 
 function belongTogether({ certificatePem, privateKeyPem }: CertificateAndKey): boolean {

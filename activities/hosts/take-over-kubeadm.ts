@@ -23,7 +23,7 @@ import { hostTarget } from './host-target.ts';
 import type { HostDeps, Inventory } from './inventory.ts';
 import { pickFromTar } from './pick-from-tar.ts';
 import { createRunOnHost, createSendToHost, findArchitecture } from './run-on-host.ts';
-import { readKubeadmPki } from './read-kubeadm-pki.ts';
+import { readKubeadmPki, readKubeadmSecretsKeys } from './read-kubeadm-pki.ts';
 import type { Software } from '../../api/versions.mjs';
 import type { HostSoftware, SoftwareFile } from './software.ts';
 
@@ -68,6 +68,8 @@ export async function takeOverKubeadm(
   }
   onProgress('its certificate authorities');
   const pki = await readKubeadmPki(runner, firstHost, signal);
+  const { secretsKey } = desired.controlPlane;
+  const secretsKeys = secretsKey === undefined ? {} : await readKubeadmSecretsKeys(runner, firstHost, secretsKey, signal);
   await claimAll(inventory, { cluster, machines, hosts });
   const authorizedKey = await secrets.ensureSshKey(cluster);
   const readTools = createToolsReader(deps.software);
@@ -99,7 +101,7 @@ export async function takeOverKubeadm(
   const createdAt = Math.min(...machines.map((machine) => machine.createdAt));
   // Stores the certificate authorities last, just before the cluster's record. Otherwise an interrupted take-over could leave them behind,
   // and a new cluster of the same name would inherit them.
-  await secrets.restore(cluster.uid, { pki, interned: {}, delivered: {} });
+  await secrets.restore(cluster.uid, { pki, secretsKeys, interned: {}, delivered: {} });
   await save(deps.records, {
     schemaVersion: 1,
     version: 1,

@@ -73,7 +73,7 @@ export async function compareWithCloud(context: PoolContext): Promise<string> {
     const listed = new Set(machines.map(({ order }) => order));
     await inventory.pools.saveListing(pool.name, {
       at,
-      unknown: machines.filter(({ order }) => !known.has(order)),
+      unknown: await inventory.pools.withoutReleased(machines.filter(({ order }) => !known.has(order))),
       missing: state.orders.filter(({ id, phase }) => phase === 'ready' && !listed.has(id)).map(({ id }) => id),
     });
     return `machines: ${machines.length}`;
@@ -122,7 +122,7 @@ async function cleanUp({ cluster, prepared, installation }: PoolUse, context: Po
   const { inventory, pool, signal } = context;
   // First removes machines of a recovered cluster that have no order, because no later ListRequest has their tags.
   const left = installation === undefined ? [] : await listOfCluster(pool, { cluster, installation }, signal);
-  const removals = [...new Set(left.map(({ order }) => order))].map(removalOrder);
+  const removals = [...new Set((await inventory.pools.withoutReleased(left)).map(({ order }) => order))].map(removalOrder);
   if (removals.length > 0) return inventory.pools.ensureOrders(pool.name, cluster, removals);
   const request = { ...about(context, { cluster }), cluster: await describeCluster(cluster, context), shared: prepared?.shared ?? {} };
   await callProvisioner(pool, { kind: 'CleanUpRequest', ...request }, signal);

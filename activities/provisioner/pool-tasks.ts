@@ -39,9 +39,12 @@ export function createPoolTasks({ inventory, store, records, isTaken, now, every
     return { pool, hosts, deleted: new Set(deleted.flat()), wanted: new Set(wanted.map(({ hash }) => hash)), idleSince, now: now() };
   };
 
+  /** A released cluster has a tombstone too, but keeps its machines. */
+  const isForeign = async (uid: string): Promise<boolean> => (await isTaken(uid)) || (await records.load(uid))?.isReleased === true;
+
   const ownTasks = async (facts: PoolFacts) => {
     const tasks = decidePool(facts);
-    const taken = await Promise.all(tasks.map((task) => isTaken(('order' in task ? task.order : task.use).cluster.uid)));
+    const taken = await Promise.all(tasks.map((task) => isForeign(('order' in task ? task.order : task.use).cluster.uid)));
     return tasks.filter((_, index) => taken[index] === false);
   };
 

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { ProvisionedPool } from '../../api/host-pool.ts';
 import { orderPrefix } from '../../domain/hosts/order.ts';
-import type { NewStoredOrder, Order, OrderSpec, PoolListing, PoolState, PoolUse } from '../../domain/hosts/order.ts';
+import type { ListedMachine, NewStoredOrder, Order, OrderSpec, PoolListing, PoolState, PoolUse } from '../../domain/hosts/order.ts';
 import { nameSuffix } from '../../domain/plan/name-machines.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import type { Store } from '../seams/store.ts';
@@ -140,6 +140,13 @@ export function createPools({ store, box, now, onSaved }: Deps) {
       return keys;
     },
     removeKeys: (order: Order): Promise<void> => store.delete(keysKey(order)),
+    /** Records that a machine belongs to a released cluster. The record outlives the pool, because the machine keeps the pool's tags. */
+    noteReleased: ({ id, cluster }: Order): Promise<void> => put(releasedKey(id), { cluster }),
+    /** Leaves out the machines of released clusters, which must never count as leftovers. */
+    async withoutReleased(machines: readonly ListedMachine[]): Promise<readonly ListedMachine[]> {
+      const released = new Set(await store.list('released-machines/'));
+      return machines.filter(({ order }) => !released.has(releasedKey(order)));
+    },
 
     findUse: (pool: string, uid: string): Promise<PoolUse | undefined> => get(useKey(pool, uid)),
     async addUse(pool: string, cluster: ClusterIdentity): Promise<void> {
@@ -174,6 +181,10 @@ function orderKey({ pool, slot }: Order): string {
 
 function keysKey({ pool, id }: Order): string {
   return `pools/${pool}/keys/${id}`;
+}
+
+function releasedKey(order: string): string {
+  return `released-machines/${order}.json`;
 }
 
 function useKey(pool: string, uid: string): string {

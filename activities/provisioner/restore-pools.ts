@@ -97,7 +97,8 @@ async function settleAll<T>(work: readonly Promise<T>[]): Promise<readonly T[]> 
 async function findMachines({ inventory, cluster, signal }: Context, saved: BackupPool): Promise<ReadonlySet<string>> {
   const list = async (pool: ProvisionedPool): Promise<ReadonlySet<string> | ProvisionerError> => {
     try {
-      return new Set((await listOfCluster(pool, { cluster, installation: saved.installation }, signal)).map(({ order }) => order));
+      const listed = await listOfCluster(pool, { cluster, installation: saved.installation }, signal);
+      return new Set((await inventory.pools.withoutReleased(listed)).map(({ order }) => order));
     } catch (error) {
       if (error instanceof ProvisionerError) return error;
       throw error;

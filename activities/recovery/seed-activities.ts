@@ -32,6 +32,11 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
         `the store holds another cluster ${name} (UID ${live.identity.uid}; the backup is of UID ${uid}). Nothing was changed. Delete that cluster first, or recover from one of its own backups.`,
       );
     }
+    if ((await records.load(uid))?.isReleased === true) {
+      throw new ClusterDeletedError(
+        `cluster ${name} (UID ${uid}) was released, so Slipway leaves its hosts alone. Nothing was changed. If it still runs, add its hosts, then: slipway adopt kubeadm`,
+      );
+    }
     if (await records.isDeleted(uid)) {
       throw new ClusterDeletedError(
         `cluster ${name} (UID ${uid}) was deleted in this installation, and a UID is never used again. Nothing was changed.`,

@@ -27,6 +27,8 @@ export type ClusterRecord = {
   readonly createdAt: number;
   /** Deletion time in epoch milliseconds. Always read from the cluster's tombstone; a saved value is ignored. */
   readonly deletedAt?: number;
+  /** True if `slipway release` has left the cluster running. `deletedAt` is then the time of the release. */
+  readonly isReleased?: true;
 };
 
 const SCHEMA_VERSION = 1;

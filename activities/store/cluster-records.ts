@@ -14,7 +14,7 @@ import { RecordConflictError } from './errors.ts';
 import { assertReferencesOnly } from './secret-references.ts';
 import { encodeJson, parseJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
-import { markDeleted, readDeletedAt, tombstoneKey } from './tombstones.ts';
+import { markDeleted, readDeletedAt, readTombstone, tombstoneKey } from './tombstones.ts';
 
 export type ClusterRecords = {
   /**
@@ -48,7 +48,7 @@ export type ClusterRecords = {
   saveRevision(uid: string, revision: number, content: Omit<ClusterRevision, 'revision'>): Promise<void>;
   /** Lists the cluster's revisions, oldest first. */
   listRevisions(uid: string): Promise<readonly ClusterRevision[]>;
-  markDeleted(uid: string, at: number): Promise<void>;
+  markDeleted(uid: string, at: number, how?: 'released'): Promise<void>;
   isDeleted(uid: string): Promise<boolean>;
   /** Appends entries to a cluster's journal and returns those that were new. Safe to retry, because readJournal drops duplicate IDs. */
   appendJournal(uid: string, ...entries: readonly JournalEntry[]): Promise<readonly JournalEntry[]>;
@@ -89,10 +89,10 @@ export function createClusterRecords(store: Store): ClusterRecords {
     const record = await loadNewest(uid);
     if (record === undefined) return undefined;
     const { deletedAt: _saved, ...live } = record;
-    const deletedAt = await readDeletedAt(store, uid);
+    const tombstone = await readTombstone(store, uid);
     // Records of deleted clusters are rarely read, so they are not cached.
-    if (deletedAt !== undefined) known.delete(uid);
-    return deletedAt === undefined ? live : { ...live, deletedAt };
+    if (tombstone !== undefined) known.delete(uid);
+    return { ...live, ...tombstone };
   };
 
   const list = async (): Promise<readonly ClusterRecord[]> => {
@@ -153,7 +153,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
       const records = await Promise.all((await listUids(store, name)).map(load));
       return records
         .filter((record) => record !== undefined)
-        .map(({ identity, createdAt, deletedAt }) => ({ uid: identity.uid, createdAt, ...defined({ deletedAt }) }));
+        .map(({ identity, createdAt, deletedAt, isReleased }) => ({ uid: identity.uid, createdAt, ...defined({ deletedAt, isReleased }) }));
     },
     saveRevision: (uid, revision, content) => saveRevision(store, uid, { revision, ...content }),
     listRevisions: (uid) => listRevisions(store, uid),
@@ -163,7 +163,7 @@ export function createClusterRecords(store: Store): ClusterRecords {
     },
     takeName: (name, uid) => takeName(store, name, uid),
     reserveUid: (name) => reserveUid(store, name),
-    markDeleted: (uid, at) => markDeleted(store, uid, at),
+    markDeleted: (...args) => markDeleted(store, ...args),
     isDeleted: async (uid) => (await readDeletedAt(store, uid)) !== undefined,
     appendJournal: (uid, ...entries) => appendJournal(store, uid, entries),
     readJournal: (uid) => readJournal(store, uid),

@@ -28,6 +28,12 @@ export function createRecordActivities(
     savedRevisions.set(identity.uid, revision);
   };
 
+  /** Writes the cluster's tombstone and removes its schedules. Its backups stay. */
+  const markEnded = async ({ name, uid }: ClusterIdentity, how?: 'released'): Promise<void> => {
+    await Promise.all([schedules.remove(name), patchSchedules.remove(name)]);
+    await records.markDeleted(uid, now(), how);
+  };
+
   return {
     /**
      * Saves a cluster's revision, then the record that refers to it, then its journal entries. In this order, a crash cannot leave journal
@@ -55,11 +61,8 @@ export function createRecordActivities(
       }
     },
 
-    /** Marks the cluster as deleted and removes its schedules. Its backups stay. */
-    async markClusterDeleted(identity: ClusterIdentity): Promise<void> {
-      await Promise.all([schedules.remove(identity.name), patchSchedules.remove(identity.name)]);
-      await records.markDeleted(identity.uid, now());
-    },
+    markClusterDeleted: (identity: ClusterIdentity) => markEnded(identity),
+    markClusterReleased: (identity: ClusterIdentity) => markEnded(identity, 'released'),
 
     async deleteClusterSecrets(identity: ClusterIdentity): Promise<void> {
       await secrets.deleteAll(identity.uid);

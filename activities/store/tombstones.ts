@@ -4,16 +4,20 @@ import { ClusterDeletedError } from './errors.ts';
 import { encodeJson, readJson } from './store-json.ts';
 import { clusterKey } from './store-keys.ts';
 
-const tombstoneSchema = z.object({ deletedAt: z.number() });
+const tombstoneSchema = z.object({ deletedAt: z.number(), isReleased: z.literal(true).exactOptional() });
 
 /** Marks a cluster as deleted for good, because UIDs are never reused. A second call keeps the original deletion time. */
-export async function markDeleted(store: Store, uid: string, at: number): Promise<void> {
-  await store.createIfAbsent(tombstoneKey(uid), encodeJson({ deletedAt: at }));
+export async function markDeleted(store: Store, uid: string, at: number, how?: 'released'): Promise<void> {
+  await store.createIfAbsent(tombstoneKey(uid), encodeJson({ deletedAt: at, ...(how === 'released' && { isReleased: true }) }));
+}
+
+export function readTombstone(store: Store, uid: string): Promise<z.output<typeof tombstoneSchema> | undefined> {
+  return readJson(store, tombstoneKey(uid), tombstoneSchema);
 }
 
 /** Returns when the cluster was deleted, in epoch milliseconds, or undefined if it exists. */
 export async function readDeletedAt(store: Store, uid: string): Promise<number | undefined> {
-  return (await readJson(store, tombstoneKey(uid), tombstoneSchema))?.deletedAt;
+  return (await readTombstone(store, uid))?.deletedAt;
 }
 
 /** @throws ClusterDeletedError */

@@ -77,10 +77,10 @@ function tellOfOthers({ name, uid, clusters, earlier }: ClusterHistory, flags: H
   const others = clusters.filter((cluster) => cluster.uid !== uid);
   if (flags.uid !== undefined || others.length === 0) return;
   writeStory(`${others.length === 1 ? 'One other cluster' : `${others.length} other clusters`} had the name ${name}:`);
-  for (const { uid: other, createdAt, deletedAt } of others) {
+  for (const { uid: other, createdAt, deletedAt, isReleased } of others) {
     const times = [
       createdAt === undefined ? '' : `created ${formatTime(createdAt)}`,
-      deletedAt === undefined ? '' : `deleted ${formatTime(deletedAt)}`,
+      deletedAt === undefined ? '' : `${isReleased === true ? 'released' : 'deleted'} ${formatTime(deletedAt)}`,
     ];
     writeStory(`  --uid ${other}   ${times.filter((part) => part !== '').join(', ')}`);
   }

@@ -69,7 +69,9 @@ function describeFacts(facts: RemoteFacts | undefined): { readonly uid?: string;
   return {
     uid,
     notes:
-      deletedAt === undefined ? [] : [`The cluster was deleted ${describeDateTime(deletedAt)}, so its Machines and Pods no longer exist.`],
+      deletedAt === undefined
+        ? []
+        : [`The cluster was deleted or released ${describeDateTime(deletedAt)}, so Slipway cannot read its Machines and Pods.`],
   };
 }
 

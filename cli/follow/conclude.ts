@@ -104,6 +104,9 @@ function concludeClosed(followed: Closed, { cluster, operationId }: Subject): vo
       }
       writeSuccess(`cluster ${cluster} is deleted: no machine, network, volume or secret of it is left`);
       return;
+    case 'released':
+      writeSuccess(`cluster ${cluster} is released: it keeps running, and Slipway no longer manages it`);
+      return;
     case 'undone':
       throw undone(operationId, operation?.evidence?.message);
     case 'refused':

@@ -65,6 +65,22 @@ export async function fetchKubeconfig(session: TemporalSession, name: string, re
   return issueKubeconfig(session, await fetchCluster(session, name), { reason });
 }
 
+/**
+ * Issues an administrator's kubeconfig that needs nothing more from Slipway.
+ * @throws ConflictError if the API server has not accepted its rights
+ */
+export async function fetchGrantedKubeconfig(session: TemporalSession, state: ClusterState): Promise<string> {
+  const { name } = state.identity;
+  await tellWayToApi(session, state);
+  return issueKubeconfig(session, state, {}, (_id, why) => {
+    throw new ConflictError({
+      what: `cluster ${name} has not accepted the rights of a new kubeconfig: ${why}`,
+      unchanged: 'Slipway still manages the cluster, and no file was written',
+      next: [`slipway describe cluster ${name}`],
+    });
+  });
+}
+
 /** Says how kubectl reaches an API server in another network. The kubeconfig names no proxy, because its user may need none. */
 async function tellWayToApi(session: TemporalSession, state: ClusterState): Promise<void> {
   const { identity, machines } = state;
@@ -107,6 +123,8 @@ async function issueKubeconfig(
   session: TemporalSession,
   state: ClusterState,
   holder: KubeconfigHolder & { readonly reason?: string },
+  onPending = (id: string, why: string) =>
+    writeStory(`Warning: kubeconfig ${id} gets its rights later, when the API server accepts them: ${why}`),
 ): Promise<string> {
   const { publicKey: recipient, privateKey } = createSealingKeyPair();
   const { sealed, id, pending } = await runWorkflow(session, {
@@ -114,7 +132,7 @@ async function issueKubeconfig(
     idPrefix: `${clusterWorkflowId(state.identity.name)}/kubeconfig`,
     input: { cluster: accessTo(state), recipient, ...currentCaller(), ...holder },
   });
-  if (pending !== undefined) writeStory(`Warning: kubeconfig ${id} gets its rights later, when the API server accepts them: ${pending}`);
+  if (pending !== undefined) onPending(id, pending);
   return Buffer.from(unseal(privateKey, sealed, 'kubeconfig')).toString('utf8');
 }
 

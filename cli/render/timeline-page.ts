@@ -44,7 +44,7 @@ ${operations.map(renderOperation)}
 function factsOf({ uid, clusters }: ClusterHistory): Html {
   const own = clusters.find((cluster) => cluster.uid === uid);
   const created = own?.createdAt === undefined ? '' : html`created ${time(own.createdAt)} · `;
-  const deleted = own?.deletedAt === undefined ? '' : html`deleted ${time(own.deletedAt)} · `;
+  const deleted = own?.deletedAt === undefined ? '' : html`${own.isReleased === true ? 'released' : 'deleted'} ${time(own.deletedAt)} · `;
   return html`${created}${deleted}UID <code>${uid}</code>`;
 }
 

@@ -1,4 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
+import { findClusterRelease } from '../state/operations-of.ts';
 import { allowDataLoss } from './allow-data-loss.ts';
 import { annotate } from './annotate.ts';
 import { apply } from './apply.ts';
@@ -8,12 +9,13 @@ import { maintain } from './maintain.ts';
 import { remediate } from './remediate.ts';
 import { breakfix } from './breakfix.ts';
 import { cancel } from './cancel.ts';
-import { ofExisting, type Command, type Decision } from './command.ts';
+import { ofExisting, refuse, type Command, type Decision } from './command.ts';
 import { allowOutsideWindow, resumeOutsideWindow } from './outside-window.ts';
 import { patch, schedulePatches } from './patch.ts';
 import { pauseRollout } from './pause-rollout.ts';
 import { pause } from './pause.ts';
 import { recover } from './recover.ts';
+import { releaseCluster } from './release.ts';
 import { replace } from './replace.ts';
 import { restart } from './restart.ts';
 import { resume } from './resume.ts';
@@ -44,6 +46,7 @@ const table = {
   recover: ofExisting(recover),
   schedule: ofExisting(schedule),
   delete: ofExisting(deleteCluster),
+  release: ofExisting(releaseCluster),
 };
 
 export type CommandName = keyof typeof table;
@@ -62,6 +65,11 @@ export function decide<Name extends CommandName>(
   request: Requests[Name],
   now: number,
 ): Decision {
+  // A delete would otherwise supersede the release, and clean hosts that the user wants to keep.
+  if (state !== undefined && findClusterRelease(state) !== undefined && name !== 'release' && name !== 'resume') {
+    const cluster = state.identity.name;
+    return refuse('Conflict', `cluster ${cluster} is being released. To finish that: slipway release cluster ${cluster}`);
+  }
   const decision = commands[name](state, request, now);
   return decision.action === 'accept' ? allowOutsideWindow(allowDataLoss(decision, request, now), request, now) : decision;
 }

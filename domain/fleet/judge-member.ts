@@ -30,7 +30,7 @@ const confirmedAfterMs = 10_000;
  * @param specification hash that the cluster's specification must have
  */
 export function judgeState(state: ClusterState | undefined, since: number, specification?: string): Verdict | undefined {
-  if (state === undefined || state.phase === 'Deleting') return { action: 'failed', reasons: ['it was deleted'] };
+  if (state === undefined || state.phase === 'Deleting') return { action: 'failed', reasons: ['it was deleted or released'] };
   const { operations, remediations = [], health, paused, holdUps = [], windows } = state;
   if (!hasSpecification(state.desired, specification)) {
     return {

@@ -1,5 +1,6 @@
 import { issuedCertificates, issuedKubeconfigs } from '../kubeadm/certificate-scripts.ts';
-import { hostFolder } from './machine-scripts.ts';
+import { encryptionConfigPath } from '../kubeadm/paths.ts';
+import { hostFolder, releasedPath } from './machine-scripts.ts';
 
 const pki = '/etc/kubernetes/pki';
 
@@ -20,7 +21,8 @@ export const authorityKeys = ['ca.key', 'front-proxy-ca.key', 'etcd/ca.key', 'sa
 
 /**
  * Prints facts about a kubeadm cluster on a host, one per line as "name=value". Certificates are printed as base64 of
- * their PEM. For private keys only the missing ones are listed. Changes nothing.
+ * their PEM. For private keys only the missing ones are listed. For a cluster that Slipway has released, the output has the keys for
+ * Secrets. Changes nothing.
  */
 export const lookForKubeadmScript = `LC_ALL=C; export LC_ALL
 say() { printf '%s=%s\\n' "$1" "$2"; }
@@ -43,6 +45,10 @@ if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
   for name in ${components.join(' ')}; do sed -n "s/^ *- --/flag=$name /p" "/etc/kubernetes/manifests/$name.yaml" 2>/dev/null; done
   for name in ${authorityKeys.join(' ')}; do [ -s "${pki}/$name" ] || say missing-key "$name"; done
   say service-accounts "$(sha256sum <${pki}/sa.pub | cut -d' ' -f1)"
+  if [ -e ${releasedPath} ]; then
+    say released "$(cat ${releasedPath})"
+    for file in ${encryptionConfigPath} /etc/kubernetes/slipway/*; do [ ! -f "$file" ] || say file "$file $(base64 -w 0 "$file")"; done
+  fi
 fi
 say end yes
 `;

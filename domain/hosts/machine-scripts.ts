@@ -1,3 +1,4 @@
+import { SAFEGUARD_NAMES, type Safeguards } from '../../api/safeguards.ts';
 import { quote } from '../kubeadm/quote.ts';
 import { guardAgainstUpdates, removeUpdateGuards, writeLines } from './system/linux.ts';
 
@@ -7,6 +8,8 @@ export const hostFolder = '/var/lib/slipway/host';
 export const clusterKeyPath = `${hostFolder}/authorized-key`;
 /** File with the ID of the installed software. */
 export const softwarePath = `${hostFolder}/software`;
+/** File with the names of the safeguards that the host's cluster had when it was released, separated by spaces. */
+export const releasedPath = `${hostFolder}/released-safeguards`;
 
 const networkManagerPath = '/etc/NetworkManager/conf.d/slipway.conf';
 /** Keeps NetworkManager from changing the addresses and routes of flannel's and Calico's interfaces. It ignores Pods' veth by itself. */
@@ -41,7 +44,33 @@ fi
 export function removeClusterKeyScript(user: string): string {
   return `${removeUpdateGuards}
 ! rm ${networkManagerPath} 2>/dev/null || ! systemctl is-active --quiet NetworkManager || systemctl reload NetworkManager
-if [ -s ${clusterKeyPath} ]; then
+${revokeClusterKey(user)}`;
+}
+
+/** Removes the key of a released cluster, and notes its safeguards for a later adoption. Keeps the settings that a Node needs. */
+export function leaveHostScript(user: string, safeguards: Safeguards): string {
+  return `set -eu
+install -d -m 0700 ${hostFolder}
+echo ${quote(SAFEGUARD_NAMES.filter((name) => safeguards[name] === true).join(' '))} >${releasedPath}
+${revokeClusterKey(user)}`;
+}
+
+/**
+ * Makes kubelets that join with plain kubeadm request a serving certificate, without which the API server refuses them. Slipway's own
+ * Machines have this setting in a drop-in file. Runs on a control plane.
+ */
+export const requestServingCertificatesScript = `set -eu
+PATH=$PATH:/usr/local/bin
+kube() { kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system --request-timeout=20s "$@"; }
+config=$(kube get configmap kubelet-config -o 'jsonpath={.data.kubelet}')
+{
+  printf 'data:\\n  kubelet: |\\n'
+  printf '%s\\n' "$config" | sed '/^serverTLSBootstrap:/d; s/^/    /'
+  echo '    serverTLSBootstrap: true'
+} | kube patch configmap kubelet-config --patch-file /dev/stdin`;
+
+function revokeClusterKey(user: string): string {
+  return `if [ -s ${clusterKeyPath} ]; then
 ${withKeysFile(user)}
 if [ -e "$keys" ]; then
   grep -vxFf ${clusterKeyPath} "$keys" >"$keys.slipway" || [ $? -eq 1 ]

@@ -7,6 +7,8 @@ export type ClusterIncarnation = {
   readonly createdAt?: number;
   /** Epoch milliseconds when the cluster was deleted. Undefined: it exists. */
   readonly deletedAt?: number;
+  /** True if `slipway release` has left the cluster running. `deletedAt` is then the time of the release. */
+  readonly isReleased?: true;
 };
 
 export type JournalPage = {

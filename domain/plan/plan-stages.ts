@@ -39,6 +39,7 @@ const stages: Readonly<Record<StageName, Stage>> = {
   certificates: planRenewal,
   defragmentation: (state, _operation, facts) => planDefragmentation(state, facts),
   deletion: planDelete,
+  release: planClusterRelease,
 };
 
 function oneStep(plan: (state: ClusterState, operation: Operation) => PlannedStep | undefined): Stage {
@@ -90,4 +91,10 @@ export function planDelete(state: ClusterState, operation: Operation): StepPlan 
   const others = runningSteps(state).filter((step) => step.kind !== 'DeleteCluster');
   if (others.length > 0) return waitingPlan(waitForRunning(state), 'steps that were under way must end first');
   return toStepPlan(state, operation, { start: [{ kind: 'DeleteCluster', reasons: ['deletion of the cluster was requested'] }] });
+}
+
+function planClusterRelease(state: ClusterState, operation: Operation): StepPlan {
+  if (state.steps.some((step) => step.kind === 'ReleaseCluster' && step.state === 'Done')) return finished('the cluster is released');
+  if (runningSteps(state).length > 0) return waitingPlan(waitForRunning(state), 'steps that are under way must end first');
+  return toStepPlan(state, operation, { start: [{ kind: 'ReleaseCluster', reasons: ['the release of the cluster was requested'] }] });
 }

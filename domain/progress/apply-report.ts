@@ -3,7 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { type Operation, isDeleting } from '../state/operation.ts';
 import { operationServedBy } from '../state/operations-of.ts';
 import { isOfBefore, isReused } from '../state/recovery.ts';
-import { type ResultOf, stepKinds, workOf } from '../steps/step-kinds.ts';
+import { type ResultOf, destroys, stepKinds, workOf } from '../steps/step-kinds.ts';
 import { advanceMachine } from './machine-phases.ts';
 import type { Step, StepReport, StepKind, StoppedOutcome } from '../state/step.ts';
 import { passingErrors } from './outlast-failure.ts';
@@ -80,7 +80,7 @@ function mattersToOperation(state: ClusterState, operation: Operation, step: Ste
   if (step.kind !== 'RemoveMachine' && state.machines.some(({ name, deletion }) => name === step.machine && deletion !== undefined)) {
     return false;
   }
-  return step.kind === 'DeleteCluster' || !isDeleting(operation);
+  return destroys(step, 'cluster') || !isDeleting(operation);
 }
 
 function withStep(state: ClusterState, step: Step): ClusterState {

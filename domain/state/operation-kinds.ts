@@ -56,6 +56,7 @@ export type StageName =
   | 'host patches'
   | 'certificates'
   | 'defragmentation'
+  | 'release'
   | 'deletion';
 
 /** What a person can do besides `resume --retry`, and `--skip` for a phase. Commands refuse by this, and advice is made from it. */
@@ -209,6 +210,22 @@ const kinds = {
       skipMachine: false,
       undo: false,
       again: { begin: 'delete', advice: 'continues the operation' },
+    },
+  },
+  /** Ends the management of a cluster that keeps running. For Slipway, the cluster is then gone as after a delete. */
+  release: {
+    ...ofCluster,
+    rank: 'deletion',
+    goal: 'task',
+    holds: [],
+    stages: ['release'],
+    heldRollout: 'none',
+    waysOut: {
+      cancel: false,
+      abort: nothingToRestore,
+      skipMachine: false,
+      undo: false,
+      again: { begin: 'release', advice: 'continues the operation' },
     },
   },
 } as const satisfies Record<string, OperationKind>;

@@ -1,6 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import { once } from './once.ts';
-import { followsSpecification, onlyOperationOf, isRollout, operationKind } from './operation-kinds.ts';
+import { followsSpecification, hasStage, onlyOperationOf, isRollout, operationKind } from './operation-kinds.ts';
 import { isOpen, isUnfinished, type Operation } from './operation.ts';
 import { ownerOfControlPlane, ownerOf, type Owner } from './owner.ts';
 import { includesOwner, touchesOwner } from './scope.ts';
@@ -15,6 +15,11 @@ export function unfinishedOperations({ operations }: Pick<ClusterState, 'operati
 /** Returns the operations that the planner plans steps for: all unfinished ones, including host patches and maintenance. */
 export function plannedOperations({ operations }: Pick<ClusterState, 'operations'>): readonly Operation[] {
   return operations.filter(isUnfinished);
+}
+
+/** Returns the operation of `slipway release`, if the cluster has one. */
+export function findClusterRelease({ operations }: Pick<ClusterState, 'operations'>): Operation | undefined {
+  return operations.find((operation) => hasStage(operation, 'release'));
 }
 
 /** Returns the operations to show to a user: all open ones, else the newest. */

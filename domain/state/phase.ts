@@ -122,6 +122,8 @@ type OfCluster =
   | 'webhooks put back'
   | 'Services of type LoadBalancer'
   | 'tombstone'
+  | 'hosts left to their owner'
+  | 'inventory'
   | 'machines, network and volumes'
   | 'secrets';
 

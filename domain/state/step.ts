@@ -43,6 +43,7 @@ export type StepKind =
   | 'ResetMachine'
   | 'RestoreControlPlane'
   | 'RemoveFormerData'
+  | 'ReleaseCluster'
   | 'DeleteCluster';
 
 /** Timing and result of one phase of a step, for example "kubeadm init" or "Node ready". */

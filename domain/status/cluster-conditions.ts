@@ -1,5 +1,6 @@
 import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { condition, countTrue, summarize, type Condition } from '../state/conditions.ts';
+import { findClusterRelease } from '../state/operations-of.ts';
 import { concerns } from '../state/wait.ts';
 import { probeConditions } from '../remediation/conditions.ts';
 import { describeMachineConditions, type MachineConditions } from './machine-conditions.ts';
@@ -140,6 +141,8 @@ function ownConditions(state: ClusterState, owners: readonly OwnerConditions[]):
   const paused = pausedConditions(state);
   const managed = managedConditions(state);
   if (state.phase !== 'Deleting') return [summarize('Available', parts), ...paused, ...managed, ...parts];
-  const deleting = condition('Deleting', 'True', { reason: 'Deleting', message: 'the cluster is being deleted' });
+  const message =
+    findClusterRelease(state) === undefined ? 'the cluster is being deleted' : 'the cluster is being released, and keeps running';
+  const deleting = condition('Deleting', 'True', { reason: 'Deleting', message });
   return [condition('Available', 'False', { reason: 'Deleting', message: deleting.message }), ...paused, deleting, ...managed, ...parts];
 }

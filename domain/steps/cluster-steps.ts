@@ -66,3 +66,20 @@ export const deleteClusterStep = defineStep({
   record: {},
   isObsolete: () => false,
 });
+
+export const releaseClusterStep = defineStep({
+  id: 'release',
+  workflow: 'releaseCluster',
+  shown: { mark: '-', plan: "forget the cluster's keys and hosts", progress: 'release', history: 'release' },
+  onMachine: 'nothing',
+  disturbs: 'nothing',
+  // The cluster keeps running, but Slipway loses it for good.
+  destroys: 'cluster',
+  skippable: [],
+  inPlan: 'listed',
+  takes: { minutes: 1 },
+  sees: 'control planes',
+  input: noInput,
+  record: {},
+  isObsolete: () => false,
+});

@@ -5,7 +5,13 @@ import { type PlannedStep, isStepRunning } from '../state/plan-parts.ts';
 import type { Step, StepKind, SkippedPhase } from '../state/step.ts';
 import { awaitResourceSetsStep, installAddonsStep, installReleaseStep, uninstallReleaseStep, upgradeAddonsStep } from './addon-steps.ts';
 import { restoreControlPlaneStep, stopControlPlaneStep, takeBackupStep, removeFormerDataStep, resetMachineStep } from './backup-steps.ts';
-import { defragmentEtcdStep, deleteClusterStep, ensureInfrastructureStep, renewCertificatesStep } from './cluster-steps.ts';
+import {
+  defragmentEtcdStep,
+  deleteClusterStep,
+  ensureInfrastructureStep,
+  releaseClusterStep,
+  renewCertificatesStep,
+} from './cluster-steps.ts';
 import { type MachineWork, type StepDefinition, machineWork } from './define-step.ts';
 import { patchMachineStep, restartMachineStep, updateImageStep, upgradeMachineStep, configureMachineStep } from './in-place-steps.ts';
 import {
@@ -60,6 +66,7 @@ const definitions = {
   RenewCertificates: renewCertificatesStep,
   DefragmentEtcd: defragmentEtcdStep,
   DeleteCluster: deleteClusterStep,
+  ReleaseCluster: releaseClusterStep,
   TakeBackup: takeBackupStep,
   StopControlPlane: stopControlPlaneStep,
   ResetMachine: resetMachineStep,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { mapOwners } from '../../domain/state/owner.ts';
 import { countCalls, desiredCluster, everyPassToo, isBlocked, operationOf, positions, refusedAs } from './cluster-fixture.ts';
 import { kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
@@ -54,6 +55,24 @@ describe.each(everyPassToo)('deleting a cluster (continue-as-new after every rec
     world.hanging.clear();
     expect(await handleOf(name).result()).toEqual({ outcome: 'deleted' });
     expect(countCalls(world, 'markClusterDeleted')).toBe(1);
+  });
+
+  test('a release deletes no infrastructure, cannot become a delete, and continues when it is requested again', async () => {
+    await using world = await startWorld();
+    const name = `left${suffix}`;
+    const desired = mapOwners(desiredCluster(name, 1, 0), (owner) => ({ ...owner, infrastructure: { extraMounts: [], ssh: {} } }));
+    await apply(desired, { continueAsNewEveryPass });
+    await until(name, ({ phase }) => phase === 'Provisioned');
+    world.failing.set('forgetReleasedHosts', kubeadmFailure);
+    await send(name, 'release', {});
+    await until(name, isBlocked);
+    await expect(remove(name)).rejects.toMatchObject(refusedAs('Conflict', 'is being released'));
+    world.failing.clear();
+    expect(await send(name, 'release', {})).toMatchObject({ result: 'resumed' });
+    expect(await handleOf(name).result()).toEqual({ outcome: 'released' });
+    const attempt = ['markClusterReleased', 'leaveHosts', 'forgetReleasedHosts'];
+    const calls = world.calls.map((call) => call.activity).filter((activity) => /^(delete|mark|leave|forget)/.test(activity));
+    expect(calls).toEqual([...attempt, ...attempt, 'deleteClusterSecrets']);
   });
 
   test('a delete that fails is Blocked, and continues when it is requested again', async () => {

@@ -142,6 +142,8 @@ function hostActivities(act: Act): HostActivities {
     loadImages: onMachine('loadImages'),
     setBackends: () => act('setBackends'),
     deleteInfrastructure: answering('deleteInfrastructure', { removed: [] }),
+    leaveHosts: answering('leaveHosts', []),
+    forgetReleasedHosts: () => act('forgetReleasedHosts'),
     renewKubeletCredential: onMachine('renewKubeletCredential'),
     runKubeadm: async ({ machine, stage, data, retries }) => {
       if (data !== undefined && retries === 0 && Context.current().info.attempt === 1) await act('writeBootstrapData', machine.name);
@@ -252,6 +254,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
       world.recorded.journal.push(...journal);
     },
     markClusterDeleted: () => act('markClusterDeleted'),
+    markClusterReleased: () => act('markClusterReleased'),
     deleteClusterSecrets: () => act('deleteClusterSecrets'),
     lookUpSteps: async (wanted) => {
       await act('lookUpSteps');

@@ -21,7 +21,7 @@ import { currentOperation, type ClusterState } from '../../domain/state/cluster-
 import type { Chore } from '../../domain/state/failure.ts';
 import { isForLater } from '../../domain/plan/begin-at-once.ts';
 import { recheckAfterMs } from '../../domain/plan/hold-ups.ts';
-import { hasRank } from '../../domain/state/operation-kinds.ts';
+import { hasRank, hasStage } from '../../domain/state/operation-kinds.ts';
 import { runningSteps } from '../../domain/state/plan-parts.ts';
 import { nextRemediation } from '../../domain/remediation/decide-remediation.ts';
 import { nextDue } from '../../domain/rollout/decide-due.ts';
@@ -202,7 +202,9 @@ async function untilChanged(inbox: ClusterInbox, { seen, rechecks, busyLoop }: U
 function endOf(state: ClusterState): ClusterWorkflowResult | undefined {
   const operation = currentOperation(state);
   if (operation?.phase === 'Undone') return { outcome: 'undone' };
-  if (hasRank(operation, 'deletion') && operation?.phase === 'Succeeded') return { outcome: 'deleted' };
+  if (hasRank(operation, 'deletion') && operation?.phase === 'Succeeded') {
+    return { outcome: hasStage(operation, 'release') ? 'released' : 'deleted' };
+  }
   return undefined;
 }
 

@@ -56,7 +56,7 @@ export type ClusterWorkflowInput = {
   readonly continueAsNewEveryPass?: boolean;
 };
 
-export type ClusterWorkflowResult = { readonly outcome: 'deleted' | 'undone' | 'refused' };
+export type ClusterWorkflowResult = { readonly outcome: 'deleted' | 'released' | 'undone' | 'refused' };
 
 /** Input of `tellPeople`, which the cluster workflow starts for each notice. */
 export type NoticeInput = { readonly cluster: ClusterIdentity; readonly notice: Notice };

@@ -1,4 +1,5 @@
 import { proxyActivities, type ActivityOptions } from '@temporalio/workflow';
+import type { createClusterReleaseActivities } from '../../activities/adopt/release-activities.ts';
 import type { createAutoscalerActivities } from '../../activities/autoscaler/autoscaler-activities.ts';
 import type { createBootstrapActivities } from '../../activities/kubeadm/bootstrap-activities.ts';
 import type { createCertificateActivities } from '../../activities/pki/certificate-activities.ts';
@@ -44,6 +45,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createSettingsActivities> &
   ReturnType<typeof createEndpointActivities> &
   ReturnType<typeof createRemovalActivities> &
+  Omit<ReturnType<typeof createClusterReleaseActivities>, 'planClusterRelease'> &
   ReturnType<typeof createPatchActivities> &
   ReturnType<typeof createRemediationActivities> &
   ReturnType<typeof createSecretsKeyActivities> &

@@ -15,6 +15,7 @@ const reads = [
   'listPools',
   'observeBackups',
   'observeCluster',
+  'planClusterRelease',
   'readAutoscalerLedger',
   'readFleet',
   'readHistory',

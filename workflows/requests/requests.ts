@@ -1,4 +1,5 @@
 import { proxyActivities, scheduleActivity } from '@temporalio/workflow';
+import type { createClusterReleaseActivities } from '../../activities/adopt/release-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
 import type { createBackupScheduleActivities } from '../../activities/backup/backup-schedule-activities.ts';
 import type { createHistoryActivities } from '../../activities/store/history-activities.ts';
@@ -23,6 +24,7 @@ import { onHost, type HostActivities } from '../contracts/host-activities.ts';
 
 type Requests = ReturnType<typeof createBackupRequestActivities> &
   ReturnType<typeof createBackupScheduleActivities> &
+  Pick<ReturnType<typeof createClusterReleaseActivities>, 'planClusterRelease'> &
   ReturnType<typeof createHistoryActivities> &
   ReturnType<typeof createInventoryActivities> &
   ReturnType<typeof createObserveActivities> &
@@ -36,7 +38,7 @@ const answering = proxyActivities<Requests>(interactive);
 const surveying = proxyActivities<Requests>(survey);
 const reading = proxyActivities<Requests>(transferOnce);
 
-export const { describeInstallation, observeCluster, readHistory, readRevisions, showPatchSchedule } = answering;
+export const { describeInstallation, observeCluster, planClusterRelease, readHistory, readRevisions, showPatchSchedule } = answering;
 export const { listKubeconfigs, renderOidcKubeconfig, sealOidcKubeconfig, issueMachineAccess, readMachineLogs } = answering;
 export const { admitCluster } = proxyActivities<Requests>(admission);
 export const { collectSupport } = proxyActivities<Requests>(once);

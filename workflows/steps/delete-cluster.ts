@@ -24,6 +24,19 @@ export async function deleteCluster(input: StepInput<'DeleteCluster'>): Promise<
   });
 }
 
+/** Forgets a cluster that keeps running. The tombstone comes first, because it stops schedules, health watch, autoscaler and pools. */
+export async function releaseCluster(input: StepInput<'ReleaseCluster'>): Promise<StepReport> {
+  const { identity: cluster } = input;
+  const { safeguards = {} } = input.desired.controlPlane;
+  return runStep(input, async (run) => {
+    const { phase } = run;
+    await phase('tombstone', ({ records }) => records.markClusterReleased(cluster));
+    run.warn(await phase('hosts left to their owner', ({ remote }) => remote.leaveHosts({ cluster, safeguards })));
+    await phase('inventory', ({ remote }) => remote.forgetReleasedHosts({ cluster }));
+    await phase('secrets', ({ records }) => records.deleteClusterSecrets(cluster));
+  });
+}
+
 /** False during a recovery, because the Services in its backup name the balancers of the cluster that was backed up. */
 function mayHaveCloudBalancers({ desired, machines, isRecovery, again }: StepInput<'DeleteCluster'>): boolean {
   const controlPlanes = joinedControlPlanes(machines);

@@ -2,8 +2,9 @@ import { isMap } from '../../../api/read/manifest-document.ts';
 import type { ManifestProblem } from '../../../api/read/manifest-problem.ts';
 import { partOf } from './endpoint.ts';
 import type { KubeadmCluster, KubeadmHost } from './facts.ts';
-import { flagsByHand } from './flags-by-hand.ts';
+import { flagsByHand, readArguments } from './flags-by-hand.ts';
 import { ownKubeletSettings } from './kubelet-settings.ts';
+import { recognizeSafeguards } from './safeguards.ts';
 import type { NodeGroup } from './worker-groups.ts';
 
 /** A feature of a cluster to adopt that Machines created by Slipway would lack, with advice for the user. */
@@ -40,14 +41,16 @@ export function* findDifferences(cluster: KubeadmCluster, hosts: readonly Kubead
       next: 'Add them to extraArgs of the KubeadmControlPlane.',
     };
   }
-  const files = listHostFiles(cluster.configuration);
+  const { safeguards, configuration } = recognizeSafeguards(cluster.configuration, hosts);
+  const files = [...listHostFiles(configuration), ...listArgumentFiles(configuration)];
   if (files.length > 0) {
     yield {
       message: `files on the control planes that a new control plane would lack: ${files.join(', ')}`,
       next: 'Add them to files of the KubeadmControlPlane before you scale or upgrade it; otherwise a new API server cannot start.',
     };
   }
-  const settings = ownKubeletSettings(cluster.kubelet).others;
+  const { serverTLSBootstrap: _ofSafeguard, ...others } = cluster.kubelet;
+  const settings = ownKubeletSettings('kubeletServingCertificates' in safeguards ? others : cluster.kubelet).others;
   if (settings.length > 0) {
     yield {
       message: `kubelet settings that last only until the control plane is upgraded: ${settings.join(', ')}`,
@@ -80,4 +83,10 @@ function listHostFiles(configuration: KubeadmCluster['configuration']): readonly
     isMap(volume) && typeof volume['hostPath'] === 'string' && volume['pathType'] !== 'DirectoryOrCreate' ? [volume['hostPath']] : [],
   );
   return [...new Set(paths)].filter((path) => !everywhere.test(path)).toSorted();
+}
+
+/** Returns the API server's configuration files in the folders where Slipway keeps its own. No volume of `listHostFiles` reveals them. */
+function listArgumentFiles(configuration: KubeadmCluster['configuration']): readonly string[] {
+  const values = readArguments(partOf(configuration, 'apiServer')['extraArgs']).map(([, value]) => String(value));
+  return values.filter((value) => /^\/etc\/kubernetes\/(pki|slipway)\/.+\.ya?ml$/.test(value));
 }

@@ -1,3 +1,4 @@
+import type { SafeguardName } from '../../../api/safeguards.ts';
 import type { Taint } from '../../../api/taint.ts';
 import type { HostClaim } from '../../hosts/host.ts';
 import type { HostFinding } from '../../hosts/host-finding.ts';
@@ -62,6 +63,8 @@ export type SeenControlPlane = {
   readonly flags: Readonly<Record<string, Flags>>;
   /** SHA-256 of the public key that verifies tokens of service accounts. */
   readonly serviceAccounts: string;
+  /** Set if Slipway has released the host: the safeguards whose files are unchanged, and the number of the key that encrypts Secrets. */
+  readonly released?: { readonly safeguards: readonly SafeguardName[]; readonly secretsKey: number };
 };
 
 export type KubeadmCluster = {

@@ -63,7 +63,7 @@ export function storageFlagsByHand({ configuration }: Pick<KubeadmCluster, 'conf
 }
 
 /** Returns the names and values in kubeadm's `extraArgs`, which is a map up to v1beta3 and a list in later versions. */
-function readArguments(args: unknown): readonly (readonly [name: unknown, value: unknown])[] {
+export function readArguments(args: unknown): readonly (readonly [name: unknown, value: unknown])[] {
   if (Array.isArray(args)) return args.filter(isMap).map(({ name, value }) => [name, value]);
   return isMap(args) ? Object.entries(args) : [];
 }

@@ -7,6 +7,7 @@ import type { HostAndPort } from '../../network/reach.ts';
 import { apiServerPort, partOf } from './endpoint.ts';
 import type { KubeadmCluster, KubeadmHost } from './facts.ts';
 import { skippedAddons, toArguments, toManifestSettings } from './kubeadm-settings.ts';
+import { recognizeSafeguards } from './safeguards.ts';
 import { describeGroup, groupWorkers, type NodeGroup } from './worker-groups.ts';
 
 export type DescribedCluster = {
@@ -25,7 +26,8 @@ export function describeCluster(
   hosts: readonly KubeadmHost[],
   endpoint: HostAndPort,
 ): DescribedCluster {
-  const { configuration, nodes, kubelet } = cluster;
+  const { nodes, kubelet } = cluster;
+  const { safeguards, configuration } = recognizeSafeguards(cluster.configuration, hosts);
   const controlPlane = describeGroup({ nodes: nodes.filter(({ isControlPlane }) => isControlPlane), kubelet, configuration }, hosts);
   const workers = groupWorkers(cluster, hosts).map((group, index) => ({ name: `${name}-md-${index}`, group }));
   const controlPlaneName = `${name}-control-plane`;
@@ -56,6 +58,7 @@ export function describeCluster(
       }),
     }),
     ...workers.flatMap(({ name: own, group }) => describeWorkers(name, own, group)),
+    ...(Object.keys(safeguards).length === 0 ? [] : [make('ClusterSafeguards', name, { clusterName: name, ...safeguards })]),
   ];
   return {
     documents,

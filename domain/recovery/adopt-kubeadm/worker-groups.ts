@@ -25,6 +25,7 @@ const machineFlags = [
   'node-ip',
   'node-labels',
   'pod-infra-container-image',
+  'provider-id',
   'register-with-taints',
 ];
 

@@ -14,7 +14,7 @@ import type { HostAccess } from '../../../workers/hosts.ts';
 const podSubnet = '10.77.0.0/16';
 export const configPath = '/root/kubeadm.yaml';
 /** kubeadm's checks that fail in containers, because these share the host's kernel. */
-const ignored = 'FileContent--proc-sys-net-bridge-bridge-nf-call-iptables,Mem,NumCPU,Swap,SystemVerification';
+export const ignored = 'FileContent--proc-sys-net-bridge-bridge-nf-call-iptables,Mem,NumCPU,Swap,SystemVerification';
 const signal = (): AbortSignal => AbortSignal.timeout(30 * 60_000);
 
 export type PlainCluster = {
@@ -69,7 +69,7 @@ export async function makePlainCluster(
 }
 
 /** Installs kubelet, kubeadm and kubectl from Slipway's build, without leaving a trace of Slipway. */
-async function installByHand(
+export async function installByHand(
   { software, inventory, runner }: HostAccess,
   { host, version, run }: { readonly host: string; readonly version: string; readonly run: PlainCluster['run'] },
 ): Promise<void> {

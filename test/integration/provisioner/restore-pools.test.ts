@@ -1,5 +1,6 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, onTestFinished, test } from 'vitest';
+import { createClusterReleaseActivities } from '../../../activities/adopt/release-activities.ts';
 import { secretsSchema } from '../../../activities/backup/backup-schemas.ts';
 import { collectPools } from '../../../activities/backup/collect-pools.ts';
 import { createHostAddresses } from '../../../activities/hosts/addresses.ts';
@@ -9,6 +10,7 @@ import { restorePools, hostsOfPools } from '../../../activities/provisioner/rest
 import { restoreHosts } from '../../../activities/recovery/restore-hosts.ts';
 import type { Store } from '../../../activities/seams/store.ts';
 import { createInventory } from '../../../activities/hosts/inventory.ts';
+import { createClusterRecords } from '../../../activities/store/cluster-records.ts';
 import { openFileStore } from '../../../activities/store/file-store.ts';
 import { DEFAULT_PROBE } from '../../../api/defaults.ts';
 import { defined } from '../../../api/defined.ts';
@@ -119,6 +121,7 @@ async function openNew() {
   const addresses = createHostAddresses({ inventory, host: 'local', isDeleted: records.isDeleted });
   return {
     inventory,
+    runner,
     store,
     records,
     run,
@@ -341,4 +344,30 @@ test('a pool deletes no server of a cluster that another installation has taken 
     );
   };
   expect([await due(false), await due(true)]).toEqual([['list', 'delete'], ['list']]);
+});
+
+test('a pool neither deletes the servers of a released cluster nor lists them as leftovers, and a dead host only causes a warning', async () => {
+  const [cloud, next] = await Promise.all([openCloud(), openNew()]);
+  const [dead, balancer] = [await cloud.addHost('prod-a', 'worker'), await cloud.addHost('prod-b', 'load-balancer')];
+  await next.restore(await cloud.backUp(), { carriers: ['prod-b'] });
+  for (const id of ['prod-a', 'prod-b', 'stray']) await writeFile(`${cloud.folder}/machines/${id}`, `${next.store.id} ${prod.uid}\n`);
+  const records = createClusterRecords(next.store);
+  await records.takeOver(prod);
+  await records.save(await next.records.load());
+  await records.markDeleted(prod.uid, 1, 'released');
+  const pool = createPoolTasks({ ...next, records, now: Date.now, isTaken: async () => false });
+  const [request, signal] = [{ pool: 'cloud', idleSince: {} }, AbortSignal.timeout(60_000)];
+  const { tasks } = await pool.awaitDue({ ...request, running: [] }, signal);
+  expect(tasks).toMatchObject([{ action: 'list' }]);
+
+  await dead.leave();
+  const release = createClusterReleaseActivities({ ...next, bootstrapper: { certificatesExpireAt: async () => 0 } });
+  expect(await next.run(() => release.leaveHosts({ cluster: prod, safeguards: {} }))).toEqual([
+    expect.stringContaining('host prod-a still'),
+  ]);
+  await release.forgetReleasedHosts({ cluster: prod });
+  await release.forgetReleasedHosts({ cluster: prod });
+  for (const task of tasks) await pool.perform({ ...request, task }, signal);
+  expect(await next.inventory.pools.list()).toMatchObject([{ orders: [], uses: [], listing: { unknown: [{ order: 'stray' }] } }]);
+  expect([await next.hosts(), await balancer.cleaned()]).toEqual([{}, 0]);
 });

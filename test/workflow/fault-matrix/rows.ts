@@ -37,6 +37,7 @@ const byHelm = { not: 'helm needs a real API server: test/full/helm.test.ts kill
 export const ofPool = { not: "belongs to a pool's workflow: pools.test.ts strikes it" } as const;
 const ofReinstall = { not: 'only for servers: test/integration/hosts/reinstall.test.ts runs it twice' } as const;
 const ofEndpoint = { not: 'only for hosts: test/full/hosts/change-endpoint.test.ts kills the worker after it' } as const;
+const released = { not: 'only for servers: test/full/hosts/release.test.ts kills the worker during a release' } as const;
 const ofFleet = { not: 'belongs to a fleet: test/full/fleet.test.ts kills the worker during its waves' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
@@ -178,6 +179,10 @@ export const rows: Readonly<Record<Subject, Row>> = {
   giveUpReinstall: ofReinstall,
   setUpDisks: { not: 'only for servers: test/full/hosts/disks.test.ts runs its script twice' },
   loadImages: { not: 'no manifest of a simulated Machine can ask for it' },
+  planClusterRelease: asked,
+  markClusterReleased: released,
+  leaveHosts: released,
+  forgetReleasedHosts: released,
   lookAtKubeadmCluster: asked,
   takeOverKubeadmCluster: { not: 'takes over what Slipway has not made: test/full/hosts/adopt-kubeadm.test.ts' },
   findAdoptableCluster: { not: 'adoption, which reads and then starts an entity: test/full/adopt.test.ts' },
