@@ -1,6 +1,11 @@
 import { listOwnerDuties, type OwnerDuty } from '../../domain/adopt/owner-duties.ts';
 import type { Host } from '../../domain/hosts/host.ts';
-import { clusterKeyPath, leaveHostScript, requestServingCertificatesScript } from '../../domain/hosts/machine-scripts.ts';
+import {
+  clusterKeyPath,
+  leaveHostScript,
+  requestServingCertificatesScript,
+  unmarkNodesScript,
+} from '../../domain/hosts/machine-scripts.ts';
 import type { Safeguards } from '../../api/safeguards.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
@@ -22,7 +27,7 @@ type Deps = HostDeps & {
 export type ClusterReleasePlan = { readonly hosts: readonly Pick<Host, 'name' | 'address'>[]; readonly duties: readonly OwnerDuty[] };
 
 const readTimeoutMs = 10_000;
-const changeTimeoutMs = 60_000;
+const changeTimeoutMs = 2 * 60_000;
 
 /** Leaves a running cluster and its hosts to their owner. */
 export function createClusterReleaseActivities({ inventory, runner, records, bootstrapper }: Deps) {
@@ -38,9 +43,14 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
     }
   };
 
-  const requestServingCertificates = async (controlPlanes: readonly Host[]): Promise<readonly string[]> => {
-    for (const host of controlPlanes) if ((await tryOn(host, requestServingCertificatesScript)) === undefined) return [];
-    return ['ConfigMap kube-system/kubelet-config could not be changed. Add "serverTLSBootstrap: true" to it before a Node joins'];
+  /** Runs a script on one host after the other until it succeeds. Returns a warning with `advice` if it never does. */
+  const tryOnAny = async (hosts: readonly Host[], script: string, advice: string): Promise<readonly string[]> => {
+    let failure: string | undefined;
+    for (const host of hosts) {
+      failure = await tryOn(host, script);
+      if (failure === undefined) break;
+    }
+    return failure === undefined ? [] : [`no control plane could change the cluster (${failure}). ${advice}`];
   };
 
   return {
@@ -75,13 +85,17 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
     }): Promise<readonly string[]> {
       const entries = (await inventory.listOf(cluster)).filter(({ claim }) => claim?.machine !== undefined);
       const controlPlanes = entries.filter(({ claim }) => claim?.made?.role === 'control-plane').map(({ host }) => host);
-      const warnings = entries.map(async ({ host }) => {
+      const warnings = entries.map(async ({ host }): Promise<readonly string[]> => {
         const failure = await tryOn(host, leaveHostScript(host.user, safeguards));
         const next = `Remove the line in ${clusterKeyPath} from authorized_keys of user ${host.user}, then delete that file`;
         return failure === undefined ? [] : [`host ${host.name} still accepts the cluster's SSH key (${failure}). ${next}`];
       });
-      const isNeeded = safeguards.kubeletServingCertificates === true && controlPlanes.length > 0;
-      return (await Promise.all([...warnings, ...(isNeeded ? [requestServingCertificates(controlPlanes)] : [])])).flat();
+      warnings.push(tryOnAny(controlPlanes, unmarkNodesScript, 'Remove the annotations cluster.x-k8s.io/* from its Nodes'));
+      if (safeguards.kubeletServingCertificates === true) {
+        const advice = 'Add "serverTLSBootstrap: true" to ConfigMap kube-system/kubelet-config before a Node joins';
+        warnings.push(tryOnAny(controlPlanes, requestServingCertificatesScript, advice));
+      }
+      return (await Promise.all(warnings)).flat();
     },
 
     /** Takes the cluster's hosts out of the inventory and the pools, and changes nothing on them. */

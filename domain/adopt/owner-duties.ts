@@ -62,7 +62,7 @@ function ofHosts({ desired, machines, hosts, pools, patchSchedule, breakfix = []
   return {
     software:
       isInstalled &&
-      'kubeadm, kubelet and kubectl come from no package, so replace them by hand for an upgrade. If ConfigMap kubeadm-config has etcd.local.imageTag, raise it too.',
+      'kubeadm, kubelet and kubectl come from no package, so replace them by hand for an upgrade. If ConfigMap kubeadm-config has etcd.local.imageTag, raise it too. Give "kubeadm upgrade" the flag --ignore-preflight-errors=CreateJob, because its Job upgrade-health-check never ends with Slipway\'s pause image.',
     systemUpdates: `Update containerd yourself, because automatic updates still skip it.${patchSchedule === undefined ? '' : ' Scheduled patches end.'}`,
     podNetwork:
       desired.networkAddon === undefined &&

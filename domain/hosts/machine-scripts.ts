@@ -55,13 +55,33 @@ echo ${quote(SAFEGUARD_NAMES.filter((name) => safeguards[name] === true).join(' 
 ${revokeClusterKey(user)}`;
 }
 
+const withKubectl = `set -eu
+PATH=$PATH:/usr/local/bin
+kube() { kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system --request-timeout=20s "$@"; }`;
+
+const nodeMarks = [
+  'cluster-name',
+  'cluster-namespace',
+  'machine',
+  'owner-kind',
+  'owner-name',
+  'labels-from-machine',
+  'annotations-from-machine',
+  'taints-from-machine',
+];
+
+/**
+ * Removes the annotations that tie Nodes to Machines. An adoption would take them for Cluster API's, and remove the labels and taints that
+ * they list. Runs on a control plane.
+ */
+export const unmarkNodesScript = `${withKubectl}
+kube annotate nodes --all ${nodeMarks.map((name) => `cluster.x-k8s.io/${name}-`).join(' ')}`;
+
 /**
  * Makes kubelets that join with plain kubeadm request a serving certificate, without which the API server refuses them. Slipway's own
  * Machines have this setting in a drop-in file. Runs on a control plane.
  */
-export const requestServingCertificatesScript = `set -eu
-PATH=$PATH:/usr/local/bin
-kube() { kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace kube-system --request-timeout=20s "$@"; }
+export const requestServingCertificatesScript = `${withKubectl}
 config=$(kube get configmap kubelet-config -o 'jsonpath={.data.kubelet}')
 {
   printf 'data:\\n  kubelet: |\\n'

@@ -128,7 +128,7 @@ test("a host joins a released cluster with plain kubeadm, by the owner's list", 
 
 test('kubeadm renews the certificates of a released cluster, and plans its upgrade', async () => {
   expect(await readInside(plane, 'kubeadm certs renew all')).toContain('Done renewing certificates');
-  expect(await readInside(plane, `kubeadm upgrade plan ${version} --ignore-preflight-errors=${ignored}`)).toContain(
+  expect(await readInside(plane, `kubeadm upgrade plan ${version} --ignore-preflight-errors=CreateJob,${ignored}`)).toContain(
     `Target version: ${version}`,
   );
 });
