@@ -55,7 +55,7 @@ export function createClusterReleaseActivities({ inventory, runner, records, boo
 
   return {
     /** @throws ClusterNotFoundError */
-    async planClusterRelease({ cluster }: { readonly cluster: ClusterIdentity }): Promise<ClusterReleasePlan> {
+    planClusterRelease: async ({ cluster }: { readonly cluster: ClusterIdentity }): Promise<ClusterReleasePlan> => {
       const [record, entries, allPools] = await Promise.all([records.load(cluster.uid), inventory.list(), inventory.pools.list()]);
       if (record === undefined) throw new ClusterNotFoundError(`the store holds no cluster ${cluster.name}`);
       const signal = AbortSignal.any([cancellationSignal(), AbortSignal.timeout(readTimeoutMs)]);

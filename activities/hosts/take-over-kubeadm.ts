@@ -3,6 +3,7 @@ import { DecompressionStream, ReadableStream } from 'node:stream/web';
 import { isDeepStrictEqual } from 'node:util';
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
+import { settleSafeguards } from '../../domain/commands/settle-safeguards.ts';
 import { bringToolsScript, hasToolsScript, ownTools } from '../../domain/hosts/kubeadm-look-scripts.ts';
 import type { Host } from '../../domain/hosts/host.ts';
 import { withNodeAddress } from '../../domain/hosts/node-address.ts';
@@ -55,7 +56,9 @@ export async function takeOverKubeadm(
   signal: AbortSignal,
 ): Promise<void> {
   const { inventory, runner, addresses, secrets } = deps;
-  const { cluster, facts, desired, owners, onProgress } = request;
+  const { cluster, facts, owners, onProgress } = request;
+  // Gives the workers their part of the manifest's safeguards. The cluster exists, so it gets no others.
+  const desired = settleSafeguards(request.desired, request.desired);
   const hosts = new Map<string, Host>();
   for (const { name, seen } of facts.hosts) {
     if (!('failure' in seen) && seen.node !== undefined) hosts.set(seen.node, (await inventory.find(name)).host);

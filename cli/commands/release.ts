@@ -74,8 +74,9 @@ async function showPlan(
   const { name } = identity;
   const idPrefix = `${clusterWorkflowId(name)}/plan`;
   const plan = await runWorkflow(session, { type: 'planClusterRelease', idPrefix, input: { cluster: identity }, unchanged });
-  if (flags.output !== 'table')
+  if (flags.output !== 'table') {
     return writeValue({ kind: 'ClusterRelease', cluster: name, kubeconfig: file ?? null, ...plan }, flags.output);
+  }
   const hosts = plan.hosts.map((host) => (host.name === host.address ? host.name : `${host.name} (${host.address})`));
   const lines = [
     `Cluster ${name} keeps running, and nothing restarts. Slipway removes the cluster's SSH key from its hosts, and forgets its keys.`,

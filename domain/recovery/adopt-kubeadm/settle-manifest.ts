@@ -3,7 +3,6 @@ import type { Fields } from '../../../api/generate/generated-forms.ts';
 import { isMap } from '../../../api/read/manifest-document.ts';
 import type { ManifestProblem } from '../../../api/read/manifest-problem.ts';
 import { parseManifest } from '../../../api/read/parse-manifest.ts';
-import { settleSafeguards } from '../../commands/settle-safeguards.ts';
 import { renderDocuments } from '../../kubeadm/render-documents.ts';
 
 export type SettledManifest = {
@@ -26,8 +25,7 @@ export function settleManifest(documents: readonly Fields[]): SettledManifest | 
   for (;;) {
     const text = renderDocuments(kept);
     const parsed = parseManifest(text);
-    // The cluster exists, so it gets no safeguard that the manifest leaves out.
-    if (parsed.ok) return { text, desired: settleSafeguards(parsed.cluster, parsed.cluster), unsaid };
+    if (parsed.ok) return { text, desired: parsed.cluster, unsaid };
     // Removes one refused setting at a time and validates again, because a removal may solve other problems and shifts list indexes.
     const problem = parsed.problems.find(({ path }) => leftOut.test(path));
     const next =

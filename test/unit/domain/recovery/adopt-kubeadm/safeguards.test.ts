@@ -26,9 +26,8 @@ function adopt(line: string, edit = '') {
 }
 
 test('a released cluster is adopted with its safeguards, which give a new control plane the same arguments and files', () => {
-  const { controlPlane, machineDeployments, differences } = adopt(note);
+  const { controlPlane, differences } = adopt(note);
   expect([guardApiServer(controlPlane), controlPlane.secretsKey, differences]).toEqual([guarded, 2, []]);
-  expect(machineDeployments).toMatchObject([{ safeguards: { kubeletServingCertificates: true } }]);
 });
 
 test.for([
