@@ -6,6 +6,7 @@ import { readSecretsKeys, renderEncryptionConfig, writingKey } from '../../domai
 import { encryptionConfigPath } from '../../domain/kubeadm/paths.ts';
 import { partsOfSafeguard } from '../../domain/recovery/adopt-kubeadm/safeguards.ts';
 import type { Flags, SeenControlPlane, SeenHost } from '../../domain/recovery/adopt-kubeadm/facts.ts';
+import { withoutEmpty } from '../../api/generate/without-empty.ts';
 
 /** Finds the Node's name in the subject of a kubelet's certificate. */
 const nodeUser = /^CN=system:node:(.+)$/m;
@@ -34,6 +35,13 @@ export function readKubeadmHost(stdout: string): ReadHost | undefined {
         missingKeys: all('missing-key'),
         flags: readFlags(all('flag')),
         serviceAccounts: all('service-accounts')[0] ?? '',
+        ...withoutEmpty({
+          routerIDs: Object.fromEntries(
+            all('virtual-address')
+              .map((line) => line.split(' '))
+              .map(([address = '', id]) => [address, Number(id)]),
+          ),
+        }),
         ...defined({ released: readReleased(all('released')[0], all('file')) }),
       }
     : undefined;

@@ -6,6 +6,7 @@ import { guardApiServer } from '../kubeadm/api-server-safeguards.ts';
 import { authenticationConfigPath, encryptionConfigPath } from '../kubeadm/paths.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasGeneratedName } from '../state/machine.ts';
+import { addressFolder, addressUnit } from '../network/virtual-address.ts';
 
 /** A task that Slipway no longer does for a released cluster. Scripts may rely on `topic`. */
 export type OwnerDuty = { readonly topic: string; readonly text: string };
@@ -49,6 +50,9 @@ function ofControlPlane({ desired: { controlPlane, endpoint, oidc }, hosts, cert
       "Take your own snapshots of etcd. Slipway keeps its backups, which hold the cluster's keys and the hosts' logins, but takes no more.",
     secretsKey: secretsEncryption && `Keep a copy of ${encryptionConfigPath} with your snapshots. Secrets cannot be read without it.`,
     controlPlaneFiles: endpoint !== undefined && files.length > 0 && `Before a control plane joins, copy to it: ${files.join(', ')}.`,
+    virtualAddress:
+      endpoint?.onControlPlanes !== undefined &&
+      `keepalived keeps holding ${endpoint.host} on the control planes. When these change, edit unicast_peer in ${addressFolder}/${endpoint.host}.conf on each, and reload ${addressUnit(endpoint.host ?? '')}.`,
     loadBalancer:
       balancers.length > 0 &&
       `The load balancer keeps serving on ${namesOf(balancers)}. When control planes change, edit the servers in ${balancerPaths.config} there, delete ${balancerPaths.serverState}, and reload the unit slipway-haproxy.`,

@@ -1,6 +1,7 @@
 import { issuedCertificates, issuedKubeconfigs } from '../kubeadm/certificate-scripts.ts';
 import { encryptionConfigPath } from '../kubeadm/paths.ts';
 import { hostFolder, releasedPath } from './machine-scripts.ts';
+import { addressFolder } from '../network/virtual-address.ts';
 
 const pki = '/etc/kubernetes/pki';
 
@@ -45,6 +46,7 @@ if [ -e /etc/kubernetes/manifests/kube-apiserver.yaml ]; then
   for name in ${components.join(' ')}; do sed -n "s/^ *- --/flag=$name /p" "/etc/kubernetes/manifests/$name.yaml" 2>/dev/null; done
   for name in ${authorityKeys.join(' ')}; do [ -s "${pki}/$name" ] || say missing-key "$name"; done
   say service-accounts "$(sha256sum <${pki}/sa.pub | cut -d' ' -f1)"
+  grep -sH virtual_router_id ${addressFolder}/*.conf | sed -E 's|.*/(.*)[.]conf: *virtual_router_id|virtual-address=\\1|'
   if [ -e ${releasedPath} ]; then
     say released "$(cat ${releasedPath})"
     for file in ${encryptionConfigPath} /etc/kubernetes/slipway/*; do [ ! -f "$file" ] || say file "$file $(base64 -w 0 "$file")"; done

@@ -6,6 +6,7 @@ import { flagsByHand, readArguments } from './flags-by-hand.ts';
 import { ownKubeletSettings } from './kubelet-settings.ts';
 import { recognizeSafeguards } from './safeguards.ts';
 import type { NodeGroup } from './worker-groups.ts';
+import { ADD_ENDPOINT } from '../../../api/own-endpoint.ts';
 
 /** A feature of a cluster to adopt that Machines created by Slipway would lack, with advice for the user. */
 export type Difference = { readonly message: string; readonly next: string };
@@ -24,8 +25,8 @@ export function* findDifferences(cluster: KubeadmCluster, hosts: readonly Kubead
   if (described.isFixed) {
     yield {
       message:
-        "the cluster's endpoint is the address of its only control plane, which therefore can never be replaced, upgraded or joined by others",
-      next: "To avoid this, set kubeadm's controlPlaneEndpoint before you take the cluster over.",
+        "the cluster's endpoint is the address of its only control plane, which therefore cannot be replaced, upgraded or joined by others yet",
+      next: `${ADD_ENDPOINT}.`,
     };
   }
   for (const { path, value, message, expected } of described.unsaid) {

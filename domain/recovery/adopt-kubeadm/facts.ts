@@ -51,6 +51,8 @@ export function examined(hosts: readonly KubeadmHost[]): readonly (SeenHost & { 
 export type Flags = Readonly<Record<string, string>>;
 
 export type SeenControlPlane = {
+  /** The virtualRouterID of each address that Slipway's keepalived holds there, as after a release. */
+  readonly routerIDs?: Readonly<Record<string, number>>;
   /** True if an etcd member runs on the same host. */
   readonly hasEtcd: boolean;
   readonly certificates: readonly {

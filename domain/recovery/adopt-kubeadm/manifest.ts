@@ -5,7 +5,7 @@ import { NETWORK_ADDON_ANNOTATION } from '../../../api/network-addon.ts';
 import { withoutEmpty } from '../../../api/generate/without-empty.ts';
 import type { HostAndPort } from '../../network/reach.ts';
 import { apiServerPort, partOf } from './endpoint.ts';
-import type { KubeadmCluster, KubeadmHost } from './facts.ts';
+import { type KubeadmCluster, type KubeadmHost, examined } from './facts.ts';
 import { skippedAddons, toArguments, toManifestSettings } from './kubeadm-settings.ts';
 import { recognizeSafeguards } from './safeguards.ts';
 import { describeGroup, groupWorkers, type NodeGroup } from './worker-groups.ts';
@@ -33,6 +33,8 @@ export function describeCluster(
   const controlPlaneName = `${name}-control-plane`;
   const isUsual = controlPlane.taints.map(({ key, effect }) => `${key}:${effect}`).join() === controlPlaneTaint;
   const registration = { nodeRegistration: { ...toRegistration(controlPlane), ...(isUsual ? {} : { taints: controlPlane.taints }) } };
+  const [virtualRouterID] = examined(hosts).flatMap((host) => host.controlPlane?.routerIDs?.[endpoint.host] ?? []);
+  const loadBalancer = virtualRouterID === undefined ? undefined : { onControlPlanes: true, virtualRouterID };
   const documents = [
     make(
       'Cluster',
@@ -44,8 +46,12 @@ export function describeCluster(
       },
       { [NETWORK_ADDON_ANNOTATION]: 'provided' },
     ),
-    // Omits the endpoint if it is the address of the only control-plane Machine. That Machine can then never be replaced.
-    make('SSHCluster', name, nodes.some(({ address }) => address === endpoint.host) ? undefined : { controlPlaneEndpoint: endpoint }),
+    // Omits the endpoint if it is the address of the only control-plane Machine.
+    make(
+      'SSHCluster',
+      name,
+      nodes.some(({ address }) => address === endpoint.host) ? undefined : { controlPlaneEndpoint: endpoint, ...defined({ loadBalancer }) },
+    ),
     make('SSHMachineTemplate', controlPlaneName, anyHost),
     make('KubeadmControlPlane', controlPlaneName, {
       replicas: controlPlane.nodes.length,

@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { chartProxy, startChartRepository } from '../../chart-repository.ts';
 import { readInside } from '../../e2e/harness/docker.ts';
@@ -100,4 +102,18 @@ test('the cluster moves to a load balancer on another port, and then does withou
   await expectClientsAt(controlPlane?.address ?? '');
   expect(await Promise.all([201, 202].map((last) => lab.findHolders(lab.freeAddress(last))))).toEqual([[], []]);
   expect(await installed().succeed(['host', 'list'])).not.toContain('(endpoint');
+});
+
+test('a released cluster keeps its virtual address, and Slipway takes it back with the adoption', async () => {
+  const { succeed, home } = installed();
+  await succeed(await write({}));
+  expect(await succeed(['release', 'cluster', cluster, '--yes', '-f', join(home.root, 'released'), '-o', 'json'])).toContain(
+    'unicast_peer',
+  );
+  await succeed(lab.importHosts);
+  const adopt = ['adopt', 'kubeadm', '--host', lab.hosts[0]?.address ?? ''];
+  await succeed([...adopt, '--manifest', join(home.root, 'found.yaml')]);
+  await succeed([...adopt, '--take-over']);
+  expect(await readFile(join(home.root, 'found.yaml'), 'utf8')).toContain('onControlPlanes: true');
+  expect(await lab.findHolders(lab.freeAddress(200))).toHaveLength(1);
 });
