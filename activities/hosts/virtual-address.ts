@@ -61,8 +61,9 @@ export function createVirtualAddress({ inventory, runner }: HostDeps): Endpoint 
           }),
         ),
     );
-    if (holders[0] !== undefined && answers.every((each) => each.look.config === ''))
+    if (holders[0] !== undefined && answers.every((each) => each.look.config === '')) {
       await requireUnused(run, holders[0], virtualAddress, signal);
+    }
     // A leaving host goes while its peers still listen to it. A new one comes when they send to it.
     for (const { host } of answers.filter((each) => each.look.config !== '' && !backends.some(({ name }) => name === each.machine))) {
       await run(host, 'giving up the virtual address', dropAddress(virtualAddress), options);
@@ -81,13 +82,14 @@ export function createVirtualAddress({ inventory, runner }: HostDeps): Endpoint 
       const address = scope.allocation.loadBalancerAddress;
       const { answers } = await look(scope, { signal, timeoutMs: lookTimeoutMs });
       const holding = answers.filter((each) => each.look.links.some((link) => link.address === address));
-      if (holding.length > 1)
+      if (holding.length > 1) {
         throw new LoadBalancerError(
           `${explainHolders(
             holding.map(({ host }) => ({ host: host.name, holds: true })),
             address,
           )}.`,
         );
+      }
       // No proxy checks the API servers, so callers ask their kubelets.
       throw new OwnersEndpointError();
     },

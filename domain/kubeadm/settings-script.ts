@@ -167,7 +167,7 @@ give_up() {
   grep "/$1/" logs | sort -u | xargs -r cat 2>/dev/null | sort | cut -d ' ' -f 4- >words
   [ -s words ] || journal | grep -E "$1-$node|^E|Error: " >words || true
   printf '%s does not come back: ' "$1" >&2
-  { tac words | grep -m 1 -E '${ending}' || tail -n 3 words; } | sed -E 's/^[EFIW][0-9]{4} [^]]*] //' | cut -c 1-1000 >&2
+  { tac words | grep -m 1 -E '${ending}' || tail -n 3 words; } | sed -E 's/^[EFIW][0-9]{4} [^]]*] //; s/.*(hostPath type check failed)/\\1/' | cut -c 1-1000 >&2
   exit 1
 }
 come_back() {

@@ -23,8 +23,9 @@ export function planEndpoint(state: ClusterState): readonly PlannedStep[] {
     const reasons = [`${describeAddress(present)} → ${describeAddress(wanted)}`, 'if it is in use or does not answer, no client moves'];
     return [{ kind: 'OpenEndpoint', reasons }];
   }
-  if (allocation.move.hasOldClients === true)
+  if (allocation.move.hasOldClients === true) {
     return [{ kind: 'MoveClients', reasons: ['these programs restart, and other Pods keep running'] }];
+  }
   if (wanted === undefined || pendingReleases(state).coming.length > 0) return [];
   return [{ kind: 'CloseEndpoints', reasons: ['all clients in the cluster have moved'] }];
 }

@@ -61,6 +61,7 @@ test('a new cluster holds its own endpoint, and gets it back after keepalived wa
   backup = (await installed().succeed(['backup', 'create', `cluster/${cluster}`])).trim();
   await readInside(lab.hosts[0]?.name ?? '', "systemctl stop 'slipway-endpoint@*'");
   await untilTrue('the repair', async () => (await lab.findHolders(lab.freeAddress(200))).length === 1, { everyMs: 2000 });
+  expect(await lab.findHolders(lab.freeAddress(200))).toHaveLength(1);
 });
 
 test('an address that is in use or does not answer moves no client', async () => {
@@ -91,6 +92,7 @@ test('all clients move to another address, although the worker is killed after e
 test('a recovery from an older backup keeps the new endpoint', async () => {
   await installed().succeed(['recover', `cluster/${cluster}`, '--backup', backup, '--yes']);
   await expectClientsAt(lab.freeAddress(201));
+  expect(await lab.findHolders(lab.freeAddress(200))).toEqual([]);
 });
 
 test('the cluster moves to a load balancer on another port, and then does without an endpoint', async () => {

@@ -52,9 +52,12 @@ beforeAll(async () => {
 });
 afterAll(() => lab[Symbol.asyncDispose]());
 
+const pods = () => Promise.all(lab.hosts.map(({ name }) => readInside(name, "pgrep -x 'coredns|kube-proxy'")));
+const files = () =>
+  Promise.all(lab.hosts.map(({ name }) => readInside(name, 'find /etc/kubernetes /var/lib/kubelet/*.* -type f -exec cksum {} + | sort')));
+
 test('files, volumes, names and arguments change in place although the worker is killed, and Pods keep running', async () => {
   await kubectl('--namespace', 'kube-system', 'rollout', 'status', 'deployment/coredns');
-  const pods = () => Promise.all(lab.hosts.map(({ name }) => readInside(name, "pgrep -x 'coredns|kube-proxy'")));
   const [before, apply] = [await pods(), await write(auditing('None'))];
   const kill = { type: 'changeSettings', place: 'during', signal: 'SIGKILL', afterMs: 3000 } as const;
   expect(await walkKills(installed(), [kill], () => installed().succeed(apply))).toHaveLength(1);
@@ -79,8 +82,6 @@ test.for<readonly [string, Edits, RegExp]>([
     /kubelet does not come back[^]*reservation/,
   ],
 ])('the former settings return if %s stops a program', async ([, edits, words]) => {
-  const files = () =>
-    Promise.all(lab.hosts.map(({ name }) => readInside(name, 'find /etc/kubernetes /var/lib/kubelet/*.* -type f -exec cksum {} + | sort')));
   const before = await files();
   const { code, stderr } = await installed().run(await write({ ...auditing('None'), ...edits }));
   note(stderr.replace(/^[^]*\nSTEP/, 'STEP'));
@@ -96,6 +97,7 @@ test('all safeguards are switched on in place, and settings that leave the manif
   expect(said).toMatch(/encryption-provider-config[^]*\naudit\.log/);
   expect([said.match(/profiling=false/g)?.length, said.includes("Jo's")]).toEqual([2, false]);
   // The API server now checks the kubelet's certificate.
-  for (const name of before)
+  for (const name of before) {
     expect(await kubectl('get', '--raw', `/api/v1/nodes/${name}/proxy/configz`)).toMatch(/"maxPods":110.*"podPidsLimit":4096/);
+  }
 });

@@ -128,6 +128,12 @@ export class Judge {
     for (const hold of this.#holds.values()) if (hold.spare !== undefined) hold.spare += 1;
   }
 
+  /** Lets the gate `after-canary` pass one Machine of each pool: the canary's predecessor, or a canary that is taken back. */
+  allowCanaries(): void {
+    const hold = this.#holds.get('gate after-canary');
+    if (hold?.spare !== undefined) hold.spare += this.#owners.filter(isWorker).length;
+  }
+
   allowDrains(count: number): void {
     this.#planned += count;
   }

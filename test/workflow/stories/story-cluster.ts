@@ -79,6 +79,7 @@ export class StoryCluster {
     const named = /^(?:delete machine|remediate|breakfix \w+) (\S+)/.exec(command)?.[1];
     if (named !== undefined) judge.excuse(named);
     if (named !== undefined && command.includes('--allow-data-loss')) judge.giveUpData(named);
+    if (/^(?:apply|rollout)/.test(command)) judge.allowCanaries();
     if (command.startsWith('recover')) judge.beginRecovery();
     if (/^recover|^rollout undo|--abort/.test(command)) this.asked = undefined;
     for (const [pattern, ...holds] of releases) if (pattern.test(command)) judge.release(...holds);

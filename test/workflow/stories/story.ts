@@ -141,7 +141,8 @@ export class Story {
     // An approval or --outside-window may still count for a rollout that was under way.
     if (view.operations.length > 0 || view.rollout !== null) return;
     if (isWindowClosed && !this.#hasSaid('--outside-window')) judge.hold('window');
-    if (gate === 'control-plane' && !this.#hasSaid('approve cluster')) judge.hold('gate', ({ role }) => role === 'control-plane');
+    if (gate === undefined || this.#hasSaid('approve cluster')) return;
+    judge.hold(`gate ${gate}`, ({ role }) => role === (gate === 'control-plane' ? gate : 'worker'));
   }
 
   #hasSaid(words: string): boolean {
