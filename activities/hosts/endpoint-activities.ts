@@ -15,7 +15,7 @@ import {
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import { clusterEndpoint, describeAddress } from '../../domain/network/reach.ts';
-import { endpointOf, isServedBySlipway } from '../../domain/network/endpoint-move.ts';
+import { endpointOf, isServedBySlipway } from '../../domain/rollout/endpoint-move.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 
 const timeoutMs = (answerWithinSeconds + 20) * 1000;

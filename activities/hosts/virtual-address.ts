@@ -8,7 +8,7 @@ import { LoadBalancerError } from '../haproxy/errors.ts';
 import type { RunOptions } from '../seams/command-runner.ts';
 import { askAll, createRunOnHost } from './run-on-host.ts';
 import { chooseLinks, explainHolders, parseBalancerLook } from '../../domain/hosts/balancer-state.ts';
-import { dropAddress } from '../../domain/network/virtual-address.ts';
+import { dropAddress } from '../../domain/kubeadm/virtual-address.ts';
 import { findAddressDrift, holdAddressScript, lookForAddressScript, lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 import { installTools } from '../../domain/hosts/system/linux.ts';
 import { untilAllEnded } from '../runtime/until-all-ended.ts';

@@ -9,7 +9,7 @@ import type { LoginSetup } from '../seams/bootstrapper.ts';
 import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
 import { LoginRefusedError } from './errors.ts';
-import { handOverAddress } from '../../domain/network/virtual-address.ts';
+import { handOverAddress } from '../../domain/kubeadm/virtual-address.ts';
 
 const podPath = '/etc/kubernetes/manifests/kube-apiserver.yaml';
 /** The Pod's manifest from before the flag was added. It exists until the API server has started with the flag. */

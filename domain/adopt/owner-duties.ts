@@ -6,7 +6,7 @@ import { guardApiServer } from '../kubeadm/api-server-safeguards.ts';
 import { authenticationConfigPath, encryptionConfigPath } from '../kubeadm/paths.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasGeneratedName } from '../state/machine.ts';
-import { addressFolder, addressUnit } from '../network/virtual-address.ts';
+import { addressFolder, addressUnit } from '../kubeadm/virtual-address.ts';
 
 /** A task that Slipway no longer does for a released cluster. Scripts may rely on `topic`. */
 export type OwnerDuty = { readonly topic: string; readonly text: string };

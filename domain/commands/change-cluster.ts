@@ -16,7 +16,7 @@ import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
 import { findHandOvers } from '../rollout/hand-over.ts';
 import { rememberParts } from '../rollout/template-parts.ts';
-import { beginMove } from '../network/endpoint-move.ts';
+import { beginMove } from '../rollout/endpoint-move.ts';
 
 export type ChangeRequest = Omit<OperationStart, 'verb' | 'scope' | 'unpatched'>;
 

@@ -10,7 +10,7 @@ import { checkStorage } from './check-storage.ts';
 import { refuse, type Refusal } from './command.ts';
 import { checkEncryption } from './settle-safeguards.ts';
 import { checkNetworkCharts } from '../helm/keep-network.ts';
-import { checkMove } from '../network/endpoint-move.ts';
+import { checkMove } from '../rollout/endpoint-move.ts';
 
 /** Refuses to replace Machines if the cluster is not created yet or is being deleted. */
 export function mayRoll(state: ClusterState, owners: readonly Owner[]): Refusal | undefined {

@@ -1,6 +1,6 @@
 import type { BalancerLook } from './balancer-state.ts';
 import { type KeepalivedRequest, renderControlPlaneConfig } from './keepalived-config.ts';
-import { addressFolder, addressUnit, addressUnitPath } from '../network/virtual-address.ts';
+import { addressFolder, addressUnit, addressUnitPath } from '../kubeadm/virtual-address.ts';
 import { listLinks, serviceFunctions } from './balancer-scripts.ts';
 import { lookForTools } from './system/linux.ts';
 import { quote } from '../kubeadm/quote.ts';

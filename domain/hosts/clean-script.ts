@@ -7,7 +7,7 @@ import { hasOwnMounts, unmountDisks } from './disk-scripts.ts';
 import { removeClusterKeyScript, hostFolder, softwarePath } from './machine-scripts.ts';
 import { removeNtpServers } from './ntp-scripts.ts';
 import { forEachNetwork, nameOwnersNetworks, removeLeases, removeNetworks } from './pod-networks.ts';
-import { dropAddress } from '../network/virtual-address.ts';
+import { dropAddress } from '../kubeadm/virtual-address.ts';
 
 /** Pattern for the Kubernetes processes that must be gone from a cleaned host. The kernel stores only 15 characters of a name. */
 const processes = ['kubelet', 'etcd', 'kube-apiserver'].join('|');

@@ -1,7 +1,7 @@
 import { issuedCertificates, issuedKubeconfigs } from '../kubeadm/certificate-scripts.ts';
 import { encryptionConfigPath } from '../kubeadm/paths.ts';
 import { hostFolder, releasedPath } from './machine-scripts.ts';
-import { addressFolder } from '../network/virtual-address.ts';
+import { addressFolder } from '../kubeadm/virtual-address.ts';
 
 const pki = '/etc/kubernetes/pki';
 

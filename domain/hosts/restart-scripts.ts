@@ -1,4 +1,4 @@
-import { handOverAddress } from '../network/virtual-address.ts';
+import { handOverAddress } from '../kubeadm/virtual-address.ts';
 
 /** Restarts the host one second later, so that the SSH command can still return. */
 export const restartScript = `${handOverAddress}

@@ -8,7 +8,7 @@ import { renderDocuments } from './render-documents.ts';
 import { removeEmptySuperAdmin, stopKubeVip } from './kube-vip.ts';
 import { kubeadmOptions } from './kubeadm-options.ts';
 import { waitForApiServer } from './wait-for-api-server.ts';
-import { handOverAddress } from '../network/virtual-address.ts';
+import { handOverAddress } from './virtual-address.ts';
 
 /** Certificates that kubeadm issues for a control plane: paths below its certificate folder, without file extension. */
 export const issuedCertificates = [

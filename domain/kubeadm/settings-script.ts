@@ -1,5 +1,5 @@
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import { handOverAddress } from '../network/virtual-address.ts';
+import { handOverAddress } from './virtual-address.ts';
 import {
   controlPlaneTaintKey,
   hasControlPlaneTaint,

@@ -17,7 +17,7 @@ import {
 } from './paths.ts';
 import { makePrivate, privatePaths } from './private-files.ts';
 import { quote } from './quote.ts';
-import { handOverAddress } from '../network/virtual-address.ts';
+import { handOverAddress } from './virtual-address.ts';
 
 /**
  * A kubeadm task that runs on one Machine after a change of version or configuration. `node` upgrades that Machine in place, and

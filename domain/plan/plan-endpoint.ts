@@ -3,7 +3,7 @@ import { type LanePlan, type PlannedStep, runningSteps } from '../state/plan-par
 import type { StepKind } from '../state/step.ts';
 import type { Wait } from '../state/wait.ts';
 import { describeAddress } from '../network/reach.ts';
-import { endpointOf, isSameEndpoint, wantedEndpoint } from '../network/endpoint-move.ts';
+import { endpointOf, isSameEndpoint, wantedEndpoint } from '../rollout/endpoint-move.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { operationOfStep, ownerOfStep } from '../state/operations-of.ts';
 import { pendingReleases } from '../helm/plan-releases.ts';

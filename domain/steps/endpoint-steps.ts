@@ -1,6 +1,6 @@
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import { type ClusterState, isInitialized } from '../state/cluster-state.ts';
-import { atEndpoint, endpointOf, isSameEndpoint, wantedEndpoint } from '../network/endpoint-move.ts';
+import { atEndpoint, endpointOf, isSameEndpoint, wantedEndpoint } from '../rollout/endpoint-move.ts';
 import { defineStep, noInput } from './define-step.ts';
 import { describeAddress } from '../network/reach.ts';
 import { forgetReleaseHashes } from '../helm/record-releases.ts';

@@ -25,7 +25,7 @@ import { factsRequest } from '../contracts/facts-request.ts';
 import type { PlanInput } from '../contracts/request-contracts.ts';
 import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.ts';
 import { withReleases } from './preview-releases.ts';
-import { warnOfMove } from '../../domain/network/endpoint-move.ts';
+import { warnOfMove } from '../../domain/rollout/endpoint-move.ts';
 import { warnOfInitOnly } from '../../domain/rollout/template-parts.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets, checkVariableChange } =

@@ -2,7 +2,7 @@ import { ApplicationFailure } from '@temporalio/workflow';
 import { type Machine, controlPlanesOf, hasJoined, isMade, isStaying } from '../../domain/state/machine.ts';
 import type { StepContext, StepInput } from '../../domain/steps/step-input.ts';
 import type { StepReport } from '../../domain/state/step.ts';
-import { atEndpoint, endpointOf, endpointsToClose } from '../../domain/network/endpoint-move.ts';
+import { atEndpoint, endpointOf, endpointsToClose } from '../../domain/rollout/endpoint-move.ts';
 import { clusterScope } from './step-context.ts';
 import { infrastructureOf } from './api-server-backends.ts';
 import { runStep } from './step-run.ts';

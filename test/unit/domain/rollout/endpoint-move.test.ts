@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { resume } from '../../../../domain/commands/resume.ts';
-import { endpointOf, atEndpoint, endpointsToClose } from '../../../../domain/network/endpoint-move.ts';
+import { endpointOf, atEndpoint, endpointsToClose } from '../../../../domain/rollout/endpoint-move.ts';
 import { accepted } from '../support/clusters.ts';
 import { actor, applying } from '../support/commands.ts';
 import { end, from, later, onHosts, pass, planOf, untilStep } from './support/on-hosts.ts';

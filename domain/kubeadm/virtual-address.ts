@@ -1,4 +1,4 @@
-import { quote } from '../kubeadm/quote.ts';
+import { quote } from './quote.ts';
 
 /** Shell commands for the virtual address that a control plane may hold. Each address has a keepalived of its own, so that two can overlap. */
 

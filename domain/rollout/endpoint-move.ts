@@ -1,10 +1,10 @@
-import type { ClusterAllocation, NamedEndpoint } from './cluster-network.ts';
+import type { ClusterAllocation, NamedEndpoint } from '../network/cluster-network.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { DesiredCluster, DesiredEndpoint } from '../../api/desired-cluster.ts';
-import { canonicalHash } from '../rollout/canonical-hash.ts';
+import { canonicalHash } from './canonical-hash.ts';
 import { controlPlanesOf, isUntouched } from '../state/machine.ts';
 import { defined } from '../../api/defined.ts';
-import { describeAddress } from './reach.ts';
+import { describeAddress } from '../network/reach.ts';
 
 /** A cluster on hosts gets another endpoint in three steps: it is opened, the clients move, and the former one is closed (ADR 49). */
 
