@@ -112,7 +112,7 @@ test('a released cluster keeps its virtual address, and Slipway takes it back wi
   expect(await succeed(['release', 'cluster', cluster, '--yes', '-f', join(home.root, 'released'), '-o', 'json'])).toContain(
     'unicast_peer',
   );
-  await succeed(lab.importHosts);
+  expect((await installed().run(lab.importHosts)).stderr).toContain('slipway adopt kubeadm');
   const adopt = ['adopt', 'kubeadm', '--host', lab.hosts[0]?.address ?? ''];
   await succeed([...adopt, '--manifest', join(home.root, 'found.yaml')]);
   await succeed([...adopt, '--take-over']);
