@@ -9,7 +9,7 @@ import { expireAlerts } from '../signals/alerts.ts';
 import { machinesToRemediate, signalsOf, type SeenSignal } from '../signals/signals.ts';
 import { isWellAgain } from '../signals/well-again.ts';
 import { startOperation } from '../state/accept-command.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { type ClusterState, currentOperation } from '../state/cluster-state.ts';
 import { isSeenNotReady } from '../state/control-plane-health.ts';
 import { isStaying, type Machine, type MachineDeletion } from '../state/machine.ts';
 import { automatic, isOpen } from '../state/operation.ts';
@@ -169,6 +169,9 @@ function endRemediations(state: ClusterState, now: number): ClusterState {
       // A Machine that recovers while it is being replaced is kept, but only after the step that removes it has stopped.
       const stays = isWellAgain(before, machine.name) && !isStepRunning(before, machine, ['RemoveMachine']);
       return stays ? keepMachine(before, machine.name, now) : before;
+    }
+    if (currentOperation(before, remediation.operation)?.phase === 'Cancelled') {
+      return endRemediation(before, remediation, { outcome: 'CalledOff', now });
     }
     const isReady = before.health?.unseen === undefined && !isSeenNotReady(before.health, machine.name);
     return remediation.phase === 'Waiting' && isReady && !signalled.has(machine.name)

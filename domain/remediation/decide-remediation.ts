@@ -55,7 +55,7 @@ export function decideRemediation(
     return [rule.rung === 'restart' && restart !== undefined ? afterRestart(due, restart, machine) : due];
   });
   if (found.length === 0) return { action: 'none', reasons: ['no signal shows that the Machine is unhealthy'] };
-  const held = findOwnHold(state, machine);
+  const held = findOwnHold(state, machine, asked);
   if (held !== undefined) return { action: 'wait', ...held };
   const settledAt = Math.max(own.at(-1)?.endedAt ?? workEndedAt, workEndedAt) + settleMs;
   const dueAt = Math.max(settledAt, Math.min(...found.map((each) => each.dueAt)));
@@ -114,9 +114,9 @@ export function decideLateStart(state: ClusterState, late: SeenSignal, now: numb
 
 /**
  * Returns why this Machine is not remediated, if a person has decided so: in the manifest, with an annotation, or by
- * stopping its remediation.
+ * stopping its remediation. A person who has `asked` for it overrides an earlier cancel.
  */
-function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
+function findOwnHold(state: ClusterState, machine: Machine, asked = false): Hold | undefined {
   if (state.desired.remediation?.off === true) {
     return { reasons: ['the manifest turns remediation off'], waitsFor: 'a manifest that turns remediation on', person: true };
   }
@@ -130,7 +130,7 @@ function findOwnHold(state: ClusterState, machine: Machine): Hold | undefined {
   const own = unfinishedOperations(state).find(
     ({ scope, phase }) => phase !== 'Running' && scope?.some((part) => part.machine === machine.name),
   );
-  if (own === undefined) return undefined;
+  if (own === undefined || (asked && own.phase === 'Cancelled')) return undefined;
   const advice = own.phase === 'Blocked' ? `: slipway resume operation ${own.id} --retry continues it` : '';
   return {
     reasons: [`operation ${own.id} is ${own.phase}${advice}`],

@@ -38,13 +38,16 @@ const progressMs = 10 * 60_000;
  */
 export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   const { state } = seen;
+  // Without a majority, little else helps until the control planes are remediated.
+  const [held, isFirst] = [heldRemediations(state, now), isMajorityLost(seen)];
   return [
     ...quorumWaits(seen, now),
+    ...(isFirst ? held : []),
     ...apiWaits(seen),
     ...state.operations.filter(({ phase }) => phase === 'Blocked').map((operation) => blockedWait(state, operation)),
     ...pauseWaits(state),
     ...failureWaits(state),
-    ...heldRemediations(state, now),
+    ...(isFirst ? [] : held),
     ...driftWaits(state),
     ...(state.holdUps ?? []).flatMap((holdUp) => holdUpWaits(seen, holdUp, now)),
     ...windowWaits(state),
