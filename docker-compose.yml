@@ -278,6 +278,12 @@ services:
         target: /var/cache/slipway/etcd
         read_only: true
         bind: { create_host_path: false }
+      # The API servers that open backups.
+      - type: bind
+        source: ${SLIPWAY_CACHE:-~/.cache/slipway}/kubernetes
+        target: /var/cache/slipway/kubernetes
+        read_only: true
+        bind: { create_host_path: false }
       # The software files for hosts.
       - type: bind
         source: ${SLIPWAY_CACHE:-~/.cache/slipway}/software

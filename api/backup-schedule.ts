@@ -17,6 +17,8 @@ export type BackupSchedule = {
   readonly maxAgeMs: number;
   /** Longest delay in milliseconds with which a missed backup is still taken. After that it is skipped. */
   readonly catchupWindowMs: number;
+  /** Milliseconds between drills. Undefined: there are none. */
+  readonly drillEveryMs?: number;
   readonly paused?: true;
 };
 

@@ -2,7 +2,7 @@ import { applyGenerated, deleteAtEnd, readState } from './by-slipway.ts';
 import { startInstallation } from './installation.ts';
 import { describeRun, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
 import { runCommand } from './run-command.ts';
-import { setTimeout as delay } from 'node:timers/promises';
+import { type Memory, watchMemory } from './watch-memory.ts';
 
 /**
  * Measures the worker's memory while a large etcd is backed up, verified and recovered. etcd's default quota is 2 GiB.
@@ -15,8 +15,6 @@ const cluster = 'bench-backup-size';
 /** Permitted growth of the worker's memory in MiB. A backup is streamed, so it must not be held in memory. */
 const aim = 150;
 
-/** Milliseconds between two samples of the worker's memory, much shorter than any measured work. */
-const everyMs = 50;
 const pki = '/etc/kubernetes/pki/etcd';
 const etcdctl = `etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
 
@@ -30,7 +28,7 @@ const [machine] = (await readState(installation.client, cluster)).machines;
 if (machine === undefined) throw new Error(`${cluster} has no Machine`);
 const measured: Measured[] = [];
 const command = async (what: string, ...args: readonly string[]): Promise<void> => {
-  const { result, memory } = await watchMemory(() => installation.slipway(...args));
+  const { result, memory } = await watchMemory(installation, () => installation.slipway(...args));
   measured.push({ what, seconds: result.seconds, memory });
   say(`${what}: ${result.seconds.toFixed(1)} s, worker ${memory.before.toFixed(0)} → at most ${memory.most.toFixed(0)} MiB`);
 };
@@ -52,29 +50,6 @@ const rows = measured.map(({ what, seconds, memory }) => [
 ]);
 printTable(['WHAT', 'SECONDS', 'MIB BEFORE', 'AT MOST', 'GROWTH', `<= ${aim}`], rows);
 await writeResults({ ...(await describeRun()), databaseBytes, measured }, 'backup-size');
-
-/** Resident memory of the worker in MiB. */
-type Memory = { readonly before: number; readonly most: number; readonly growth: number };
-
-/** Measures the worker's memory continuously while `work` runs. */
-async function watchMemory<T>(work: () => Promise<T>): Promise<{ readonly result: T; readonly memory: Memory }> {
-  const before = (await installation.workerCost()).residentMiB;
-  let most = before;
-  const ended = new AbortController();
-  const watching = (async () => {
-    while (!ended.signal.aborted) {
-      most = Math.max(most, (await installation.workerCost()).residentMiB);
-      await delay(everyMs);
-    }
-  })();
-  try {
-    const result = await work();
-    return { result, memory: { before, most, growth: most - before } };
-  } finally {
-    ended.abort();
-    await watching;
-  }
-}
 
 /**
  * Fills etcd with values of 1 MB each. They are random, so that they cannot be compressed, and their keys are outside the API server's

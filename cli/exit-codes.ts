@@ -6,7 +6,7 @@ export const exitCodes = {
   differs: {
     code: 1,
     meaning:
-      'plan: there are changes; apply: the manifest is unchanged, but parts of the cluster are missing; status: something is not healthy, or a fleet has waves left; rollout status --no-watch: not complete; host add, import and check: a host is not fit for a Machine yet',
+      'plan and backup diff: there are changes; apply: the manifest is unchanged, but parts of the cluster are missing; status: something is not healthy, or a fleet has waves left; rollout status --no-watch: not complete; host add, import and check: a host is not fit for a Machine yet',
   },
   usage: { code: 2, meaning: 'the command line is wrong; nothing was sent' },
   general: { code: 3, meaning: 'an error that has no more specific code' },
@@ -26,11 +26,12 @@ export const exitCodes = {
   partial: {
     code: 50,
     meaning:
-      'partly done: the support bundle is incomplete, and its MANIFEST.txt says what is missing; or some of the hosts were not imported, and the output names them; or a revocation waits for the API server',
+      'partly done: the support bundle is incomplete, and its MANIFEST.txt says what is missing; or some of the hosts were not imported, and the output names them; or a revocation waits for the API server; or backup export or diff could not read some objects, and names them',
   },
   backupUnusable: {
     code: 60,
-    meaning: 'the backup is damaged, truncated, from another cluster, or encrypted with another key: nothing of it was used',
+    meaning:
+      'the backup is damaged, truncated, from another cluster, or encrypted with another key: nothing of it was used; or its drill has failed',
   },
   backupDestination: { code: 61, meaning: 'the backup destination is full, is missing, does not answer, or refuses the credentials' },
   hostUnfit: { code: 70, meaning: 'the host was not added: its host key is not the expected one, or Slipway cannot become root there' },

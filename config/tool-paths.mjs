@@ -52,7 +52,7 @@ export function softwareDir(env = process.env) {
 /** The programs that the CLI and the worker run on this host. */
 export const hostTools = /** @type {const} */ (['kubectl', 'temporal', 'helm', 'etcd', 'etcdctl', 'etcdutl']);
 
-/** @typedef {typeof hostTools[number] | 'kubeadm'} ToolName */
+/** @typedef {typeof hostTools[number] | 'kubeadm' | 'kube-apiserver'} ToolName */
 
 /**
  * Returns the absolute path at which set-up installs a tool for this host. Does not check that the file exists.
@@ -73,6 +73,6 @@ export function toolPath(name, { kubernetesVersion = versions.kubernetes, env = 
 function toolPart(name, kubernetesVersion) {
   if (name === 'temporal' || name === 'helm') return { part: name, version: versions[name] };
   if (name === 'kubectl') return { part: 'kubectl', version: kubernetesVersion };
-  if (name === 'kubeadm') return { part: 'kubernetes', version: kubernetesVersion };
+  if (name === 'kubeadm' || name === 'kube-apiserver') return { part: 'kubernetes', version: kubernetesVersion };
   return { part: 'etcd', version: releaseOf(kubernetesVersion).etcd };
 }

@@ -7,7 +7,7 @@ import { isCheckout } from '../config/checkout.mjs';
 import { platformOf } from '../config/tool-paths.mjs';
 import { exitCodes, SetupProblem, withFlags } from './problems.mjs';
 
-/** What set-up can install. The tools are Temporal, kubectl and etcd. The worker asks for helm when it first needs it, and only tests need the rest. */
+/** What set-up can install. The tools are Temporal, kubectl and etcd. The worker asks for helm when it first needs it, kube-apiserver opens backups, and only tests need the rest. */
 export const scopes = /** @type {const} */ ([
   'packages',
   'tools',
@@ -16,6 +16,7 @@ export const scopes = /** @type {const} */ ([
   'hosts',
   'temporal',
   'helm',
+  'kube-apiserver',
   'postgresql',
   'shellcheck',
   'browser',

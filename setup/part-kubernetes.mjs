@@ -54,6 +54,17 @@ export function kubectlPart(release, platform) {
 }
 
 /**
+ * Has the API server that opens backups. On Linux it is that of Machines; for other systems, Kubernetes releases none.
+ * @param {KubernetesRelease} release
+ * @param {string} platform
+ * @returns {Part}
+ */
+export function apiServerPart(release, platform) {
+  const [whole, programs] = [kubernetesPart(release, platform), ['kube-apiserver', 'kubectl']];
+  return platform.startsWith('linux') ? whole : { ...whole, programs, released: [], build: kubernetesBuild(release, programs) };
+}
+
+/**
  * @param {string} version
  * @param {string} platform
  * @param {string} program

@@ -13,7 +13,7 @@ import {
   problemDetectorPart,
   temporalPart,
 } from './part-companions.mjs';
-import { kubectlPart, kubernetesPart } from './part-kubernetes.mjs';
+import { kubectlPart, kubernetesPart, apiServerPart } from './part-kubernetes.mjs';
 import { cniPluginsPart, ctrPart, runcPart } from './part-runtime.mjs';
 import { versions } from '../api/versions.mjs';
 
@@ -100,5 +100,11 @@ export function softwareParts(wanted) {
  * @returns {Part[]}
  */
 export function hostParts({ release, platform }) {
-  return [temporalPart(platform), kubectlPart(release, platform), etcdPart(release, platform), helmPart(platform)];
+  return [
+    temporalPart(platform),
+    kubectlPart(release, platform),
+    etcdPart(release, platform),
+    helmPart(platform),
+    apiServerPart(release, platform),
+  ];
 }

@@ -56,10 +56,15 @@ export async function survey({ only, forDemo, kubernetesVersion, hostsArch }) {
     engineNeeded ? engineState() : undefined,
   ]);
   // The worker asks for helm when it needs it, and the demo verifies no backup.
-  const later = forDemo ? ['helm', 'etcd'] : ['helm'];
+  const later = ['helm', 'kubernetes', ...(forDemo ? ['etcd'] : [])];
   const tools = describeParts(
     hostParts({ release, platform: platformOf() }).filter(({ name }) =>
-      [...only].some((scope) => scope === name || (scope === 'tools' && !later.includes(name))),
+      [...only].some(
+        (scope) =>
+          scope === name ||
+          (scope === 'kube-apiserver' && ['etcd', 'kubernetes'].includes(name)) ||
+          (scope === 'tools' && !later.includes(name)),
+      ),
     ),
   );
   const postgresql = only.has('postgresql') ? findPostgresql() : undefined;

@@ -3,7 +3,6 @@ import { createBackupCatalog } from '../activities/backup/backup-catalog.ts';
 import { createBackupKeys } from '../activities/backup/backup-keys.ts';
 import type { DestinationConfig } from '../activities/backup/destination-config.ts';
 import { createDirectoryDestination } from '../activities/backup/directory-destination.ts';
-import type { EtcdTools } from '../activities/backup/throwaway-etcd.ts';
 import type { BackupDestination } from '../activities/seams/backup-destination.ts';
 import type { Store } from '../activities/seams/store.ts';
 import type { SecretBox } from '../activities/store/secret-box.ts';
@@ -13,6 +12,7 @@ import { backupScheduleId } from '../workflows/contracts/backup-contracts.ts';
 import { controlTaskQueue, workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../workflows/contracts/messages.ts';
 import { clusterNameKey } from '../workflows/contracts/search-attributes.ts';
+import type { ServerTools } from '../activities/backup-server/serve-backup.ts';
 
 export async function composeBackups(config: DestinationConfig, client: Client, store: Store, box: SecretBox) {
   const destination = await createDestination(config);
@@ -36,8 +36,8 @@ async function createDestination(config: DestinationConfig): Promise<BackupDesti
   return createS3Destination(config);
 }
 
-/** Returns the etcd programs that `slipway setup` installed on this host for a Kubernetes version. */
-export function etcdTools(kubernetesVersion: string): EtcdTools {
-  const path = (name: keyof EtcdTools): string => toolPath(name, { kubernetesVersion });
-  return { etcd: path('etcd'), etcdctl: path('etcdctl'), etcdutl: path('etcdutl') };
+/** Returns the programs that `slipway setup` installed on this host for a Kubernetes version. */
+export function serverTools(kubernetesVersion: string): ServerTools {
+  const path = (name: keyof ServerTools): string => toolPath(name, { kubernetesVersion });
+  return { etcd: path('etcd'), etcdctl: path('etcdctl'), etcdutl: path('etcdutl'), 'kube-apiserver': path('kube-apiserver') };
 }

@@ -95,9 +95,9 @@ import {
   workflowTypes,
   type AutoscaleInput,
 } from '../workflows/contracts/contracts.ts';
-import { clusterQuery, clusterWorkflowId, alertsSignal } from '../workflows/contracts/messages.ts';
+import { clusterQuery, clusterWorkflowId, alertsSignal, pageSignal } from '../workflows/contracts/messages.ts';
 import { clusterNameKey, startUnlisted, clusterHealthyKey } from '../workflows/contracts/search-attributes.ts';
-import { composeBackups, etcdTools } from './backups.ts';
+import { composeBackups, serverTools } from './backups.ts';
 import type { WorkerConfig } from './config.ts';
 import { connectEngine } from './connect-engine.ts';
 import { findHelm } from './set-up.ts';
@@ -109,6 +109,11 @@ import { keepPoolsStarted, startPool } from './pools.ts';
 import { composeWatch } from './watch.ts';
 import { createEndpointActivities } from '../activities/hosts/endpoint-activities.ts';
 import { createSettingsActivities } from '../activities/kubeadm/settings-activities.ts';
+import { createDrillActivities } from '../activities/backup-server/drill-activities.ts';
+import { createDrillRecords } from '../activities/store/drill-records.ts';
+import { createLookActivities } from '../activities/backup-server/look-activities.ts';
+import { createRehearsalActivities } from '../activities/backup-server/rehearsal-activities.ts';
+import { createRiskActivities } from '../activities/watch/risk-activities.ts';
 
 const workerVersion: string = packageJson.version;
 
@@ -150,6 +155,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     records: { ...records, markDeleted: (uid, ...rest) => fence.refresh(uid).then(() => records.markDeleted(uid, ...rest)) },
     secrets,
     credentials,
+    drills: createDrillRecords(store),
     kubeconfigs: createIssuedKubeconfigs(store),
     box,
     clusters,
@@ -158,6 +164,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     now,
   };
 
+  const serving = { ...services, toolsOf: serverTools };
   const ofInventory = createInventoryActivities({ ...hosts, forgetNode, box, now });
   const { planClusterRelease, ...ofRelease } = createClusterReleaseActivities({ ...services, ...hosts });
   const local = {
@@ -171,7 +178,13 @@ export async function composeActivities({ config, client }: { readonly config: W
       isUnderWay: ({ workflowId, runId }) => isRunning(client.workflow, workflowId, runId),
     }),
     ...createSeedActivities({ ...services, ...hosts, store, fence }),
-    ...createBackupRequestActivities(services, etcdTools),
+    ...createBackupRequestActivities(services, serverTools),
+    ...createLookActivities({
+      ...serving,
+      apiClients,
+      sendPage: (workflowId, ...page) => client.workflow.getHandle(workflowId).signal(pageSignal, ...page),
+    }),
+    ...createRiskActivities(serving),
     ...createBackupScheduleActivities(services),
     ...createPatchScheduleActivities(services),
     ...createRequestActivities({
@@ -272,6 +285,8 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createRecoveryActivities(services),
     ...createReuseActivities(services),
     ...createWebhookActivities(services),
+    ...createDrillActivities(serving),
+    ...createRehearsalActivities(serving),
     ...createBackupActivities({ ...services, ...hosts }, workerVersion),
   };
   const prober = createProber({ ...hosts, records, now });

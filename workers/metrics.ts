@@ -4,6 +4,7 @@ import { Runtime } from '@temporalio/worker';
 import type { Delivery, NoticeKind } from '../domain/state/notice.ts';
 import { workflowTypes } from '../workflows/contracts/contracts.ts';
 import { clusterBlockedKey, clusterHealthyKey, clusterPhaseKey } from '../workflows/contracts/search-attributes.ts';
+import type { DrillRecords } from '../activities/store/drill-records.ts';
 
 const lookEveryMs = 15_000;
 
@@ -33,15 +34,22 @@ const gauges = [
 ];
 
 /** Updates the gauges of clusters. Asks Temporal periodically, so that the values are also right after a worker's restart. */
-export async function countClusters(client: WorkflowClient, signal: AbortSignal): Promise<void> {
+export async function countClusters(client: WorkflowClient, drills: DrillRecords, signal: AbortSignal): Promise<void> {
   const { metricMeter, logger } = Runtime.instance();
   const counts = gauges.map(({ name, help, condition }) => ({
     gauge: metricMeter.createGauge(name, 'int', 'clusters', help),
     query: `WorkflowType='${workflowTypes.cluster}' AND ExecutionStatus='Running'${condition}`,
   }));
+  const drilled = metricMeter.createGauge(
+    'slipway_drill_passed_timestamp_seconds',
+    'int',
+    undefined,
+    "when the drill of a cluster's backup last passed",
+  );
   while (!signal.aborted) {
     try {
       for (const { gauge, query } of counts) gauge.set((await client.count(query)).count);
+      for (const [cluster, at] of await drills.listPassed()) drilled.set(Math.floor(at / 1000), { cluster });
     } catch (error) {
       logger.warn('the worker could not count the clusters for its metrics', { error });
     }

@@ -18,6 +18,8 @@ import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
 import { freeBuffersEarly } from './free-buffers-early.ts';
+import { createDrillRecords } from '../activities/store/drill-records.ts';
+import { removeLeftScratch } from '../activities/backup/scratch.ts';
 
 type Composed = Awaited<ReturnType<typeof composeActivities>>;
 
@@ -87,7 +89,8 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
 
   const stopped = new AbortController();
   const { signal } = stopped;
-  const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, signal);
+  const counting = config.metricsAddress === undefined ? undefined : countClusters(client.workflow, createDrillRecords(store), signal);
+  await removeLeftScratch().catch(warnOf('the data of backups that were open could not be removed'));
   // Aborts the health checks' workflow queries at shutdown, because the stopped Temporal workers would never answer them.
   const watching = client.withAbortSignal(signal, () =>
     keepWatching(watch, { signal, failed: warnOf('control planes could not be watched') }),

@@ -49,10 +49,11 @@ export function createBackupRequestActivities(
     destination,
     keys,
     schedules,
+    drills,
     box,
     now,
     records,
-  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'box' | 'now'> & {
+  }: Pick<Services, 'clusters' | 'catalog' | 'destination' | 'keys' | 'schedules' | 'drills' | 'box' | 'now'> & {
     readonly records: Pick<Services['records'], 'findByName'>;
   },
   etcdTools: (kubernetesVersion: string) => EtcdTools,
@@ -117,8 +118,9 @@ export function createBackupRequestActivities(
       const common = defined({
         key: own && defined({ keyId: own.keyId, exportedAt: own.exported?.at }),
         failure,
+        drill: await drills.find(uid),
         schedule: schedule && {
-          ...defined({ cron: schedule.cron, timeZone: schedule.timeZone }),
+          ...defined({ cron: schedule.cron, timeZone: schedule.timeZone, drillEveryMs: schedule.drillEveryMs }),
           maxAgeMs: schedule.maxAgeMs,
           paused: schedule.pausedNow,
           since: schedule.createdAt,

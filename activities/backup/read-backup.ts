@@ -21,11 +21,17 @@ export type ReadBackup = {
   readonly secrets: BackupSecrets;
 };
 
+export type ReadRequest = OpenRequest & {
+  readonly onSnapshot?: (chunk: Buffer) => Promise<void>;
+  /** Gets the archive of the control plane's files, and must read it to its end. */
+  readonly onFiles?: (archive: AsyncIterable<Buffer>) => Promise<void>;
+};
+
 /**
  * Reads and verifies a whole backup, including etcd's own hash. Streams the etcd snapshot to `onSnapshot`; that data is unverified until
  * the promise resolves.
  */
-export async function readBackup(request: OpenRequest & { readonly onSnapshot?: (chunk: Buffer) => Promise<void> }): Promise<ReadBackup> {
+export async function readBackup(request: ReadRequest): Promise<ReadBackup> {
   const { where } = request;
   const { manifest, parts } = await openBackup(request);
   let [revisions, secrets]: [readonly ClusterRevision[] | undefined, BackupSecrets | undefined] = [undefined, undefined];
@@ -39,7 +45,7 @@ export async function readBackup(request: OpenRequest & { readonly onSnapshot?: 
         break;
       case 'control-plane-files.tar':
         // Reading the files to their end checks their checksum.
-        await finished(Readable.from(content).resume());
+        await (request.onFiles?.(content) ?? finished(Readable.from(content).resume()));
         break;
       case 'etcd-snapshot.db':
         await checkSnapshot(content, part.bytes, { where, onChunk: request.onSnapshot });

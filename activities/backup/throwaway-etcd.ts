@@ -1,20 +1,38 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { access, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { z } from 'zod';
 import type { SnapshotFacts } from '../../domain/backup/backup-manifest.ts';
 import type { RestoredSnapshot } from '../../domain/backup/backup-view.ts';
 import { isCorruption, reasonOfEtcdutl } from '../../domain/backup/etcdutl-answer.ts';
 import { lastLines } from '../ssh/last-lines.ts';
-import { readEnd } from '../store/atomic-files.ts';
 import { BackupDamagedError, RestoreNotTriedError } from './errors.ts';
+import type { Scratch } from './scratch.ts';
 
-const run = promisify(execFile);
-const startTimeoutMs = 60_000;
+const execute = promisify(execFile);
+
+/** Socket of the temporary etcd, in its folder. */
+export const etcdSocket = 'unix://client:1';
+export const snapshotFile = 'snapshot.db';
+
+const member = [
+  '--name=verify',
+  '--data-dir=data',
+  '--initial-cluster=verify=unix://peer:1',
+  '--initial-advertise-peer-urls=unix://peer:1',
+];
+const serving = [
+  `--listen-client-urls=${etcdSocket}`,
+  `--advertise-client-urls=${etcdSocket}`,
+  '--listen-peer-urls=unix://peer:1',
+  // A lone member need not wait for an election, and its data is thrown away.
+  '--heartbeat-interval=10',
+  '--election-timeout=50',
+  '--unsafe-no-fsync',
+  '--quota-backend-bytes=-1',
+];
 
 /** Paths of one etcd release's programs on this host. */
 export type EtcdTools = { readonly etcd: string; readonly etcdctl: string; readonly etcdutl: string };
@@ -25,12 +43,13 @@ export class EtcdToolsMissingError extends Error {
 }
 
 const statusSchema = z.object({ hash: z.number(), revision: z.number(), totalKey: z.number() });
-const endpointSchema = z.array(z.object({ Status: z.object({ version: z.string(), header: z.object({ revision: z.number() }) }) })).min(1);
+const endpointSchema = z.tuple([
+  z.object({ Status: z.object({ version: z.string(), errors: z.unknown().optional(), header: z.object({ revision: z.number() }) }) }),
+]);
 
 type RestoreRequest = {
-  readonly snapshot: string;
-  /** A private, empty folder for the temporary etcd. The caller deletes it. */
-  readonly folder: string;
+  /** Has the `snapshotFile`, and ends the temporary etcd. */
+  readonly scratch: Scratch;
   readonly tools: EtcdTools;
   /** Kubernetes version of the backed-up cluster. If etcd's programs are missing, the error suggests `slipway setup` with it. */
   readonly kubernetesVersion: string;
@@ -40,8 +59,8 @@ type RestoreRequest = {
 };
 
 /**
- * Tests a snapshot by restoring it into a temporary etcd, which is always stopped afterwards. Because the snapshot contains secrets, that
- * etcd listens only on Unix sockets in a private folder.
+ * Tests a snapshot by restoring it into a temporary etcd. Because the snapshot contains secrets, that etcd
+ * listens only on Unix sockets in a private folder.
  * @throws EtcdToolsMissingError, BackupDamagedError if the snapshot is damaged, RestoreNotTriedError for all other problems
  */
 export async function restoreThrowaway(request: RestoreRequest): Promise<RestoredSnapshot> {
@@ -61,21 +80,10 @@ export async function restoreThrowaway(request: RestoreRequest): Promise<Restore
   }
 }
 
-async function restoreAndServe({ snapshot, folder, tools, expected, where, signal }: RestoreRequest): Promise<RestoredSnapshot> {
-  const options = { cwd: folder, signal, maxBuffer: 16 * 1024 * 1024 };
-  const etcdutl = async (...args: readonly string[]): Promise<string> => {
-    try {
-      return (await run(tools.etcdutl, ['snapshot', ...args], options)).stdout;
-    } catch (error) {
-      const reason = reasonOfEtcdutl(stderrOf(error));
-      if (reason !== undefined && isCorruption(reason)) {
-        throw new BackupDamagedError(where, `etcdutl finds the snapshot corrupt: ${lastLines(reason, 1)}`);
-      }
-      throw error;
-    }
-  };
+async function restoreAndServe(request: RestoreRequest): Promise<RestoredSnapshot> {
+  const { expected, where } = request;
   const startedAt = performance.now();
-  const status = statusSchema.parse(JSON.parse(await etcdutl('status', snapshot, '-w', 'json')));
+  const status = statusSchema.parse(JSON.parse(await etcdutl(request, 'status', snapshotFile, '-w', 'json')));
   const hash = status.hash.toString(16).padStart(8, '0');
   if (hash !== expected.hash || status.revision !== expected.revision) {
     throw new BackupDamagedError(
@@ -83,66 +91,58 @@ async function restoreAndServe({ snapshot, folder, tools, expected, where, signa
       `the snapshot has revision ${status.revision} and hash ${hash}, but the backup records ${expected.revision} and ${expected.hash}`,
     );
   }
-  const member = ['--name=verify', '--data-dir=data', '--initial-cluster=verify=unix://peer:1'];
-  await etcdutl('restore', snapshot, ...member, '--initial-advertise-peer-urls=unix://peer:1');
-  const etcd = await startEtcd(tools.etcd, folder, member);
+  const { version, header } = await startEtcd(request);
+  if (header.revision !== expected.revision) {
+    throw new BackupDamagedError(where, `the restored etcd is at revision ${header.revision}, the backup at ${expected.revision}`);
+  }
+  await etcdctl(request, 'get', '/', '--prefix', '--keys-only', '--limit=1');
+  return {
+    etcdVersion: version,
+    revision: header.revision,
+    totalKeys: status.totalKey,
+    restoredInMs: Math.round(performance.now() - startedAt),
+  };
+}
+
+type EtcdRequest = Pick<RestoreRequest, 'scratch' | 'tools' | 'where' | 'signal'>;
+
+/** Restores the snapshot and starts etcd on it. Returns its status once it answers at `etcdSocket`. */
+export async function startEtcd(request: EtcdRequest, flags: readonly string[] = []) {
+  const { scratch, tools } = request;
+  await etcdutl(request, 'restore', snapshotFile, ...member);
+  await rm(join(scratch.folder, snapshotFile), { force: true });
+  const etcd = await scratch.start('etcd', [tools.etcd, ...flags, ...member, ...serving]);
+  const ask = async (signal: AbortSignal) => {
+    // etcdctl would wait a second before it tried the socket again.
+    await access(join(scratch.folder, new URL(etcdSocket).host));
+    return endpointSchema.parse(
+      JSON.parse(await etcdctl({ ...request, signal }, '--command-timeout=2s', 'endpoint', 'status', '-w', 'json')),
+    );
+  };
+  const [{ Status }] = await etcd.untilServing(ask, 60, request.signal);
+  // The snapshot of a full etcd has its alarm, under which no API server can start.
+  if (Status.errors !== undefined) await etcdctl(request, 'alarm', 'disarm');
+  return Status;
+}
+
+async function run({ scratch, signal }: EtcdRequest, program: string, args: readonly string[]): Promise<string> {
+  const running = execute(program, args, { cwd: scratch.folder, env: {}, signal, maxBuffer: 16 * 1024 * 1024 });
+  scratch.adopt(running.child);
+  return (await running).stdout;
+}
+
+function etcdctl(request: EtcdRequest, ...args: readonly string[]): Promise<string> {
+  return run(request, request.tools.etcdctl, [`--endpoints=${etcdSocket}`, ...args]);
+}
+
+async function etcdutl(request: EtcdRequest, ...args: readonly string[]): Promise<string> {
   try {
-    const served = await untilServing(etcd, { tools, folder, signal });
-    if (served.header.revision !== expected.revision) {
-      throw new BackupDamagedError(where, `the restored etcd is at revision ${served.header.revision}, the backup at ${expected.revision}`);
-    }
-    await run(tools.etcdctl, ['--endpoints=unix://client:1', 'get', '/', '--prefix', '--keys-only', '--limit=1'], options);
-    return {
-      etcdVersion: served.version,
-      revision: served.header.revision,
-      totalKeys: status.totalKey,
-      restoredInMs: Math.round(performance.now() - startedAt),
-    };
-  } finally {
-    await stop(etcd);
+    return await run(request, request.tools.etcdutl, ['snapshot', ...args]);
+  } catch (error) {
+    const reason = reasonOfEtcdutl(stderrOf(error));
+    if (reason === undefined || !isCorruption(reason)) throw new Error(evidenceOf(error), { cause: error });
+    throw new BackupDamagedError(request.where, `etcdutl finds the snapshot corrupt: ${lastLines(reason, 1)}`);
   }
-}
-
-async function startEtcd(program: string, cwd: string, member: readonly string[]): Promise<ChildProcess> {
-  await using log = await open(join(cwd, 'etcd.log'), 'a');
-  const client = ['--listen-client-urls=unix://client:1', '--advertise-client-urls=unix://client:1'];
-  const peer = ['--listen-peer-urls=unix://peer:1', '--initial-advertise-peer-urls=unix://peer:1'];
-  const etcd = spawn(program, [...member, ...client, ...peer], { cwd, stdio: ['ignore', log.fd, log.fd] });
-  // Waiting for 'spawn' turns a failure to start etcd into a rejection. An unhandled 'error' event would end the worker.
-  await once(etcd, 'spawn');
-  return etcd;
-}
-
-async function untilServing(etcd: ChildProcess, { tools, folder, signal }: Pick<RestoreRequest, 'tools' | 'folder' | 'signal'>) {
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(startTimeoutMs)]);
-  for (;;) {
-    signal.throwIfAborted();
-    const ended = etcd.exitCode ?? etcd.signalCode;
-    if (ended !== null || limit.aborted) {
-      const said = lastLines((await readEnd(join(folder, 'etcd.log'), 64 * 1024)).toString(), 1);
-      throw new Error(
-        `the restored etcd ${ended === null ? `did not serve within ${startTimeoutMs / 1000} s` : `ended (${ended})`}; its last line: ${said}`,
-      );
-    }
-    try {
-      const { stdout } = await run(
-        tools.etcdctl,
-        ['--endpoints=unix://client:1', '--command-timeout=2s', 'endpoint', 'status', '-w', 'json'],
-        { cwd: folder, signal: limit },
-      );
-      const [first] = endpointSchema.parse(JSON.parse(stdout));
-      if (first !== undefined) return first.Status;
-    } catch {
-      await sleep(100);
-    }
-  }
-}
-
-async function stop(etcd: ChildProcess): Promise<void> {
-  if (etcd.exitCode !== null || etcd.signalCode !== null) return;
-  const exited = new Promise((resolve) => etcd.once('exit', resolve));
-  etcd.kill('SIGKILL');
-  await exited;
 }
 
 function stderrOf(error: unknown): string {

@@ -6,7 +6,16 @@ import type { CommandRunner, SshTarget } from '../seams/command-runner.ts';
 import type { EtcdMembers } from '../seams/etcd-members.ts';
 import { countEncryptedScript, readCount } from './count-encrypted.ts';
 import { etcdctl as etcdctlOfMachine } from './etcdctl.ts';
-import { parseAlarms, parseAnswering, parseLeader, parseMembers, type ListedMember, parseStatuses } from './etcdctl-output.ts';
+import {
+  parseAlarms,
+  parseAnswering,
+  parseLeader,
+  parseMembers,
+  type ListedMember,
+  parseStatuses,
+  parseHashes,
+  parseRevision,
+} from './etcdctl-output.ts';
 
 const etcdctl = `${etcdctlOfMachine} --command-timeout=5s`;
 /**
@@ -39,8 +48,8 @@ export class EtcdctlError extends Error {
 
 /** Runs etcdctl on a control-plane Machine with that Machine's own certificate. */
 export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
-  const run = async (via: SshTarget, args: string, signal: AbortSignal): Promise<string> => {
-    const result = await runner.run(via, `${etcdctl} ${args}`, { signal, timeoutMs: 20_000 });
+  const run = async (via: SshTarget, args: string, signal: AbortSignal, timeoutMs = 20_000): Promise<string> => {
+    const result = await runner.run(via, `${etcdctl} ${args}`, { signal, timeoutMs });
     if (result.exitCode === 0) return result.stdout;
     throw new EtcdctlError(
       `etcdctl ${args} on Machine ${via.machine} exited with ${result.exitCode}: ${lastLines(scrub(result.stderr), 5)}`,
@@ -90,6 +99,14 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
       const { exitCode, stderr } = await runner.run(on, defragmentScript, { signal, timeoutMs: (2 * defragmentSeconds + 30) * 1000 });
       if (exitCode === 0) return;
       throw new EtcdctlError(`etcd on Machine ${on.machine} was not defragmented, and keeps all objects: ${lastLines(scrub(stderr), 5)}`);
+    },
+
+    async hash(via, signal) {
+      const revision = parseRevision(await run(via, 'endpoint status -w json', signal));
+      const voters = parseMembers(await run(via, 'member list -w json', signal)).filter(({ learner }) => !learner);
+      const endpoints = voters.flatMap(({ clientUrls }) => clientUrls.slice(0, 1)).join();
+      const asked = `endpoint hashkv --rev=${revision} --endpoints=${quote(endpoints)} --command-timeout=90s -w json`;
+      return parseHashes(await run(via, asked, signal, 9 * 60_000), voters);
     },
 
     async disarm(via, signal) {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { defined } from '../../api/defined.ts';
 import type { EtcdAlarm, EtcdMember } from '../../domain/quorum/etcd-member.ts';
+import type { MemberHash } from '../../domain/backup/drill.ts';
 
 /** Parsers for the output of etcdctl 3.5 and later. */
 
@@ -90,4 +91,24 @@ export function parseAlarms(text: string): readonly { readonly memberId: string;
     memberId: BigInt(id).toString(16),
     alarm: alarm === 'CORRUPT' ? 'CORRUPT' : 'NOSPACE',
   }));
+}
+
+const revisionSchema = z.tuple([z.object({ Status: z.object({ header: z.object({ revision: z.int() }) }) })]);
+
+/** Reads `endpoint status` of one member. */
+export function parseRevision(output: string): number {
+  return revisionSchema.parse(JSON.parse(output))[0].Status.header.revision;
+}
+
+const hashesSchema = z.array(
+  z.object({ Endpoint: z.string(), HashKV: z.object({ hash: z.number(), compact_revision: z.number().default(0) }) }),
+);
+
+/** Reads `endpoint hashkv`. */
+export function parseHashes(output: string, members: ReturnType<typeof parseMembers>): readonly MemberHash[] {
+  return hashesSchema
+    .parse(JSON.parse(output))
+    .flatMap(({ Endpoint, HashKV: { hash, compact_revision: compactRevision } }) =>
+      members.filter(({ clientUrls }) => clientUrls.includes(Endpoint)).map(({ name }) => ({ member: name, hash, compactRevision })),
+    );
 }

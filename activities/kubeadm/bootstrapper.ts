@@ -15,7 +15,7 @@ import { quote } from '../../domain/kubeadm/quote.ts';
 import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
 import { kubeadmLimits, longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
-import { upgradeScript } from '../../domain/kubeadm/upgrade-scripts.ts';
+import { upgradeScript, deprecatedUseScript } from '../../domain/kubeadm/upgrade-scripts.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandRunner, RemoteFile, SshTarget } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
@@ -139,6 +139,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       if (command.part === 'upload-config') await read(target, `rm -f ${uploadKubeconfigPath}`, options.signal);
       return result;
     },
+    readDeprecatedUse: async (target, signal) => (await read(target, deprecatedUseScript, signal)).stdout,
     hasRunInit: async (target, signal) =>
       (await read(target, `grep -qsx 'kind: InitConfiguration' ${kubeadmConfigPath}`, signal)).exitCode === 0,
     async changeSettings(target, { staged, step, generation, ...change }, options) {

@@ -81,7 +81,7 @@ function isBusy(asked: string, status: number): boolean {
 }
 
 /** Returns the message of a Status object, or '' for any other answer, such as a load balancer's error page. */
-function messageOf(answer: string): string {
+export function messageOf(answer: string): string {
   const status = parseJson(answer);
   return typeof status === 'object' && status !== null && 'message' in status ? String(status.message).slice(0, 300) : '';
 }

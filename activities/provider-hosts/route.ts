@@ -18,17 +18,18 @@ import type { createSeedActivities } from '../recovery/seed-activities.ts';
 import type { Services } from '../runtime/services.ts';
 import type { createSupportActivities } from '../support/support-activities.ts';
 import { HostAwayError, type RunOnHost } from '../temporal/run-on-host.ts';
+import type { createRiskActivities } from '../watch/risk-activities.ts';
+import type { createLookActivities } from '../backup-server/look-activities.ts';
 
 type Activities = Pick<
   ReturnType<typeof createRequestActivities>,
   'describeInstallation' | 'admitCluster' | 'readMachineLogs' | 'syncKubeconfig'
 > &
-  Pick<
-    ReturnType<typeof createPlanActivities>,
-    'observePlanFacts' | 'findNodeDrift' | 'findBlockingBudgets' | 'checkEncryptionChange' | 'previewManifest'
-  > &
+  Pick<ReturnType<typeof createPlanActivities>, 'observePlanFacts' | 'findNodeDrift' | 'checkEncryptionChange' | 'previewManifest'> &
   Pick<ReturnType<typeof createRecoverOntoActivities>, 'checkSource'> &
   ReturnType<typeof createPreviewActivities> &
+  ReturnType<typeof createRiskActivities> &
+  ReturnType<typeof createLookActivities> &
   ReturnType<typeof createObserveActivities> &
   ReturnType<typeof createAdoptActivities> &
   ReturnType<typeof createSeedActivities> &
@@ -154,6 +155,13 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
       return checked ?? onEmptiest(hosts, 'checkSource', request);
     },
 
+    /** Only the cluster's provider host can compare with it, but any can read its backup. */
+    async lookIntoBackup(request) {
+      const host = hasOthers(await listHosts()) ? await hostOf(request.cluster) : own;
+      const there = on(host, 'lookIntoBackup', request);
+      return request.look.verb === 'diff' ? there : ((await there.catch(ignoreAway)) ?? local.lookIntoBackup(request));
+    },
+
     seedCluster: async (request) => on(await hostOfBackup(request), 'seedCluster', request),
     seedRunningCluster: async (request) => on(await hostOfBackup(request), 'seedRunningCluster', request),
 
@@ -169,7 +177,7 @@ export function routeToHosts(local: EngineActivities, deps: Deps): EngineActivit
     previewReleases: async (request) =>
       on(request.scope && (await hostAt(request.scope.cluster, request.scope.allocation)), 'previewReleases', request),
     findNodeDrift: async (request) => on(await hostAt(request.cluster, request.allocation), 'findNodeDrift', request),
-    findBlockingBudgets: async (request) => on(await hostAt(request.cluster, request.allocation), 'findBlockingBudgets', request),
+    findRisks: async (request) => on(await hostAt(request.cluster, request.allocation), 'findRisks', request),
     checkEncryptionChange: async (request) => on(await hostAt(request.cluster, request.allocation), 'checkEncryptionChange', request),
     observeCluster: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'observeCluster', request),
     readMachineLogs: async (request) => on(await hostAt(request.cluster.identity, request.cluster.allocation), 'readMachineLogs', request),

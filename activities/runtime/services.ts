@@ -11,6 +11,7 @@ import type { SecretBox } from '../store/secret-box.ts';
 import type { BackupSchedules } from '../temporal/backup-schedules.ts';
 import type { ClusterLookup } from '../temporal/lookups.ts';
 import type { PatchSchedules } from '../temporal/patch-schedules.ts';
+import type { DrillRecords } from '../store/drill-records.ts';
 
 /**
  * Dependencies of a worker's activities, built in workers/dependencies.ts. Each call about a cluster is routed to that cluster's provider.
@@ -33,6 +34,7 @@ export type Services = Omit<Provider, keyof Infrastructure | 'close'> & {
   readonly catalog: BackupCatalog;
   readonly keys: BackupKeys;
   readonly schedules: BackupSchedules;
+  readonly drills: DrillRecords;
   readonly patchSchedules: PatchSchedules;
   readonly withHelm: WithHelm;
   readonly now: () => number;

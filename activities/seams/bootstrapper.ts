@@ -110,6 +110,8 @@ export interface Bootstrapper {
   ): Promise<CommandResult>;
   /** True if the Machine was bootstrapped by `kubeadm init`, and not by `kubeadm join`. */
   hasRunInit(target: SshTarget, signal: AbortSignal): Promise<boolean>;
+  /** Returns the lines of the metric apiserver_requested_deprecated_apis of this Machine's API server. */
+  readDeprecatedUse(target: SshTarget, signal: AbortSignal): Promise<string>;
   /** Writes the `staged` files and changes the Machine's settings, once for each workflow step (`step`). Resolves with any exit code. */
   changeSettings(
     target: SshTarget,

@@ -1,5 +1,6 @@
 import type { EtcdMember } from '../../domain/quorum/etcd-member.ts';
 import type { SshTarget } from './command-runner.ts';
+import type { MemberHash } from '../../domain/backup/drill.ts';
 
 /** Reads etcd and changes its member list, through a control-plane Machine whose etcd answers. */
 export interface EtcdMembers {
@@ -17,6 +18,8 @@ export interface EtcdMembers {
   ): Promise<readonly number[]>;
   /** Discards all revisions but the newest, and shrinks the database of this Machine's member, which does not answer meanwhile. */
   defragment(on: SshTarget, signal: AbortSignal): Promise<void>;
+  /** Returns the hashes of all voting members at one revision. Fails if one does not answer. */
+  hash(via: SshTarget, signal: AbortSignal): Promise<readonly MemberHash[]>;
   /** Disarms all alarms of all members. */
   disarm(via: SshTarget, signal: AbortSignal): Promise<void>;
   /** Transfers etcd's leadership to this voting member. Does nothing if it leads already. */

@@ -57,6 +57,7 @@ export function createSimulatedBootstrapper({ send }: SimulatorClient): Bootstra
     removeFormerData: async () => succeeded,
     restartServices: (target, _generation, signal) => restartServices(target, 1, signal),
     // A simulated Machine keeps no settings of initConfiguration.
+    readDeprecatedUse: async () => '',
     hasRunInit: async () => false,
     async changeSettings(target, { written, changed }, { signal }) {
       await send('writeFiles', { ...at(target), paths: [...written] }, signal);

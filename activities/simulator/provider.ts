@@ -115,6 +115,7 @@ function createSimulatedEtcdMembers({ send }: SimulatorClient): EtcdMembers {
     async defragment(on, signal) {
       await send('defragment', at(on), signal);
     },
+    hash: ({ machine }) => Promise.reject(new NotSimulatedError(machine, 'its etcd has no data to hash')),
     async disarm(via, signal) {
       await send('disarm', at(via), signal);
     },

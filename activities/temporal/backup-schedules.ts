@@ -27,6 +27,7 @@ const argsSchema = z.looseObject({
     keep: z.object({ last: z.number(), hourly: z.number(), daily: z.number() }),
     maxAgeMs: z.number(),
     catchupWindowMs: z.number(),
+    drillEveryMs: z.number().exactOptional(),
     paused: z.literal(true).exactOptional(),
   }),
 });

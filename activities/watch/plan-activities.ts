@@ -6,7 +6,6 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { type TransitionResult, checkTransitions } from '../../api/topology/transitions.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
-import type { PlannedDrain } from '../../domain/drain/blocking-budgets.ts';
 import type { Drift } from '../../domain/plan/find-drift.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { findNodeDrift } from '../../domain/node/node-drift.ts';
@@ -19,7 +18,6 @@ import { askFirstServing } from '../etcd/ask-serving.ts';
 import { fetchCharts } from '../helm/fetch-charts.ts';
 import { apiAccess } from '../kubernetes/api-access.ts';
 import { dataPatienceMs, readData } from '../kubernetes/read-data.ts';
-import { findBlockingBudgets } from '../kubernetes/budgets.ts';
 import { runCheck } from '../kubernetes/run-check.ts';
 import { cancellationSignal } from '../runtime/progress.ts';
 import { checkImages } from '../requests/request-activities.ts';
@@ -35,7 +33,7 @@ const etcdPatienceMs = 15_000;
 
 /** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */
 export function createPlanActivities(services: Services) {
-  const { clusters, provider, workload, maintenance, members, bootstrapper, secrets, box, now } = services;
+  const { clusters, provider, workload, members, bootstrapper, secrets, box, now } = services;
   const observe = createObserver({ now, patienceMs });
   const observeEtcd = createObserver({ now, patienceMs: etcdPatienceMs });
   const observeAll = createObserver({ now, patienceMs: dataPatienceMs });
@@ -78,13 +76,6 @@ export function createPlanActivities(services: Services) {
     ): Promise<readonly Drift[]> {
       const nodes = await observe((signal) => workload.readNodes(apiAccess(request), signal));
       return nodes.known ? findNodeDrift(request.desired, request.machines, nodes.value) : [];
-    },
-
-    /** Returns warnings of PodDisruptionBudgets that would hold up these drains for ever. Empty if the API does not answer. */
-    async findBlockingBudgets(request: ClusterScope & { readonly drains: readonly PlannedDrain[] }): Promise<readonly string[]> {
-      const { drains } = request;
-      const found = await observe((signal) => findBlockingBudgets({ maintenance, workload, access: apiAccess(request), drains, signal }));
-      return found.known ? found.value : [];
     },
 
     checkEncryptionChange: createEncryptionCheck({ bootstrapper, members, secrets, box, now }),

@@ -71,7 +71,7 @@ const convertDeploymentRollout = (
 const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredCluster, 'backupSchedule'> => {
   const manifest = findResource(resources, 'BackupSchedule')?.manifest;
   if (manifest === undefined) return {};
-  const { schedule, timeZone, keep, maxAge, catchupWindow, paused } = manifest.spec;
+  const { schedule, timeZone, keep, maxAge, catchupWindow, drillEvery, paused } = manifest.spec;
   const defaults = DEFAULT_BACKUP_SCHEDULE;
   const { cron, ...written } = readCron(schedule ?? defaults.cron);
   const limits = usualLimits(cron);
@@ -86,6 +86,7 @@ const convertBackupSchedule = (resources: readonly Resource[]): Pick<DesiredClus
     },
     maxAgeMs: parseDuration(maxAge ?? '') ?? limits.maxAgeMs,
     catchupWindowMs: parseDuration(catchupWindow ?? '') ?? limits.catchupWindowMs,
+    ...defined({ drillEveryMs: parseDuration(drillEvery ?? '') }),
     ...(paused === true ? { paused } : {}),
   };
   return { backupSchedule };

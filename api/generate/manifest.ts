@@ -150,7 +150,7 @@ const makeSchedule = (name: string, namespace: string): Fields => ({
   apiVersion: apiVersionOf('BackupSchedule'),
   kind: 'BackupSchedule',
   metadata: { name, namespace },
-  spec: { clusterName: name, schedule: DEFAULT_BACKUP_SCHEDULE.cron, keep: DEFAULT_BACKUP_SCHEDULE.keep },
+  spec: { clusterName: name, schedule: DEFAULT_BACKUP_SCHEDULE.cron, keep: DEFAULT_BACKUP_SCHEDULE.keep, drillEvery: '168h' },
 });
 
 /** Inserts options as values, not as text, so that a name cannot add YAML of its own. */

@@ -42,7 +42,8 @@ export function readEncryptionRules(text: string): EncryptionRules | undefined {
   return rules;
 }
 
-function readYaml(text: string): unknown {
+/** Returns undefined for invalid YAML. Drops the error, because it quotes the text, which may be secret. */
+export function readYaml(text: string): unknown {
   const document = parseDocument(text, { logLevel: 'error', merge: true });
   try {
     return document.errors.length === 0 ? document.toJS() : undefined;

@@ -37,6 +37,9 @@ export const backupScheduleSchema = object({
       description:
         'A missed backup is skipped if it is later than this. Default: the longest time between two scheduled backups (at least `10m`).',
     }),
+    drillEvery: period.optional().meta({
+      description: 'How often the newest backup is opened and every object read, such as `168h`. Default: never.',
+    }),
     paused: z.boolean().optional().meta({ default: false }),
   }).superRefine(({ schedule, timeZone }, context) => {
     if (timeZone === undefined || readCron(schedule ?? '').timeZone === undefined) return;

@@ -91,6 +91,7 @@ function describe({ keep, maxAgeMs, catchupWindowMs, source, scheduleId, pausedN
     Keeps: `the newest ${keep.last}, ${keep.hourly} hourly, ${keep.daily} daily`,
     Limit: `unhealthy if the newest backup is older than ${formatAge(maxAgeMs)}`,
     'Catch-up': `a backup that is more than ${formatAge(catchupWindowMs)} late is skipped; never two at once`,
+    ...(schedule.drillEveryMs !== undefined && { Drill: `every ${formatAge(schedule.drillEveryMs)}` }),
     From: source === 'manifest' ? 'the manifest' : 'slipway backup schedule',
     'In Temporal': scheduleId,
     Note: note,

@@ -3,6 +3,7 @@ import { keepArgument } from '../backup/keep-argument.ts';
 import type { VerifyFlags } from '../backup/verify-backup.ts';
 import { addFollowFlags, clusterArgument, durationArgument, reasonFlag, type FollowFlags } from '../flags.ts';
 import { outputOption, type OutputFormat } from '../output.ts';
+import { registerLooking } from '../backup/look-commands.ts';
 
 const idArgument = ['<id>', 'ID of the backup, as slipway backup list shows it'] as const;
 
@@ -12,11 +13,12 @@ const idArgument = ['<id>', 'ID of the backup, as slipway backup list shows it']
  */
 export function register(command: Command): void {
   command.description(
-    'Takes, lists, verifies and schedules backups of clusters. One backup is enough to recover a cluster. Backups are encrypted with your key.',
+    'Takes, lists, verifies, opens and schedules backups of clusters. One backup is enough to recover a cluster. Backups are encrypted with your key.',
   );
   registerCreate(command.command('create'));
   registerShowing(command);
   registerVerify(command.command('verify'));
+  registerLooking(command);
   registerRest(command);
   registerSchedule(command.command('schedule'));
   registerKey(

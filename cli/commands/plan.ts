@@ -18,9 +18,10 @@ export function register(command: Command): void {
     .option('-R, --recursive', 'also read the folders inside a folder')
     .option(...onlyClusterFlag)
     .option('--force', 'plan as for apply --force, which overrides values that other commands have set')
+    .option('--rehearse', "also start the manifest's etcd and API server on a temporary backup, and read every object")
     .option('--expand', 'only print the manifest, Secrets included, with its ClusterClass expanded into plain objects')
     .addOption(outputOption(['table', 'wide', 'json', 'yaml']))
-    .action(async (flags: PlanFlags & FileFlags & { readonly expand?: true }) => {
+    .action(async (flags: PlanFlags & FileFlags & { readonly expand?: true; readonly rehearse?: true }) => {
       const read = await readClusters(flags);
       const { manifests, fleet } = read;
       if (flags.expand) {
@@ -37,7 +38,8 @@ export function register(command: Command): void {
       if (manifests.some(({ probes = [] }) => probes.some((pool) => pool.probes.length > 0))) {
         writeStory("An apply first stores the manifest's liveness probes.");
       }
-      if (fleet !== undefined) return (await import('../fleet/plan-fleet.ts')).showFleetPlan({ fleet, manifests }, flags);
-      return (await import('../change/show-plan.ts')).showPlan(manifests[0].cluster, flags);
+      if (fleet !== undefined) await (await import('../fleet/plan-fleet.ts')).showFleetPlan({ fleet, manifests }, flags);
+      else await (await import('../change/show-plan.ts')).showPlan(manifests[0].cluster, flags);
+      for (const { cluster } of flags.rehearse ? manifests : []) await (await import('../change/rehearse.ts')).rehearse(cluster);
     });
 }

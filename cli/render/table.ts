@@ -9,7 +9,7 @@ const GAP = '   ';
  */
 export function renderTable(table: { readonly header: readonly string[]; readonly rows: readonly (readonly Cell[])[] }): string {
   const lines: readonly (readonly Cell[])[] = [table.header, ...table.rows];
-  const widths = table.header.map((_, column) => Math.max(...lines.map((line) => textOf(line[column] ?? '').length)));
+  const widths = table.header.map((_, column) => lines.reduce((widest, line) => Math.max(widest, textOf(line[column] ?? '').length), 0));
   return lines.map((line) => `${renderLine(line, widths)}\n`).join('');
 }
 

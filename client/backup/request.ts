@@ -14,6 +14,7 @@ const questions = {
   deleteBackup: { id: 'delete-backup' },
   observeBackups: { id: 'observe-backups', timeoutMs: 20_000 },
   verifyBackup: { id: 'verify-backup', timeoutMs: 12 * 3_600_000, unchanged: 'the cluster was not touched' },
+  drillBackup: { id: 'backup-drill', timeoutMs: 12 * 3_600_000, unchanged: 'the cluster was not touched' },
   showBackupSchedule: { id: 'backup-schedule' },
   changeBackupSchedule: { id: 'change-backup-schedule' },
 };

@@ -49,6 +49,10 @@ const byType: Readonly<Record<string, ErrorClass>> = {
   BackupDestinationUnreachable: BackupDestinationError,
   EtcdToolsMissing: SetupError,
   RestoreNotTried: SetupError,
+  BackupNotOpened: SetupError,
+  KindNotFound: NotFoundError,
+  TooManyObjects: NotSupportedError,
+  RehearsalFailed: NotSupportedError,
   NotSimulated: NotSupportedError,
   NotScaled: NotSupportedError,
   DecisionNotFound: NotFoundError,
@@ -111,7 +115,7 @@ export function whyUpdateFailed(error: unknown): 'answer' | 'closingRun' | 'sile
  * Returns whether an error has a class of Temporal's client. Compares names, because importing the classes would load
  * the whole client.
  */
-function isNamed(error: unknown, name: string): error is Error {
+export function isNamed(error: unknown, name: string): error is Error {
   return error instanceof Error && error.name === name;
 }
 

@@ -1,5 +1,6 @@
 import { DEFAULT_BACKUP_SCHEDULE, describeTime, usualLimits, type BackupSchedule } from '../../api/backup-schedule.ts';
 import { condition, type Condition } from '../state/conditions.ts';
+import { type DrillRecord, describeDrills } from './drill.ts';
 
 /**
  * A failed backup. `isStored`: the backup itself is complete, but older ones could not be removed. `at`: epoch
@@ -21,11 +22,13 @@ export type BackupFacts = RecoveryOutlook & {
   /** IDs of backups that `verify` found damaged, newest first. */
   readonly damaged?: readonly string[];
   readonly problem?: string;
-  readonly schedule?: Pick<BackupSchedule, 'cron' | 'timeZone'> & {
+  readonly schedule?: Pick<BackupSchedule, 'cron' | 'timeZone' | 'drillEveryMs'> & {
     readonly maxAgeMs: number;
     readonly paused: boolean;
     readonly since: number;
   };
+  /** Undefined if no drill has run. */
+  readonly drill?: DrillRecord;
   /** Why the latest backup attempt failed; undefined if it succeeded. */
   readonly failure?: BackupFailure;
   /**
@@ -44,10 +47,11 @@ const UNSCHEDULED_MAX_AGE_MS = 24 * 3_600_000;
  */
 export function backupCondition(cluster: string, facts: BackupFacts, now: number): Condition {
   const type = 'BackupsHealthy';
-  const { newest, schedule, failure, key, problem } = facts;
+  const { newest, schedule, failure, key, problem, drill } = facts;
+  const drilled = drill === undefined ? '' : `; ${describeDrills(drill)}`;
   const damaged = facts.damaged === undefined ? '' : `; damaged: ${facts.damaged.join(', ')}`;
   const unsure = facts.notJudged === undefined ? '' : `; whether a recovery could finish is unknown: ${facts.notJudged}`;
-  const failed = `${damaged}${describeFailure(failure)}${unsure}`;
+  const failed = `${damaged}${describeFailure(failure)}${unsure}${drilled}`;
   // Backups count as unhealthy if the worker cannot reach their destination, because it could not recover from them.
   if (problem !== undefined) return condition(type, 'False', { reason: 'DestinationUnavailable', message: problem });
   if (newest === undefined) {
@@ -78,9 +82,13 @@ export function backupCondition(cluster: string, facts: BackupFacts, now: number
       since: newest.createdAt + limit,
     });
   }
-  if (keyProblem !== undefined) return condition(type, 'False', keyProblem);
+  if (drill?.last.action === 'fail') {
+    const message = `${describeDrills(drill)}; to repeat it, run: slipway backup drill ${cluster}`;
+    return condition(type, 'False', { reason: 'DrillFailed', message, since: drill.last.at });
+  }
+  if (keyProblem !== undefined) return condition(type, 'False', { ...keyProblem, message: keyProblem.message + drilled });
   if (schedule?.paused === true) {
-    const message = `the schedule is paused; the newest backup is ${newest.id}`;
+    const message = `the schedule is paused; the newest backup is ${newest.id}${drilled}`;
     return condition(type, 'True', { reason: 'SchedulePaused', message, since: newest.createdAt });
   }
   const planned = schedule === undefined ? '' : `; the schedule is ${describeTime(schedule)}`;

@@ -51,6 +51,17 @@ export function judgeLastWords(output: string): LastWords {
 /** Shortens 'kube-apiserver: E1223 07:00:01.1 1 run.go:72] "command failed" err="…"' to 'kube-apiserver: …'. */
 function shorten(line: string): string {
   const [, name = '', text = ''] = /^([\w-]+): (.*)$/.exec(line) ?? [];
-  const reason = /"command failed" err="((?:[^"\\]|\\.)*)"/.exec(text)?.[1]?.replaceAll('\\"', '"') ?? text;
-  return `${name}: ${reason.replace(/^.*?Error: /, '').trim()}`;
+  return `${name}: ${reasonIn(text)}`;
+}
+
+function reasonIn(line: string): string {
+  const reason = /"command failed" err="((?:[^"\\]|\\.)*)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line;
+  return reason.replace(/^.*?Error: /, '').trim();
+}
+
+/** Returns the fatal error in a program's output, or else its last line. */
+export function findLastWords(output: string): string {
+  const lines = output.trim().split('\n');
+  const fatal = new RegExp(`${ending}|^F\\d{4} |^invalid (boolean )?value `);
+  return reasonIn(lines.findLast((line) => fatal.test(line)) ?? lines.at(-1) ?? '').slice(0, 1000);
 }

@@ -1,4 +1,4 @@
-import type { DesiredControlPlane, ExtraArgs } from '../../api/desired-cluster.ts';
+import type { DesiredControlPlane, ExtraArgs, HostPathMount } from '../../api/desired-cluster.ts';
 import type { SecretValue } from '../../api/secrets/secret-value.ts';
 import { KUBEADM_MOUNTS } from '../../api/validation/arguments.ts';
 import { asFolder } from '../../api/validation/paths.ts';
@@ -34,15 +34,21 @@ const kubeadmMounts = KUBEADM_MOUNTS['kube-apiserver'].map((path) => ({ hostPath
 export function findEncryptionFile({ clusterConfiguration: { apiServer }, bootstrap }: DesiredControlPlane): EncryptionFile | undefined {
   const inPod = asFolder(valuesOf(apiServer.extraArgs, 'encryption-provider-config').at(-1) ?? '');
   if (inPod === '') return undefined;
-  const [volume] = [...apiServer.extraVolumes, ...kubeadmMounts]
-    .map(({ hostPath, mountPath }) => ({ from: asFolder(hostPath), to: asFolder(mountPath) }))
-    .filter(({ to }) => `${inPod}/`.startsWith(`${to}/`))
-    .toSorted((a, b) => b.to.length - a.to.length);
-  const path = volume === undefined ? inPod : volume.from + inPod.slice(volume.to.length);
+  const mounted = findHostPath(inPod, apiServer.extraVolumes);
+  const path = mounted ?? inPod;
   const files = bootstrap.files.filter((file) => file.path === path);
   const first = files.findLastIndex(({ append }) => !append);
   // Text that is only appended counts as the whole file, because a new Machine has none before.
-  return { path, isMounted: volume !== undefined, parts: files.slice(Math.max(0, first)).map(({ content }) => content) };
+  return { path, isMounted: mounted !== undefined, parts: files.slice(Math.max(0, first)).map(({ content }) => content) };
+}
+
+/** Returns where the Machine has a file of the API server's Pod. Undefined: no volume has it. */
+export function findHostPath(inPod: string, volumes: readonly Pick<HostPathMount, 'hostPath' | 'mountPath'>[]): string | undefined {
+  const [volume] = [...volumes, ...kubeadmMounts]
+    .map(({ hostPath, mountPath }) => ({ from: asFolder(hostPath), to: asFolder(mountPath) }))
+    .filter(({ to }) => `${inPod}/`.startsWith(`${to}/`))
+    .toSorted((a, b) => b.to.length - a.to.length);
+  return volume && volume.from + inPod.slice(volume.to.length);
 }
 
 /** Returns the command with which a user stores all objects of a resource again, with the provider that writes now. */

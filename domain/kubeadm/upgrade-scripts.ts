@@ -134,3 +134,7 @@ const commands: Readonly<Record<UpgradePart, (detail: string, request: UpgradeRe
     `rm -rf ${stagedFolder}`,
   ],
 };
+
+/** Prints which deprecated APIs were asked of this Machine's own API server since it started. */
+export const deprecatedUseScript = `own=$(sed -n 's/.*advertise-address.endpoint: //p' /etc/kubernetes/manifests/kube-apiserver.yaml)
+kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$own" get --raw /metrics | grep '^apiserver_requested_deprecated_apis'`;

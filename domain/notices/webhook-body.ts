@@ -76,6 +76,8 @@ export function headline({ kind, subject }: Pick<Notice, 'kind' | 'subject'>): s
       return `Machine ${subject} is out of service and waits for a person to look at it`;
     case 'BackupStale':
       return 'the newest backup is too old, or there is none';
+    case 'DrillFailed':
+      return 'the drill of its backup has failed';
     case 'CertificatesExpire':
       return 'certificates expire soon';
     case 'EtcdFull':

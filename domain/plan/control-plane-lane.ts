@@ -34,6 +34,7 @@ import { stepWarnings } from './cluster-plan.ts';
 import { mustLookFirst, viewControlPlane, type PlanFacts } from './plan-facts.ts';
 import { mapObserved } from '../state/observation.ts';
 import { interruptsApi } from '../rollout/template-parts.ts';
+import { versionToRehearse } from '../rollout/rehearsal.ts';
 
 /**
  * Plans the control plane of a running cluster. At most one membership change runs at a time, and the next starts only when the new etcd
@@ -78,9 +79,11 @@ function planLane(state: ClusterState, operation: Operation, facts: PlanFacts | 
   const isToPrepare = readyToBootstrap(state, 'control-plane').some((machine) => mustPrepare(state, machine));
   if (busy.length > 0 && surge === undefined && !isToPrepare) return { start: [], waiting };
   if (busy.length > 0 && upload !== undefined) return { start: [], waiting };
-  // The backup and the upload of kubeadm's configuration must end before a control plane joins. The first new Machine is created meanwhile.
+  // The backup and the upload of kubeadm's configuration must end before a control plane joins. The first new Machine is created meanwhile,
+  // unless a rehearsal may still stop the upgrade.
   const first = [busy.length === 0 ? (planBackup(state, operation, rollout) ?? upload) : undefined].filter((step) => step !== undefined);
-  if (first.length > 0 && surge === undefined) return { start: first, waiting };
+  const isRehearsing = first[0]?.kind === 'TakeBackup' && versionToRehearse(state) !== undefined;
+  if (isRehearsing || (first.length > 0 && surge === undefined)) return { start: first, waiting };
   if (facts === undefined) return { start: first, waiting, needsFacts: true };
   const view = viewControlPlane(state, facts);
   if (surge !== undefined && (first.length > 0 || busy.length > 0)) {

@@ -6,6 +6,7 @@ import type { Machine } from '../state/machine.ts';
 import { describeOwner, ownerOf } from '../state/owner.ts';
 import type { StepKind } from '../state/step.ts';
 import { draining } from '../steps/step-kinds.ts';
+import type { ProjectedStep } from './project-step.ts';
 
 /** Returns the existing Machines that these steps drain, grouped by owner. */
 export function plannedDrains(
@@ -20,4 +21,11 @@ export function plannedDrains(
     machines: own.map(({ name }) => name),
     rules: own[0] === undefined ? [] : drainRulesOf(state, own[0]),
   }));
+}
+
+/** Returns the Machines that these steps remove while they make others of that role. */
+export function replacedMachines({ machines }: ClusterState, steps: readonly ProjectedStep[]): readonly Machine[] {
+  const roles = new Set(steps.filter(({ kind }) => kind === 'ProvisionMachine').map(({ role }) => role));
+  const removed = new Set(steps.filter(({ kind }) => kind === 'RemoveMachine').map(({ machine }) => machine));
+  return machines.filter(({ name, role }) => removed.has(name) && roles.has(role));
 }

@@ -15,6 +15,7 @@ import { controlPlaneTemplate, type MachineTemplate } from './machine-template.t
 import { isOlder } from '../version/oldest-version.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 import { waysBack } from './point-of-no-return.ts';
+import { versionToRehearse } from './rehearsal.ts';
 
 /** What the control plane's rollout may replace or upgrade now, or why it cannot continue. */
 export type ControlPlaneRollout = {
@@ -90,7 +91,10 @@ export function planBackup(state: ClusterState, operation: Operation, rollout: C
   const inPlace = changesVersion(upgrades) ? 'kubeadm upgrade' : 'what new settings do to stored objects';
   const risk = isReplacing ? 'the removal of the last old member' : inPlace;
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
-  return isTaken ? undefined : { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`] };
+  if (isTaken) return undefined;
+  const version = versionToRehearse(state);
+  const rehearsal = version === undefined ? [] : [`rehearsal: etcd and the API server of ${version} start on it, and read every object`];
+  return { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`, ...rehearsal] };
 }
 
 function changesVersion(upgrades: readonly PlannedStep[] = []): boolean {

@@ -8,6 +8,7 @@ import type { Operation } from './operation.ts';
  * DataLost     a machine that no longer exists held the data of PersistentVolumeClaims
  * Breakfix     a Machine was taken out of service and waits for a person to examine it
  * BackupStale  the newest backup is older than the schedule allows
+ * DrillFailed  the newest backup could not be read, or etcd's members have different data
  * CertificatesExpire  certificates of the control plane, or their authorities, expire soon
  * EtcdFull     etcd's database is near its quota, and no defragmentation is under way
  * RepairHeld   the remediation of unhealthy Machines has not begun for five minutes
@@ -24,6 +25,7 @@ export type NoticeKind =
   | 'DataLost'
   | 'Breakfix'
   | 'BackupStale'
+  | 'DrillFailed'
   | 'CertificatesExpire'
   | 'EtcdFull'
   | 'RepairHeld'

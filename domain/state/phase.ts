@@ -104,6 +104,7 @@ type OfCluster =
   | 'helm uninstall'
   | 'workloads available'
   | 'backup'
+  | 'rehearsal'
   | 'Nodes'
   | 'node-problem-detector'
   | 'proxy'

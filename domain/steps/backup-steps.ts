@@ -5,6 +5,8 @@ import type { Step } from '../state/step.ts';
 import { withOperation } from '../state/update-state.ts';
 import { defineStep, noInput } from './define-step.ts';
 import { newMachineInput, isLeaving } from './machine-inputs.ts';
+import { defined } from '../../api/defined.ts';
+import { versionToRehearse } from '../rollout/rehearsal.ts';
 
 /** Steps that take or restore a backup. */
 
@@ -17,11 +19,11 @@ export const takeBackupStep = defineStep({
   onMachine: 'nothing',
   disturbs: 'nothing',
   destroys: 'nothing',
-  skippable: ['backup'],
+  skippable: ['backup', 'rehearsal'],
   inPlan: 'listed',
   takes: { minutes: 1, orDays: true },
   sees: 'control planes',
-  input: noInput,
+  input: (state) => defined({ rehearse: versionToRehearse(state) }),
   record: { done: recordBackup },
   isObsolete: () => false,
 });

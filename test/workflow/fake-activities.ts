@@ -23,6 +23,7 @@ import { healthyFacts } from '../healthy-facts.ts';
 import { unknownObservation } from '../../domain/state/observation.ts';
 import type { KubeadmStage } from '../../domain/kubeadm/scripts.ts';
 import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
+import type { createRiskActivities } from '../../activities/watch/risk-activities.ts';
 
 type ControlActivities = ReturnType<typeof createRecordActivities> &
   Record<'findBackupSource', () => Promise<never>> &
@@ -35,6 +36,7 @@ type ControlActivities = ReturnType<typeof createRecordActivities> &
   ReturnType<typeof createAdoptKubeadmActivities> &
   ReturnType<typeof createInventoryActivities> &
   ReturnType<typeof createNoticeActivities> &
+  ReturnType<typeof createRiskActivities> &
   ReturnType<typeof createPlanActivities>;
 
 /** One activity call. Calls are stored in the order of their arrival. */
@@ -297,7 +299,7 @@ function controlActivities(world: Omit<FakeWorld, 'control' | 'host'>, act: Act)
     findBackupSource: async () => Promise.reject(ApplicationFailure.nonRetryable('the fake activities take no backup')),
     findNodeDrift: async () => [],
     previewReleases: async () => [],
-    findBlockingBudgets: async () => [],
+    findRisks: async () => [],
     checkEncryptionChange: async () => [],
     checkVariableChange: async () => ({ reasons: [], warnings: [] }),
     previewManifest: async ({ desired }) => {

@@ -24,6 +24,8 @@ import { backupQuery, backupStaleSignal, clusterWorkflowId } from '../contracts/
 import { backupCondition } from '../../domain/backup/backup-health.ts';
 import { staleOf } from '../../domain/state/backup-stale.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';
+import { isDrillDue } from '../../domain/backup/drill.ts';
+import { startDrill } from './drill-backup.ts';
 
 type Requests = ReturnType<typeof createBackupRequestActivities>;
 type HostActivities = ReturnType<typeof createBackupActivities>;
@@ -142,7 +144,7 @@ async function backUp(input: BackupInput, forRecovery?: RecoveryBackupInput['of'
   try {
     return await attempt();
   } finally {
-    if (input.origin === 'scheduled') await CancellationScope.nonCancellable(() => tellBackupHealth(cluster));
+    if (input.origin === 'scheduled') await CancellationScope.nonCancellable(() => checkBackups(cluster));
   }
 }
 
@@ -182,11 +184,15 @@ const { observeBackups } = proxyActivities<Requests>({
 
 /**
  * Tells the cluster workflow after each scheduled backup whether the newest backup is too old. The workflow then
- * notifies people. An error here does not change the result of the backup.
+ * notifies people. Starts a drill if one is due. An error here does not change the result of the backup.
  */
-async function tellBackupHealth({ name: cluster, uid }: Pick<ClusterIdentity, 'name' | 'uid'>): Promise<void> {
+async function checkBackups(identity: ClusterIdentity): Promise<void> {
+  const { name: cluster, uid } = identity;
   try {
-    const health = backupCondition(cluster, await observeBackups({ cluster, uid }), Date.now());
+    const facts = await observeBackups({ cluster, uid });
+    const everyMs = facts.newest && facts.schedule?.drillEveryMs;
+    if (everyMs !== undefined && isDrillDue(facts.drill, everyMs, Date.now())) await startDrill(identity);
+    const health = backupCondition(cluster, facts, Date.now());
     await getExternalWorkflowHandle(clusterWorkflowId(cluster)).signal(backupStaleSignal, staleOf(health, Date.now()));
   } catch (error) {
     if (isCancellation(error)) throw error;

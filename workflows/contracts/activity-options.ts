@@ -66,6 +66,8 @@ export const finalErrors: readonly string[] = [
   'BackupDestinationFullError',
   'BackupDestinationMissingError',
   'BackupNotFoundError',
+  'BackupNotOpenedError',
+  'RehearsalFailedError',
   'OnlyFormerBackupError',
   'WebhookRefusedError',
 ];

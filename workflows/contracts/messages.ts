@@ -13,6 +13,7 @@ import type { DeliveryReport } from '../../domain/state/notice.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
 import type { CommandName, Requests } from '../../domain/commands/commands.ts';
 import type { StepReport, StepView } from '../../domain/state/step.ts';
+import type { ReadReport } from '../../domain/backup/objects/api-resource.ts';
 
 /**
  * Messages between the CLI and the workflows, and between workflows. Their names must not change, because they are part
@@ -90,3 +91,10 @@ export function fleetUpdate<Name extends FleetCommand>(name: Name): UpdateDefini
 
 /** Returns a fleet with the events after the given number. Null: the workflow has not read the store yet. */
 export const fleetQuery = defineQuery<FleetView | null, [after: number]>('fleet');
+
+/** A page of the answer about a backup's objects, from the activity that reads them. */
+export const pageSignal = defineSignal<[index: number, page: string]>('page');
+/** Returns a page if it has arrived, and the report once no more will. */
+export const pageQuery = defineQuery<{ readonly page?: string; readonly report?: ReadReport }, [index: number]>('page');
+/** Closes a backup: its reader has all pages, or wants no more. */
+export const closeSignal = defineSignal('close');

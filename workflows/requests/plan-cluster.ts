@@ -10,7 +10,7 @@ import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
 import { findDrift, type Drift } from '../../domain/plan/find-drift.ts';
 import { nothingObserved, type PlanFacts } from '../../domain/plan/plan-facts.ts';
 import { orderOf } from '../../domain/plan/agreed-plan.ts';
-import { plannedDrains } from '../../domain/plan/planned-drains.ts';
+import { plannedDrains, replacedMachines } from '../../domain/plan/planned-drains.ts';
 import { projectHolds, warnOfIdleChecks } from '../../domain/plan/project-holds.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { versionsOnTheWay } from '../../domain/plan/project-step.ts';
@@ -27,9 +27,13 @@ import { warnOfContinuedCancels } from '../../domain/rollout/continued-cancels.t
 import { withReleases } from './preview-releases.ts';
 import { warnOfMove } from '../../domain/rollout/endpoint-move.ts';
 import { warnOfInitOnly } from '../../domain/rollout/template-parts.ts';
+import type { createRiskActivities } from '../../activities/watch/risk-activities.ts';
+import { joinedControlPlanes } from '../../domain/state/machine.ts';
+import { versionToRehearse } from '../../domain/rollout/rehearsal.ts';
 
-const { lookUpCluster, observePlanFacts, findNodeDrift, findBlockingBudgets, checkVariableChange } =
+const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
+const { findRisks } = proxyActivities<ReturnType<typeof createRiskActivities>>(interactive);
 const { previewManifest } = proxyActivities<ReturnType<typeof createPlanActivities>>({ ...interactive, startToCloseTimeout: '5 minutes' });
 const { checkEncryptionChange } = proxyActivities<ReturnType<typeof createPlanActivities>>(once);
 
@@ -56,7 +60,7 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
     ...(unsupported === undefined ? [] : [unsupported]),
     ...(desired === undefined ? [] : warnOfLimits(desired)),
     ...(input.command === 'apply' ? warnOfKubeVersions(desired?.helmReleases) : []),
-    ...(decision.action === 'accept' ? await lookForBudgets(decision.state, plan) : []),
+    ...(state !== undefined && decision.action === 'accept' ? await lookForRisks(state, decision.state, plan) : []),
     ...(input.command === 'apply' && decision.action === 'accept' ? warnOfNoSchedule(decision.state) : []),
   ];
   return warnings.length === 0 ? plan : { ...plan, warnings };
@@ -198,10 +202,20 @@ async function lookForDrift(state: ClusterState): Promise<readonly Drift[]> {
   return [...findDrift(state, facts), ...ofNodes];
 }
 
-async function lookForBudgets(state: ClusterState, { steps }: ClusterPlan): Promise<readonly string[]> {
-  const { identity: cluster, allocation } = state;
+async function lookForRisks(before: ClusterState, state: ClusterState, { steps }: ClusterPlan): Promise<readonly string[]> {
+  const { identity: cluster, allocation, desired } = state;
   const drains = plannedDrains(state, steps);
-  return allocation === undefined || drains.length === 0 ? [] : findBlockingBudgets({ cluster, allocation, drains });
+  const rehearse = steps.length === 0 || state.phase === 'Deleting' ? undefined : versionToRehearse(state);
+  if (allocation === undefined || (drains.length === 0 && rehearse === undefined)) return [];
+  const machines = replacedMachines(state, steps);
+  const { version } = desired.controlPlane;
+  return findRisks({
+    cluster,
+    allocation,
+    drains,
+    ...(machines.length > 0 && { replaced: { machines, manifests: [before.desired, desired] } }),
+    ...(rehearse !== undefined && { upgrade: { version, rehearse, controlPlanes: joinedControlPlanes(state.machines) } }),
+  });
 }
 
 async function look(state: ClusterState): Promise<PlanFacts> {

@@ -2,25 +2,22 @@ import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { backupCluster } from '../backup/backup-cluster.ts';
 import { runStep } from './step-run.ts';
+import { rehearseOn } from '../backup/rehearse.ts';
+import { warnOfNoRehearsal } from '../../domain/rollout/rehearsal.ts';
 
 /**
  * Takes a backup before the first control-plane Machine is replaced or upgraded, because an upgrade can pass a point
- * after which only a backup helps.
+ * after which only a backup helps. Rehearses a minor upgrade on it.
  */
 export async function takeBackup(input: StepInput<'TakeBackup'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     const { name: cluster, uid } = input.identity;
-    let backup: string | undefined;
-    await run.skippable('backup', async () => {
-      const taken = await backupCluster({
-        cluster,
-        uid,
-        origin: 'manual',
-        actor: 'slipway',
-        reason: 'before control-plane Machines are replaced or upgraded',
-      });
-      backup = taken.backup.id;
-    });
-    return backup === undefined ? {} : { backup };
+    const reason = 'before control-plane Machines are replaced or upgraded';
+    const taken = await run.skippable('backup', () => backupCluster({ cluster, uid, origin: 'manual', actor: 'slipway', reason }));
+    if (taken === undefined) return {};
+    const [backup, { rehearse: version, desired, host }] = [taken.backup.id, input];
+    const rehearsal = version && (await run.skippable('rehearsal', () => rehearseOn(host, { backup, version, desired })));
+    if (rehearsal) run.warn('notPossible' in rehearsal ? [warnOfNoRehearsal(rehearsal.notPossible)] : rehearsal.unread);
+    return { backup };
   });
 }

@@ -1,15 +1,16 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, copyFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { assert, expect, onTestFinished, test } from 'vitest';
-import { restoreThrowaway } from '../../../activities/backup/throwaway-etcd.ts';
+import { restoreThrowaway, snapshotFile } from '../../../activities/backup/throwaway-etcd.ts';
 import { parseSnapshotFacts } from '../../../activities/etcd/snapshot-facts.ts';
 import { takeSnapshotScript } from '../../../activities/etcd/snapshot-script.ts';
 import { toolPath } from '../../../config/tool-paths.mjs';
 import { quote } from '../../../domain/kubeadm/quote.ts';
 import { fakePrograms } from '../../fake-programs.ts';
 import { scratchOfTest } from '../../scratch.ts';
+import { makeScratch } from '../../../activities/backup/scratch.ts';
 
 const tools = { etcd: toolPath('etcd'), etcdctl: toolPath('etcdctl'), etcdutl: toolPath('etcdutl') };
 
@@ -48,7 +49,9 @@ test.for([
   const taken = parseSnapshotFacts(execFileSync('sh', { input, env, encoding: 'utf8', stdio: 'pipe' }), 'cp-1');
   assert(taken !== undefined);
   expect(taken.withoutLog).toBe(withoutLog);
-  const request = { snapshot: join(folder, 'backups/b/etcd-snapshot.db'), folder, tools, kubernetesVersion: '', where: 'b' };
+  await using scratch = await makeScratch();
+  copyFileSync(join(folder, 'backups/b/etcd-snapshot.db'), join(scratch.folder, snapshotFile));
+  const request = { scratch, tools, kubernetesVersion: '', where: 'b' };
   const restored = await restoreThrowaway({ ...request, expected: taken.etcd, signal: AbortSignal.timeout(60_000) });
   expect(restored).toMatchObject({ revision, etcdVersion: taken.etcd.version });
   expect(database().equals(before)).toBe(true);

@@ -44,7 +44,10 @@ export const wholeParts = (snapshot: Buffer): SampleParts => ({
 
 const sha256 = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
-export function describeSample(parts: SampleParts, changes: Partial<Pick<BackupHeader, 'id' | 'cluster' | 'createdAt' | 'origin'>> = {}) {
+export function describeSample(
+  parts: SampleParts,
+  changes: Partial<Pick<BackupHeader, 'id' | 'cluster' | 'createdAt' | 'origin' | 'kubernetesVersion'>> = {},
+) {
   const snapshot = parts['etcd-snapshot.db'];
   const shared = {
     formatVersion: 1,

@@ -1,9 +1,10 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { restoreThrowaway } from '../../../activities/backup/throwaway-etcd.ts';
 import { scratchOfTest } from '../../scratch.ts';
 import { describeSample, sampleParts } from './sample-backup.ts';
+import { makeScratch } from '../../../activities/backup/scratch.ts';
 
 const { etcd: expected } = describeSample(sampleParts(0)).manifest;
 const { signal } = new AbortController();
@@ -37,15 +38,13 @@ async function restore(answers: Answers) {
     return path;
   };
   const tools = {
-    etcd: await program('etcd', answers.etcd ?? 'exec sleep 30', answers.mode),
+    etcd: await program('etcd', answers.etcd ?? ': >client:1; exec sleep 30', answers.mode),
     etcdctl: await program('etcdctl', `case "$*" in *" get "*) ${answers.get ?? ':'} ;; *) ${answers.endpoint ?? serving()} ;; esac`),
     etcdutl: await program('etcdutl', `case "$2" in status) ${answers.status ?? status()} ;; restore) ${answers.restore ?? ':'} ;; esac`),
   };
-  const own = join(folder, 'own');
-  await mkdir(own);
-  return restoreThrowaway({
-    snapshot: 'snapshot.db',
-    folder: own,
+  await using scratch = await makeScratch();
+  return await restoreThrowaway({
+    scratch,
     tools: { ...tools, ...answers.tools },
     kubernetesVersion: 'v1.34.4',
     expected,
@@ -106,7 +105,7 @@ test.for<readonly [string, Answers, RegExp]>([
   [
     'an etcd that exits',
     { etcd: 'echo "bind: too many open files"; exit 1', endpoint: 'exit 1' },
-    /ended \(1\); its last line: bind: too many open files/,
+    /ended \(1\): bind: too many open files/,
   ],
   ['an etcd that is killed', { etcd: 'kill -9 $$', endpoint: 'exit 1' }, /ended \(SIGKILL\)/],
   ['a key query that times out', { get: fail('Error: context deadline exceeded') }, /deadline exceeded/],

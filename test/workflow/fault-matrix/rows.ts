@@ -39,6 +39,7 @@ const ofReinstall = { not: 'only for servers: test/integration/hosts/reinstall.t
 const ofEndpoint = { not: 'only for hosts: test/full/hosts/change-endpoint.test.ts kills the worker after it' } as const;
 const released = { not: 'only for servers: test/full/hosts/release.test.ts kills the worker during a release' } as const;
 const ofFleet = { not: 'belongs to a fleet: test/full/fleet.test.ts kills the worker during its waves' } as const;
+const withServer = { not: 'needs a real etcd and API server: test/full/look-into-backup.test.ts' } as const;
 const asked = { not: 'answers somebody at a terminal, who asks again; changes nothing' } as const;
 
 /** Lists for each activity the test scenarios in which it runs. A missing activity is a compile error, and a wrong list fails a test. */
@@ -194,7 +195,13 @@ export const rows: Readonly<Record<Subject, Row>> = {
   previewManifest: asked,
   findNodeDrift: asked,
   previewReleases: asked,
-  findBlockingBudgets: asked,
+  findRisks: asked,
+  lookIntoBackup: asked,
+  rehearseUpgrade: withServer,
+  readNewestBackup: withServer,
+  hashMembers: withServer,
+  findDrill: withServer,
+  saveDrill: withServer,
   checkEncryptionChange: asked,
   checkVariableChange: asked,
   describeInstallation: asked,

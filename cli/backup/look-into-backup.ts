@@ -1,0 +1,117 @@
+import { hostname } from 'node:os';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip, gunzipSync } from 'node:zlib';
+import { closeBackups, lookIntoBackup } from '../../client/backup/look-into-backup.ts';
+import { newestBackup, requireBackupId } from '../../client/backup/request.ts';
+import { NotFoundError, PartialError } from '../../client/errors.ts';
+import type { BackupLook, OpenBackup } from '../../domain/backup/look.ts';
+import type { ObjectChange } from '../../domain/backup/objects/compare-objects.ts';
+import type { ObjectSelection } from '../../domain/backup/objects/select-objects.ts';
+import { type OutputFlags, writeValue } from '../output.ts';
+import { type ReadReport, describeUnread } from '../../domain/backup/objects/api-resource.ts';
+import { defined } from '../../api/defined.ts';
+import { describeDateTime } from '../../api/validation/dates.ts';
+import { exitCodeOf } from '../exit-codes.ts';
+import { readKeyFile, sealKey } from './key-file.ts';
+import { renderNext } from '../render/next.ts';
+import { renderTable } from '../render/table.ts';
+import { shellWord } from '../../client/shell-word.ts';
+import { untilDetached } from '../signals.ts';
+import { withTemporal } from '../with-temporal.ts';
+import { writeData, writeStory, writeWarning } from '../terminal.ts';
+import { writePrivateFile } from '../kubeconfig/private-file.ts';
+
+type KeyFlag = { readonly key?: string };
+export type OpenFlags = KeyFlag & { readonly ttl: number; readonly filename?: string };
+export type SelectionFlags = KeyFlag & Omit<ObjectSelection, 'kinds'> & { readonly kind?: readonly string[] };
+
+const unchanged = 'the cluster was not touched';
+
+async function ask(cluster: string, given: string | undefined, flags: KeyFlag, look: BackupLook) {
+  const named = given === undefined ? undefined : requireBackupId(given, cluster);
+  const keyFile = flags.key === undefined ? undefined : await readKeyFile(flags.key);
+  return withTemporal(async (session) => {
+    const id = named ?? (await newestBackup(session, cluster));
+    const request = { cluster, id, look, ...(keyFile !== undefined && { key: await sealKey(session, keyFile) }) };
+    writeStory(`opening backup ${id} of cluster ${cluster}`);
+    return { id, ...(await untilDetached({ what: 'interrupted', unchanged }, (signal) => lookIntoBackup(session, request, signal))) };
+  });
+}
+
+const textOf = (pages: readonly Uint8Array[]): string => gunzipSync(Buffer.concat(pages)).toString();
+
+export async function openBackup(cluster: string, given: string | undefined, flags: OpenFlags): Promise<void> {
+  const { id, pages } = await ask(cluster, given, flags, { verb: 'open', ttlMs: flags.ttl });
+  const { kubeconfig, host, port, until }: OpenBackup = JSON.parse(textOf(pages));
+  writeStory(`backup ${id} can be read at 127.0.0.1:${port} on ${host} until ${describeDateTime(until)}`);
+  if (flags.filename === undefined) writeData(kubeconfig);
+  else writePrivateFile(flags.filename, kubeconfig);
+  writeStory(
+    renderNext([
+      ...(host === hostname() ? [] : [`ssh -N -L ${port}:127.0.0.1:${port} ${shellWord(host)}   (because the worker runs there)`]),
+      ...(flags.filename === undefined ? [] : [`kubectl --kubeconfig ${shellWord(flags.filename)} get namespaces`]),
+      `slipway backup close ${cluster} ${id}`,
+    ]),
+  );
+}
+
+export async function closeBackup(cluster: string, id: string | undefined): Promise<void> {
+  const only = id === undefined ? undefined : requireBackupId(id, cluster);
+  const closed = await withTemporal((session) => closeBackups(session, cluster, only));
+  writeStory(
+    closed.length === 0
+      ? `no ${id === undefined ? '' : 'such '}backup of cluster ${cluster} is open`
+      : `closed backup ${closed.join(', ')}`,
+  );
+}
+
+function selectionOf({ namespace, kind: kinds, name, selector, all }: SelectionFlags): ObjectSelection {
+  return defined({ namespace, kinds, name, selector, all });
+}
+
+export async function exportBackup(cluster: string, given: string | undefined, flags: SelectionFlags): Promise<void> {
+  const { id, pages, report } = await ask(cluster, given, flags, { verb: 'export', selection: selectionOf(flags) });
+  await pipeline(Readable.from(pages), createGunzip(), process.stdout, { end: false });
+  conclude(id, report);
+  if (report?.objects !== 0) return;
+  throw new NotFoundError({
+    what: `backup ${id} has no such object${flags.all ? '' : ', except perhaps those that --all includes'}`,
+    unchanged,
+    next: [`slipway backup list cluster/${cluster}   (choose one from before the deletion)`],
+  });
+}
+
+export async function diffBackup(cluster: string, given: string | undefined, flags: SelectionFlags & OutputFlags): Promise<void> {
+  const { id, pages, report } = await ask(cluster, given, flags, { verb: 'diff', selection: selectionOf(flags) });
+  const items = textOf(pages)
+    .split('\n')
+    .slice(0, -1)
+    .map((line): ObjectChange => JSON.parse(line));
+  if (flags.output !== 'table') await writeValue({ kind: 'BackupDiff', backup: id, items, unread: report?.unread }, flags.output);
+  else if (items.length > 0) writeData(renderChanges(items));
+  conclude(id, report);
+  if (items.length > 0) process.exitCode = exitCodeOf('differs');
+  else writeStory(`no such object has changed since backup ${id}`);
+}
+
+function renderChanges(items: readonly ObjectChange[]): string {
+  const rows = ['deleted', 'changed', 'added']
+    .flatMap((kind) => items.filter(({ change }) => change === kind))
+    .map(({ change, namespace = '', resource, name, fields = [] }) => {
+      const more = fields.length > 3 ? ` and ${fields.length - 3} more` : '';
+      return [change, namespace, `${resource}/${name}`, fields.slice(0, 3).join(', ') + more];
+    });
+  return renderTable({ header: ['CHANGE', 'NAMESPACE', 'OBJECT', 'FIELDS'], rows });
+}
+
+/** @throws PartialError if something could not be read */
+function conclude(id: string, { notes = [], unread = [] }: Partial<ReadReport> = {}): void {
+  for (const note of notes) writeWarning(note);
+  if (unread.length === 0) return;
+  throw new PartialError({
+    what: [`the answer about backup ${id} is incomplete`, ...unread.map(describeUnread)].join('\n'),
+    unchanged,
+    next: ['select other objects of these kinds with --namespace and --name, or try another backup'],
+  });
+}

@@ -1,0 +1,72 @@
+import type { ApiResource, StoredObject } from './api-resource.ts';
+import { isMadeByController, isRecord } from './made-by-controllers.ts';
+import { defined } from '../../../api/defined.ts';
+
+/** Which objects of a backup a person asks for. All parts must match. */
+export type ObjectSelection = {
+  readonly namespace?: string;
+  /** In any of kubectl's spellings: "Deployment", "deploy", "deployments.apps". */
+  readonly kinds?: readonly string[];
+  readonly name?: string;
+  readonly selector?: string;
+  /** Also takes what controllers make. */
+  readonly all?: true;
+};
+
+/** The order in which objects can be applied. `*` stands for all others. What could refuse the rest comes last. */
+const order = [
+  'namespaces',
+  'customresourcedefinitions.apiextensions.k8s.io',
+  'priorityclasses.scheduling.k8s.io',
+  'runtimeclasses.node.k8s.io',
+  'storageclasses.storage.k8s.io',
+  'limitranges',
+  'networkpolicies.networking.k8s.io',
+  'serviceaccounts',
+  'clusterroles.rbac.authorization.k8s.io',
+  'roles.rbac.authorization.k8s.io',
+  'clusterrolebindings.rbac.authorization.k8s.io',
+  'rolebindings.rbac.authorization.k8s.io',
+  'secrets',
+  'configmaps',
+  'persistentvolumeclaims',
+  'persistentvolumes',
+  'services',
+  '*',
+  'resourcequotas',
+  'apiservices.apiregistration.k8s.io',
+  'admissionregistration.k8s.io',
+];
+
+const rankOf = ({ name, group }: ApiResource): number => order.indexOf([name, group].find((each) => order.includes(each)) ?? '*');
+
+function isCalled({ plural, kind, shortNames, group, apiVersion }: ApiResource, given: string): boolean {
+  const endings = ['', `.${group}`, `.${apiVersion.split('/').toReversed().join('.')}`];
+  return [plural, kind.toLowerCase(), ...shortNames].some((name) => endings.some((ending) => name + ending === given.toLowerCase()));
+}
+
+/** Returns the resources to read, in the order of an export, and the kinds that name none. */
+export function selectResources(resources: readonly ApiResource[], { kinds, namespace, name, all }: ObjectSelection) {
+  const isWanted = (resource: ApiResource): boolean =>
+    kinds?.some((kind) => isCalled(resource, kind)) ??
+    ((all === true || !isRecord(resource)) &&
+      (namespace === undefined || resource.isNamespaced || (resource.name === 'namespaces' && name === undefined)));
+  return {
+    selected: resources.filter(isWanted).toSorted((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1)),
+    unknown: (kinds ?? []).filter((kind) => !resources.some((resource) => isCalled(resource, kind))),
+  };
+}
+
+/** Returns the part of a selection that the API server carries out. */
+export function narrowList(resource: ApiResource, { namespace, name, selector }: ObjectSelection) {
+  const named = name ?? (resource.name === 'namespaces' ? namespace : undefined);
+  return {
+    namespace: resource.isNamespaced ? namespace : undefined,
+    query: defined({ fieldSelector: named && `metadata.name=${named.replaceAll(/[\\,=]/g, '\\$&')}`, labelSelector: selector }),
+  };
+}
+
+/** An object that is named by kind and name counts, whoever has made it. */
+export function isSelected(resource: ApiResource, object: StoredObject, { all, kinds, name }: ObjectSelection): boolean {
+  return all === true || (kinds !== undefined && name !== undefined) || !isMadeByController(resource, object);
+}
