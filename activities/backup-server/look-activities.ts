@@ -49,7 +49,8 @@ export function createLookActivities(deps: Deps) {
   /** Another installation's cluster has no history here. */
   const noteInHistory = async ({ name, uid }: ClusterIdentity, { workflowId, id, look, actor, reason = '' }: Task): Promise<void> => {
     if (!(await records.listByName(name)).some((known) => known.uid === uid)) return;
-    const what = { kind: 'command', operation: '', subject: `backup/${id}`, action: `backup ${look.verb}`, outcome: 'done' } as const;
+    const operation = `${name}-${look.verb}-${workflowId.slice(-8)}`;
+    const what = { kind: 'command', operation, subject: `backup/${id}`, action: `backup ${look.verb}`, outcome: 'done' } as const;
     await records.appendJournal(uid, { ...what, id: workflowId, at: now(), actor, reason });
   };
 

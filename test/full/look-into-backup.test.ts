@@ -117,7 +117,7 @@ test('a deleted Namespace comes back with its data, and later writes elsewhere s
   await kubectl('wait', '--for=jsonpath={.spec.claimRef.uid}', 'pv/kept');
   expect(await kubectl('-n', 'shop', 'get', 'pvc', 'data', '-o', 'jsonpath={.status.phase}')).toBe('Bound');
   expect(await diff()).toEqual(since);
-  expect((await slipway('history', 'cluster', cluster)).stdout).toMatch(/backup export.*deleted by mistake/);
+  expect((await slipway('history', 'cluster', cluster, '-o', 'wide')).stdout).toMatch(/backup export.*deleted by mistake/);
 });
 
 test('a scheduled backup is drilled, and an object that cannot be read sends a notice', async () => {
@@ -165,10 +165,10 @@ test('the plan of an upgrade warns of a webhook and of marks by hand, and can re
 
 test("a rehearsal that fails blocks the upgrade with the server's words before any Machine is made, and can be skipped", async () => {
   await kubectl('delete', 'namespace', 'shop');
-  const unparsed = await slipway('plan', '--rehearse', '-f', await write(newer, { 'kubelet-timeout': 'soon' }));
+  const unparsed = await slipway('plan', '--rehearse', '-f', await write(newer, { vmodule: 'soon' }));
   expect(unparsed).toMatchObject({ code: 13, stderr: expect.stringContaining('invalid argument "soon"') });
-  const refused = await slipway('apply', '--yes', '-f', await write(newer, { 'tls-min-version': 'VersionTLS14' }));
-  expect(refused).toMatchObject({ code: 30, stderr: expect.stringMatching(/unknown tls version.*--skip/) });
+  const refused = await slipway('apply', '--yes', '-f', await write(newer, { 'service-account-max-token-expiration': '1s' }));
+  expect(refused).toMatchObject({ code: 30, stderr: expect.stringMatching(/must be between 1 hour.*--skip/) });
   expect(await getMachines(installed(), cluster)).toMatchObject([{ name: machine }]);
 
   await readInside(machine, `${etcdctl} put /registry/podtemplates/default/lost unreadable`);

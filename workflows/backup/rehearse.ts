@@ -9,6 +9,7 @@ import { backupCluster } from './backup-cluster.ts';
 import { providerOf } from '../../api/provider-name.ts';
 import { servingHost } from '../../domain/state/serving-host.ts';
 import { waitingTaskQueue } from '../contracts/contracts.ts';
+import { settleSafeguards } from '../../domain/commands/settle-safeguards.ts';
 
 type Activities = ReturnType<typeof createRehearsalActivities>;
 
@@ -37,7 +38,7 @@ export async function rehearseManifest({
   if (providerOf(controlPlane.infrastructure) === 'simulator') return { version, notPossible: 'the cluster is simulated' };
   const { backup } = await backupCluster({ cluster, origin: 'manual', actor, reason: 'for a rehearsal' });
   try {
-    return await rehearseOn(servingHost(state), { backup: backup.id, version, desired });
+    return await rehearseOn(servingHost(state), { backup: backup.id, version, desired: settleSafeguards(desired, state.desired) });
   } finally {
     await CancellationScope.nonCancellable(() => deleteBackup({ cluster, id: backup.id })).catch((error: unknown) => {
       log.warn('the backup of a rehearsal could not be deleted', { cluster, id: backup.id, error: String(error) });
