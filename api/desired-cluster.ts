@@ -19,6 +19,7 @@ import type { Safeguards } from './safeguards.ts';
 import type { SecretValue } from './secrets/secret-value.ts';
 import type { Taint } from './taint.ts';
 import type { MaintenanceSchedule } from './maintenance-schedule.ts';
+import type { ClusterMirror } from './cluster-mirror.ts';
 
 /** Command-line flags by name, without dashes. A repeated flag has a list of values, which requires Cluster API v1beta2. */
 export type ExtraArgs = Readonly<Record<string, string | readonly string[]>>;
@@ -378,6 +379,7 @@ export type DesiredCluster = {
   readonly autoscaler?: DesiredAutoscaler;
   readonly egress?: ClusterEgress;
   readonly oidc?: OidcLogin;
+  readonly mirror?: ClusterMirror;
   /** ClusterChecks, sorted by name; undefined if there are none. */
   readonly checks?: readonly ClusterCheck[];
   /** MachineDrainRules, sorted by name; undefined if there are none. */

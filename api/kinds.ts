@@ -42,6 +42,7 @@ export const KINDS = {
   ClusterSafeguards: { group: GROUPS.slipway, versions: OWN },
   ClusterEgress: { group: GROUPS.slipway, versions: OWN },
   ClusterLogin: { group: GROUPS.slipway, versions: OWN },
+  ClusterMirror: { group: GROUPS.slipway, versions: OWN },
   ClusterCheck: { group: GROUPS.slipway, versions: OWN },
   MaintenanceSchedule: { group: GROUPS.slipway, versions: OWN },
   SSHHostPool: { group: GROUPS.slipway, versions: OWN },

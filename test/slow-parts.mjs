@@ -44,6 +44,7 @@ export const slowParts = {
   upgrades: full('upgrade-3-2', 'side-by-side', 'flannel'),
   minors: full('upgrade-all-minors', 'fleet'),
   repairs: full('remediation', 'node-problems', 'maintenance'),
+  mirror: full('mirror'),
   'open-backups': full('open-backup', 'look-into-backup'),
   backups: full('backup', 'backup-schedule', 'backup-survivor', 'which-backup', 'adopt', 'recover-refusals'),
   recoveries: full('recover-2-of-3', 'recover-from', 'recover-from-nothing', 'hosts/clone'),

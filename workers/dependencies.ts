@@ -114,11 +114,16 @@ import { createDrillRecords } from '../activities/store/drill-records.ts';
 import { createLookActivities } from '../activities/backup-server/look-activities.ts';
 import { createRehearsalActivities } from '../activities/backup-server/rehearsal-activities.ts';
 import { createRiskActivities } from '../activities/watch/risk-activities.ts';
+import { composeMirrors, connectMirrors } from './mirrors.ts';
+import { createMirrorActivities } from '../activities/mirror/mirror-activities.ts';
 
 const workerVersion: string = packageJson.version;
 
 /** Creates all activities with their real dependencies. This is the only place that chooses the implementations. */
-export async function composeActivities({ config, client }: { readonly config: WorkerConfig; readonly client: Client }) {
+export async function composeActivities(
+  { config, client }: { readonly config: WorkerConfig; readonly client: Client },
+  reachMirrors = connectMirrors,
+) {
   const now = Date.now;
   const store = await openStore(config.store);
   const box = await unlockStore(store, config.storeKey);
@@ -143,6 +148,15 @@ export async function composeActivities({ config, client }: { readonly config: W
   const provider = fenceDeletion(fence, hosts.inventory, byProvider(providers, { ofCluster, ofSpec: providerOf }));
   const forgetNode = createForgetNode({ records, maintenance: provider.maintenance });
   const clusters = createClusterLookup(client.workflow, { workflowId: clusterWorkflowId, query: clusterQuery.name });
+  const connectMirror = reachMirrors(apiClients);
+  const mirrors = composeMirrors({
+    client,
+    start: clusterStart,
+    host: config.host,
+    store,
+    connect: connectMirror,
+    findCluster: clusters.find,
+  });
   const services: Services = {
     ...provider,
     ...backups,
@@ -168,7 +182,7 @@ export async function composeActivities({ config, client }: { readonly config: W
   const ofInventory = createInventoryActivities({ ...hosts, forgetNode, box, now });
   const { planClusterRelease, ...ofRelease } = createClusterReleaseActivities({ ...services, ...hosts });
   const local = {
-    ...createRecordActivities(services, createStepLookup(client.workflow)),
+    ...createRecordActivities({ ...services, recorded: mirrors.recorded }, createStepLookup(client.workflow)),
     ...createRecoveryRequestActivities(services),
     ...createSurveyActivities(services),
     ...createRecoverOntoActivities({
@@ -269,6 +283,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     ...createDetectorActivities(services),
     ...createEgressActivities(services),
     ...createLoginActivities(services),
+    ...createMirrorActivities(connectMirror),
     ...createSettingsActivities(services),
     ...createEndpointActivities(services),
     ...createEtcdActivities(services),
@@ -294,7 +309,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     prober,
     client,
     host: config.host,
-    met: autoscaler.meet,
+    met: (record) => [autoscaler, mirrors].forEach(({ meet }) => meet(record)),
     findCluster: clusters.find,
     records: { load: async (uid) => ((await fence.isTaken(uid)) ? undefined : records.load(uid)) },
     look: createControlPlaneLook({ ...services, measure: createMeasureControlPlane(services) }),
@@ -346,6 +361,7 @@ export async function composeActivities({ config, client }: { readonly config: W
     },
     close: async () => {
       prober.close();
+      mirrors.close();
       await autoscaler.close();
       await provider.close();
       await hosts.runner.close();

@@ -1,7 +1,7 @@
 import { keyOf, type ReadReport, type StoredObject } from '../../domain/backup/objects/api-resource.ts';
 import { isSelected } from '../../domain/backup/objects/select-objects.ts';
 import { requireResources, type Reading } from './export-objects.ts';
-import { discover, listObjects } from './read-api.ts';
+import { discover, listObjects } from '../kubernetes/read-api.ts';
 import { compareObjects } from '../../domain/backup/objects/compare-objects.ts';
 import { readSelector, selects } from '../../api/label-selector.ts';
 

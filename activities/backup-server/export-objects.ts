@@ -1,7 +1,7 @@
 import { fieldOf, keyOf, type ApiResource, type ReadReport, type StoredObject } from '../../domain/backup/objects/api-resource.ts';
 import { hasRun } from '../../domain/backup/objects/made-by-controllers.ts';
 import { isSelected, type ObjectSelection, selectResources } from '../../domain/backup/objects/select-objects.ts';
-import { discover, listObjects, listPath, type Api } from './read-api.ts';
+import { discover, listObjects, listPath, type Api } from '../kubernetes/read-api.ts';
 import { writeYaml } from './write-yaml.ts';
 import type { ServedBackup } from './serve-backup.ts';
 import { type VolumeFacts, decideVolume, exportClaim } from '../../domain/backup/objects/decide-volume.ts';

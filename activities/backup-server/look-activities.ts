@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { seal } from '../../api/secrets/sealed-box.ts';
-import type { Api } from './read-api.ts';
+import type { Api } from '../kubernetes/read-api.ts';
 import type { ApiAccess } from '../seams/workload-cluster.ts';
 import type { ApiClients } from '../kubernetes/api-client.ts';
 import type { ClusterIdentity } from '../../domain/state/identity.ts';

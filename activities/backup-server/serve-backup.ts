@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Unread, ApiResource, ReadReport } from '../../domain/backup/objects/api-resource.ts';
 import { findLackOfRoom, makeScratch } from '../backup/scratch.ts';
-import { NotReadError, type Api, discover, listObjects } from './read-api.ts';
+import { NotReadError, type Api, discover, listObjects } from '../kubernetes/read-api.ts';
 import { readFiles, settingsOfBackup, type Files, type ServerSettings } from './server-settings.ts';
 import { type EtcdTools, startEtcd } from '../backup/throwaway-etcd.ts';
 import type { ListedBackup } from '../../domain/backup/backup-view.ts';

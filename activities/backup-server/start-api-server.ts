@@ -7,7 +7,7 @@ import type { Scratch } from '../backup/scratch.ts';
 import type { ServerSettings } from './server-settings.ts';
 import { createCertificateAuthority, createServiceAccountKeys } from '../pki/certificate-authority.ts';
 import { etcdSocket } from '../backup/throwaway-etcd.ts';
-import { readPath } from './read-api.ts';
+import { readPath } from '../kubernetes/read-api.ts';
 import { renderKubeconfig } from '../pki/kubeconfig.ts';
 import { signClientCertificate } from '../pki/client-certificate.ts';
 

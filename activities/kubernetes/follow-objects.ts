@@ -8,8 +8,6 @@ import { readEvents } from './read-events.ts';
 const silenceMs = 90_000;
 /** Seconds after which the API server ends a watch. The next watch resumes from the last bookmark. */
 const watchSeconds = 300;
-/** Milliseconds to wait before listing again after a watch or request failed. */
-const pauseMs = 5_000;
 
 type Metadata = { readonly uid: string; readonly resourceVersion?: string };
 type Event<T> = {
@@ -37,15 +35,20 @@ export type ObjectKeeper<T> = {
  */
 export async function followObjects<T>(
   connect: () => Promise<KubeConfig>,
-  request: Following<T> & { readonly listed: () => void; readonly failed: (reason: unknown) => void },
+  request: Following<T> & {
+    readonly listed: () => void;
+    readonly failed: (reason: unknown) => void;
+    /** Milliseconds to wait before listing again after a watch or request failed. */
+    readonly pauseMs?: number;
+  },
 ): Promise<void> {
-  const { path, signal, keeper, listed, failed } = request;
+  const { signal, listed, failed, pauseMs = 5_000 } = request;
   while (!signal.aborted) {
     try {
-      let version = await listObjects<T>(await connect(), { path, signal, keeper });
+      let version = await listObjects<T>(await connect(), request);
       listed();
       // Connects again for each watch, because client certificates are short-lived.
-      while (version !== undefined) version = await watchObjects<T>(await connect(), { path, signal, keeper, version });
+      while (version !== undefined) version = await watchObjects<T>(await connect(), { ...request, version });
     } catch (error) {
       if (!signal.aborted) failed(error);
     }
@@ -53,15 +56,20 @@ export async function followObjects<T>(
   }
 }
 
-type Following<T> = { readonly path: string; readonly signal: AbortSignal; readonly keeper: ObjectKeeper<T> };
+type Following<T> = {
+  readonly path: string;
+  readonly query?: Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+  readonly keeper: ObjectKeeper<T>;
+};
 
 /** Lists all objects of a kind into the cache. Returns the resource version from which to start watching. */
-async function listObjects<T>(config: KubeConfig, { path, signal, keeper }: Following<T>): Promise<string | undefined> {
+async function listObjects<T>(config: KubeConfig, { path, query, signal, keeper }: Following<T>): Promise<string | undefined> {
   const gone = new Set(keeper.uids());
   let next: string | undefined;
   let version: string | undefined;
   do {
-    const url = urlOf(config, path, { limit: String(PAGE_ITEMS), ...(next === undefined ? {} : { continue: next }) });
+    const url = urlOf(config, path, { ...query, limit: String(PAGE_ITEMS), ...(next === undefined ? {} : { continue: next }) });
     const list: List<T> = JSON.parse(await readAnswer(url, await ask(config, url, signal)));
     for (const object of list.items ?? []) {
       const { uid } = object.metadata;
@@ -78,9 +86,10 @@ async function listObjects<T>(config: KubeConfig, { path, signal, keeper }: Foll
 /** @returns the resource version from which the next watch continues, or undefined if the objects must be listed again */
 async function watchObjects<T>(
   config: KubeConfig,
-  { path, signal, keeper, version }: Following<T> & { readonly version: string },
+  { path, query, signal, keeper, version }: Following<T> & { readonly version: string },
 ): Promise<string | undefined> {
   const url = urlOf(config, path, {
+    ...query,
     watch: 'true',
     allowWatchBookmarks: 'true',
     timeoutSeconds: String(watchSeconds),

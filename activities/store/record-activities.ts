@@ -9,10 +9,14 @@ import type { StepReport } from '../../domain/state/step.ts';
 import { ClusterCache } from '../runtime/cluster-cache.ts';
 import type { Services } from '../runtime/services.ts';
 import type { StepLookup } from '../temporal/lookups.ts';
+import type { ClusterRecord } from './cluster-record.ts';
 
 /** Records clusters in the store, and asks Temporal how steps ended. */
 export function createRecordActivities(
-  deps: Pick<Services, 'records' | 'secrets' | 'now'> & Record<'schedules' | 'patchSchedules', Pick<Services['schedules'], 'remove'>>,
+  deps: Pick<Services, 'records' | 'secrets' | 'now'> &
+    Record<'schedules' | 'patchSchedules', Pick<Services['schedules'], 'remove'>> & {
+      readonly recorded?: (record: ClusterRecord) => Promise<void>;
+    },
   steps: StepLookup,
 ) {
   const { records, secrets, schedules, patchSchedules, now } = deps;
@@ -45,7 +49,7 @@ export function createRecordActivities(
       const { identity, desired, revision, allocation, machines, createdAt, version } = state;
       const standing = standingOf(state);
       await saveRevision(state);
-      await records.save({
+      const record: ClusterRecord = {
         schemaVersion: 1,
         version,
         identity,
@@ -55,7 +59,9 @@ export function createRecordActivities(
         createdAt,
         ...(isDeepStrictEqual(standing, {}) ? {} : { standing }),
         ...defined({ allocation }),
-      });
+      };
+      await records.save(record);
+      await deps.recorded?.(record);
       for (const { id, operation, subject, action, outcome } of await records.appendJournal(identity.uid, ...journal)) {
         log.info(`${subject} ${action}: ${outcome}`, { cluster: identity.name, operation, entry: id, outcome });
       }

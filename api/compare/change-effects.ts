@@ -69,6 +69,7 @@ export const CLUSTER_FIELDS: readonly Field[] = [
   { path: ['oidc', 'extraScopes'], kind: 'ClusterLogin', field: 'spec.extraScopes', effect: 'record' },
   { path: ['oidc', 'clientSecret'], kind: 'ClusterLogin', field: 'spec.clientSecret', effect: 'record' },
   { path: ['oidc'], kind: 'ClusterLogin', field: 'spec', effect: 'nodes' },
+  { path: ['mirror'], kind: 'ClusterMirror', field: 'spec', effect: 'record' },
   { path: ['autoscaler'], kind: 'ClusterAutoscaler', field: 'spec', effect: 'record' },
 ];
 

@@ -34,6 +34,7 @@ import { convertProvided } from './provided.ts';
 import { convertControlPlaneRemediation, convertRemediation } from './remediation.ts';
 import type { Manifests } from '../schema/manifests.ts';
 import { convertHostImage } from './host-pools.ts';
+import type { ClusterMirror } from '../cluster-mirror.ts';
 
 const readTime = (text: string | undefined): number | undefined => (text === undefined ? undefined : parseDateTime(text));
 
@@ -65,6 +66,11 @@ const convertDeploymentRollout = (
     minReadySeconds: unless(DEFAULT_ROLLOUT.minReadySeconds, spec.minReadySeconds),
     progressDeadlineSeconds: unless(DEFAULT_ROLLOUT.progressDeadlineSeconds, spec.progressDeadlineSeconds),
   });
+};
+
+const convertMirror = (resources: readonly Resource[]): ClusterMirror | undefined => {
+  const spec = findResource(resources, 'ClusterMirror')?.manifest?.spec;
+  return spec && { changes: Object.fromEntries((spec.changes ?? []).map(({ name, ...bounds }) => [name, bounds])) };
 };
 
 /** Returns the manifest's BackupSchedule with all defaults filled in, so that equal schedules compare as equal. */
@@ -265,7 +271,7 @@ export const convertCluster = (resources: readonly Resource[]): DesiredCluster =
     ...convertRemediation(resources),
     ...convertAutoscaler(resources),
     ...defined({ egress: convertEgress(resources) }),
-    ...defined({ oidc: convertLogin(resources) }),
+    ...defined({ oidc: convertLogin(resources), mirror: convertMirror(resources) }),
     ...withoutEmpty({ checks: sortedByName(resources, 'ClusterCheck').map(convertCheck) }),
     ...withoutEmpty({ drainRules: sortedByName(resources, 'MachineDrainRule').map(convertDrainRule) }),
   };

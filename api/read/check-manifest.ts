@@ -30,6 +30,7 @@ import type { ReadDocuments } from './yaml-documents.ts';
 import { findWarnings } from '../validation/warnings.ts';
 import { warnOfMade, warnOfWritten } from './saved-objects.ts';
 import type { Kind } from '../kinds.ts';
+import { checkMirrorRules } from '../validation/mirror-rules.ts';
 
 type CheckedManifest = {
   /** The objects that have an effect. */
@@ -81,6 +82,7 @@ export const checkManifest = (
       ...checkHelmRules(resources),
       ...checkEgressRules(resources),
       ...checkLoginRules(resources),
+      ...checkMirrorRules(resources),
       ...checkBackends(resources),
       ...checkContainerMounts(resources),
       ...checkDiskSetup(resources),

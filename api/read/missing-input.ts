@@ -103,6 +103,7 @@ const listOptional = (cluster: DesiredCluster): readonly Named[] => {
     ...one('ClusterAutoscaler', cluster.autoscaler),
     ...one('ClusterEgress', cluster.egress),
     ...one('ClusterLogin', cluster.oidc),
+    ...one('ClusterMirror', cluster.mirror),
   ];
 };
 

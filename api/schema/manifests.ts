@@ -29,6 +29,7 @@ import { headOf, status } from './metadata.ts';
 import { remediationPolicySchema } from './remediation-policy.ts';
 import { sshClusterSchema, sshClusterV1Beta2, sshMachineTemplateSchema, sshMachineTemplateV1Beta2 } from './ssh.ts';
 import { sshHostPoolSchema } from './ssh-host-pool.ts';
+import { clusterMirrorSchema } from './cluster-mirror.ts';
 
 const safeguard = (name: SafeguardName) => z.boolean().optional().meta({ description: SAFEGUARDS[name], default: true });
 
@@ -79,6 +80,7 @@ const schemas = {
   ClusterAutoscaler: { v1alpha1: clusterAutoscalerSchema },
   ClusterSafeguards: { v1alpha1: clusterSafeguardsSchema },
   ClusterEgress: { v1alpha1: clusterEgressSchema },
+  ClusterMirror: { v1alpha1: clusterMirrorSchema },
   ClusterLogin: { v1alpha1: clusterLoginSchema },
   ClusterCheck: { v1alpha1: clusterCheckSchema },
   MaintenanceSchedule: { v1alpha1: maintenanceScheduleSchema },

@@ -13,6 +13,7 @@ const SINGLE = [
   'ClusterEgress',
   'MaintenanceSchedule',
   'ClusterLogin',
+  'ClusterMirror',
 ] as const;
 
 /** Kinds that belong to the cluster named in spec.clusterName. */

@@ -58,6 +58,7 @@ export function printFields(): string {
           'ClusterSafeguards',
           'ClusterEgress',
           'ClusterLogin',
+          'ClusterMirror',
           'ClusterCheck',
           'ClusterResourceSet',
           'HelmChartProxy',

@@ -122,6 +122,7 @@ type OfCluster =
   | 'webhooks set aside'
   | 'webhooks put back'
   | 'Services of type LoadBalancer'
+  | 'mirror'
   | 'tombstone'
   | 'hosts left to their owner'
   | 'inventory'

@@ -228,6 +228,7 @@ function hostActivities(act: Act): HostActivities {
     upgradeNode: onMachine('upgradeNode'),
     waitForUpgrade: async () => ({}),
     waitForAddons: () => act('waitForAddons'),
+    removeMirror: answering('removeMirror', []),
     deleteLoadBalancers: answering('deleteLoadBalancers', { left: [] }),
     waitForWorkloads: answering('waitForWorkloads', { left: [] }),
     stopControlPlane: answering('stopControlPlane', { stopped: true }),

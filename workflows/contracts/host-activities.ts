@@ -26,6 +26,7 @@ import type { createWebhookActivities } from '../../activities/recovery/webhook-
 import { hostTaskQueue, makingTaskQueue, waitingTaskQueue } from './contracts.ts';
 import type { createSettingsActivities } from '../../activities/kubeadm/settings-activities.ts';
 import type { createEndpointActivities } from '../../activities/hosts/endpoint-activities.ts';
+import type { createMirrorActivities } from '../../activities/mirror/mirror-activities.ts';
 
 /** Activities that need the Docker engine or the networks of a provider host. */
 export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
@@ -42,6 +43,7 @@ export type HostActivities = ReturnType<typeof createAutoscalerActivities> &
   ReturnType<typeof createHelmActivities> &
   ReturnType<typeof createKubernetesActivities> &
   ReturnType<typeof createLoginActivities> &
+  ReturnType<typeof createMirrorActivities> &
   ReturnType<typeof createSettingsActivities> &
   ReturnType<typeof createEndpointActivities> &
   ReturnType<typeof createRemovalActivities> &

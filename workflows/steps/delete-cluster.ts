@@ -30,6 +30,8 @@ export async function releaseCluster(input: StepInput<'ReleaseCluster'>): Promis
   const { safeguards = {} } = input.desired.controlPlane;
   return runStep(input, async (run) => {
     const { phase } = run;
+    const { desired } = input;
+    if (desired.mirror) run.warn(await phase('mirror', ({ remote }) => remote.removeMirror({ ...clusterScope(input), desired })));
     await phase('tombstone', ({ records }) => records.markClusterReleased(cluster));
     run.warn(await phase('hosts left to their owner', ({ remote }) => remote.leaveHosts({ cluster, safeguards })));
     await phase('inventory', ({ remote }) => remote.forgetReleasedHosts({ cluster }));

@@ -1,4 +1,5 @@
 import { fieldOf, keyOf, type ApiResource, type StoredObject } from './api-resource.ts';
+import { mirrorDefinitionLabel, mirrorGroup } from '../../../api/cluster-mirror.ts';
 
 const records = new Set([
   'events',
@@ -14,11 +15,12 @@ const records = new Set([
   'resourceslices.resource.k8s.io',
 ]);
 
-/** True for the resources in which Kubernetes only records what is going on. */
-export const isRecord = ({ name }: ApiResource): boolean => records.has(name);
+/** True for the resources in which Kubernetes or Slipway only records what is going on. */
+export const isRecord = ({ name, group }: ApiResource): boolean => records.has(name) || group === mirrorGroup;
 
-/** Labels and annotations that Kubernetes gives its own objects. */
+/** Labels and annotations that Kubernetes and Slipway give their own objects. */
 const marks = [
+  mirrorDefinitionLabel,
   'kubernetes.io/bootstrapping',
   'kube-aggregator.kubernetes.io/automanaged',
   'apf.kubernetes.io/autoupdate-spec',

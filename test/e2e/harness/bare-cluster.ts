@@ -14,7 +14,7 @@ import { backupKeyOf } from '../../../activities/backup/backup-catalog.ts';
 import { createBackupKey } from '../../../activities/backup/backup-key.ts';
 import { createCertificateAuthority } from '../../../activities/pki/certificate-authority.ts';
 import { makeBackupId } from '../../../domain/backup/backup-id.ts';
-import { readPath } from '../../../activities/backup-server/read-api.ts';
+import { readPath } from '../../../activities/kubernetes/read-api.ts';
 import { serverTools } from '../../../workers/backups.ts';
 import { toolPath } from '../../../config/tool-paths.mjs';
 

@@ -184,6 +184,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   markClusterReleased: released,
   leaveHosts: released,
   forgetReleasedHosts: released,
+  removeMirror: released,
   lookAtKubeadmCluster: asked,
   takeOverKubeadmCluster: { not: 'takes over what Slipway has not made: test/full/hosts/adopt-kubeadm.test.ts' },
   findAdoptableCluster: { not: 'adoption, which reads and then starts an entity: test/full/adopt.test.ts' },

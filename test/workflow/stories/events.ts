@@ -8,6 +8,8 @@ import { checkedObject, versions, type Group, type Manifest } from './manifest.t
 import type { StoryCluster } from './story-cluster.ts';
 import { isRefusal, type Story } from './story.ts';
 import { serving } from './world.ts';
+import { MirrorTable, asDeleted } from './mirror-table.ts';
+import { untilTrue } from '../../e2e/harness/until.ts';
 
 /** `choice` is a random number from which the event takes its Machine, pool or amount. */
 type Turn = { readonly story: Story; readonly cluster: StoryCluster; readonly choice: number };
@@ -91,15 +93,22 @@ const onMachine =
     return machine && event(turn, machine.name);
   };
 
-const commands = {
-  scale: onOwner(async ({ story, cluster, choice }, { name, replicas: before, target }) => {
+/** Returns an event that scales an owner. `ask` returns false if the wish is refused. */
+const scaling = (
+  ask: (turn: Turn, wish: { readonly name: string; readonly target: string; readonly replicas: number }) => Promise<boolean>,
+): Event =>
+  onOwner(async (turn, { name, replicas: before, target }) => {
+    const { cluster, choice } = turn;
     const replicas = target.startsWith('kcp') ? 4 - before : otherReplicas(before, choice);
-    if (isRefusal(await story.slipway(`scale ${target} --replicas ${replicas}`))) return;
+    if (!(await ask(turn, { name, target, replicas }))) return;
     const scaled = (group: Group): Group => (`${cluster.name}-${group.name}` === name ? { ...group, replicas } : group);
     cluster.asked &&= { ...cluster.asked, controlPlane: scaled(cluster.asked.controlPlane), pools: cluster.asked.pools.map(scaled) };
     // A change that was planned before may now replace more Machines.
     cluster.judge.allowDrains(Math.max(0, replicas - before));
-  }),
+  });
+
+const commands = {
+  scale: scaling(async ({ story }, { target, replicas }) => !isRefusal(await story.slipway(`scale ${target} --replicas ${replicas}`))),
   cancel: async ({ story, cluster, choice }) => {
     const { id, scope } = choose(cluster.view.operations, choice) ?? {};
     if (id === undefined || isRefusal(await story.slipway(`cancel ${id}`))) return;
@@ -217,6 +226,47 @@ const surroundings = {
   },
 } satisfies Record<string, Event>;
 
+/** kubectl shows no plan, so the judge cannot know which drains follow, nor whether a cancelled operation goes on. */
+function kubectl({ story, cluster }: Turn, command: string, change: Parameters<MirrorTable['edit']>[1]): void {
+  story.note(`kubectl ${command}`);
+  cluster.judge.allowDrains(Infinity);
+  cluster.judge.release('cancel');
+  story.installation.mirrors.edit(cluster.name, change);
+}
+
+async function deleteMachines(turn: Turn, names: readonly string[]): Promise<void> {
+  for (const name of names) turn.cluster.judge.excuse(name);
+  kubectl(turn, `delete machines ${names.join(' ')}`, (object) => names.includes(object.metadata.name) && asDeleted(object));
+  await delay(1000);
+}
+
+const ofKubectl = {
+  'kubectl scales': scaling(async (turn, { name, target, replicas }) => {
+    const { story, cluster } = turn;
+    // An API server answers nobody during a recovery.
+    if (story.commands.some((command) => command.startsWith('recover'))) return false;
+    kubectl(
+      turn,
+      `scale ${target} --replicas ${replicas}`,
+      (object) => object.metadata.name === name && { ...object, spec: { ...object.spec, replicas } },
+    );
+    const find = () => story.installation.mirrors.read(cluster.name).objects.find(({ metadata }) => metadata.name === name);
+    await untilTrue('the answer to kubectl', () => find()?.metadata.generation === find()?.status.observedGeneration);
+    return find()?.spec.replicas === replicas;
+  }),
+  'kubectl deletes a Machine': onMachine((turn, machine) => deleteMachines(turn, [machine])),
+  'kubectl deletes all Machines': (turn) =>
+    deleteMachines(
+      turn,
+      turn.cluster.simulated.machines.map(({ name }) => name),
+    ),
+  'kubectl deletes the definitions': async ({ story, cluster }) =>
+    story.installation.mirrors.change(cluster.name, ({ objects, definition }) => ({
+      objects: objects.map(asDeleted),
+      definition: definition + 1,
+    })),
+} satisfies Record<string, Event>;
+
 const ofFleets = {
   'approve the wave': ({ story }) => story.slipway(`approve fleet ${story.name} --wave production --reason fine`),
   'pause the fleet': ({ story }) => story.slipway(`pause fleet ${story.name}`),
@@ -231,7 +281,16 @@ const ofInstallation = {
   'the worker is killed': ({ story }) => story.installation.killWorker(),
 } satisfies Record<string, Event>;
 
-export const events = { ...commits, ...settings, ...commands, ...rareCommands, ...surroundings, ...ofFleets, ...ofInstallation };
+export const events = {
+  ...commits,
+  ...settings,
+  ...commands,
+  ...rareCommands,
+  ...surroundings,
+  ...ofKubectl,
+  ...ofFleets,
+  ...ofInstallation,
+};
 export type EventName = keyof typeof events;
 
 export function isEventName(name: string): name is EventName {
@@ -244,5 +303,6 @@ export const eventNames = {
   common: [...namesOf({ ...commits, ...commands }), 'change a pool', 'cancel', 'undo', 'scale'] as const,
   costly: ['upgrade', 'a kernel hangs'] as const,
   others: namesOf({ ...settings, ...rareCommands, ...surroundings }),
+  ofKubectl: namesOf(ofKubectl),
   ofFleets: namesOf(ofFleets),
 };

@@ -76,9 +76,9 @@ async function followAdvice(story: Story, firstChoice: number): Promise<void> {
   }
 }
 
-function isWell({ view, simulated }: StoryCluster): boolean {
+function isWell({ view, simulated, isMirrored }: StoryCluster): boolean {
   const isSick = simulated.machines.some(({ power }) => !power.on) || simulated.nodes.some(({ conditions = [] }) => conditions.length > 0);
-  return view.operations.length === 0 && !isSick && serving(simulated).length === simulated.machines.length;
+  return view.operations.length === 0 && isMirrored && !isSick && serving(simulated).length === simulated.machines.length;
 }
 
 /** Ends a story: the advice must lead to what was last asked for. */

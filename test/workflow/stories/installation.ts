@@ -14,6 +14,7 @@ import { namespaceOf } from '../temporal.ts';
 import type { Ended } from './terminal-thread.ts';
 import { World } from './world.ts';
 import { exitCodeOf } from '../../../cli/exit-codes.ts';
+import { MirrorTable } from './mirror-table.ts';
 
 const replayMs = 5 * 60_000;
 
@@ -45,6 +46,7 @@ export async function startInstallation(terminalCount: number) {
   return {
     home,
     world,
+    mirrors: new MirrorTable(home),
     session,
     async slipway(words: readonly string[]): Promise<Ended> {
       for (;;) {

@@ -15,6 +15,7 @@ export type Manifest = {
   readonly isWindowClosed: boolean;
   readonly gate: ApprovalGate | undefined;
   readonly hasCheck: boolean;
+  readonly hasMirror?: boolean;
   readonly nodeLabel: number;
   /** Log level of all kubelets. Once it is set, the manifest asks for changes in place. */
   readonly kubeletLevel?: number;
@@ -62,6 +63,7 @@ export function renderCluster(clusterName: string, manifest: Manifest): string {
     infrastructureRef: { apiGroup: infrastructure, kind: 'DevCluster', name: clusterName },
     controlPlaneRef: { apiGroup: controlPlanes, kind: 'KubeadmControlPlane', name },
   });
+  const changes = [controlPlane, ...pools].map((group) => ({ name: `${clusterName}-${group.name}`, minReplicas: 0, maxReplicas: 3 }));
   const check = { objects: { apiVersion: 'apps/v1', kind: 'StatefulSet' }, expression: 'object.status.ready', timeout: '10s' };
   return [
     { ...cluster, metadata: { name: clusterName, labels: { id: clusterName }, annotations: { 'slipway.dev/approve-before': gate } } },
@@ -77,6 +79,7 @@ export function renderCluster(clusterName: string, manifest: Manifest): string {
     ...(isWindowClosed
       ? [own('MaintenanceSchedule', clusterName, { clusterName, windows: [{ start: inHours(12), end: inHours(15) }] })]
       : []),
+    ...(manifest.hasMirror === true ? [own('ClusterMirror', clusterName, { clusterName, changes })] : []),
     ...(hasCheck ? [own('ClusterCheck', clusterName, { clusterName, ...check })] : []),
   ]
     .map((document) => (manifest.kubeletLevel === undefined ? document : inPlace(document)))

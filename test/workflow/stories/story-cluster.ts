@@ -8,6 +8,7 @@ import { Judge } from './judge.ts';
 import { checkedObject, type Manifest } from './manifest.ts';
 import { plannedOperations } from '../../../domain/state/operations-of.ts';
 import { isStopped } from '../../../domain/state/operation.ts';
+import { isDeepStrictEqual } from 'node:util';
 
 /** A cluster of a story. It reads the workflow's state only to know when steps run; the judge gets what a user sees. */
 export class StoryCluster {
@@ -52,11 +53,32 @@ export class StoryCluster {
       return this.view;
     });
     if (this.#state === undefined) return;
+    if (this.#state.desired.mirror !== undefined) this.#showNodes();
     const { operations, rollout } = this.view;
     const isHeld = (this.#state.paused ?? this.#state.holdUps) !== undefined || plannedOperations(this.#state).some(isStopped);
     const isIdle = runningSteps(this.#state).length === 0;
     this.isAtRest = isIdle && (operations.length === 0 || (isHeld && before === this.version));
     if (this.isAtRest) this.judge.rest(this.simulated, { isWhole: operations.length === 0 && rollout === null && !isHeld });
+  }
+
+  #showNodes(): void {
+    const nodes = this.simulated.nodes.map(({ name, ready }) => ({
+      name,
+      ready,
+      reason: 'Story',
+      message: '',
+      kubeletVersion: '',
+      readySince: 0,
+    }));
+    this.#installation.mirrors.change(this.name, () => ({ nodes }));
+  }
+
+  /** True if kubectl would list the Machines that exist, and no deletion is left. */
+  get isMirrored(): boolean {
+    if (this.#state?.desired.mirror === undefined) return true;
+    const shown = this.#installation.mirrors.read(this.name).objects.filter(({ kind }) => kind === 'Machine');
+    const names = shown.map(({ metadata }) => metadata.deletionTimestamp ?? metadata.name);
+    return isDeepStrictEqual(new Set(names), new Set(this.simulated.machines.map(({ name }) => name)));
   }
 
   /** Ends the faults that no command of Slipway can end. */

@@ -61,12 +61,13 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     numRuns: 1,
     unbiased: true,
   });
-  const isFleet = seed % 3 === 0;
+  const [isFleet, hasMirror] = [seed % 3 === 0, seed % 10 === 5];
   const names = [
     ...eventNames.common,
     ...others,
     ...(seed % 2 === 0 ? eventNames.costly : []),
     ...(isFleet ? eventNames.ofFleets : []),
+    ...(hasMirror ? eventNames.ofKubectl : []),
     ...(seed % 97 === 0 ? (['the worker is killed'] as const) : []),
   ];
   const command = fc
@@ -84,6 +85,6 @@ export function anyStoryEndsRight(installation: Installation, seed: number) {
     fc.commands([command], { maxCommands: 24, size: 'max', disableReplayLog: true }),
     opening,
     fc.nat(5),
-    (commands, start, lastChoice) => tellStory(installation, start, commands, lastChoice),
+    (commands, start, lastChoice) => tellStory(installation, { ...start, hasMirror }, commands, lastChoice),
   );
 }

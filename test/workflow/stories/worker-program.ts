@@ -3,6 +3,9 @@ import { flushCompileCache } from 'node:module';
 import { createInterface } from 'node:readline';
 import { composeActivities } from '../../../workers/dependencies.ts';
 import { runWorkerProcess } from '../../../workers/worker-process.ts';
+import type { ConnectMirror } from '../../../activities/mirror/mirrors.ts';
+import { MirrorTable } from './mirror-table.ts';
+import { slipwayHome } from '../../../config/tool-paths.mjs';
 
 async function* namedClusters() {
   for await (const line of createInterface({ input: process.stdin })) {
@@ -13,4 +16,9 @@ async function* namedClusters() {
 }
 
 flushCompileCache();
-await runWorkerProcess(process.env, async (request) => ({ ...(await composeActivities(request)), ends: [namedClusters] }));
+const mirrors = new MirrorTable(slipwayHome());
+const connectMirror: ConnectMirror = ({ cluster }) => mirrors.apiOf(cluster.name);
+await runWorkerProcess(process.env, async (request) => ({
+  ...(await composeActivities(request, () => connectMirror)),
+  ends: [namedClusters],
+}));

@@ -1,9 +1,9 @@
 import type { KubeConfig, V1APIGroupList, V1APIResourceList, V1APIService, V1CustomResourceDefinition } from '@kubernetes/client-node';
 import type { ApiResource, StoredObject } from '../../domain/backup/objects/api-resource.ts';
-import { ANSWER_BYTES, AnswerTooLargeError, messageOf, readAnswer } from '../kubernetes/bounded-answers.ts';
+import { ANSWER_BYTES, AnswerTooLargeError, messageOf, readAnswer } from './bounded-answers.ts';
 import { type ObjectSelection, narrowList } from '../../domain/backup/objects/select-objects.ts';
-import { PAGE_ITEMS } from '../kubernetes/list-all.ts';
-import { openAnswer } from '../kubernetes/open-answer.ts';
+import { PAGE_ITEMS } from './list-all.ts';
+import { openAnswer } from './open-answer.ts';
 
 /** Reads all objects of an API server, with one page in memory at a time. */
 
