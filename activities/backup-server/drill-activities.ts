@@ -32,8 +32,9 @@ export function createDrillActivities(deps: ServingDeps & Pick<Services, 'member
     }): Promise<readonly MemberHash[]> {
       const signal = cancellationSignal();
       const hashes = await askServing({ ...request, signal }, (via) => deps.members.hash(via, signal));
-      if (new Set(hashes.map(({ compactRevision }) => compactRevision)).size > 1)
+      if (new Set(hashes.map(({ compactRevision }) => compactRevision)).size > 1) {
         throw new Error('they are compacted to different revisions');
+      }
       return hashes;
     },
 

@@ -83,10 +83,11 @@ function parseFlags(tools: ServerTools, program: keyof ServerTools, flags: Extra
   return new Promise((resolve, reject) => {
     execFile(tools[program], args, { env: {}, signal: cancellationSignal() }, (error, _stdout, stderr) => {
       if (error === null) resolve();
-      else
+      else {
         reject(
           typeof error.code === 'number' ? new TemporaryServerError(`${program} refuses its arguments: ${findLastWords(stderr)}`) : error,
         );
+      }
     });
   });
 }

@@ -64,8 +64,9 @@ export async function serveBackup<T>(
 ): Promise<T> {
   const [signal, where] = [cancellationSignal(), `backup ${id} of cluster ${cluster}`];
   const { backup } = await deps.catalog.find(cluster, id, signal);
-  if (backup.etcd.version === simulatedEtcdVersion)
+  if (backup.etcd.version === simulatedEtcdVersion) {
     throw new NotSimulatedError(backup.etcd.machine, 'no real API server can read its backup');
+  }
   const { version, settingsOf } = instead ?? { version: backup.kubernetesVersion, settingsOf: settingsOfBackup };
   const obstacle = await findObstacle(deps, version, backup.etcd.bytes);
   if (obstacle !== undefined) throw new BackupNotOpenedError(obstacle);

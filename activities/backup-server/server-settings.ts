@@ -37,7 +37,7 @@ export async function readFiles(archive: AsyncIterable<Buffer>): Promise<Files> 
   const keep = async (): Promise<void> => {
     let bytes = 0;
     for await (const entry of entries) {
-      const { name, type, size = 0 } = entry.header;
+      const { name, type, size } = entry.header;
       if (type !== 'file' || size > limits.file || (bytes += size + 512) > limits.all) entry.resume();
       else files.set(name.replace(/^\/?/, '/'), await text(entry));
     }

@@ -104,8 +104,9 @@ export async function removeLeftScratch(): Promise<void> {
     try {
       await (await open(join(tmpdir(), name, 'guarded'), constants.O_WRONLY | constants.O_NONBLOCK)).close();
     } catch (error) {
-      if (error instanceof Error && 'code' in error && error.code === 'ENXIO')
+      if (error instanceof Error && 'code' in error && error.code === 'ENXIO') {
         await rm(join(tmpdir(), name), { recursive: true, force: true });
+      }
     }
   }
 }

@@ -122,6 +122,7 @@ function toKubernetesEvent({ name, key, type, reason, message }: MirrorEvent, in
 function watchAll(connect: Parameters<typeof followObjects>[0], signal: AbortSignal) {
   const broken = new Set<string>();
   let changes = 0;
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the path decides what is found, and `keep` names it
   const watch = <Found, Kept>(path: string, keep: (object: Found) => Kept, query = {}): ReadonlyMap<string, Kept> => {
     const kept = new Map<string, Kept>();
     const set = (object: Found, uid: string): void => {

@@ -82,8 +82,9 @@ export class Mirror {
     const [{ name: machine }, sent] = [request.object.metadata, { cluster, updateId: keyOf(request.object) }];
     const caller = { actor: kubectlActor, reason: `${idOf(request.object)} was changed in the cluster` };
     if (request.action === 'put back') return request.reasons.join('; ');
-    if (request.action === 'scale')
+    if (request.action === 'scale') {
       return send({ ...sent, command: 'scale', request: { ...caller, owner: request.owner, replicas: request.replicas } });
+    }
     const refusal = await send({ ...sent, command: 'replace', request: { ...caller, machine } });
     const stays = (await findState()).machines.some((each) => each.name === machine && isStaying(each));
     return refusal ?? (stays ? 'the replacement was called off' : undefined);

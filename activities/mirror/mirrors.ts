@@ -92,7 +92,10 @@ async function keepMirror(deps: MirrorsDeps, cluster: ClusterIdentity, signal: A
     const { allocation, desired } = state;
     const server = allocation && isInitialized(state) && !isRecovering(state) ? apiAccess({ cluster, allocation }).server : undefined;
     // Watches of a former endpoint or etcd may hang instead of ending.
-    if (open?.server !== server) open = void open?.left.abort();
+    if (open?.server !== server) {
+      open?.left.abort();
+      open = undefined;
+    }
     if (allocation === undefined || server === undefined) return true;
     if (open === undefined) {
       const left = new AbortController();

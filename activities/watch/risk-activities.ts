@@ -2,15 +2,6 @@ import type { V1EndpointSlice, V1Namespace } from '@kubernetes/client-node';
 import { findObstacle, type ServingDeps } from '../backup-server/serve-backup.ts';
 import { findBlockingBudgets } from '../kubernetes/budgets.ts';
 import { list } from '../kubernetes/read-data.ts';
-import {
-  type AdmissionWebhook,
-  type MarkedNode,
-  findMarksByHand,
-  refusedWithoutPod,
-  warnOfMarks,
-  warnOfRemovedApis,
-  warnOfWebhook,
-} from '../../domain/plan/risks.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { Machine } from '../../domain/state/machine.ts';
@@ -21,6 +12,8 @@ import { createObserver } from './observer.ts';
 import { sshTarget } from '../ssh/ssh-target.ts';
 import { warnOfNoRehearsal } from '../../domain/rollout/rehearsal.ts';
 import { webhookKinds } from '../../domain/recovery/webhooks/condition.ts';
+import { type AdmissionWebhook, refusedWithoutPod, warnOfRemovedApis, warnOfWebhook } from '../../domain/plan/risks.ts';
+import { type MarkedNode, findMarksByHand, warnOfMarks } from '../../domain/node/marks-by-hand.ts';
 
 type Reading = Parameters<typeof list>[0];
 

@@ -32,13 +32,15 @@ function decideScale({ desired, overrides }: ClusterState, object: MirrorObject)
     kind === 'Machine' ||
     metadata.generation === status.observedGeneration ||
     metadata.deletionTimestamp !== undefined
-  )
+  ) {
     return undefined;
+  }
   const owner = { role: roleOf(kind), name: metadata.name };
   const [{ replicas }, present, bounds] = [spec, findDesired(desired, owner)?.replicas, boundsOf(desired, owner.name)];
   if (replicas === undefined || present === undefined || replicas === present) return undefined;
-  if (bounds === undefined || replicas < bounds.minReplicas || replicas > bounds.maxReplicas)
+  if (bounds === undefined || replicas < bounds.minReplicas || replicas > bounds.maxReplicas) {
     return { object, action: 'put back', reasons: [notAllowed] };
+  }
   // Nobody knows which of the two wishes is the later one, so the store's stands.
   const isOvertaken =
     present !== status.desiredReplicas && overrides?.find(({ field }) => field === replicasField(owner))?.actor !== kubectlActor;

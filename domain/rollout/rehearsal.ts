@@ -11,8 +11,9 @@ export function versionToRehearse({ desired, machines }: Pick<ClusterState, 'des
   const running = oldestVersion(joinedControlPlanes(machines));
   if (running === undefined || providerOf(infrastructure) === 'simulator') return undefined;
   const isNext = (each: string): boolean => minorsBetween(readVersion(running), readVersion(each)) === 1;
-  if (minorsBetween(readVersion(running), readVersion(version)) < 1 || joinedControlPlanes(machines).some((each) => isNext(each.version)))
+  if (minorsBetween(readVersion(running), readVersion(version)) < 1 || joinedControlPlanes(machines).some((each) => isNext(each.version))) {
     return undefined;
+  }
   return [version, ...knownReleases].find(isNext);
 }
 

@@ -35,6 +35,7 @@ const inShop = (apiVersion: string, kind: string, name: string, more: object) =>
   ...more,
 });
 const asList = (...items: readonly object[]): string => JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+const metrics = async () => (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
 const describe = async (): Promise<string> => installed().succeed(['describe', 'cluster', cluster, '-o', 'json']);
 
 async function apply(manifest: string): Promise<string> {
@@ -125,7 +126,6 @@ test('a scheduled backup is drilled, and an object that cannot be read sends a n
   await using receiver = createServer((request, answer) => void text(request).then((body) => answer.end(String(notices.push(body)))));
   await once(receiver.listen(noticePort, '127.0.0.1'), 'listening');
   await installed().succeed(['backup', 'schedule', cluster, '--trigger']);
-  const metrics = async () => (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
   note(
     await until('the metric', async () => /^slipway_drill_passed_timestamp_seconds\{.*e2e-look.* \d{10}$/m.exec(await metrics())?.[0], {
       timeoutMs: 120_000,

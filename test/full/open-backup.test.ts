@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { definitionOf, encryptionWith, newKey, startBareCluster, type BareCluster } from '../e2e/harness/bare-cluster.ts';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';

@@ -32,8 +32,9 @@ export async function rehearseManifest({
 }): Promise<Rehearsal> {
   const { name: cluster, controlPlane } = desired;
   const { state } = await lookUpCluster({ name: cluster });
-  if (state === undefined)
+  if (state === undefined) {
     throw ApplicationFailure.nonRetryable(`there is no cluster ${cluster} whose data could be rehearsed`, 'NotFound');
+  }
   const version = versionToRehearse({ ...state, desired }) ?? controlPlane.version;
   if (providerOf(controlPlane.infrastructure) === 'simulator') return { version, notPossible: 'the cluster is simulated' };
   const { backup } = await backupCluster({ cluster, origin: 'manual', actor, reason: 'for a rehearsal' });

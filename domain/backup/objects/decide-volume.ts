@@ -33,10 +33,12 @@ export function decideVolume({ claim, volume, live }: VolumeFacts): VolumeDecisi
   }
   if (live === undefined) return because('reserve', `is retained. If it is Released, it binds again after: ${patch}`);
   if (live.volume === undefined) return because('reserve', 'was deleted, and is made again. Its storage must still exist');
-  if (![holder, '/'].includes(holderOf(now)))
+  if (![holder, '/'].includes(holderOf(now))) {
     return because('leave', `now belongs to claim ${holderOf(now)}, so the exported claim stays Pending`);
-  if (fieldOf(now, 'status.phase') !== 'Released')
+  }
+  if (fieldOf(now, 'status.phase') !== 'Released') {
     return because('reserve', `is retained. Should it become Released, it binds again after: ${patch}`);
+  }
   return live.isWanted
     ? because('leave', `is Released, and another claim waits for such a volume. To bind it again, run: ${patch}`)
     : because(

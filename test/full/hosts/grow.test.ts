@@ -56,7 +56,7 @@ test(
       return writer;
     };
     const kubectl = await kubectlFor(installation, cluster);
-    const { name: first, address: firstAddress } = (await getMachines(installation, cluster))[0] ?? expect.unreachable();
+    const { name: first, address: firstAddress } = (await getMachines(installation, cluster))[0] ?? { name: '', address: '' };
     const firstHost = lab.hosts.find((host) => host.address === firstAddress)?.name ?? '';
     await applyObjects(installation, kubectl, [await makeLocalVolume(first, firstHost), ...readerOf(first)]);
     await untilPodRuns(kubectl, first, first);

@@ -49,7 +49,9 @@ test('too little disk is found before anything starts', async () => {
 test("a rehearsal that the worker's host cannot run is no failure", async () => {
   const opened = await openBackups();
   await opened.put(await opened.keys.ensureCurrent(), sampleId);
-  const { rehearseUpgrade } = createRehearsalActivities({ ...opened, secrets: { resolveSecret: async () => '' }, toolsOf: serverTools });
+  const activities = createRehearsalActivities({ ...opened, secrets: { resolveSecret: async () => '' }, toolsOf: serverTools });
   const task = { backup: sampleId, version: 'v1.35.0', desired: { ...backup.manifest.desired, name: 'demo' } };
-  expect(await run(() => rehearseUpgrade(task))).toMatchObject({ notPossible: expect.stringContaining('--kubernetes-version v1.35.0') });
+  expect(await run(() => activities.rehearseUpgrade(task))).toMatchObject({
+    notPossible: expect.stringContaining('--kubernetes-version v1.35.0'),
+  });
 });

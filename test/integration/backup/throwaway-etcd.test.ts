@@ -31,12 +31,13 @@ type Answers = {
   readonly get?: string;
 };
 
+const program = async (name: string, script: string, mode = 0o700): Promise<string> => {
+  const path = join(folder, name);
+  await writeFile(path, `#!/bin/sh\n${script}\n`, { mode });
+  return path;
+};
+
 async function restore(answers: Answers) {
-  const program = async (name: string, script: string, mode = 0o700): Promise<string> => {
-    const path = join(folder, name);
-    await writeFile(path, `#!/bin/sh\n${script}\n`, { mode });
-    return path;
-  };
   const tools = {
     etcd: await program('etcd', answers.etcd ?? ': >client:1; exec sleep 30', answers.mode),
     etcdctl: await program('etcdctl', `case "$*" in *" get "*) ${answers.get ?? ':'} ;; *) ${answers.endpoint ?? serving()} ;; esac`),

@@ -53,7 +53,7 @@ export class StoryCluster {
       return this.view;
     });
     if (this.#state === undefined) return;
-    if (this.#state.desired.mirror !== undefined) this.#showNodes();
+    if (this.#state.desired.mirror !== undefined && this.#state.infrastructureReady) this.#showNodes();
     const { operations, rollout } = this.view;
     const isHeld = (this.#state.paused ?? this.#state.holdUps) !== undefined || plannedOperations(this.#state).some(isStopped);
     const isIdle = runningSteps(this.#state).length === 0;

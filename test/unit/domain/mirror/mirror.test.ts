@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { idOf, type MirrorObject } from '../../../../domain/mirror/mirror-object.ts';
 import { atRest } from '../support/at-rest.ts';
-import { desired, now } from '../support/clusters.ts';
-import { after } from '../support/commands.ts';
+import { accepted, desired, now } from '../support/clusters.ts';
+import { decide } from '../../../../domain/commands/commands.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { type MirrorFacts, decideRequests } from '../../../../domain/mirror/decide-requests.ts';
 import type { ObservedNode } from '../../../../domain/state/observation.ts';
@@ -44,8 +44,8 @@ const scaledTo = (replicas: number) =>
 const deleted = (names: readonly string[], state = whole) =>
   stored(state).map((object) => (names.includes(object.metadata.name) ? withMetadata(object, { deletionTimestamp: 'now' }) : object));
 
-const scaledBy = (actor: string) => after(whole, 'scale', { actor, owner, replicas: 4 });
-const replacing = after(whole, 'replace', { actor: 'kubectl', machine: first });
+const scaledBy = (actor: string) => accepted(decide('scale', whole, { actor, owner, replicas: 4 }, now));
+const replacing = accepted(decide('replace', whole, { actor: 'kubectl', machine: first }, now));
 const readOnly = { ...whole, desired: { ...whole.desired, mirror: { changes: {} } } };
 
 test.for<readonly [string, MirrorFacts, string]>([
