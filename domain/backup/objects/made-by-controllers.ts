@@ -1,7 +1,7 @@
 import { fieldOf, keyOf, type ApiResource, type StoredObject } from './api-resource.ts';
 import { mirrorDefinitionLabel, mirrorGroup } from '../../../api/cluster-mirror.ts';
 
-const records = new Set([
+const records: ReadonlySet<string> = new Set([
   'events',
   'nodes',
   'leases.coordination.k8s.io',

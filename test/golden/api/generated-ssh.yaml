@@ -108,6 +108,7 @@ metadata:
   namespace: default
 spec:
   clusterName: demo
+  drillEvery: 168h
   keep:
     daily: 7
     hourly: 24

@@ -32,7 +32,11 @@ describe('generateManifest', () => {
 
   test('a manifest for SSH hosts has a BackupSchedule, and one for Docker has none', () => {
     const options = { ...DEMO, namespace: 'team-a', infrastructure: 'ssh', controlPlaneEndpoint: { host: '192.0.2.10' } } as const;
-    expect(parseGood(generateManifest(options)).cluster.backupSchedule).toEqual({ name: DEMO.name, ...DEFAULT_BACKUP_SCHEDULE });
+    expect(parseGood(generateManifest(options)).cluster.backupSchedule).toEqual({
+      name: DEMO.name,
+      ...DEFAULT_BACKUP_SCHEDULE,
+      drillEveryMs: 168 * 3_600_000,
+    });
     expect(parseGood(generateManifest(DEMO)).cluster.backupSchedule).toBeUndefined();
   });
 

@@ -1,22 +1,18 @@
 import { expect, test } from 'vitest';
 import { idOf, type MirrorObject } from '../../../../domain/mirror/mirror-object.ts';
-import { atRest } from '../support/at-rest.ts';
-import { accepted, desired, now } from '../support/clusters.ts';
+import { running } from '../recovery/recoveries.ts';
+import { accepted, now } from '../support/clusters.ts';
 import { decide } from '../../../../domain/commands/commands.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { type MirrorFacts, decideRequests } from '../../../../domain/mirror/decide-requests.ts';
 import type { ObservedNode } from '../../../../domain/state/observation.ts';
 import { decideWrites } from '../../../../domain/mirror/decide-writes.ts';
-import { machinesOf, mapOwners, ownersIn } from '../../../../domain/state/owner.ts';
+import { machinesOf, ownersIn } from '../../../../domain/state/owner.ts';
 import { viewMirror } from '../../../../domain/mirror/view-mirror.ts';
 
-function clusterOf(workers: number): ClusterState {
-  const sized = mapOwners(desired(), (wanted, { role }) => ({ ...wanted, replicas: role === 'worker' ? workers : 3 }));
-  const changes = Object.fromEntries(ownersIn(sized).map(({ name }) => [name, { minReplicas: 1, maxReplicas: 5 }]));
-  return atRest({ ...sized, mirror: { changes } });
-}
-
-const whole = clusterOf(2);
+const plain = running(3, 2);
+const changes = Object.fromEntries(ownersIn(plain.desired).map(({ name }) => [name, { minReplicas: 1, maxReplicas: 5 }]));
+const whole: ClusterState = { ...plain, desired: { ...plain.desired, mirror: { changes } } };
 const owner = { role: 'worker', name: whole.desired.machineDeployments[0]?.name ?? '' } as const;
 const [first = '', second = ''] = machinesOf(whole.machines, owner)
   .map(({ name }) => name)
