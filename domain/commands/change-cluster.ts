@@ -8,10 +8,10 @@ import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import { type OperationVerb, followsSpecification, hasRank, operationKind } from '../state/operation-kinds.ts';
 import { storedName } from './merge-apply.ts';
 import type { AgreedPlan, Operation } from '../state/operation.ts';
-import { unfinishedOperations } from '../state/operations-of.ts';
-import { ownerOfControlPlane, findDesired, type Owner, kindOf } from '../state/owner.ts';
+import { unfinishedOperations, cancelOf, ownerOfStep } from '../state/operations-of.ts';
+import { ownerOfControlPlane, findDesired, type Owner, kindOf, describeOwner } from '../state/owner.ts';
 import { pendingRecovery } from '../state/recovery.ts';
-import { includesScope, touchesOwner, type Scope } from '../state/scope.ts';
+import { includesScope, touchesOwner, type Scope, includesOwner } from '../state/scope.ts';
 import { bump } from '../state/update-state.ts';
 import { refuse, type Refusal } from './command.ts';
 import { findHandOvers } from '../rollout/hand-over.ts';
@@ -78,11 +78,27 @@ export function changeDesired(
   { verb, desired }: { readonly verb: OperationVerb; readonly desired: DesiredCluster },
   changeRequest: ChangeRequest,
 ): ClusterState {
-  const scope = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), state.desired, desired) : undefined;
+  const changed = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), state.desired, desired) : undefined;
+  const scope = changed && (verb === 'apply' ? withCorrected(state, changed) : changed);
   const inherited = operationKind({ verb }).inheritsPlan ? agreedBefore(state, scope) : undefined;
   const isStillUsed = state.operations.some((other) => other.plan === inherited && continuesBeside(state, other, verb));
   const plan = changeRequest.plan ?? (isStillUsed ? undefined : inherited);
   return startOperation(withDesired(state, desired), { verb, ...changeRequest, ...defined({ scope, plan }) });
+}
+
+/**
+ * Adds the scopes of the operations that are Blocked at a step of a changed owner. The change may be their remedy, and would otherwise wait
+ * for that step. What a person has cancelled stays out.
+ */
+function withCorrected(state: ClusterState, changed: NonNullable<Scope>): Scope {
+  const parts = unfinishedOperations(state).flatMap(({ id, phase, scope = [] }) => {
+    const isCorrected = state.steps.some(
+      (step) => step.operation === id && step.state === 'Blocked' && includesOwner(changed, ownerOfStep(state, step)),
+    );
+    return phase === 'Blocked' && isCorrected ? scope : [];
+  });
+  const more = parts.filter((part) => part.machine === undefined && !includesOwner(changed, part) && cancelOf(state, part) === undefined);
+  return [...changed, ...new Map(more.map((part) => [describeOwner(part), part])).values()];
 }
 
 /** True if operations with different scopes may run side by side. A create or a recovery is one operation on the whole cluster. */

@@ -11,12 +11,14 @@ import { isStaying } from './machine.ts';
  */
 export function recordRestart(
   state: ClusterState,
-  { machine }: Pick<Step, 'machine'>,
+  { machine = '' }: Pick<Step, 'machine'>,
   outcome: StoppedOutcome | (DoneOutcome & { readonly notHelped?: string }),
   now: number,
 ): ClusterState {
   const remediation = (state.remediations ?? []).find((each) => each.machine === machine && each.phase === 'Restarting');
-  if (remediation === undefined) return state;
+  // A Machine that is to be removed gets another restart if its signals are reported anew, unless this one has failed.
+  const hasFailed = outcome.kind === 'blocked' || (outcome.kind === 'done' && outcome.notHelped !== undefined);
+  if (remediation === undefined) return hasFailed ? state : forgetSignals(state, machine);
   if (outcome.kind === 'cancelled') return endRemediation(state, remediation, { outcome: 'CalledOff', now });
   const notHelped = outcome.kind === 'blocked' ? outcome.evidence.message : outcome.notHelped;
   if (notHelped === undefined) return recordRecovered(state, remediation, now);

@@ -49,7 +49,7 @@ export function decideVersionChange(request: VersionRequest): VersionChange {
 function decideDowngrade({ current, wanted, undo = false }: VersionRequest, minors: number): VersionChange {
   if (!undo) {
     return refuse(
-      `${wanted} is older than ${current}: a control plane can be downgraded only with slipway rollout undo, to an earlier revision`,
+      `${wanted} is older than ${current}: a control plane can be downgraded only with slipway rollout undo, to an earlier revision. To keep its version, write ${current}`,
     );
   }
   if (minors > 1) return refuse(`${current} → ${wanted} is more than one minor version back: undo the last one first`);

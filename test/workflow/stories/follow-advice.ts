@@ -47,9 +47,15 @@ export async function followAdviceOnce(story: Story, choice: number): Promise<'f
   const next = actions(story.fleet?.next ?? []);
   if (next[0] === undefined) return isWaiting || story.fleet?.isComplete === false ? 'waits' : 'done';
   if (isWaiting) return 'waits';
-  if (next[0].startsWith('apply')) await story.commit(story.manifest, '--force');
+  if (next[0].startsWith('apply')) await applyToFleet(story);
   else await story.slipway(next[0]);
   return 'followed';
+}
+
+async function applyToFleet(story: Story): Promise<void> {
+  const { stderr } = await story.commit(story.manifest, '--force');
+  const version = /To keep its version, write (v[\d.]+\d)/.exec(stderr)?.[1];
+  if (version !== undefined) await story.commit({ ...story.manifest, version }, '--force');
 }
 
 /** Ends the faults, and does what Slipway advises until nothing runs or waits. */

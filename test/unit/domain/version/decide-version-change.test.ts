@@ -63,7 +63,7 @@ describe('deciding on a change of the Kubernetes version', () => {
       'v1.34.4',
       'v1.33.13',
       REAL,
-      'v1.33.13 is older than v1.34.4: a control plane can be downgraded only with slipway rollout undo, to an earlier revision',
+      'v1.33.13 is older than v1.34.4: a control plane can be downgraded only with slipway rollout undo, to an earlier revision. To keep its version, write v1.34.4',
     ],
   ])('for Kubernetes %s to %s with the known releases %j, the user is told: %s', ([current, wanted, known, reason]) => {
     expect(decideVersionChange({ current, wanted, known }).reasons).toEqual([reason]);
