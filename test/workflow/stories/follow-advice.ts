@@ -4,7 +4,7 @@ import type { StoryCluster } from './story-cluster.ts';
 import { isRefusal, type Story } from './story.ts';
 import { serving } from './world.ts';
 
-const description = z.object({ waits: z.array(z.object({ next: z.array(z.string()) })) });
+const description = z.object({ waits: z.array(z.object({ kind: z.string(), next: z.array(z.string()) })) });
 
 /** Longer than any delay of a remediation, and than the retries of a step. */
 const patienceMs = 150_000;
@@ -19,7 +19,10 @@ function actions(next: readonly string[]): readonly string[] {
 /** Returns the commands that `describe` advises, for each wait. */
 async function adviceFor({ installation }: Story, { name }: StoryCluster): Promise<readonly (readonly string[])[]> {
   const { code, stdout } = await installation.slipway(['describe', 'cluster', name, '-o', 'json']);
-  return code === 0 ? description.parse(JSON.parse(stdout)).waits.map(({ next }) => actions(next)) : [[]];
+  if (code !== 0) return [[]];
+  const { waits } = description.parse(JSON.parse(stdout));
+  // Nobody retries an operation below the line that everything waits for etcd's majority.
+  return waits.map(({ kind, next }) => (kind === 'Blocked' && waits[0]?.kind === 'QuorumLost' ? [] : actions(next)));
 }
 
 /**
