@@ -26,7 +26,7 @@ export const exitCodes = {
   partial: {
     code: 50,
     meaning:
-      'partly done: the support bundle is incomplete, and its MANIFEST.txt says what is missing; or some of the hosts were not imported, and the output names them; or a revocation waits for the API server; or backup export or diff could not read some objects, and names them',
+      'partly done: the support bundle is incomplete, and its MANIFEST.txt says what is missing; or some of the hosts were not imported, and the output names them; or a revocation waits for the API server; or backup export or diff could not read some objects, and names them; or plan --rehearse could not rehearse',
   },
   backupUnusable: {
     code: 60,

@@ -14,6 +14,7 @@ import { simulatedEtcdVersion } from '../simulator/etcd-snapshots.ts';
 import { startApiServer } from './start-api-server.ts';
 import { unpackBackup } from '../backup/verify-backup.ts';
 import { unsealKeys } from '../backup/backup-key.ts';
+import { supportedMinors } from '../../api/versions.mjs';
 
 /** Paths of one Kubernetes version's programs on this host. */
 export type ServerTools = EtcdTools & { readonly 'kube-apiserver': string };
@@ -34,6 +35,7 @@ export async function findObstacle(
   version: string,
   snapshotBytes = 0,
 ): Promise<string | undefined> {
+  if (!supportedMinors().includes(version.replace(/\.\d+$/, ''))) return `this Slipway has no programs for Kubernetes ${version}`;
   const missing = Object.entries(toolsOf(version)).flatMap(([name, path]) => (existsSync(path) ? [] : name));
   const obstacle =
     missing.length === 0

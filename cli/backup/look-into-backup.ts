@@ -21,6 +21,7 @@ import { untilDetached } from '../signals.ts';
 import { withTemporal } from '../with-temporal.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
+import { printable } from '../render/printable.ts';
 
 type KeyFlag = { readonly key?: string };
 export type OpenFlags = KeyFlag & { readonly ttl: number; readonly filename?: string };
@@ -89,7 +90,7 @@ export async function diffBackup(cluster: string, given: string | undefined, fla
     .slice(0, -1)
     .map((line): ObjectChange => JSON.parse(line));
   if (flags.output !== 'table') await writeValue({ kind: 'BackupDiff', backup: id, items, unread: report?.unread }, flags.output);
-  else if (items.length > 0) writeData(renderChanges(items));
+  else if (items.length > 0) writeData(printable(renderChanges(items)));
   conclude(id, report);
   if (items.length > 0) process.exitCode = exitCodeOf('differs');
   else writeStory(`no such object has changed since backup ${id}`);

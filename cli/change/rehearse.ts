@@ -1,4 +1,3 @@
-import { SetupError } from '../../client/errors.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { clusterWorkflowId } from '../../workflows/contracts/messages.ts';
 import { colorsFor, writeStory, writeWarning } from '../terminal.ts';
@@ -6,6 +5,7 @@ import { currentActor } from '../../client/actor.ts';
 import { runWorkflow } from '../../client/temporal/run-workflow.ts';
 import { sealSecrets } from '../../client/change/seal-secrets.ts';
 import { withTemporal } from '../with-temporal.ts';
+import { exitCodeOf } from '../exit-codes.ts';
 
 /** Rehearses a manifest on its cluster's data. Writes to stderr, because the plan on stdout may be JSON. */
 export async function rehearse(desired: DesiredCluster): Promise<void> {
@@ -16,7 +16,11 @@ export async function rehearse(desired: DesiredCluster): Promise<void> {
     const idPrefix = `${clusterWorkflowId(desired.name)}/rehearsal`;
     return runWorkflow(session, { type: 'rehearseManifest', idPrefix, input, timeoutMs: 12 * 3_600_000, ...facts });
   });
-  if ('notPossible' in rehearsal) throw new SetupError({ what: `no rehearsal is possible, because ${rehearsal.notPossible}`, ...facts });
+  if ('notPossible' in rehearsal) {
+    // The other clusters of a fleet are still rehearsed.
+    process.exitCode = exitCodeOf('partial');
+    return writeWarning(`cluster ${desired.name} is not rehearsed, because ${rehearsal.notPossible}`);
+  }
   for (const line of rehearsal.unread) writeWarning(line);
   writeStory(
     `${colorsFor(process.stderr).green('✓')} etcd and the API server of ${rehearsal.version} start, and read ${rehearsal.objects} objects`,

@@ -2,6 +2,7 @@ import { isInitialized, type ClusterState } from '../state/cluster-state.ts';
 import { hasRank } from '../state/operation-kinds.ts';
 import { isOpen } from '../state/operation.ts';
 import { isRecovering } from '../state/recovery.ts';
+import { runningSteps } from '../state/plan-parts.ts';
 
 /**
  * Returns why a cluster cannot be backed up now; undefined if it can. During a recovery the data is incomplete, and a
@@ -10,7 +11,8 @@ import { isRecovering } from '../state/recovery.ts';
 export function findBackupRefusal(state: ClusterState): string | undefined {
   const { name } = state.identity;
   const operation = state.operations.find((candidate) => hasRank(candidate, 'recovery') && isOpen(candidate));
-  if (operation !== undefined) {
+  // A change that was asked for after the restore takes a backup first, and the recovery ends only with that change.
+  if (operation !== undefined && !runningSteps(state).some(({ kind }) => kind === 'TakeBackup')) {
     return `cluster ${name} is being recovered (operation ${operation.id}), so it cannot be backed up until the recovery has ended`;
   }
   if (state.phase === 'Deleting') return `cluster ${name} is being deleted`;

@@ -1,6 +1,7 @@
 import type { Condition } from '../state/conditions.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { type ReplicaBounds, mirrorGroup } from '../../api/cluster-mirror.ts';
+import { providerOf } from '../../api/provider-name.ts';
 
 export const mirrorApiVersion = `${mirrorGroup}/v1alpha1`;
 
@@ -61,3 +62,8 @@ export type MirrorEvent = {
   readonly reason: string;
   readonly message: string;
 };
+
+export function warnOfMirror({ mirror, controlPlane }: DesiredCluster): readonly string[] {
+  const isIdle = mirror !== undefined && providerOf(controlPlane.infrastructure) === 'simulator';
+  return isIdle ? ['the ClusterMirror has no effect, because kubectl cannot reach a simulated cluster'] : [];
+}

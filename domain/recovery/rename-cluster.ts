@@ -11,13 +11,15 @@ export function renameCluster(desired: DesiredCluster, name: string): DesiredClu
     if (owner.name !== desired.name && !owner.name.startsWith(`${desired.name}-`)) return owner;
     return { ...owner, name: `${name}${owner.name.slice(desired.name.length)}` };
   };
-  const { controlPlane, machineDeployments, remediation } = desired;
+  const { controlPlane, machineDeployments, remediation, mirror } = desired;
+  const changes = Object.entries(mirror?.changes ?? {}).map(([owner, bounds]) => [rename({ name: owner }).name, bounds] as const);
   const healthChecks = remediation?.healthChecks?.map((check) => ({ ...check, owners: check.owners.map(rename) }));
   return {
     ...desired,
     name,
     controlPlane: rename(controlPlane),
     machineDeployments: machineDeployments.map(rename),
+    ...(mirror && { mirror: { changes: Object.fromEntries(changes) } }),
     ...(healthChecks === undefined ? {} : { remediation: { ...remediation, healthChecks } }),
   };
 }

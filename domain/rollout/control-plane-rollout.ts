@@ -15,7 +15,7 @@ import { controlPlaneTemplate, type MachineTemplate } from './machine-template.t
 import { isOlder } from '../version/oldest-version.ts';
 import { ownerOfControlPlane } from '../state/owner.ts';
 import { waysBack } from './point-of-no-return.ts';
-import { versionToRehearse } from './rehearsal.ts';
+import { describeRehearsal } from './rehearsal.ts';
 
 /** What the control plane's rollout may replace or upgrade now, or why it cannot continue. */
 export type ControlPlaneRollout = {
@@ -92,9 +92,7 @@ export function planBackup(state: ClusterState, operation: Operation, rollout: C
   const risk = isReplacing ? 'the removal of the last old member' : inPlace;
   const isTaken = state.steps.some((step) => step.kind === 'TakeBackup' && step.operation === operation.id && step.state === 'Done');
   if (isTaken) return undefined;
-  const version = versionToRehearse(state);
-  const rehearsal = version === undefined ? [] : [`rehearsal: etcd and the API server of ${version} start on it, and read every object`];
-  return { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`, ...rehearsal] };
+  return { kind: 'TakeBackup', reasons: [`${risk} can be undone only with a backup`, ...describeRehearsal(state)] };
 }
 
 function changesVersion(upgrades: readonly PlannedStep[] = []): boolean {

@@ -5,11 +5,24 @@ import { oldestVersion } from '../version/oldest-version.ts';
 import { providerOf } from '../../api/provider-name.ts';
 import { knownReleases } from '../../api/kubernetes-releases.mjs';
 
-/** Returns the minor version that the control plane gets next. Undefined if it has begun to, gets none, or is simulated. */
-export function versionToRehearse({ desired, machines }: Pick<ClusterState, 'desired' | 'machines'>): string | undefined {
-  const { version, infrastructure } = desired.controlPlane;
+type Upgrade = Pick<ClusterState, 'desired' | 'machines'>;
+
+export function versionToRehearse(upgrade: Upgrade): string | undefined {
+  return providerOf(upgrade.desired.controlPlane.infrastructure) === 'simulator' ? undefined : nextMinor(upgrade);
+}
+
+/** Returns what a plan says beside the backup of a minor upgrade. */
+export function describeRehearsal(upgrade: Upgrade): readonly string[] {
+  const version = versionToRehearse(upgrade);
+  if (version !== undefined) return [`rehearsal: etcd and the API server of ${version} start on it, and read every object`];
+  return nextMinor(upgrade) === undefined ? [] : ['no rehearsal, because the cluster is simulated'];
+}
+
+/** Returns the minor version that the control plane gets next. Undefined if it has begun to, or gets none. */
+function nextMinor({ desired, machines }: Upgrade): string | undefined {
+  const { version } = desired.controlPlane;
   const running = oldestVersion(joinedControlPlanes(machines));
-  if (running === undefined || providerOf(infrastructure) === 'simulator') return undefined;
+  if (running === undefined) return undefined;
   const isNext = (each: string): boolean => minorsBetween(readVersion(running), readVersion(each)) === 1;
   if (minorsBetween(readVersion(running), readVersion(version)) < 1 || joinedControlPlanes(machines).some((each) => isNext(each.version))) {
     return undefined;
@@ -17,7 +30,7 @@ export function versionToRehearse({ desired, machines }: Pick<ClusterState, 'des
   return [version, ...knownReleases].find(isNext);
 }
 
-/** `notPossible` says what the worker's host lacks. `unread` has what no temporary server can read. */
+/** `notPossible` says why there was none. `unread` has what no temporary server can read. */
 export type Rehearsal = { readonly version: string } & (
   | { readonly backup: string; readonly objects: number; readonly unread: readonly string[] }
   | { readonly notPossible: string }

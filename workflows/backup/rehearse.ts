@@ -1,4 +1,4 @@
-import { ApplicationFailure, CancellationScope, log, proxyActivities } from '@temporalio/workflow';
+import { CancellationScope, log, proxyActivities } from '@temporalio/workflow';
 import type { createRehearsalActivities } from '../../activities/backup-server/rehearsal-activities.ts';
 import type { createBackupRequestActivities } from '../../activities/backup/backup-request-activities.ts';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
@@ -32,9 +32,7 @@ export async function rehearseManifest({
 }): Promise<Rehearsal> {
   const { name: cluster, controlPlane } = desired;
   const { state } = await lookUpCluster({ name: cluster });
-  if (state === undefined) {
-    throw ApplicationFailure.nonRetryable(`there is no cluster ${cluster} whose data could be rehearsed`, 'NotFound');
-  }
+  if (state === undefined) return { version: controlPlane.version, notPossible: 'the cluster does not exist yet' };
   const version = versionToRehearse({ ...state, desired }) ?? controlPlane.version;
   if (providerOf(controlPlane.infrastructure) === 'simulator') return { version, notPossible: 'the cluster is simulated' };
   const { backup } = await backupCluster({ cluster, origin: 'manual', actor, reason: 'for a rehearsal' });

@@ -30,6 +30,7 @@ import { warnOfInitOnly } from '../../domain/rollout/template-parts.ts';
 import type { createRiskActivities } from '../../activities/watch/risk-activities.ts';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import { versionToRehearse } from '../../domain/rollout/rehearsal.ts';
+import { warnOfMirror } from '../../domain/mirror/mirror-object.ts';
 
 const { lookUpCluster, observePlanFacts, findNodeDrift, checkVariableChange } =
   proxyActivities<ReturnType<typeof createPlanActivities>>(interactive);
@@ -61,7 +62,9 @@ export async function planCluster(given: PlanInput): Promise<ClusterPlan> {
     ...(desired === undefined ? [] : warnOfLimits(desired)),
     ...(input.command === 'apply' ? warnOfKubeVersions(desired?.helmReleases) : []),
     ...(state !== undefined && decision.action === 'accept' ? await lookForRisks(state, decision.state, plan) : []),
-    ...(input.command === 'apply' && decision.action === 'accept' ? warnOfNoSchedule(decision.state) : []),
+    ...(input.command === 'apply' && decision.action === 'accept'
+      ? [...warnOfNoSchedule(decision.state), ...warnOfMirror(decision.state.desired)]
+      : []),
   ];
   return warnings.length === 0 ? plan : { ...plan, warnings };
 }

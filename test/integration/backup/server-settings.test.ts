@@ -41,9 +41,10 @@ test('a key file that the backup lacks is named', () => {
   expect(settingsWith({ 'encryption-provider-config': '/keys' }).whyNoKey('secrets')).toBe('the backup has no readable /keys');
 });
 
-test('too little disk is found before anything starts', async () => {
+test('too little disk and an unknown version are found before anything starts', async () => {
   const deps = { toolsOf: () => ({ etcd: '/bin/sh', etcdctl: '/bin/sh', etcdutl: '/bin/sh', 'kube-apiserver': '/bin/sh' }) };
   expect(await findObstacle(deps, 'v1.37.3', 1e15)).toMatch(/MB free, and needs 2000000200 MB/);
+  expect(await findObstacle({ toolsOf: serverTools }, 'v1.99.0')).toContain('no programs');
 });
 
 test("a rehearsal that the worker's host cannot run is no failure", async () => {

@@ -5,6 +5,7 @@ import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { OperationPhase } from '../../../../domain/state/operation.ts';
 import { acceptedCluster, machine, now } from '../support/clusters.ts';
 import { inPhase } from '../support/newest-operation.ts';
+import { recordStarted } from '../../../../domain/progress/record-started.ts';
 
 const running: ClusterState = {
   ...acceptedCluster(),
@@ -35,4 +36,8 @@ test.for<readonly [string, ClusterState, RegExp]>([
 
 test('a cluster can be backed up again once its recovery has succeeded', () => {
   expect(findBackupRefusal(recovering('Succeeded'))).toBeUndefined();
+});
+
+test('an upgrade beside the end of a recovery gets its backup', () => {
+  expect(findBackupRefusal(recordStarted(recovering('Running'), { kind: 'TakeBackup', reasons: [] }, now))).toBeUndefined();
 });
