@@ -3,6 +3,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { operationOfOwner } from '../state/operations-of.ts';
 import { mapOwners, describeOwner, type Owner } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
+import { withOperation } from '../state/update-state.ts';
 
 /**
  * Records that no free host was found for an additional Machine. The operation then continues as with `maxSurge: 0`: a
@@ -14,9 +15,9 @@ export function noteNoSpareHost(state: ClusterState, surge: readonly PlannedSurg
 
 function noteFor(state: ClusterState, owner: Owner): ClusterState {
   const operation = operationOfOwner(state, owner);
-  if (operation === undefined) return state;
-  const withoutSpareHost = [...new Set([...(operation.withoutSpareHost ?? []), describeOwner(owner)])];
-  return { ...state, operations: state.operations.map((each) => (each === operation ? { ...each, withoutSpareHost } : each)) };
+  const { withoutSpareHost = [] } = operation ?? {};
+  if (operation === undefined || withoutSpareHost.includes(describeOwner(owner))) return state;
+  return withOperation(state, { ...operation, withoutSpareHost: [...withoutSpareHost, describeOwner(owner)] });
 }
 
 /** Returns `desired` with maxSurge 0 for the owners that found no free host. */
