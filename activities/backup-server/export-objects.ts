@@ -2,7 +2,7 @@ import { fieldOf, keyOf, type ApiResource, type ReadReport, type StoredObject } 
 import { hasRun } from '../../domain/backup/objects/made-by-controllers.ts';
 import { isSelected, type ObjectSelection, selectResources } from '../../domain/backup/objects/select-objects.ts';
 import { discover, listObjects, listPath, type Api } from '../kubernetes/read-api.ts';
-import { writeYaml } from './write-yaml.ts';
+import { stringifyExactly } from '../../api/exact-json.ts';
 import type { ServedBackup } from './serve-backup.ts';
 import { type VolumeFacts, decideVolume, exportClaim } from '../../domain/backup/objects/decide-volume.ts';
 import { toApplicable } from '../../domain/backup/objects/to-applicable.ts';
@@ -29,7 +29,7 @@ export function requireResources({ resources, aggregated }: Awaited<ReturnType<t
   return { selected, notes: selection.kinds === undefined ? notes : [] };
 }
 
-/** Writes the selected objects as YAML that can be applied. */
+/** Writes the selected objects in a form that can be applied, each as a line of JSON. */
 export async function exportObjects(reading: Reading): Promise<ReadReport> {
   const { served, selection, write } = reading;
   const { selected, notes } = requireResources(await discover(served), selection);
@@ -55,7 +55,7 @@ export async function exportObjects(reading: Reading): Promise<ReadReport> {
     for await (const object of listObjects(served, resource, selection)) {
       const prepared = await prepare(resource, object);
       objects += prepared.length;
-      await write(prepared.map(writeYaml).join(''));
+      for (const each of prepared) await write(`${stringifyExactly(each)}\n`);
     }
   });
   return { objects, unread, notes };

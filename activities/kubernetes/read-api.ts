@@ -4,6 +4,7 @@ import { ANSWER_BYTES, AnswerTooLargeError, messageOf, readAnswer } from './boun
 import { type ObjectSelection, narrowList } from '../../domain/backup/objects/select-objects.ts';
 import { PAGE_ITEMS } from './list-all.ts';
 import { openAnswer } from './open-answer.ts';
+import { exactly } from '../../api/exact-json.ts';
 
 /** Reads all objects of an API server, with one page in memory at a time. */
 
@@ -24,11 +25,6 @@ export async function readPath({ config, signal }: Api, path: string, limit = AN
   throw new NotReadError(messageOf(body) || `the API server answers ${answer.statusCode}`);
 }
 
-/** Keeps integers beyond 2^53 exact. */
-function keepExact(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
-  return typeof value === 'number' && /^-?\d{16,}$/.test(context?.source ?? '') ? BigInt(context?.source ?? '') : value;
-}
-
 /** Yields the objects at a path in the order of etcd's keys. Pages shrink where objects are large. */
 export async function* listPath<Item>(api: Api, path: string, query: Readonly<Record<string, string>> = {}): AsyncGenerator<Item> {
   for (let [limit, next] = [32, '']; ;) {
@@ -41,10 +37,7 @@ export async function* listPath<Item>(api: Api, path: string, query: Readonly<Re
       limit = Math.ceil(limit / 8);
       continue;
     }
-    const page: { items: Item[] | null; metadata: { continue?: string } } = JSON.parse(
-      text,
-      /[:,[]-?\d{16}/.test(text) ? keepExact : undefined,
-    );
+    const page: { items: Item[] | null; metadata: { continue?: string } } = JSON.parse(text, exactly(text));
     yield* page.items ?? [];
     next = page.metadata.continue ?? '';
     if (next === '') return;

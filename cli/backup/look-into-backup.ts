@@ -22,6 +22,8 @@ import { withTemporal } from '../with-temporal.ts';
 import { writeData, writeStory, writeWarning } from '../terminal.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { printable } from '../render/printable.ts';
+import { exactly } from '../../api/exact-json.ts';
+import { writeYaml } from './write-yaml.ts';
 
 type KeyFlag = { readonly key?: string };
 export type OpenFlags = KeyFlag & { readonly ttl: number; readonly filename?: string };
@@ -73,7 +75,7 @@ function selectionOf({ namespace, kind: kinds, name, selector, all }: SelectionF
 
 export async function exportBackup(cluster: string, given: string | undefined, flags: SelectionFlags): Promise<void> {
   const { id, pages, report } = await ask(cluster, given, flags, { verb: 'export', selection: selectionOf(flags) });
-  await pipeline(Readable.from(pages), createGunzip(), process.stdout, { end: false });
+  await pipeline(Readable.from(pages), createGunzip(), toYaml, process.stdout, { end: false });
   conclude(id, report);
   if (report?.objects !== 0) return;
   throw new NotFoundError({
@@ -81,6 +83,17 @@ export async function exportBackup(cluster: string, given: string | undefined, f
     unchanged,
     next: [`slipway backup list cluster/${cluster}   (choose one from before the deletion)`],
   });
+}
+
+/** Splits the lines itself, because readline also ends one at characters that JSON does not escape. */
+async function* toYaml(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
+  let rest = '';
+  for await (const chunk of chunks) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
+    rest = lines.pop() ?? '';
+    yield lines.map((line) => writeYaml(JSON.parse(line, exactly(line)))).join('');
+  }
 }
 
 export async function diffBackup(cluster: string, given: string | undefined, flags: SelectionFlags & OutputFlags): Promise<void> {

@@ -5,7 +5,7 @@ import { addonsHash, publishedBefore } from '../rollout/published.ts';
 import { rolloutId } from '../rollout/wanted-templates.ts';
 import { continuesBeside, startOperation, type OperationStart } from '../state/accept-command.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
-import { type OperationVerb, followsSpecification, hasRank, operationKind } from '../state/operation-kinds.ts';
+import { type OperationVerb, followsSpecification, hasRank, operationKind, isRollout } from '../state/operation-kinds.ts';
 import { storedName } from './merge-apply.ts';
 import type { AgreedPlan, Operation } from '../state/operation.ts';
 import { unfinishedOperations, cancelOf, ownerOfStep } from '../state/operations-of.ts';
@@ -79,7 +79,7 @@ export function changeDesired(
   changeRequest: ChangeRequest,
 ): ClusterState {
   const changed = mayBeSideBySide(state) ? scopeOfChanges(compareDesired(state.desired, desired), state.desired, desired) : undefined;
-  const scope = changed && (verb === 'apply' ? withCorrected(state, changed) : changed);
+  const scope = changed && (isRollout({ verb }) ? withCorrected(state, changed) : changed);
   const inherited = operationKind({ verb }).inheritsPlan ? agreedBefore(state, scope) : undefined;
   const isStillUsed = state.operations.some((other) => other.plan === inherited && continuesBeside(state, other, verb));
   const plan = changeRequest.plan ?? (isStillUsed ? undefined : inherited);

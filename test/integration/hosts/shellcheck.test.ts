@@ -12,7 +12,13 @@ import { pullScript } from '../../../domain/hosts/try-pull.ts';
 import { cleanScript } from '../../../domain/hosts/clean-script.ts';
 import { setUpDisksScript } from '../../../domain/hosts/disk-scripts.ts';
 import { installScript, unpackScript } from '../../../domain/hosts/install-script.ts';
-import { admitClusterScript, removeClusterKeyScript, readMarksScript, writeMarkScript } from '../../../domain/hosts/machine-scripts.ts';
+import {
+  admitClusterScript,
+  removeClusterKeyScript,
+  readMarksScript,
+  writeMarkScript,
+  leaveHostScript,
+} from '../../../domain/hosts/machine-scripts.ts';
 import { moveNodeScript } from '../../../domain/hosts/move-node-script.ts';
 import { setUpNtpScript } from '../../../domain/hosts/ntp-scripts.ts';
 import { tcp, udp } from '../../../domain/hosts/reach-between.ts';
@@ -27,6 +33,9 @@ import { scratchOfTest } from '../../scratch.ts';
 import { createHost } from '../../unit/domain/hosts/example-facts.ts';
 import { desired, machine } from '../../unit/domain/support/clusters.ts';
 import * as ostree from '../../../domain/hosts/system/ostree.ts';
+import { certifyScript, moveKubeconfigsScript, tryEndpointScript } from '../../../domain/kubeadm/endpoint-scripts.ts';
+import { holdAddressScript, lookForAddressScript } from '../../../domain/hosts/address-scripts.ts';
+import { settingsScript } from '../../../domain/kubeadm/settings-script.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const [address, user, id] = ['192.0.2.10', 'admin', 'v1'];
@@ -37,6 +46,26 @@ const [cluster, controlPlane] = [desired(), machine('cp-1')];
 
 /** Examples of the scripts that take arguments, by the name of their function. */
 const rendered = {
+  certifyScript: certifyScript({ desired: cluster, machine: controlPlane }, [address]),
+  holdAddressScript: holdAddressScript({
+    virtualAddress: address,
+    virtualRouterID: 1,
+    hosts: [address],
+    own: { address, interface: 'eth0' },
+    interface: 'eth0',
+    port: 6443,
+  }),
+  leaveHostScript: leaveHostScript(user, { kubeletServingCertificates: true }),
+  lookForAddressScript: lookForAddressScript(address),
+  moveKubeconfigsScript: moveKubeconfigsScript({ admin: `https://${address}`, kubelet: `https://${address}` }),
+  settingsScript: settingsScript({
+    desired: cluster,
+    machine: controlPlane,
+    changed: ['etcd', 'kubelet', 'certSANs'],
+    written: ['/a'],
+    removed: ['/b'],
+  }),
+  tryEndpointScript: tryEndpointScript({ host: address, port: 6443 }),
   readMarksScript: readMarksScript('uid'),
   writeMarkScript: writeMarkScript('uid', 'mark'),
   admitClusterScript: admitClusterScript({ user, authorizedKey: 'ssh-ed25519 AAAA' }),

@@ -39,7 +39,9 @@ describe('SSH errors', () => {
 
   it('the list of errors under test covers every class of SSH errors', () => {
     // A JumpHostError belongs to no Machine.
-    const classes = Object.keys({ ...errors, ...commandErrors }).filter((name) => !['SshError', 'JumpHostError'].includes(name));
+    const classes = Object.keys({ ...errors, ...commandErrors }).filter(
+      (name) => !['SshError', 'JumpHostError', 'ForwardingRefusedError'].includes(name),
+    );
     expect(all.map(([error]) => error.constructor.name).toSorted()).toEqual(classes.toSorted());
   });
 

@@ -61,7 +61,10 @@ async function upgrade(world: SimulatedWorld, name: string): Promise<void> {
   await change(newestRelease);
   // Without a free machine, the next upgrade happens in place.
   await world.call('control/setFreeMachines', { cluster: identity.uid, count: 0 });
-  await change(newestRelease.replace(/\d+$/, (patch) => String(Number(patch) + 1)));
+  const { desired } = await change(newestRelease.replace(/\d+$/, (patch) => String(Number(patch) + 1)));
+  const safeguards = { ...desired.controlPlane.safeguards, noProfiling: desired.controlPlane.safeguards?.noProfiling !== true };
+  await succeed(name, world.apply({ ...desired, controlPlane: { ...desired.controlPlane, safeguards } }));
+  await ask('drillBackup', { cluster: name });
 }
 
 async function configure(world: SimulatedWorld, name: string): Promise<void> {
