@@ -7,9 +7,9 @@ import { median } from './statistics.ts';
  * Measures the seconds that a new argument of the API servers takes, in place and by replacement, in turns on one cluster. The hosts are
  * local systemd containers, `--spare` more than the control planes.
  *
- *   npm run bench:settings -- --rounds 3 --replicas 3 --spare 0 --port 19370 --ui-port 19371
+ *   npm run bench:settings -- --rounds 3 --replicas 3 --spare 1 --port 19370 --ui-port 19371
  */
-const flags = readFlags({ rounds: 3, replicas: 3, spare: 0, port: 19_370, 'ui-port': 19_371 });
+const flags = readFlags({ rounds: 3, replicas: 3, spare: 1, port: 19_370, 'ui-port': 19_371 });
 const { replicas, spare } = flags;
 
 removeOnSignals();

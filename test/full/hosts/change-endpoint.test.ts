@@ -30,7 +30,8 @@ afterAll(async () => {
 
 function write(edits: Edits): Promise<readonly string[]> {
   const valuesTemplate = 'password: "{{ .Cluster.spec.controlPlaneEndpoint.host }}"';
-  return lab.write(generated, edits, chartProxy('web', { repoURL: repository.url, version: '1.0.0', valuesTemplate }));
+  const mirror = { apiVersion: 'slipway.dev/v1alpha1', kind: 'ClusterMirror', metadata: { name: cluster }, spec: { clusterName: cluster } };
+  return lab.write(generated, edits, mirror, chartProxy('web', { repoURL: repository.url, version: '1.0.0', valuesTemplate }));
 }
 
 async function blockAndAbort(edits: Edits): Promise<string> {
@@ -53,6 +54,7 @@ async function expectClientsAt(host: string, port = 6443): Promise<void> {
   expect(await read('default', 'secret/web')).toContain(`password: ${btoa(host)}\n`);
   expect(await readInside(lab.hosts[1]?.name ?? '', 'grep server: /etc/kubernetes/kubelet.conf')).toContain(server);
   expect((await getNodes(kubectl)).map(isReady)).toEqual([true, true]);
+  await kubectl('wait', '--for=condition=Available', `cluster/${cluster}`);
 }
 
 test('a new cluster holds its own endpoint, and gets it back after keepalived was stopped', async () => {
@@ -112,6 +114,9 @@ test('a released cluster keeps its virtual address, and Slipway takes it back wi
   expect(await succeed(['release', 'cluster', cluster, '--yes', '-f', join(home.root, 'released'), '-o', 'json'])).toContain(
     'unicast_peer',
   );
+  expect(
+    await readInside(lab.hosts[0]?.name ?? '', 'kubectl --kubeconfig /etc/kubernetes/admin.conf get validatingadmissionpolicies'),
+  ).not.toContain('mirror');
   expect((await installed().run(lab.importHosts)).stderr).toContain('slipway adopt kubeadm');
   const adopt = ['adopt', 'kubeadm', '--host', lab.hosts[0]?.address ?? ''];
   await succeed([...adopt, '--manifest', join(home.root, 'found.yaml')]);
