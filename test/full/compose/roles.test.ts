@@ -97,6 +97,8 @@ describe.each(['1.30.10', newestTemporal])('Temporal %s', (version) => {
       'pause cluster in-memory',
       'delete cluster in-memory --yes',
       'get kubeconfig in-memory',
+      'backup open in-memory',
+      'backup export in-memory',
       'backup create in-memory',
       'backup delete in-memory BACKUP --yes',
       'backup schedule in-memory --trigger',
