@@ -5,15 +5,11 @@ import { spawnWatched } from './spawn-watched.mjs';
 import { readReport } from './vitest-report.mjs';
 
 /**
- * `report`: path of Vitest's report, for test runs. `repeats`: true if failed files run once more, because Docker may have
- * failed for a moment.
- * @typedef {{name: string, command: readonly string[], report?: string, repeats?: boolean}} Check
+ * `report`: path of Vitest's report, for test runs.
+ * @typedef {{name: string, command: readonly string[], report?: string}} Check
  */
 /** `failures`: one line for each. @typedef {{name: string, passed: number, failed: number, ms: number, note: string, failures: readonly string[]}} Result */
 /** @typedef {import('./spawn-watched.mjs').Limits} Limits */
-
-/** Maximum number of failed test files that run a second time. If more fail, the cause is not a brief failure of Docker. */
-const repeatedAtMost = 3;
 
 /** Number of output lines shown for a failed program that is no test run. The first ones name the fault. */
 const linesOfFailure = 3;
@@ -52,39 +48,10 @@ async function runProgram({ command }, limits) {
  * @param {Limits} limits
  * @returns {Promise<Omit<Result, 'name' | 'ms'>>}
  */
-async function runTests(check, limits) {
-  const first = await runVitest(check, limits);
-  const failing = Object.entries(first.report?.files ?? {}).flatMap(([file, { failed }]) => (failed > 0 ? [file] : []));
-  if (check.repeats !== true || first.stopped || failing.length === 0 || failing.length > repeatedAtMost) return count(first);
-  limits.write(`\n${failing.join(', ')} failed, and is run once more\n`);
-  const second = await runVitest({ ...check, command: [...check.command, ...failing] }, limits);
-  const again = failing.map((file) => /** @type {const} */ ([file, second.report?.files[file] ?? { passed: 0, failed: 1, skipped: 0 }]));
-  const counted = count({
-    ...second,
-    report: { files: { ...first.report?.files, ...Object.fromEntries(again) }, failures: second.report?.failures ?? [] },
-  });
-  const outcomes = again.map(([file, { failed }]) => `${file} (${failed === 0 ? 'passed then' : 'failed again'})`);
-  return { ...counted, note: [counted.note, `repeated: ${outcomes.join(', ')}`].filter((part) => part !== '').join(', ') };
-}
-
-/** @typedef {import('./spawn-watched.mjs').Ended & {report: ReturnType<typeof readReport>}} TestRun */
-
-/**
- * @param {Check & {report: string}} check
- * @param {Limits} limits
- * @returns {Promise<TestRun>}
- */
-async function runVitest({ command, report }, limits) {
-  rmSync(report, { force: true });
-  const ended = await spawnWatched(command, { ...limits, env: { SLIPWAY_TEST_REPORT: report } });
-  return { ...ended, report: readReport(report) };
-}
-
-/**
- * @param {TestRun} run
- * @returns {Omit<Result, 'name' | 'ms'>}
- */
-function count({ ok, note, report }) {
+async function runTests({ command, report: path }, limits) {
+  rmSync(path, { force: true });
+  const { ok, note } = await spawnWatched(command, { ...limits, env: { SLIPWAY_TEST_REPORT: path } });
+  const report = readReport(path);
   const tallies = Object.values(report?.files ?? {});
   if (report === undefined || tallies.length === 0) {
     return {

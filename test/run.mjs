@@ -41,11 +41,10 @@ const vitest = (project, { name = `${project} tests`, without = [] } = {}) =>
 const under = (check, prefix) => ({ ...check, command: [...prefix, ...check.command] });
 
 /**
- * Returns the check for a part of the project e2e. It selects its files by excluding all others, because a second run adds the failed files
- * as filters.
+ * Returns the check for a part of the project e2e. Parts exclude the others' files, so a new file is never left out.
  * @param {string} name @param {readonly string[]} without @returns {Check}
  */
-const e2e = (name, without) => ({ ...vitest('e2e', { name: `e2e ${name}`, without }), repeats: true });
+const e2e = (name, without) => vitest('e2e', { name: `e2e ${name}`, without });
 
 /** Runs a program with a low priority. Each check has its own session, and Linux schedules sessions by the niceness of their autogroup. */
 const lowPriority = ['sh', '-c', '{ echo 10 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 10 "$@"', 'sh'];

@@ -9,7 +9,7 @@ import { describeTime } from './describe-time.mjs';
  * after which a program counts as hung. `write`: receives its output.
  * @typedef {{root: string, deadline: number, silentMs: number, write: (text: string) => void, env?: Readonly<Record<string, string>>}} Limits
  */
-/** @typedef {{ok: boolean, note: string, stopped: boolean}} Ended */
+/** @typedef {{ok: boolean, note: string}} Ended */
 
 /** @type {Set<import('node:child_process').ChildProcess>} */
 const running = new Set();
@@ -36,7 +36,7 @@ function stop({ pid }) {
  * @returns {Promise<Ended>}
  */
 export function spawnWatched([program = '', ...args], { root, deadline, silentMs, write, env = {} }) {
-  if (deadline <= Date.now()) return Promise.resolve({ ok: false, stopped: true, note: 'not run: the time for all checks was used up' });
+  if (deadline <= Date.now()) return Promise.resolve({ ok: false, note: 'not run: the time for all checks was used up' });
   return new Promise((resolve) => {
     // A process group of its own, so that everything a test has started can be ended with it.
     const child = spawn(program, args, {
@@ -65,7 +65,7 @@ export function spawnWatched([program = '', ...args], { root, deadline, silentMs
       clearTimeout(whole);
       clearTimeout(silence);
       running.delete(child);
-      resolve({ ok, stopped: stopped !== '', note: stopped || note });
+      resolve({ ok, note: stopped || note });
     };
     child.once('error', (error) => settle(false, error.message));
     // Remaining child processes would keep the output open.

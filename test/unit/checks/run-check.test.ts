@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { createReadStream, existsSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createReadStream, existsSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -57,52 +57,15 @@ describe('a check that the test runner starts', () => {
   });
 });
 
-const count = (statuses: readonly string[], wanted: string) => statuses.filter((status) => status === wanted).length;
-
-/** Simulates a Vitest run and its retry of failed files. Both arguments give the test results of each file. */
-function testRun(first: Readonly<Record<string, readonly string[]>>, second: Readonly<Record<string, readonly string[]>> = {}) {
+test.each([
+  { files: [{ passed: 2, failed: 0, skipped: 0 }], code: 0, expected: { passed: 2, failed: 0, note: '' } },
+  { files: [{ passed: 2, failed: 1, skipped: 0 }], code: 1, expected: { passed: 2, failed: 1, note: 'exit code 1' } },
+  { files: [{ passed: 2, failed: 0, skipped: 0 }], code: 1, expected: { passed: 2, failed: 1, note: 'exit code 1' } },
+  { files: [], code: 0, expected: { passed: 0, failed: 1, note: 'no test was found' } },
+])('tests run once, and the report $files with exit code $code counts as $expected', async ({ files, code, expected }) => {
   const folder = mkdtempSync(join(root, 'run-'));
-  const report = join(folder, 'report.json');
-  const write = (name: string, files: Readonly<Record<string, readonly string[]>>) => {
-    const tallies = Object.entries(files).map(([file, statuses]) => [
-      file,
-      { passed: count(statuses, 'passed'), failed: count(statuses, 'failed'), skipped: 0 },
-    ]);
-    writeFileSync(join(folder, name), JSON.stringify({ files: Object.fromEntries(tallies), failures: [] }));
-  };
-  write('first', first);
-  write('second', second);
-  const script = `cd ${folder}; echo "$*" >> ran; if [ $# = 0 ]; then mv first report.json; else mv second report.json; fi; ! grep -q '"failed":1' report.json`;
-  return {
-    check: { ...shell(script), report, repeats: true },
-    ran: () => execFileSync('cat', [join(folder, 'ran')], { encoding: 'utf8' }),
-  };
-}
-
-describe("the test runner's repetition of a test file that has failed", () => {
-  test('the test runner repeats a failed file, counts the second result, and names the file in the totals', async () => {
-    const { check, ran } = testRun({ 'a.ts': ['passed', 'passed'], 'b.ts': ['passed', 'failed'] }, { 'b.ts': ['passed', 'passed'] });
-    expect(await runCheck(check, limits())).toMatchObject({ passed: 4, failed: 0, note: 'repeated: b.ts (passed then)' });
-    expect(ran()).toBe('\nb.ts\n');
-  });
-
-  test('the test runner does not run a failed file a third time', async () => {
-    const { check, ran } = testRun({ 'a.ts': ['passed'], 'b.ts': ['failed'] }, { 'b.ts': ['failed'] });
-    expect(await runCheck(check, limits())).toMatchObject({ passed: 1, failed: 1, note: 'exit code 1, repeated: b.ts (failed again)' });
-    expect(ran()).toBe('\nb.ts\n');
-  });
-
-  test.each([
-    ['does not happen in a check that has repetitions turned off', { repeats: false }, ['b.ts']],
-    ['does not happen if many files fail', {}, ['b.ts', 'c.ts', 'd.ts', 'e.ts']],
-  ])('the repetition of a failed test file %s', async (_, more, failing) => {
-    const { check, ran } = testRun({ 'a.ts': ['passed'], ...Object.fromEntries(failing.map((file) => [file, ['failed']])) });
-    expect(await runCheck({ ...check, ...more }, limits())).toMatchObject({ passed: 1, failed: failing.length, note: 'exit code 1' });
-    expect(ran()).toBe('\n');
-  });
-
-  test("the test runner keeps a file's first result if its second run reports nothing", async () => {
-    const { check } = testRun({ 'a.ts': ['passed'], 'b.ts': ['failed'] }, {});
-    expect(await runCheck(check, limits())).toMatchObject({ passed: 1, failed: 1 });
-  });
+  writeFileSync(join(folder, 'result'), JSON.stringify({ files: Object.fromEntries(files.entries()), failures: [] }));
+  const program = shell(`cd ${folder}; echo ran >> runs; cp result "$SLIPWAY_TEST_REPORT"; exit ${code}`);
+  expect(await runCheck({ ...program, report: join(folder, 'report.json') }, limits())).toMatchObject(expected);
+  expect(readFileSync(join(folder, 'runs'), 'utf8')).toBe('ran\n');
 });

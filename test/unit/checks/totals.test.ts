@@ -10,7 +10,7 @@ const unit = {
   note: 'exit code 1',
   failures: ['test/unit/a.test.ts > it: expected 1 to be 2 (at test/unit/a.test.ts:3:1)'],
 };
-const e2e = { name: 'e2e tests', passed: 60, failed: 0, ms: 480_000, note: 'repeated: test/e2e/scale.test.ts (passed then)', failures: [] };
+const e2e = { name: 'e2e tests', passed: 60, failed: 0, ms: 480_000, note: 'a note', failures: [] };
 
 test('the test runner prints a line for each check, its failures, and the sum in the last line', () => {
   expect(renderTotals([types, unit, e2e], { isPart: false })).toEqual({
@@ -18,7 +18,7 @@ test('the test runner prints a line for each check, its failures, and the sum in
     text: `
 ok     types                    1 passed    0 failed     8 s
 FAILED unit tests            3999 passed    1 failed    61 s  exit code 1
-ok     e2e tests               60 passed    0 failed   480 s  repeated: test/e2e/scale.test.ts (passed then)
+ok     e2e tests               60 passed    0 failed   480 s  a note
 
 test/unit/a.test.ts > it: expected 1 to be 2 (at test/unit/a.test.ts:3:1)
 
