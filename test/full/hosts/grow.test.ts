@@ -1,8 +1,5 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
-import { findFreePorts } from '../../e2e/harness/free-ports.ts';
 import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import { docker, readInside } from '../../e2e/harness/docker.ts';
 import { getNodes, kubectlFor } from '../../e2e/harness/kubectl.ts';
@@ -13,15 +10,9 @@ import { getMachines } from '../../e2e/harness/views.ts';
 import { applyObjects, makeLocalVolume, readerOf, untilPodRuns } from '../../e2e/harness/workload.ts';
 import { writeSequence } from '../../e2e/harness/write-sequence.ts';
 import { apiServerArgument, heldByControlPlanes, kubeadmSpec, startHomeLab, type Edits } from './home-lab.ts';
+import { startLastRelease } from '../last-release.ts';
 
 const installed = useInstallation('grow', {}, { isUp: false });
-
-/** Installs Slipway 0.2.0 from this repository's history, and returns the path of its program. */
-async function installRelease(folder: string): Promise<string> {
-  const script = 'mkdir "$0" && git archive d916cd7a | tar -x -C "$0" && cd "$0" && npm ci --prefer-offline --no-audit';
-  await promisify(execFile)('sh', ['-c', script, folder], { cwd: join(import.meta.dirname, '../../..') });
-  return join(folder, 'cli/bin.mjs');
-}
 
 test(
   'a cluster that 0.2.0 made on one host grows to three, changes, survives the loss of each, and goes back',
@@ -34,10 +25,7 @@ test(
     onTestFinished(lab[Symbol.asyncDispose]);
     const address = lab.freeAddress(200);
 
-    const command = await installRelease(join(root, 'release'));
-    const released = (args: readonly string[]) => installation.succeed(args, { command });
-    const [port, uiPort] = await findFreePorts(2);
-    await released(['up', '--port', String(port), '--ui-port', String(uiPort)]);
+    const released = await startLastRelease(installation);
     await released(lab.importHosts);
     const generated = await released(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--kubernetes-version', releaseBefore]);
     await released(await lab.write(generated));

@@ -12,6 +12,7 @@ import { plainManifest, renderCluster, renderFleet, type Manifest } from './mani
 import { StoryCluster } from './story-cluster.ts';
 import type { Ended } from './terminal-thread.ts';
 import { serving } from './world.ts';
+import { until } from '../../e2e/harness/until.ts';
 
 /** How a story begins. `fleet`: it has staging and production, and this lies between their waves. */
 export type Opening = Partial<Manifest> & { readonly fleet?: 'approval' | 'soak' | undefined };
@@ -115,7 +116,10 @@ export class Story {
     }
     if (isChanged || flags.includes('--force')) this.#fleetJudge.changeManifest();
     const ended = await this.slipway(`apply -f ${this.path(isFleet ? undefined : this.clusters[0])} --reason ${commitId} ${flags}`.trim());
-    if (isFleet && (this.fleet !== undefined || (isChanged && !isRefusal(ended)))) await this.#readFleet();
+    if (isFleet && (this.fleet !== undefined || (isChanged && !isRefusal(ended)))) {
+      // Another story may have killed the worker.
+      await until('the fleet', () => this.#readFleet().then(() => true));
+    }
     if (isRefusal(ended)) {
       const goesOn =
         this.fleet?.clusters.some(({ phase }) => phase === 'Pending') === true &&
