@@ -56,7 +56,7 @@ const rootVolume = z.strictObject({
 
 const port = z.strictObject({ network: selector, subnet: selector, vnicType: word, allowedAddresses: words }).partial();
 
-/** The parameters of slipway-openstack. docs/openstack.md explains each. */
+/** The parameters of slipway-openstack. docs/reference/openstack-parameters.md explains each. */
 export const openStackParametersSchema = z
   .strictObject({
     network: selector,

@@ -2,7 +2,7 @@ import { isoTimeOrNull } from '../../domain/status/cluster-view.ts';
 import type { ClusterHistory, HistoryItem } from '../history/history.ts';
 import { viewWaiting } from './description-view.ts';
 
-/** Returns the value for `history -o json`, which docs/cli.md describes. Users' scripts rely on the keys, so do not rename them. */
+/** Returns the value for `history -o json` (docs/reference/output.md). Users' scripts rely on the keys, so do not rename them. */
 export function viewHistory(history: ClusterHistory): object {
   const { name, uid, clusters, items, earlier, waits = [] } = history;
   return {

@@ -32,6 +32,7 @@ const paths = [
   ...['demo', 'every-option', 'ha', 'hosts', 'in-memory', 'node-options', 'openstack', 'upgrade', 'v1beta2'].map(
     (name) => `../examples/${name}.yaml`,
   ),
+  'cluster-class.md',
   'first-cluster.md',
   'setup.md',
   'testing.md',

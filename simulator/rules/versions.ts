@@ -8,7 +8,7 @@ function minorOf(kubernetes: string): number {
 
 /**
  * Returns kubeadm's error if the cluster's configuration is more than one minor version older than kubeadm, else undefined
- * (docs/upgrade-facts.md).
+ * (docs/reference/upgrade-facts.md).
  */
 export function refusedConfiguration(kubeadm: string, configuration: string): string | undefined {
   const oldest = minorOf(kubeadm) - 1;

@@ -12,7 +12,7 @@ const older = releaseBefore;
 const newer = versions.kubernetes;
 
 /**
- * Tests how Machines of two minor versions work together (docs/upgrade-facts.md), on one cluster. Each test continues
+ * Tests how Machines of two minor versions work together (docs/reference/upgrade-facts.md), on one cluster. Each test continues
  * where the one before it has ended.
  */
 export function describeUpgrade(create: () => Promise<ContractWorld>): void {
