@@ -18,9 +18,10 @@ import { projectFacts, settleFacts } from './project-facts.ts';
 import { recordEtcdVersions } from '../rollout/etcd-versions.ts';
 import { gatesAhead, withGatesOpen } from '../rollout/hold-rollout.ts';
 import { outdatedControlPlanes } from '../rollout/rollout-turn.ts';
-import { recordUpgradeWays } from '../rollout/upgrade-way.ts';
+import { recordUpgradeWays, lacksSpareHost } from '../rollout/upgrade-way.ts';
 import { recordWindows } from './decide-windows.ts';
 import { templateWhileHeld } from '../rollout/control-plane-rollout.ts';
+import { noteNoSpareHost, mayLeaveFirst } from '../rollout/spare-hosts.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 
@@ -29,6 +30,8 @@ type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
  * each would never end.
  */
 const roundsOfEach = 20;
+
+const needsFreeHost = 'the only control plane needs a free host for its replacement; add one with slipway host add';
 
 /**
  * Predicts an operation's steps by running the real planner repeatedly and assuming that every step succeeds. Conditions that only need
@@ -41,6 +44,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   const replicas = [controlPlane, ...machineDeployments].reduce((sum, owner) => sum + owner.replicas, 0);
   const maximumRounds = roundsOfEach * (state.machines.length + replicas + 1);
   const replaced = (): boolean => steps.some(({ from }) => from !== undefined);
+  const lacksHost = ({ role, owner: name }: PlannedSurge): boolean => lacksSpareHost(state, { role, name }, facts.freeHosts);
   let seen = facts;
   let waits: ClusterPlan['waiting'] = [];
   let current = withLaterWindows(withGatesOpen(recordUpgradeWays(state, facts)), operation);
@@ -55,7 +59,9 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
       }
     }
     const { plan } = look;
-    current = plan.surge === undefined ? look.state : nameNewMachines(look.state, plan.surge);
+    current = plan.surge === undefined ? look.state : projectSurge(look.state, plan.surge, lacksHost);
+    const stays = plan.surge?.find((each) => lacksHost(each) && !mayLeaveFirst(state, each));
+    if (stays !== undefined && waits.length === 0) waits = [{ subject: stays.owner, reasons: [needsFreeHost] }];
     if (plan.action !== 'start') {
       return {
         steps,
@@ -104,6 +110,14 @@ function lookAhead(state: ClusterState, before: ClusterState, facts: PlanFacts) 
 /** Returns what stops a simulated plan before its end: its waits and, if it is stuck, the reasons. */
 function waitingOf({ identity }: ClusterState, { action, waiting, reasons }: StepPlan): ClusterPlan['waiting'] {
   return action === 'stuck' ? [...waiting, { subject: identity.name, reasons }] : waiting;
+}
+
+/** Predicts the allocation of surge Machines. An owner that finds no host for one goes on without a surge. */
+function projectSurge(state: ClusterState, surge: readonly PlannedSurge[], lacksHost: (surge: PlannedSurge) => boolean): ClusterState {
+  const { placed = [], unplaced = [] } = Object.groupBy(surge, (each) =>
+    lacksHost(each) && mayLeaveFirst(state, each) ? 'unplaced' : 'placed',
+  );
+  return nameNewMachines(noteNoSpareHost(state, unplaced), placed);
 }
 
 /** Names new Machines "demo-cp-(new 1)" and so on, because their real names are not known yet. */

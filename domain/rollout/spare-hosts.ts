@@ -5,6 +5,11 @@ import { mapOwners, describeOwner, type Owner } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
 import { withOperation } from '../state/update-state.ts';
 
+/** False for the only control plane, which must wait for a free host instead. */
+export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role }: Pick<Owner, 'role'>): boolean {
+  return role === 'worker' || desired.controlPlane.replicas > 1;
+}
+
 /**
  * Records that no free host was found for an additional Machine. The operation then continues as with `maxSurge: 0`: a
  * Machine is removed first, and its host is used for the new one.
@@ -25,7 +30,8 @@ export function withoutSurgeIfNoHosts(state: Pick<ClusterState, 'desired' | 'ope
   const { desired, operations } = state;
   if (operations.every(({ withoutSpareHost }) => withoutSpareHost === undefined)) return desired;
   return mapOwners(desired, (wanted, owner) => {
-    const isWithout = operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
+    const isWithout =
+      mayLeaveFirst(state, owner) && operationOfOwner(state, owner)?.withoutSpareHost?.includes(describeOwner(owner)) === true;
     return isWithout ? { ...wanted, rollout: { ...wanted.rollout, maxSurge: 0 } } : wanted;
   });
 }

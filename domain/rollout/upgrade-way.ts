@@ -204,6 +204,17 @@ function recordHostShortage(state: ClusterState, free: Observed<FreeHosts> | und
   return bump({ ...state, rollouts: { ...state.rollouts, ways: { rollout: rolloutId(state.desired), inPlace } } });
 }
 
+/** True if the owner's Machines are on hosts, and none is left for an additional Machine. False if the hosts were not counted. */
+export function lacksSpareHost(state: ClusterState, owner: Owner, free: Observed<FreeHosts> | undefined): boolean {
+  const count = free?.known === true ? free.value[describeOwner(owner)] : undefined;
+  return count !== undefined && rollsOutOnHosts(state, owner) && count + surplusBeside(state, owner) <= 0;
+}
+
+export function rollsOutOnHosts(state: ClusterState, owner: Owner): boolean {
+  const wanted = findDesired(state.desired, owner);
+  return wanted?.infrastructure.ssh !== undefined && behindTemplate(state, wanted).size > 0;
+}
+
 /**
  * Returns how many hosts become free once every control plane and MachineDeployment that shares hosts with `owner` has its desired
  * replicas. A negative result is a shortage.

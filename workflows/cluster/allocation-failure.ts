@@ -8,7 +8,7 @@ import { passingErrors } from '../../domain/progress/outlast-failure.ts';
 import { nameMissingMachines, type NamedMachine } from '../../domain/plan/name-machines.ts';
 import { replicasToName } from '../../domain/plan/beside-blocked.ts';
 import type { PlannedSurge } from '../../domain/state/plan-parts.ts';
-import { noteNoSpareHost } from '../../domain/rollout/spare-hosts.ts';
+import { noteNoSpareHost, mayLeaveFirst } from '../../domain/rollout/spare-hosts.ts';
 import type { Wait } from '../../domain/state/wait.ts';
 import { isFailure } from '../steps/repeat-kubeadm.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
@@ -28,15 +28,16 @@ export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { s
     inbox.update((current) => ({ ...current, claimsUnsure: true }));
     throw error;
   }
-  if (surge.length > 0 && isFailure(error, 'NoHostError')) {
+  if (surge.some((each) => mayLeaveFirst(state, each)) && isFailure(error, 'NoHostError')) {
     inbox.update((current) => noteNoSpareHost(current, surge));
     return [];
   }
   const evidence = allocationEvidence(error, state);
   const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
   // If the provisioner cannot deliver a host, the rollout waits. Removing an old Machine first would not free a host for its replacement,
-  // and the cluster might lose the old host.
-  if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && isFailure(error, 'NotProvisionedError'))) {
+  // and the cluster might lose the old host. The only control plane waits for a free host too.
+  const lacksHost = isFailure(error, 'NotProvisionedError') || isFailure(error, 'NoHostError');
+  if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && lacksHost)) {
     return waitsOf(missing, evidence);
   }
   const concerned = running.filter(

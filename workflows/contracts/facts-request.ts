@@ -3,18 +3,18 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../../domain/network/cluster-network.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import { defined } from '../../api/defined.ts';
-import { needsHostCount } from '../../domain/rollout/upgrade-way.ts';
+import { needsHostCount, rollsOutOnHosts } from '../../domain/rollout/upgrade-way.ts';
 import { describeOwner, findDesired, ownersIn, type Owner } from '../../domain/state/owner.ts';
 
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
 /**
  * Returns the request for observing a running cluster before its steps are planned. Free hosts are counted only if their number
- * decides between replacing Machines and upgrading them in place.
+ * decides between replacing Machines and upgrading them in place, or whether an old Machine must leave first.
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;
-  const owners = ownersIn(desired).filter((owner) => needsHostCount(state, owner));
+  const owners = ownersIn(desired).filter((owner) => needsHostCount(state, owner) || rollsOutOnHosts(state, owner));
   return {
     cluster,
     allocation,
