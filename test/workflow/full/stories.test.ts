@@ -48,6 +48,7 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
     ['cancel'],
     ['renew certificates'],
   ],
+  ['objects from a backup ask for nothing', { hasMirror: true }, ['change a pool'], ['a recovery brings old requests back']],
   ['deleted definitions replace no Machine', { hasMirror: true }, ['change a label'], ['kubectl deletes the definitions']],
   [
     'kubectl scales while all Machines are replaced',

@@ -260,6 +260,21 @@ const ofKubectl = {
       turn,
       turn.cluster.simulated.machines.map(({ name }) => name),
     ),
+  'a recovery brings old requests back': async ({ story, cluster: { name } }) => {
+    const { installation } = story;
+    const countRequests = async () => (await installation.slipway(['get', 'operations', '--cluster', name])).stdout.split('kubectl').length;
+    const old = installation.mirrors.read(name).objects;
+    await story.slipway(`backup create ${name} --timeout 20s`);
+    if ((await story.slipway(`recover cluster/${name}`)).code !== 0) return;
+    const before = await countRequests();
+    installation.mirrors.change(name, () => ({ objects: old }));
+    installation.mirrors.edit(name, (object) =>
+      object.kind === 'Machine' ? asDeleted(object) : { ...object, spec: { ...object.spec, replicas: 3 } },
+    );
+    await story.settle();
+    await delay(2000);
+    if ((await countRequests()) > before) throw new Error('rule 3: an object from the backup was taken for a request');
+  },
   'kubectl deletes the definitions': async ({ story, cluster }) =>
     story.installation.mirrors.change(cluster.name, ({ objects, definition }) => ({
       objects: objects.map(asDeleted),
