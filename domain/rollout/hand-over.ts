@@ -61,7 +61,7 @@ export function limitHandOver(
   return {
     remove: removals
       .filter((removal) => !kept.has(removal))
-      .map(({ machine }) => ({ machine, reasons: ['a worker of another pool takes its place'] })),
+      .map(({ machine }) => ({ machine, reasons: ['a worker of another MachineDeployment takes its place'] })),
     waiting: kept.size === 0 ? [] : [held ?? { subject: pool, role: 'worker', reasons, recheck: true }],
   };
 }
