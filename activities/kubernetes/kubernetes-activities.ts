@@ -6,19 +6,17 @@ import { describeUnavailable } from '../../domain/addons/judge-workload.ts';
 import { describeWarning } from '../../domain/addons/api-warnings.ts';
 import { describeWorkload, workloadsOf, type WorkloadReference } from '../../domain/addons/workloads.ts';
 import { limitWarnings } from '../../domain/state/step.ts';
-import { nodeMetadata, nodeTaints, type NodeMetadata } from '../../domain/node/node-labels.ts';
+import { nodeMetadata, nodeTaints } from '../../domain/node/node-labels.ts';
 import type { RecoverySource } from '../../domain/state/recovery.ts';
 import type { Machine } from '../../domain/state/machine.ts';
 import { createSetWorkloads } from '../addons/set-workloads.ts';
 import { syncKubeconfigs } from './sync-kubeconfigs.ts';
 import { apiAccess } from './api-access.ts';
 import { waitForWorkloads, type WorkloadsWait } from './wait-for-workloads.ts';
-import type { MachineTask } from '../providers/infrastructure-activities.ts';
 import { activityStartedAt, cancellationSignal, reportProgress } from '../runtime/progress.ts';
 import type { ClusterScope } from '../seams/cluster-scope.ts';
 import type { Services } from '../runtime/services.ts';
-import { sshTarget } from '../ssh/ssh-target.ts';
-import { whileWatchingKubelet } from '../watch/watch-kubelet.ts';
+import { tellOfNode, untilNodeReady, type NodeTask } from './until-node-ready.ts';
 
 const pollMs = 250;
 /** How long to wait for a kubelet's serving certificate once its Node is Ready. After that, the periodic health check approves the CSR. */
@@ -71,21 +69,11 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
      * Waits until a Machine's Node is Ready. Sets its labels and annotations first, so that Pods which select them can be scheduled
      * immediately. With `servingCertificate`, also approves the kubelet's CSR, which `kubectl logs` and `exec` need.
      */
-    async waitForNode(task: MachineTask & NodeMetadata & { readonly servingCertificate?: true }): Promise<void> {
+    async waitForNode(task: NodeTask & { readonly servingCertificate?: true }): Promise<void> {
       const signal = cancellationSignal();
       const access = apiAccess(task);
-      const { machine, labels, annotations } = task;
-      tellOfNode(`Node ${machine.name} to register`);
-      const kubelet = { bootstrapper, target: sshTarget(task), signal };
-      // Also waits while the API does not answer, which can happen for a moment while a control plane joins.
-      await whileWatchingKubelet({ ...kubelet, onProblem: (problem) => tellOfNode(problem.slice(0, 300)) }, async () => {
-        while (!(
-          (await workload.isReady(access, signal)) && (await workload.updateNode(access, machine.name, { labels, annotations }, signal))
-        )) {
-          await sleep(pollMs, undefined, { signal });
-        }
-      });
-      await workload.waitForNodeReady(access, machine.name, { signal, onProgress: tellOfNode });
+      const { machine } = task;
+      await untilNodeReady({ workload, bootstrapper }, task);
       if (task.servingCertificate !== true) return;
       tellOfNode(`the serving certificate of Node ${machine.name}`);
       const deadline = performance.now() + certificateWithinMs;
@@ -181,8 +169,4 @@ export function createKubernetesActivities({ workload, bootstrapper, secrets, ku
       }
     },
   };
-}
-
-function tellOfNode(waitingFor: string): void {
-  reportProgress({ phase: 'Node ready', waitingFor });
 }

@@ -65,6 +65,17 @@ const zone = 'topology.kubernetes.io/zone';
 /** Taint of control-plane Nodes. kubeadm sets it only if no list of taints is given, so Slipway adds it to any list. */
 const controlPlaneTaint = { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' } as const;
 
+export type NodeMarks = { readonly labels: Readonly<Record<string, string>>; readonly taints: readonly Taint[] };
+
+/** Returns what kubeadm puts on a control plane's Node after the kubelet has registered it. Undefined: nothing. */
+export function marksOf(machine: Machine, { join, joinNodeRegistration, taints = [] }: DesiredControlPlane): NodeMarks | undefined {
+  if (machine.role === 'worker' || join?.skipPhases?.includes('control-plane-join/mark-control-plane') === true) return undefined;
+  return {
+    labels: { [controlPlaneTaint.key]: '', 'node.kubernetes.io/exclude-from-external-load-balancers': '' },
+    taints: mergeTaints(machine, joinNodeRegistration.taints, taints) ?? [controlPlaneTaint],
+  };
+}
+
 function mergeTaints(
   { role }: Machine,
   registered: readonly Taint[] | undefined,

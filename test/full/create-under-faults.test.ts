@@ -16,6 +16,7 @@ import { listLeftovers } from '../e2e/harness/store.ts';
 import { until, untilTrue } from '../e2e/harness/until.ts';
 import { useInstallation } from '../e2e/harness/use-installation.ts';
 import { getMachines, withoutBackups } from '../e2e/harness/views.ts';
+import { getNodes, kubectlFor } from '../e2e/harness/kubectl.ts';
 
 const installed = useInstallation('create-1-1');
 const spec = { KubeadmControlPlane: { [gateField]: gateCommands.waits } };
@@ -158,4 +159,16 @@ test('delete removes all resources of the cluster, and none of other clusters', 
   expect(await describeForeignObjects(storeId)).toEqual(foreign);
   const engine = await listEngine();
   expect(made.filter((id) => engine.has(id))).toEqual([]);
+});
+
+test("a control plane's Node that is deleted before it is Ready comes back with its role and taint", async () => {
+  const installation = installed();
+  const name = installation.clusterName('gone');
+  const commands = { 'kubeadmConfigSpec.postKubeadmCommands': ['kubectl --kubeconfig /etc/kubernetes/admin.conf delete nodes --all'] };
+  const file = await writeManifest(installation, { cluster: name, workers: 0, spec: { KubeadmControlPlane: commands } });
+  await installation.succeed(['apply', '--yes', '-f', file]);
+  const role = 'node-role.kubernetes.io/control-plane';
+  expect(await getNodes(await kubectlFor(installation, name))).toMatchObject([
+    { metadata: { labels: { [role]: '' } }, spec: { taints: expect.arrayContaining([expect.objectContaining({ key: role })]) } },
+  ]);
 });

@@ -49,6 +49,7 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
     ['renew certificates'],
   ],
   ['objects from a backup ask for nothing', { hasMirror: true }, ['change a pool'], ['a recovery brings old requests back']],
+  ['a Node is deleted before its join has ended', {}, ['volumes cannot be listed'], ['scale'], ['a Node is deleted', 5]],
   ['deleted definitions replace no Machine', { hasMirror: true }, ['change a label'], ['kubectl deletes the definitions']],
   [
     'kubectl scales while all Machines are replaced',

@@ -114,6 +114,7 @@ export class Story {
       if (manifest.gate !== this.manifest.gate) judge.release('gate');
       judge.allowUnavailable(manifest.maxUnavailable * Math.max(manifest.pools.length, this.manifest.pools.length));
     }
+    if (isChanged) this.#allowOvertaking();
     if (isChanged || flags.includes('--force')) this.#fleetJudge.changeManifest();
     const ended = await this.slipway(`apply -f ${this.path(isFleet ? undefined : this.clusters[0])} --reason ${commitId} ${flags}`.trim());
     if (isFleet && (this.fleet !== undefined || (isChanged && !isRefusal(ended)))) {
@@ -135,6 +136,14 @@ export class Story {
     for (const cluster of this.clusters) cluster.asked = undefined;
     if (!isFleet) this.#noteApplied(this.clusters[0]);
     return ended;
+  }
+
+  /** The fleet may give a cluster the earlier commit while the next is planned. That plan cannot show the earlier one's new Machines. */
+  #allowOvertaking(): void {
+    const { controlPlane, pools } = this.manifest;
+    const next = this.fleet?.phase === 'Running' ? this.fleet.clusters.find(({ phase }) => phase === 'Pending') : undefined;
+    const cluster = this.clusters.find(({ name }) => name === next?.name);
+    for (const { replicas } of [controlPlane, ...pools]) cluster?.judge.allowDrains(replicas);
   }
 
   #noteApplied(cluster: StoryCluster): void {
