@@ -14,7 +14,7 @@ import {
   type FleetState,
   type FleetWave,
   isDue,
-  manifestOf,
+  newestChange,
 } from './fleet-state.ts';
 import { hasSameManifest, mergeMember, type AppliedMember } from './merge-member.ts';
 
@@ -98,9 +98,10 @@ function resume(state: FleetState, person: Person, now: number): FleetDecision {
   const waves = state.waves.map((wave) => ({ ...wave, members: wave.members.filter(({ isDropped }) => isDropped !== true) }));
   const resumed = mapMembers({ ...rest, waves, since: now }, (member) => {
     const { hasStopped, isOvertaken, needsApply: _needed, ...others } = member;
-    const { phase, change, operation } = member;
-    const isUnsent = phase === 'Failed' && (operation === undefined || isOvertaken === true);
-    if (change !== undefined && change.hash === manifestOf(member) && (hasStopped === true || isUnsent)) {
+    const { phase, operation, manifest, specification } = member;
+    // The operation may belong to an earlier change, so it is the proof only in a fleet of 0.2.0, which has no hashes.
+    const isUnsent = phase === 'Failed' && ((manifest === undefined ? operation : specification) === undefined || isOvertaken === true);
+    if (newestChange(member) !== undefined && (hasStopped === true || isUnsent)) {
       return inPhase({ ...others, goesFirst: true, mayResume: true }, 'Pending', now);
     }
     return phase === 'Failed' || phase === 'Healthy' ? inPhase(others, 'Checking', now) : member;

@@ -114,6 +114,11 @@ export function manifestOf({ manifest, change }: Pick<Member, 'manifest' | 'chan
   return manifest ?? change?.hash;
 }
 
+/** Returns the member's change, unless a later apply has found that the cluster matches another manifest. */
+export function newestChange(member: Member): MemberChange | undefined {
+  return member.change?.hash === manifestOf(member) ? member.change : undefined;
+}
+
 export function awaitsApproval({ approval, members }: FleetWave): boolean {
   return approval && members.some((member) => isDue(member) && isChanged(member) && member.isApproved !== true);
 }

@@ -14,6 +14,7 @@ import {
   type MemberProgress,
   inPhase,
   isDue,
+  newestChange,
 } from './fleet-state.ts';
 import { nextForFleet } from './view-fleet.ts';
 
@@ -40,10 +41,11 @@ export function recordReport(state: FleetState, { name, ...report }: MemberRepor
 export function recordSent(state: FleetState, hash: string, report: MemberReport): FleetState {
   const { name, specification, operation, since } = report;
   const member = membersOf(state).find(({ identity }) => identity.name === name);
-  if (member?.change?.hash === hash) return recordReport(state, report);
+  const change = member && newestChange(member);
+  if (change?.hash === hash) return recordReport(state, report);
   if (member === undefined || operation === undefined) return state;
-  const due = member.change && {
-    change: { ...member.change, ...defined({ seenSpecification: specification }) },
+  const due = change && {
+    change: { ...change, ...defined({ seenSpecification: specification }) },
     isOvertaken: true as const,
   };
   return mapMembers(state, (each) => (each === member ? inPhase({ ...member, ...due, operation }, 'Changing', since) : each));

@@ -141,7 +141,8 @@ export class Story {
   /** The fleet may give a cluster the earlier commit while the next is planned. That plan cannot show the earlier one's new Machines. */
   #allowOvertaking(): void {
     const { controlPlane, pools } = this.manifest;
-    const next = this.fleet?.phase === 'Running' ? this.fleet.clusters.find(({ phase }) => phase === 'Pending') : undefined;
+    const members = this.fleet?.phase === 'Running' ? this.fleet.clusters : [];
+    const next = members.find(({ phase, operation }) => phase === 'Pending' || (phase === 'Changing' && operation === null));
     const cluster = this.clusters.find(({ name }) => name === next?.name);
     for (const { replicas } of [controlPlane, ...pools]) cluster?.judge.allowDrains(replicas);
   }

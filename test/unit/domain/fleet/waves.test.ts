@@ -44,7 +44,11 @@ const commanded = (state: FleetState, command: 'pause' | 'resume' | 'cancel'): F
 const seen = (state: FleetState, phase: MemberPhase, clusters: string, more = {}): FleetState =>
   clusters
     .split('')
-    .reduce((before, name) => recordReport(before, { name, phase, since: now, reasons: [], operation: `${name}-1`, ...more }), state);
+    .reduce(
+      (before, name) =>
+        recordReport(before, { name, phase, since: now, reasons: [], operation: `${name}-1`, specification: name, ...more }),
+      state,
+    );
 
 function next(state: FleetState): string {
   const step = decideFleet(state);
