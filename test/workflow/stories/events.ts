@@ -206,9 +206,10 @@ const surroundings = {
   'the check fails': (turn) =>
     simulate(turn, 'apply', { cluster: turn.cluster.simulated.uid, objects: [], stored: [checkedObject(false)] }),
   'faults end': ({ cluster }) => cluster.heal(),
-  'a volume is bound': onMachine((turn, machine) =>
-    simulate(turn, 'apply', { cluster: turn.cluster.simulated.uid, objects: [], stored: [...localVolume(machine, machine)] }),
-  ),
+  'a volume is bound': onMachine((turn, machine) => {
+    turn.cluster.hasData = true;
+    return simulate(turn, 'apply', { cluster: turn.cluster.simulated.uid, objects: [], stored: [...localVolume(machine, machine)] });
+  }),
   'no machine is free': (turn) => {
     turn.cluster.keepMachines();
     return simulate(turn, 'control/setFreeMachines', { cluster: turn.cluster.simulated.uid, count: 0 });

@@ -5,7 +5,7 @@ import { viewCluster, type ClusterView } from '../../../domain/status/cluster-vi
 import type { SimulatedCluster } from '../../../simulator/rules/state.ts';
 import type { Installation } from './installation.ts';
 import { Judge } from './judge.ts';
-import { checkedObject, type Manifest } from './manifest.ts';
+import { checkedObject, type Manifest, plainManifest } from './manifest.ts';
 import { plannedOperations } from '../../../domain/state/operations-of.ts';
 import { isStopped } from '../../../domain/state/operation.ts';
 import { isDeepStrictEqual } from 'node:util';
@@ -22,6 +22,8 @@ export class StoryCluster {
   isAutoscaled = false;
   /** True once Machines may be drained without being replaced. */
   keepsMachines = false;
+  /** True once a volume was bound. */
+  hasData = false;
   readonly #installation: Installation;
   #state: ClusterState | undefined;
 
@@ -50,6 +52,8 @@ export class StoryCluster {
     const before = this.version;
     await this.judge.look(async () => {
       this.#state = await findCluster(this.#installation.session, this.name);
+      // Machines that hold data are upgraded in place.
+      if (this.hasData && this.#state?.desired.controlPlane.version !== plainManifest.version) this.keepMachines();
       return this.view;
     });
     if (this.#state === undefined) return;
