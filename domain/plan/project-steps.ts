@@ -22,6 +22,7 @@ import { recordUpgradeWays, lacksSpareHost } from '../rollout/upgrade-way.ts';
 import { recordWindows } from './decide-windows.ts';
 import { templateWhileHeld } from '../rollout/control-plane-rollout.ts';
 import { noteNoSpareHost, mayLeaveFirst } from '../rollout/spare-hosts.ts';
+import type { Operation } from '../state/operation.ts';
 
 type Projection = Pick<ClusterPlan, 'steps' | 'waiting' | 'waits' | 'gates'>;
 
@@ -62,6 +63,11 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
     current = plan.surge === undefined ? look.state : projectSurge(look.state, plan.surge, lacksHost);
     const stays = plan.surge?.find((each) => lacksHost(each) && !mayLeaveFirst(state, each));
     if (stays !== undefined && waits.length === 0) waits = [{ subject: stays.owner, reasons: [needsFreeHost] }];
+    const ended = plan.action === 'start' ? undefined : finishedBefore(current, plan, operation);
+    if (ended !== undefined) {
+      current = withOperation(current, { ...ended, phase: 'Succeeded' });
+      continue;
+    }
     if (plan.action !== 'start') {
       return {
         steps,
@@ -77,6 +83,12 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
     }, started);
   }
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);
+}
+
+/** Returns the operation that this one waits for, if that has no step left. */
+function finishedBefore(state: ClusterState, { operations }: ClusterStepPlan, id: string): Operation | undefined {
+  const awaited = operations.get(id)?.waiting.flatMap(({ cause }) => (cause?.type === 'operation' ? cause.id : [])) ?? [];
+  return state.operations.find((other) => awaited.includes(other.id) && operations.get(other.id)?.action === 'finished');
 }
 
 /** Frees a rollout or patch from the maintenance windows, so that its preview also shows the steps of later windows. */

@@ -59,6 +59,13 @@ describe('the patch command, which installs OS updates on hosts', () => {
     expect(waiting).toEqual([]);
   });
 
+  test('the plan of a patch that has to wait for a rollout shows the hosts that are left after it', () => {
+    const rolling = accepted(decide('restart', onHosts(), { actor, owner: controlPlaneOwner }, now + minute));
+    const state = after(rolling, 'patch', { actor });
+    const { steps, waiting } = projectSteps(state, 'demo-patch-3', healthyFacts(state.machines));
+    expect([steps.map(({ machine }) => machine), waiting]).toEqual([['w-1', 'w-2'], []]);
+  });
+
   test('the patch command warns that patching the only control plane interrupts the Kubernetes API', () => {
     const state = after(onHosts(1), 'patch', { actor, machines: ['cp-1'] });
     expect(planSteps(state, healthyFacts(state.machines)).start).toMatchObject([
