@@ -36,7 +36,9 @@ function neededToLeave(state: ClusterState): readonly { readonly machine: string
   const members = controlPlanesOf(machines).filter(mayHaveJoined);
   const off = health.lost.filter((lost) => lost.state === 'stopped').map(({ name: machine, since }) => ({ machine, since }));
   const withoutNode = (health.nodes ?? []).filter(({ signal }) => signal === 'NodeGone');
-  const isNoneLeft = members.every(({ name }) => [...off, ...withoutNode].some(({ machine }) => machine === name));
+  const isNoneLeft = members.every(
+    ({ name, phase }) => phase === 'Deleting' || [...off, ...withoutNode].some(({ machine }) => machine === name),
+  );
   const failures = [
     ...(members.length - off.length < quorumOf(members.length) || health.quorumLost !== undefined ? off : []),
     ...(isNoneLeft ? withoutNode : []),
