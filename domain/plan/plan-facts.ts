@@ -9,7 +9,7 @@ import { hasRank } from '../state/operation-kinds.ts';
 import type { Operation } from '../state/operation.ts';
 import { hasPrepared, runningSteps } from '../state/plan-parts.ts';
 import { machinesToRemediate } from '../signals/signals.ts';
-import { controlPlaneRollout } from '../rollout/control-plane-rollout.ts';
+import { controlPlaneRollout, canNoLongerJoin } from '../rollout/control-plane-rollout.ts';
 import { waysBack } from '../rollout/point-of-no-return.ts';
 import {
   componentConditions,
@@ -79,7 +79,7 @@ export function viewControlPlane(state: ClusterState, facts: PlanFacts): Control
     machines: machines.map((machine) => ({
       ...viewMachine(machine, facts),
       prepared: hasPrepared(state, machine.name),
-      outdated: outdated.has(machine.name),
+      outdated: outdated.has(machine.name) || (heldUp !== undefined && canNoLongerJoin(state, machine)),
       wayBack: kept.has(machine.name),
       sick: sick.has(machine.name),
       halfUpgraded: machine.upgrading !== undefined,

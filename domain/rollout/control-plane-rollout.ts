@@ -1,6 +1,6 @@
 import { whyIrreplaceable } from '../network/only-address.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine, mayHaveJoined } from '../state/machine.ts';
+import { controlPlanesOf, hasJoined, isStaying, joinedControlPlanes, type Machine, mayHaveJoined, isUntouched } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import { isStepRunning, runningSteps, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import type { Wait } from '../state/wait.ts';
@@ -65,7 +65,8 @@ export function controlPlaneRollout(state: ClusterState): ControlPlaneRollout {
  */
 export function templateWhileHeld(state: ClusterState): MachineTemplate | undefined {
   const { desired, machines, published, steps } = state;
-  const [first, ...others] = controlPlanesOf(machines);
+  const all = controlPlanesOf(machines);
+  const [first, ...others] = all.some(isStaying) ? all.filter(isStaying) : all;
   if (first === undefined || !isOlder(first.version, desired.controlPlane.version)) return undefined;
   const owner = ownerOfControlPlane(desired);
   const isHeld = holdReasons(state, owner).length > 0 || needsApproval(state, 'control-plane') || closedWindow(state, owner) !== undefined;
@@ -75,6 +76,11 @@ export function templateWhileHeld(state: ClusterState): MachineTemplate | undefi
     published?.config !== wantedPublished(desired, template).config ||
     steps.some((step) => step.kind === 'UploadConfig' && step.state !== 'Done');
   return isUploaded || [first, ...others].some((machine) => machine.template !== template.hash) ? undefined : template;
+}
+
+/** True if the Machine was made for another version than kubeadm's configuration gives its join. It must go even in a held rollout. */
+export function canNoLongerJoin(state: ClusterState, machine: Machine): boolean {
+  return isUntouched(machine) && machine.version !== (templateWhileHeld(state) ?? wantedTemplates(state).controlPlane).version;
 }
 
 /**

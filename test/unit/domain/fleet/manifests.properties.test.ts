@@ -53,10 +53,11 @@ class Model {
     if (step.action === 'cancel') return recordReport(state, { ...about, phase: 'Changing', hasStopped: true });
     if (step.action === 'begin') [this.#sending] = step.members;
     if (step.action !== 'watch') return state;
-    if ((step.members[0]?.specification ?? this.has) !== this.has)
+    if ((step.members[0]?.specification ?? this.has) !== this.has) {
       return recordReport(state, { ...about, phase: 'Failed', needsApply: true });
+    }
     const seen = recordReport(state, isStopped ? { ...about, phase: 'Failed', hasStopped: true } : { ...about, phase: 'Healthy' });
-    if (seen.waves[0]?.members[0]?.phase === 'Healthy') expect(this.has).toBe(this.wanted);
+    if (seen.waves[0]?.members[0]?.phase === 'Healthy' && this.has !== this.wanted) throw new Error(`healthy with ${this.has}`);
     return seen;
   }
 }

@@ -6,7 +6,7 @@ import { warnOfContinuedCancels } from '../../../../domain/rollout/continued-can
 import { templateWhileHeld } from '../../../../domain/rollout/control-plane-rollout.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
-import { accepted, firstPool, now } from '../support/clusters.ts';
+import { accepted, firstPool, now, withMachine } from '../support/clusters.ts';
 import { actor, applying, replaced, restarted, rolloutPaused, scaled } from '../support/commands.ts';
 import { settle } from '../support/lifecycle.ts';
 import { image, newer, older, withControlPlane, withPools } from './support/desired-changes.ts';
@@ -73,4 +73,25 @@ test('a surplus Machine of a paused rollout is not made, because a Node would th
   const state = rolloutPaused(applied(withPools(image('new'))(whole.desired)), poolOwner);
   const machines = [...state.machines, ...(worker === undefined ? [] : [worker])];
   expect([...withheldMachines({ ...state, machines }, { verb: 'apply' }, { isBlind: true })]).toEqual(['surplus']);
+});
+
+const stepsOfSecond = (state: ClusterState) =>
+  projectSteps(state, newest(state), healthyFacts(state.machines.slice(0, 1)))
+    .steps.filter(({ machine }) => machine === 'cp-2')
+    .map(({ kind }) => kind);
+
+describe('control planes that were made before an upgrade, and have not joined when it is held', () => {
+  const three = wholeCluster(3, 0, older);
+  const unjoined = withMachine(withMachine(three, 'cp-2', { phase: 'Provisioned' }), 'cp-3', { phase: 'Provisioned' });
+  const held = (desired: DesiredCluster) => rolloutPaused(applied(withVersion(desired, newer), unjoined), controlPlaneOwner);
+
+  test('join with the old version', () => expect(stepsOfSecond(held(three.desired))).toEqual(['PrepareControlPlane', 'JoinControlPlane']));
+
+  test("are made anew if kubeadm's configuration gets the new version", () => {
+    expect(stepsOfSecond(held(withControlPlane(image('new'))(three.desired)))).toEqual(['RemoveMachine']);
+  });
+
+  test('keep the old version beside a leaving Machine with older settings', () => {
+    expect(templateWhileHeld(withMachine(held(three.desired), 'cp-3', { phase: 'Deleting', template: 'older' }))?.version).toBe(older);
+  });
 });
