@@ -30,8 +30,11 @@ test('an in-place upgrade of one control plane and one worker Node can be aborte
   const list = await inHome('hosts.csv', `address,user,name,key file\n${rows.join('')}`);
   await installation.succeed(['host', 'import', '-f', list, '--trust-on-first-use']);
   const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1', '--kubernetes-version'];
-  const before = await inHome('before.yaml', await installation.succeed([...generate, from]));
-  const after = await inHome('after.yaml', await installation.succeed([...generate, to]));
+  // A scheduled backup could be newer than the upgrade's, from which this test recovers.
+  const unscheduled = async (version: string) =>
+    (await installation.succeed([...generate, version])).replace(/^ +(?=schedule:)/m, '$&paused: true\n$&');
+  const before = await inHome('before.yaml', await unscheduled(from));
+  const after = await inHome('after.yaml', await unscheduled(to));
   await installation.succeed(['apply', '-f', before, '--yes']);
 
   const kubectl = await kubectlFor(installation, cluster);
