@@ -46,10 +46,9 @@ function untilReplicas(owner: string, count: number): Promise<void> {
 }
 
 async function untilMirrored(): Promise<void> {
-  const names = (await machines()).join(' ');
   await untilTrue(
     'the same Machines',
-    async () => (await read('machines', '{.items[*].metadata.name}{..deletionTimestamp}')) === names,
+    async () => (await read('machines', '{.items[*].metadata.name}{..deletionTimestamp}')) === (await machines()).join(' '),
     soon,
   );
 }
@@ -165,6 +164,7 @@ test('a deletion that Slipway takes back is put back, and one that a recovery br
   await installed().succeed(['cancel', (await operations()).trim().split(/[\n/]/).at(-1) ?? '']);
   await installed().succeed(['resume', 'cluster', cluster, '--abort', '--yes', '--detach']);
   await installed().succeed(['resume', 'cluster', cluster]);
+  await installed().succeed(['watch', 'cluster', cluster]);
   await untilMirrored();
   await untilTrue('the reason', async () => /Refused.*called off/.test(await kubectl('describe', 'machine', first)), soon);
   expect(await machines()).toEqual(before);
