@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { compareDesired } from '../../../api/compare/compare-desired.ts';
 import { describeLocalTime, findWindow, WEEKDAYS, type MaintenanceSchedule } from '../../../api/maintenance-schedule.ts';
+import { parseManifest } from '../../../api/read/parse-manifest.ts';
 import { parseGoodFields, problemsIn } from './support/parse-good.ts';
 import { makeManifest, writeDocuments, type Fields } from './support/small-manifest.ts';
 
@@ -38,6 +40,15 @@ describe('MaintenanceSchedule in a manifest', () => {
     expect(compareDesired(before, clusterWith(schedule({ windows: [nightly], timeZone: 'Asia/Tokyo' })))).toMatchObject([
       { field: 'MaintenanceSchedule(Cluster/demo).spec.timeZone', effect: 'record' },
     ]);
+  });
+
+  test("the manual's example is valid", () => {
+    const page = readFileSync(new URL('../../../docs/rollouts.md', import.meta.url), 'utf8');
+    const [, example] = /```yaml\n([^`]*kind: MaintenanceSchedule[^`]*)```/.exec(page) ?? [];
+    const text = `${writeDocuments(makeManifest())}\n---\n${example?.replaceAll('prod', 'demo')}`;
+    expect(parseManifest(text)).toMatchObject({
+      cluster: { maintenanceSchedule: { windows: [nightly], blackouts: [{ from: '2026-12-20', to: '2027-01-03' }] } },
+    });
   });
 
   test.for<[string, object]>([
