@@ -14,10 +14,10 @@ const pollMs = 250;
 const patienceMs = 45_000;
 
 type Deps = Pick<Services, 'workload' | 'bootstrapper'>;
-/** `marks` are set only on a Node that has registered again, because the manifest's commands may have changed those of the first. */
+/** `untilRegistered` applies `marks` only after restarting the kubelet, because postKubeadmCommands may have removed them on purpose. */
 export type NodeTask = MachineTask & NodeMetadata & { readonly marks?: NodeMarks };
 
-/** Waits until a new Machine's Node has its labels and annotations, and is Ready, also if somebody deletes the Node meanwhile. */
+/** Sets the labels and annotations of a Machine's Node, and waits until it is Ready. Restarts the kubelet if the Node stays missing. */
 export async function untilNodeReady(deps: Deps, task: NodeTask): Promise<void> {
   const [{ workload, bootstrapper }, signal] = [deps, cancellationSignal()];
   const onProblem = (problem: string): void => tellOfNode(problem.slice(0, 300));
@@ -43,8 +43,8 @@ async function untilRegistered({ workload, bootstrapper }: Deps, task: NodeTask)
     if (!(await workload.isReady(access, signal))) since = performance.now();
     else if (await workload.updateNode(access, machine.name, wanted, signal)) return;
     if (performance.now() - since < patienceMs) continue;
-    // A kubelet registers its Node only when it starts. The Machine restarts it once for this activity, so a slow one is not interrupted
-    // again. A Machine that does not answer is left to its remediation.
+    // A kubelet registers its Node only when it starts. `restartServices` runs once for each generation, and the activity's start time is
+    // the generation here, so a slow kubelet is restarted only once. Errors are ignored, because remediation handles unreachable Machines.
     await bootstrapper.restartServices(sshTarget(task), activityStartedAt(), signal).catch(() => undefined);
     wanted = { ...marks, labels: { ...marks?.labels, ...labels }, annotations };
     since = performance.now();

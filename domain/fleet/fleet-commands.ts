@@ -99,7 +99,8 @@ function resume(state: FleetState, person: Person, now: number): FleetDecision {
   const resumed = mapMembers({ ...rest, waves, since: now }, (member) => {
     const { hasStopped, isOvertaken, needsApply: _needed, ...others } = member;
     const { phase, operation, manifest, specification } = member;
-    // The operation may belong to an earlier change, so it is the proof only in a fleet of 0.2.0, which has no hashes.
+    // `specification` is set once the cluster has accepted the change, while `operation` may be left from an earlier change. Members that
+    // 0.2.0 stored have neither `manifest` nor `specification`, so `operation` decides for them.
     const isUnsent = phase === 'Failed' && ((manifest === undefined ? operation : specification) === undefined || isOvertaken === true);
     if (newestChange(member) !== undefined && (hasStopped === true || isUnsent)) {
       return inPhase({ ...others, goesFirst: true, mayResume: true }, 'Pending', now);

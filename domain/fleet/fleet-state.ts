@@ -114,7 +114,7 @@ export function manifestOf({ manifest, change }: Pick<Member, 'manifest' | 'chan
   return manifest ?? change?.hash;
 }
 
-/** Returns the member's change, unless a later apply has found that the cluster matches another manifest. */
+/** Returns `member.change` if it belongs to the member's newest manifest. An apply that matches the cluster can leave an older one there. */
 export function newestChange(member: Member): MemberChange | undefined {
   return member.change?.hash === manifestOf(member) ? member.change : undefined;
 }

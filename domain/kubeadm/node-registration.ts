@@ -67,7 +67,7 @@ const controlPlaneTaint = { key: 'node-role.kubernetes.io/control-plane', effect
 
 export type NodeMarks = { readonly labels: Readonly<Record<string, string>>; readonly taints: readonly Taint[] };
 
-/** Returns what kubeadm puts on a control plane's Node after the kubelet has registered it. Undefined: nothing. */
+/** Returns the labels and taints that kubeadm's phase mark-control-plane sets. Undefined for a worker, or if that phase is skipped. */
 export function marksOf(machine: Machine, { join, joinNodeRegistration, taints = [] }: DesiredControlPlane): NodeMarks | undefined {
   if (machine.role === 'worker' || join?.skipPhases?.includes('control-plane-join/mark-control-plane') === true) return undefined;
   return {

@@ -85,7 +85,7 @@ export function projectSteps(state: ClusterState, operation: string, facts: Plan
   throw new Error(`the plan of cluster ${state.identity.name} does not end`);
 }
 
-/** Returns the operation that this one waits for, if that has no step left. */
+/** Returns an operation that the operation `id` waits for, and whose plan has no step left. */
 function finishedBefore(state: ClusterState, { operations }: ClusterStepPlan, id: string): Operation | undefined {
   const awaited = operations.get(id)?.waiting.flatMap(({ cause }) => (cause?.type === 'operation' ? cause.id : [])) ?? [];
   return state.operations.find((other) => awaited.includes(other.id) && operations.get(other.id)?.action === 'finished');
@@ -124,7 +124,7 @@ function waitingOf({ identity }: ClusterState, { action, waiting, reasons }: Ste
   return action === 'stuck' ? [...waiting, { subject: identity.name, reasons }] : waiting;
 }
 
-/** Predicts the allocation of surge Machines. An owner that finds no host for one goes on without a surge. */
+/** Adds the surge Machines to a preview. Like `handleAllocationFailure`, switches an owner without a free host to maxSurge 0 if it can. */
 function projectSurge(state: ClusterState, surge: readonly PlannedSurge[], lacksHost: (surge: PlannedSurge) => boolean): ClusterState {
   const { placed = [], unplaced = [] } = Object.groupBy(surge, (each) =>
     lacksHost(each) && mayLeaveFirst(state, each) ? 'unplaced' : 'placed',

@@ -78,7 +78,10 @@ export function templateWhileHeld(state: ClusterState): MachineTemplate | undefi
   return isUploaded || [first, ...others].some((machine) => machine.template !== template.hash) ? undefined : template;
 }
 
-/** True if the Machine was made for another version than kubeadm's configuration gives its join. It must go even in a held rollout. */
+/**
+ * True if a control-plane Machine has not begun to join, and its version differs from that of new control planes. `kubeadm join` takes the
+ * version from the uploaded configuration and would fail, so the planner replaces this Machine even while the rollout is held.
+ */
 export function canNoLongerJoin(state: ClusterState, machine: Machine): boolean {
   return isUntouched(machine) && machine.version !== (templateWhileHeld(state) ?? wantedTemplates(state).controlPlane).version;
 }

@@ -5,7 +5,7 @@ import { mapOwners, describeOwner, type Owner } from '../state/owner.ts';
 import type { PlannedSurge } from '../state/plan-parts.ts';
 import { withOperation } from '../state/update-state.ts';
 
-/** False for the only control plane, which must wait for a free host instead. */
+/** True if an old Machine may be removed before its replacement joins. With one control plane, that would remove etcd's last member. */
 export function mayLeaveFirst({ desired }: Pick<ClusterState, 'desired'>, { role }: Pick<Owner, 'role'>): boolean {
   return role === 'worker' || desired.controlPlane.replicas > 1;
 }

@@ -195,8 +195,8 @@ function recordHostShortage(state: ClusterState, free: Observed<FreeHosts> | und
   if (free?.known !== true) return state;
   const owners = ownersIn(state.desired).filter((owner) => needsHostCount(state, owner));
   const counted = owners.flatMap((owner) => {
-    const count = free.value[describeOwner(owner)];
-    return count === undefined ? [] : [{ owner, spare: count + surplusBeside(state, owner) }];
+    const spare = countSpareHosts(state, owner, free.value);
+    return spare === undefined ? [] : [{ owner, spare }];
   });
   // Records nothing if an owner's free hosts were not counted, which happens if the manifest changed during the count.
   if (owners.length === 0 || counted.length < owners.length) return state;
@@ -204,10 +204,16 @@ function recordHostShortage(state: ClusterState, free: Observed<FreeHosts> | und
   return bump({ ...state, rollouts: { ...state.rollouts, ways: { rollout: rolloutId(state.desired), inPlace } } });
 }
 
-/** True if the owner's Machines are on hosts, and none is left for an additional Machine. False if the hosts were not counted. */
+/** True if the owner has outdated Machines on SSH hosts, and no host is free for a surge Machine. False if the hosts were not counted. */
 export function lacksSpareHost(state: ClusterState, owner: Owner, free: Observed<FreeHosts> | undefined): boolean {
-  const count = free?.known === true ? free.value[describeOwner(owner)] : undefined;
-  return count !== undefined && rollsOutOnHosts(state, owner) && count + surplusBeside(state, owner) <= 0;
+  const spare = free?.known === true ? countSpareHosts(state, owner, free.value) : undefined;
+  return spare !== undefined && spare <= 0 && rollsOutOnHosts(state, owner);
+}
+
+/** Returns how many hosts are left for the owner's surge Machines once all replicas have theirs. Undefined: they were not counted. */
+function countSpareHosts(state: ClusterState, owner: Owner, free: FreeHosts): number | undefined {
+  const count = free[describeOwner(owner)];
+  return count === undefined ? undefined : count + surplusBeside(state, owner);
 }
 
 export function rollsOutOnHosts(state: ClusterState, owner: Owner): boolean {

@@ -35,7 +35,7 @@ export function handleAllocationFailure(inbox: ClusterInbox, error: unknown, { s
   const evidence = allocationEvidence(error, state);
   const missing = nameMissingMachines({ desired: replicasToName(state, 'Running'), existing: state.machines, surge, newUid: uuid4 });
   // If the provisioner cannot deliver a host, the rollout waits. Removing an old Machine first would not free a host for its replacement,
-  // and the cluster might lose the old host. The only control plane waits for a free host too.
+  // and the cluster might lose the old host. After a NoHostError, a control plane with one replica waits too (see `mayLeaveFirst`).
   const lacksHost = isFailure(error, 'NotProvisionedError') || isFailure(error, 'NoHostError');
   if (isFailure(error, 'HostsOrderedError') || (surge.length > 0 && lacksHost)) {
     return waitsOf(missing, evidence);

@@ -9,8 +9,8 @@ import { describeOwner, findDesired, ownersIn, type Owner } from '../../domain/s
 type FactsRequest = Parameters<ReturnType<typeof createPlanActivities>['observePlanFacts']>[0];
 
 /**
- * Returns the request for observing a running cluster before its steps are planned. Free hosts are counted only if their number
- * decides between replacing Machines and upgrading them in place, or whether an old Machine must leave first.
+ * Returns the request for observing a running cluster before its steps are planned. It counts free hosts only for owners with outdated
+ * Machines. That number decides whether they are upgraded in place, and whether a preview shows surge Machines.
  */
 export function factsRequest(state: ClusterState, allocation: ClusterAllocation): FactsRequest {
   const { identity: cluster, machines, desired } = state;
