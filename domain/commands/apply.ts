@@ -8,7 +8,7 @@ import { mapOwners } from '../state/owner.ts';
 import { mayReach } from './check-rollout.ts';
 import { scheduleConflicts, withoutTakenOver } from './schedule.ts';
 import { planChangedError } from '../plan/agreed-plan.ts';
-import { startOperation } from '../state/accept-command.ts';
+import { continuesBeside, startOperation } from '../state/accept-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterPlacement } from '../state/identity.ts';
 import { mergeApply, type ApplyConflict, type MergedApply } from './merge-apply.ts';
@@ -160,20 +160,24 @@ function takeOverFields(state: ClusterState, manifest: DesiredCluster): ClusterS
   return merged.overrides.length === overrides.length ? state : bump(withOverrides(state, merged));
 }
 
-/** Starts one new operation that continues all stopped ones. It has the same kind, such as `scale`, as the newest of them. */
+/**
+ * Starts one new operation that continues all stopped ones. It has the same kind, such as `scale`, as the newest of them, unless that kind
+ * would leave a cancelled rollout as it is.
+ */
 function resumeStopped(state: ClusterState, request: ApplyRequest, now: number): ClusterState {
   const { actor, reason, onFailureByDefault } = request;
   const stopped = unfinishedOperations(state).filter(({ phase }) => phase !== 'Running');
   const newest = stopped.at(-1);
+  const resumed = newest && (stopped.findLast((each) => continuesBeside(state, each, newest.verb)) ?? newest);
   // Without --on-failure, keeps the stopped operation's setting. The default without a terminal is `undo`, which could delete a cluster
   // that was retained after a failed create and is now in use.
-  const onFailure = onFailureByDefault === true ? (newest?.onFailure ?? 'block') : request.onFailure;
+  const onFailure = onFailureByDefault === true ? (resumed?.onFailure ?? 'block') : request.onFailure;
   return startOperation(state, {
-    verb: newest?.verb ?? 'create',
+    verb: resumed?.verb ?? 'create',
     actor,
     onFailure,
     now,
-    ...defined({ reason, scope: scopeOfAll(stopped), plan: agreedOnResume(newest) }),
+    ...defined({ reason, scope: scopeOfAll(stopped), plan: agreedOnResume(resumed) }),
   });
 }
 

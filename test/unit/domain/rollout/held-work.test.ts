@@ -43,6 +43,12 @@ describe('beside a cancelled rollout', () => {
     ['a scale-down only removes', scaled(stopped, poolOwner, 1), '-', 0],
     ['a replacement takes one Machine', replaced(stopped, worker), '-+', 0],
     ['a restart continues it, with a warning', restarted(stopped, poolOwner), '+-+-', 1],
+    [
+      'so does an apply after a cancelled scale',
+      applied(stopped.desired, cancelled(scaled(scaled(stopped, poolOwner, 3), poolOwner, 2))),
+      '+-+-',
+      1,
+    ],
     ['a revert needs no warning', applied(whole.desired, stopped), '', 0],
   ] as const)('%s', ([, state, expected, warnings]) => {
     expect([moves(state), warnOfContinuedCancels(stopped, state).length]).toEqual([expected, warnings]);
