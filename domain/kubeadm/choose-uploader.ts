@@ -6,14 +6,15 @@ export type Uploader = { readonly machine: Machine; readonly node: string };
 /**
  * Chooses the Machine whose kubeadm uploads the ClusterConfiguration. Prefers a Machine of the Kubernetes version being uploaded, even if
  * it has not joined yet, because its kubeadm knows all fields. Else uses the newest Machine; kubeadm can upload the configuration of a
- * later version too.
+ * later version too. Each retry takes the next Machine, because no remediation starts one that has lost power before its join.
  */
-export function chooseUploader(machines: readonly Machine[], version: string): Uploader | undefined {
+export function chooseUploader(machines: readonly Machine[], version: string, retries = 0): Uploader | undefined {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');
-  const joined = controlPlanes.filter(hasJoined);
-  const newest = joined.toSorted((a, b) => b.createdAt - a.createdAt)[0];
+  const joined = controlPlanes.filter(hasJoined).toSorted((a, b) => b.createdAt - a.createdAt);
+  const [newest] = joined;
   if (newest === undefined) return undefined;
   const ofVersion = controlPlanes.filter((machine) => machine.version === version);
-  const machine = ofVersion.find(hasJoined) ?? ofVersion.find(({ phase }) => phase === 'Provisioned' || phase === 'Bootstrapping');
-  return { machine: machine ?? newest, node: newest.name };
+  const best = ofVersion.find(hasJoined) ?? ofVersion.find(({ phase }) => phase === 'Provisioned' || phase === 'Bootstrapping');
+  const inTurn = [...new Set([best ?? newest, ...joined])];
+  return { machine: inTurn[retries % inTurn.length] ?? newest, node: newest.name };
 }

@@ -16,12 +16,12 @@ export async function uploadConfig(input: StepInput<'UploadConfig'>): Promise<St
     const { desired, machines, generation: step } = input;
     const { version, olderEtcd } = wantedTemplates(input).controlPlane;
     const wanted = olderEtcd === true ? { ...desired, controlPlane: withoutEtcdTag(desired.controlPlane) } : desired;
-    const uploader = chooseUploader(machines, version);
-    if (uploader === undefined) throw malformed(input, 'names no control-plane Machine that has joined');
     await repeatKubeadm(input, run, ({ generation, suffix }) =>
-      run.phase(`${upgradePartNames['upload-config']}${suffix}`, ({ remote }, retries) =>
-        remote.uploadConfig({ ...clusterScope(input), ...uploader, desired: wanted, version, step, generation, retries }),
-      ),
+      run.phase(`${upgradePartNames['upload-config']}${suffix}`, ({ remote }, retries) => {
+        const uploader = chooseUploader(machines, version, retries);
+        if (uploader === undefined) throw malformed(input, 'names no control-plane Machine that has joined');
+        return remote.uploadConfig({ ...clusterScope(input), ...uploader, desired: wanted, version, step, generation, retries });
+      }),
     );
   });
 }

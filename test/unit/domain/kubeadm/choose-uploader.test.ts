@@ -32,3 +32,9 @@ test.each([
 test("no Machine is chosen to upload kubeadm's configuration if no control plane has joined", () => {
   expect(chooseUploader([next('Provisioned'), machine('w-1', 'Running')], 'v1.34.4')).toBeUndefined();
 });
+
+test('retries go to one control plane after the other, so that one without power does not stop the upload', () => {
+  const machines = [old, next('Provisioned')];
+  const chosen = [0, 1, 2].map((retries) => chooseUploader(machines, 'v1.34.4', retries)?.machine);
+  expect(chosen).toEqual([machines[1], machines[0], machines[1]]);
+});
