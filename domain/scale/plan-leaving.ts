@@ -31,9 +31,8 @@ export function planUrgentRemoval(view: ControlPlaneView, sorted: Sorted, target
   if (silent !== undefined) return remove(view, silent);
   const lost = leavers.find(({ machine }) => isLost(machine, view)) ?? leavers.find(({ machine }) => machine.phase === 'Deleting');
   if (lost !== undefined) return removeLearner(view.etcd.known ? view.etcd.value : [], lost.machine.name) ?? remove(view, lost);
-  const broken = leavers.find(({ machine }) => !hasJoined(machine) || (isBroken(machine) && maySpareVoter(view, sorted, target)));
-  const step = broken === undefined ? undefined : remove(view, broken);
-  return step?.action === 'wait' ? undefined : step;
+  const broken = leavers.filter(({ machine }) => !hasJoined(machine) || (isBroken(machine) && maySpareVoter(view, sorted, target)));
+  return broken.map((leaver) => remove(view, leaver)).find(({ action }) => action !== 'wait');
 }
 
 /** Plans the removal of a healthy Machine. All others must be healthy first. Undefined: no Machine is to be removed. */

@@ -6,6 +6,7 @@ import { planRemoval, type RemovalStage } from '../../../../domain/scale/plan-re
 import { components, controlPlane, dead, learner, member, running, unstarted, view } from '../quorum/support/control-plane.ts';
 import { now } from '../support/clusters.ts';
 import { hasJoined } from '../../../../domain/state/machine.ts';
+import { automatic } from '../../../../domain/state/operation.ts';
 import { defined } from '../../../../api/defined.ts';
 
 /** Each test recreates one moment of a known bug in another project, such as Cluster API, and checks Slipway's decision there. */
@@ -42,6 +43,15 @@ test('if only Machines in Deleting are left of the voters, the planner stops and
     action: 'stop',
     reasons: [expect.stringContaining('slipway recover')],
   });
+});
+
+test('of two remediated control planes, the one that can be spared goes first', () => {
+  const remediated = { deletion: { actor: automatic, at: now } };
+  const machines = [
+    { ...cp1, ...remediated },
+    { ...cp2, ...remediated, conditions: components({ NodeExists: 'False', APIServerPodHealthy: 'False' }) },
+  ];
+  expect(next(led([...machines, controlPlane('cp-3', 'Provisioned')]), 1)).toMatchObject(removes('cp-2'));
 });
 
 describe('a join that failed leaves its learner behind (CAPI#13221, #13667)', () => {
