@@ -30,7 +30,7 @@ export const passingErrors: readonly string[] = [
 
 /**
  * Whether a step's phase waits for a lost connection to return. `full`: it waits. `whileItRuns`: it waits only while the Machine runs; the
- * step recreates a Machine that is stopped or gone. `none`: it fails at once, because the step has a fallback.
+ * step then recreates the Machine, or ends so that its remediation can begin. `none`: it fails at once, because the step has a fallback.
  */
 export type Patience = 'full' | 'whileItRuns' | 'none';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
-import { namesOf, operationOf } from '../cluster-fixture.ts';
+import { isBlocked, namesOf, operationOf } from '../cluster-fixture.ts';
 import { createTwoWorkers } from '../patch-fixture.ts';
 import { simulatedDesired } from '../simulated-world.ts';
 import { useClusters } from '../use-clusters.ts';
@@ -101,4 +101,13 @@ test('Temporal has the patch schedule that the cluster has stored, also one of a
   await send(name, 'delete', {});
   await handleOf(name).result();
   expect(await hasSchedule(name)).toBe(false);
+});
+
+test('a patch does not wait for a host that is switched off, because it holds up the remediation that would switch it on', async () => {
+  await using world = await startSimulation();
+  const name = 'sim-patch-off';
+  const { uid, first } = await createTwoWorkers(world, name, 1);
+  await world.call('control/setPower', { cluster: uid, machine: first, on: false });
+  await send(name, 'patch', { machines: [first] });
+  expect(operationOf(await until(name, isBlocked)).evidence).toMatchObject({ phase: 'find updates', error: 'MachineDownError' });
 });
