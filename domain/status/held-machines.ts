@@ -25,8 +25,10 @@ export function explainHeld(state: ClusterState, wait: DatedWait, owner: Owner):
     return { ...held, waitsFor: 'these claims to be moved or deleted', person: true, next: [...next, ...cancel], tellAt: since };
   }
   if (cause?.type === 'hook') {
-    const next = machines.map((machine) => {
+    const next = machines.flatMap((machine) => {
       const keys = hooksOf(state, machine, nextHook(machine));
+      // The wait is still recorded for a moment after its hook was removed.
+      if (keys.length === 0) return [];
       return `slipway annotate machine/${machine.name} ${keys.map((key) => `${key}-`).join(' ')}   (lets its removal continue)`;
     });
     return { ...held, waitsFor: 'the hook to be removed', next: [...next, ...cancel], tellAt: since + patienceMs };

@@ -10,6 +10,7 @@ import { templateHash } from '../../../../domain/rollout/machine-template.ts';
 import type { ClusterState } from '../../../../domain/state/cluster-state.ts';
 import type { HeldData } from '../../../../domain/state/observation.ts';
 import { mapOwners } from '../../../../domain/state/owner.ts';
+import { nextForHeld } from '../../../../domain/status/held-machines.ts';
 import { healthyFacts } from '../../../healthy-facts.ts';
 import { recovering } from '../recovery/recoveries.ts';
 import { accepted, clusterWith, machine, now, withMachine, withOperations } from '../support/clusters.ts';
@@ -119,6 +120,13 @@ describe('hooks', () => {
     const state = emptied(accepted(decide('annotate', hooked, { machine: 'w-2', set: {}, remove: [preDrain], actor }, now)));
     expect(removes(state)).toEqual(['w-2']);
     expect(causes(state, holding(state))).toEqual([{ type: 'hook', machines: ['w-1'] }]);
+  });
+
+  test('the advice to remove a hook ends with the hook, before the next plan', () => {
+    const state = replaced(annotated(two, 'w-1', { [preDrain]: '' }), 'w-1');
+    const waiting = recordHoldUps(state, planSteps(state, holding(state)), now);
+    const freed = accepted(decide('annotate', waiting, { machine: 'w-1', set: {}, remove: [preDrain], actor }, now));
+    expect([waiting, freed].map((each) => JSON.stringify(nextForHeld(each)).includes('slipway annotate'))).toEqual([true, false]);
   });
 
   test('a pre-terminate hook that is set during the drain stops the step, so that it starts again and ends after the drain', () => {
