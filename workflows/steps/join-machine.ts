@@ -1,3 +1,4 @@
+import { sleep } from '@temporalio/workflow';
 import { joinedControlPlanes } from '../../domain/state/machine.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
@@ -9,23 +10,33 @@ import { fetchAddonImages, beginBootstrap } from './provision-machine.ts';
 import { machineTask, type OnMachine } from './step-context.ts';
 import { runStep } from './step-run.ts';
 
+const nodeLateMs = 30_000;
+
 /** Runs `kubeadm join` for a worker or an additional control-plane Machine. */
 export async function joinMachine(input: StepInput<'JoinWorker'> | StepInput<'JoinControlPlane'>): Promise<StepReport> {
   return runStep(input, async (run) => {
     await beginBootstrap(input, run);
     await (input.kind === 'JoinWorker' ? joinWorker(input, run) : joinControlPlane(input, run));
-    if (input.kind === 'JoinWorker') await fetchFlannelImages(input, run);
-    await finishNode(input, run);
   });
 }
 
+/**
+ * Joins a worker. Only a Machine that has joined is remediated, but each report saves the cluster's state. So the join is reported before
+ * the step ends only if a MachineHealthCheck exists, or if the Node is late.
+ */
 async function joinWorker(input: StepInput<'JoinWorker'>, run: RunOf<'JoinWorker'>): Promise<void> {
+  const finish = (): Promise<void> => fetchFlannelImages(input, run).then(() => finishNode(input, run));
   // Skips `kubeadm join` if an earlier run of this step has completed it.
-  if (machineTask(input).machine.phase === 'Joined') return;
+  if (machineTask(input).machine.phase === 'Joined') return finish();
   await bootstrapMachine(input, run, 'join-worker');
-  // Reports a worker Machine's join immediately only if a MachineHealthCheck exists, which must be able to act if the Node never becomes
-  // Ready. Otherwise the step's final report is enough.
-  await run.joined(input.desired.remediation?.healthChecks === undefined ? 'at the end' : 'at once');
+  if (input.desired.remediation?.healthChecks !== undefined) return run.joined('at once').then(finish);
+  await run.joined('at the end');
+  const finished = finish();
+  try {
+    if ((await Promise.race([finished, sleep(nodeLateMs).then(() => 'late')])) === 'late') await run.joined('at once');
+  } finally {
+    await finished;
+  }
 }
 
 /**
@@ -50,6 +61,7 @@ async function joinControlPlane(input: StepInput<'JoinControlPlane'>, run: RunOf
   // Reports the join again to trigger planning: the old Machine can be removed once the new control-plane Pods are Ready, even if the new
   // Node is not Ready yet.
   await run.joined('at once');
+  await finishNode(input, run);
 }
 
 /**

@@ -3,7 +3,7 @@ import { workersAtOnce } from '../../../domain/plan/begin-at-once.ts';
 import { countCalls, desiredCluster } from '../cluster-fixture.ts';
 import { useClusters } from '../use-clusters.ts';
 
-const { startWorld, apply, send, handleOf } = useClusters();
+const { startWorld, apply, send, handleOf, until } = useClusters();
 
 /**
  * Regression test: with 200 simultaneous creates, activities that waited for Nodes took all worker slots, so the network add-on that those
@@ -21,4 +21,14 @@ test('activities that wait for Nodes never take all slots of the Temporal worker
     await send(name, 'delete', {});
   }
   for (const name of ['crowded', 'late']) await handleOf(name).result();
+});
+
+test('a worker whose Node is late counts as joined, so that it is switched on again if it has lost power', async () => {
+  await using world = await startWorld();
+  world.hanging.add('waitForNode');
+  await apply(desiredCluster('dark', 1, 1));
+  const state = await until('dark', ({ machines }) => machines.some(({ role, phase }) => role === 'worker' && phase === 'Joined'));
+  expect(state.steps.find(({ kind }) => kind === 'JoinWorker')?.state).toBe('Running');
+  await send('dark', 'delete', {});
+  await handleOf('dark').result();
 });
