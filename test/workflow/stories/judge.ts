@@ -68,7 +68,8 @@ export class Judge {
     this.#noteReplicas(await read());
     for (const { machine, left, holds } of taken) {
       const isExcused = this.#excused.has(machine.name);
-      for (const hold of holds) if (hold.isStrict || !isExcused) hold.taken.push(machine.name);
+      // Only this look shows whether the Machine's pool was dropped, which ends the pause of its rollout.
+      for (const hold of holds) if (hold.covers(machine) && (hold.isStrict || !isExcused)) hold.taken.push(machine.name);
       if (isExcused) continue;
       if ((this.#planned -= 1) < 0) this.faults.push(`rule 3: no plan has shown the drain of ${machine.name}`);
       const needed = this.#fewestWorkers - this.#maxUnavailable;
