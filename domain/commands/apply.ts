@@ -161,8 +161,8 @@ function takeOverFields(state: ClusterState, manifest: DesiredCluster): ClusterS
 }
 
 /**
- * Starts one new operation that continues all stopped ones. It has the same kind, such as `scale`, as the newest of them, unless that kind
- * would leave a cancelled rollout as it is.
+ * Starts one new operation that continues all stopped ones, with the verb of the newest. If that is a scale or repair beside a cancelled
+ * rollout, it uses the rollout's verb, because a scale or repair would leave the rollout cancelled.
  */
 function resumeStopped(state: ClusterState, request: ApplyRequest, now: number): ClusterState {
   const { actor, reason, onFailureByDefault } = request;

@@ -114,7 +114,10 @@ export function manifestOf({ manifest, change }: Pick<Member, 'manifest' | 'chan
   return manifest ?? change?.hash;
 }
 
-/** Returns `member.change` if it belongs to the member's newest manifest. An apply that matches the cluster can leave an older one there. */
+/**
+ * Returns `member.change` if it was made from the member's newest manifest. If the cluster already matched that manifest, `member.change`
+ * may still hold the change of an earlier apply.
+ */
 export function newestChange(member: Member): MemberChange | undefined {
   return member.change?.hash === manifestOf(member) ? member.change : undefined;
 }

@@ -6,7 +6,9 @@ export type Uploader = { readonly machine: Machine; readonly node: string };
 /**
  * Chooses the Machine whose kubeadm uploads the ClusterConfiguration. Prefers a Machine of the Kubernetes version being uploaded, even if
  * it has not joined yet, because its kubeadm knows all fields. Else uses the newest Machine; kubeadm can upload the configuration of a
- * later version too. Each retry takes the next Machine, because no remediation starts one that has lost power before its join.
+ * later version too.
+ * @param retries each retry moves on to another control plane. The preferred one may be switched off, and remediation does not restart a
+ * Machine that has not joined.
  */
 export function chooseUploader(machines: readonly Machine[], version: string, retries = 0): Uploader | undefined {
   const controlPlanes = machines.filter(({ role }) => role === 'control-plane');

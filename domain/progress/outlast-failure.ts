@@ -29,8 +29,10 @@ export const passingErrors: readonly string[] = [
 ];
 
 /**
- * Whether a step's phase waits for a lost connection to return. `full`: it waits. `whileItRuns`: it waits only while the Machine runs; the
- * step then recreates the Machine, or ends so that its remediation can begin. `none`: it fails at once, because the step has a fallback.
+ * Whether a step's phase waits for a lost connection to return.
+ *   full         it waits
+ *   whileItRuns  it fails if the Machine is stopped. A join then recreates the Machine; an update in place leaves it to remediation
+ *   none         it fails at once, because the step has a fallback
  */
 export type Patience = 'full' | 'whileItRuns' | 'none';
 

@@ -210,7 +210,7 @@ export function lacksSpareHost(state: ClusterState, owner: Owner, free: Observed
   return spare !== undefined && spare <= 0 && rollsOutOnHosts(state, owner);
 }
 
-/** Returns how many hosts are left for the owner's surge Machines once all replicas have theirs. Undefined: they were not counted. */
+/** Returns how many hosts are left for surge Machines once every desired replica has a host. Undefined if `free` lacks this owner. */
 function countSpareHosts(state: ClusterState, owner: Owner, free: FreeHosts): number | undefined {
   const count = free[describeOwner(owner)];
   return count === undefined ? undefined : count + surplusBeside(state, owner);

@@ -27,7 +27,7 @@ export function explainHeld(state: ClusterState, wait: DatedWait, owner: Owner):
   if (cause?.type === 'hook') {
     const next = machines.flatMap((machine) => {
       const keys = hooksOf(state, machine, nextHook(machine));
-      // The wait is still recorded for a moment after its hook was removed.
+      // After a user removes the hook, `state.holdUps` still names the Machine until the planner runs again.
       if (keys.length === 0) return [];
       return `slipway annotate machine/${machine.name} ${keys.map((key) => `${key}-`).join(' ')}   (lets its removal continue)`;
     });

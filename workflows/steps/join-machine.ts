@@ -20,18 +20,28 @@ export async function joinMachine(input: StepInput<'JoinWorker'> | StepInput<'Jo
   });
 }
 
-/**
- * Joins a worker. Only a Machine that has joined is remediated, but each report saves the cluster's state. So the join is reported before
- * the step ends only if a MachineHealthCheck exists, or if the Node is late.
- */
 async function joinWorker(input: StepInput<'JoinWorker'>, run: RunOf<'JoinWorker'>): Promise<void> {
-  const finish = (): Promise<void> => fetchFlannelImages(input, run).then(() => finishNode(input, run));
   // Skips `kubeadm join` if an earlier run of this step has completed it.
-  if (machineTask(input).machine.phase === 'Joined') return finish();
+  if (machineTask(input).machine.phase === 'Joined') return finishWorker(input, run);
   await bootstrapMachine(input, run, 'join-worker');
-  if (input.desired.remediation?.healthChecks !== undefined) return run.joined('at once').then(finish);
-  await run.joined('at the end');
-  const finished = finish();
+  // A MachineHealthCheck must be able to act if the Node never becomes Ready. Without one, the step delays its report, because the cluster
+  // workflow saves its whole state for each report.
+  const hasHealthCheck = input.desired.remediation?.healthChecks !== undefined;
+  await run.joined(hasHealthCheck ? 'at once' : 'at the end');
+  const finished = finishWorker(input, run);
+  await (hasHealthCheck ? finished : reportJoinIfLate(run, finished));
+}
+
+async function finishWorker(input: StepInput<'JoinWorker'>, run: RunOf<'JoinWorker'>): Promise<void> {
+  await fetchFlannelImages(input, run);
+  await finishNode(input, run);
+}
+
+/**
+ * Waits for `finished`, and reports the join to the cluster workflow if that takes longer than `nodeLateMs`. The Machine may have lost
+ * power, and remediation restarts only Machines that are recorded as joined.
+ */
+async function reportJoinIfLate(run: RunOf<'JoinWorker'>, finished: Promise<void>): Promise<void> {
   try {
     if ((await Promise.race([finished, sleep(nodeLateMs).then(() => 'late')])) === 'late') await run.joined('at once');
   } finally {

@@ -68,7 +68,7 @@ export class Judge {
     this.#noteReplicas(await read());
     for (const { machine, left, holds } of taken) {
       const isExcused = this.#excused.has(machine.name);
-      // Only this look shows whether the Machine's pool was dropped, which ends the pause of its rollout.
+      // Calls `covers` again, because `witness` used an older view. A rollout pause ends when its MachineDeployment is dropped.
       for (const hold of holds) if (hold.covers(machine) && (hold.isStrict || !isExcused)) hold.taken.push(machine.name);
       if (isExcused) continue;
       if ((this.#planned -= 1) < 0) this.faults.push(`rule 3: no plan has shown the drain of ${machine.name}`);
