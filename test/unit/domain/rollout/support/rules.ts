@@ -3,6 +3,7 @@ import { findDesired } from '../../../../../domain/state/owner.ts';
 import { hasJoined, isStaying, type Machine } from '../../../../../domain/state/machine.ts';
 import { publishedBefore, wantedPublished } from '../../../../../domain/rollout/published.ts';
 import { outdatedWorkers } from '../../../../../domain/rollout/rollout-turn.ts';
+import { canNoLongerJoin, templateWhileHeld } from '../../../../../domain/rollout/control-plane-rollout.ts';
 import { wantedTemplates } from '../../../../../domain/rollout/wanted-templates.ts';
 import { resolveAmounts } from '../../../../../domain/state/resolve-amount.ts';
 import { includesScope, touchesOwner } from '../../../../../domain/state/scope.ts';
@@ -84,9 +85,9 @@ export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
       ...started(done, 'JoinControlPlane').filter((machine) => !isServing(done.before)(machine)),
       ...started(done, 'PrepareControlPlane'),
     ];
-    return (
-      joins.length === 0 || publishedBefore(state).config === wantedPublished(state.desired, wantedTemplates(state).controlPlane).config
-    );
+    const template = templateWhileHeld(state) ?? wantedTemplates(state).controlPlane;
+    const isUploaded = publishedBefore(state).config === wantedPublished(state.desired, template).config;
+    return joins.every(({ version }) => isUploaded && version === template.version);
   },
   'add-ons are upgraded only when no control plane of another version is left': ({ before, plan }) =>
     plan.start.every(({ kind }) => kind !== 'UpgradeAddons') ||
@@ -97,12 +98,16 @@ export const ofEachLook: Readonly<Record<string, (done: Look) => boolean>> = {
       ({ role, version }) => role === 'control-plane' || serving.every((machine) => !isOlder(machine.version, version)),
     );
   },
-  'a paused control plane or pool loses only Machines that are surplus or that are marked for deletion': (done) => {
+  'a paused control plane or pool loses only Machines that are surplus, are marked for deletion, or can no longer join': (done) => {
     const paused = done.before.state.rollouts?.paused ?? [];
     return paused.every(({ owner, role }) => {
       const replicas = findDesired(done.before.state.desired, { role, name: owner })?.replicas ?? 0;
       const going = started(done, 'RemoveMachine').filter(
-        (machine) => machine.owner === owner && machine.role === role && isStaying(machine),
+        (machine) =>
+          machine.owner === owner &&
+          machine.role === role &&
+          isStaying(machine) &&
+          (role === 'worker' || !canNoLongerJoin(done.before.state, machine)),
       ).length;
       return going === 0 || stayingOf(done.before, owner).length - going >= replicas;
     });
