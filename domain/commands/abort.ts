@@ -7,8 +7,8 @@ import type { ClusterState, FieldOverride } from '../state/cluster-state.ts';
 import type { Machine } from '../state/machine.ts';
 import { hasRank, operationKind } from '../state/operation-kinds.ts';
 import type { Operation, OperationDecision } from '../state/operation.ts';
-import { unfinishedOperations } from '../state/operations-of.ts';
-import { ownerOf, ownersIn } from '../state/owner.ts';
+import { operationOfOwner, unfinishedOperations } from '../state/operations-of.ts';
+import { type Owner, ownerOf, ownersIn } from '../state/owner.ts';
 import { touchesOwner, type Scope, withScopeOf } from '../state/scope.ts';
 import { withDesired } from './change-cluster.ts';
 import { withOperation } from '../state/update-state.ts';
@@ -29,12 +29,15 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
   if (way.action === 'end') return endBlocked(state, operation, decision, way.result);
   if (way.action === 'refuse') return refuseAbort(state, operation, way.reason);
   if (previous === undefined) return refuseAbort(state, operation, 'has no earlier state to restore');
-  const desired = withScopeOf(state.desired, previous, scope);
+  const { desired, lowered } = withoutNewerWorkers(withScopeOf(state.desired, previous, scope));
   const against = whyTooLate(state, desired);
   if (against.length > 0) return refuse('Conflict', ...against);
   const { back, running, tooFar } = sortRemovals(state, operation);
   const reasons = [
     'Slipway restores the specification from before the operation',
+    ...lowered.map(
+      ({ name }) => `MachineDeployment ${name} gets ${desired.controlPlane.version}: it must not be newer than the control plane`,
+    ),
     ...back.map(({ name }) => `the removal of Machine ${name} is cancelled: it had not got past the drain`),
     ...running.map(({ name }) => `the removal of Machine ${name} continues: it has already begun`),
     ...tooFar.map(({ name }) => `the removal of Machine ${name} continues: it has gone too far to be cancelled`),
@@ -50,8 +53,18 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
       touchesOwner(scope, ownerOf(machine)) ? asBefore(machine, { since, isAsked: asked.has(machine.name) }) : machine,
     ),
   };
-  const start = { verb: 'apply', ...operationFor(decision, reasons, decision.at), ...defined({ scope }) } as const;
+  // A MachineDeployment that has an operation stays with it, so that a cancel still holds.
+  const wider = scope && [...scope, ...lowered.filter((owner) => operationOfOwner(state, owner) === undefined)];
+  const start = { verb: 'apply', ...operationFor(decision, reasons, decision.at), ...defined({ scope: wider }) } as const;
   return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
+}
+
+/** Lowers the version of MachineDeployments to that of the control plane, for which their rollouts would otherwise wait for ever. */
+function withoutNewerWorkers(restored: DesiredCluster): { readonly desired: DesiredCluster; readonly lowered: readonly Owner[] } {
+  const { version } = restored.controlPlane;
+  const newer = restored.machineDeployments.filter((deployment) => isOlder(version, deployment.version));
+  const machineDeployments = restored.machineDeployments.map((each) => (newer.includes(each) ? { ...each, version } : each));
+  return { desired: { ...restored, machineDeployments }, lowered: newer.map(({ name }) => ({ role: 'worker', name })) };
 }
 
 function refuseAbort({ identity, recovery }: ClusterState, operation: Operation, reason: string): Refusal {

@@ -10,8 +10,9 @@ import { resultOf } from '../../../../domain/commands/command.ts';
 import { withMachine, firstPool, accepted, clusterWith, desired, machine, now } from '../support/clusters.ts';
 import { newestOperation, inPhase } from '../support/newest-operation.ts';
 import { finish } from '../support/lifecycle.ts';
-import { replaced, scaled } from '../support/commands.ts';
-import { poolOwner } from '../rollout/support/rolling.ts';
+import { applying, replaced, scaled } from '../support/commands.ts';
+import { controlPlaneOwner, poolOwner, wholeCluster, withVersion } from '../rollout/support/rolling.ts';
+import { withControlPlane } from '../rollout/support/desired-changes.ts';
 import { defined } from '../../../../api/defined.ts';
 import { endSteps, startStep, starts } from '../support/steps.ts';
 
@@ -39,6 +40,28 @@ describe('abort of a cancelled operation', () => {
     const create = clusterWith([machine('cp-1', 'Bootstrapping')]);
     expect(resultOf(aborting(inPhase(create, 'Cancelled')))).toBe('refused');
     for (const phase of ['Running', 'Succeeded'] as const) expect(resultOf(aborting(inPhase(scaleTo(atRest, 1), phase)))).toBe('refused');
+  });
+});
+
+describe("an abort of the control plane's upgrade", () => {
+  const [older, newer] = ['v1.33.13', 'v1.34.4'];
+  const whole = wholeCluster(3, 2, older);
+  const upgrading = accepted(applying(whole, withControlPlane({ version: newer })(whole.desired)));
+  const id = newestOperation(upgrading).id;
+  const both = accepted(applying(inPhase(upgrading, 'Cancelled'), withVersion(whole.desired, newer)));
+
+  test('takes back the version of workers that another operation upgrades, and leaves them to it', () => {
+    const back = abort(both, id);
+    expect(back.desired).toEqual(whole.desired);
+    expect(newestOperation(back)).toMatchObject({
+      scope: [controlPlaneOwner],
+      changes: [expect.any(String), expect.stringContaining(older)],
+    });
+    expect(finish(back).operations.map(({ phase }) => phase)).not.toContain('Running');
+  });
+
+  test('takes over workers that have no operation', () => {
+    expect(newestOperation(abort(inPhase(both, 'Succeeded'), id)).scope).toEqual([controlPlaneOwner, poolOwner]);
   });
 });
 
