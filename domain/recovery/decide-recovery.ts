@@ -120,8 +120,12 @@ function whyUnusable({ state, desired, survey }: Situation, machine: Machine): s
   if (!isStaying(machine) && !mayReturn) return machine.deletion?.reason ?? 'its removal had begun';
   const wanted = findOwner(desired, machine);
   if (wanted === undefined || abilitiesOf(machine.infrastructure).upgradesInPlace === true) return undefined;
-  const isSame = machine.version === wanted.version && canonicalHash(machine.infrastructure) === canonicalHash(wanted.infrastructure);
+  const isSame = machine.version === wanted.version && !hasOtherInfrastructure(desired, machine);
   return isSame ? undefined : 'it has another image than the backup asks for';
+}
+
+function hasOtherInfrastructure(desired: DesiredCluster, machine: Machine): boolean {
+  return canonicalHash(machine.infrastructure) !== canonicalHash((findOwner(desired, machine) ?? machine).infrastructure);
 }
 
 function isDroppedBefore({ recovery }: ClusterState, machine: Machine): boolean {
@@ -193,6 +197,11 @@ function describeLayout({ backup, desired, survey }: Situation, { reused, droppe
       ? []
       : [`etcd is restored in place on ${controlPlanes.join(', ')}; changes by hand to kubeadm's files there are lost`]),
     ...changes,
+    ...reused
+      .filter((machine) => hasOtherInfrastructure(desired, machine))
+      .map(
+        ({ name }) => `${name} stays on its host, which another machine template has chosen: slipway delete machine ${name} replaces it`,
+      ),
     ...dropped.map(({ machine: { name }, why, claims }) =>
       claims.length === 0
         ? `${name} is removed ${unseen}: ${why}`

@@ -26,6 +26,8 @@ export class Judge {
   /** Machines that have failed, or that a person has named. They may go at any time. */
   readonly #excused = new Set<string>();
   readonly #givenUp = new Set<string>();
+  /** Machines that a recovery has left on the hosts of another template, and has named. */
+  readonly #keptHosts = new Set<string>();
   readonly #holds = new Map<string, Hold>();
   /** Machines that were taken out of service since the last look, each with the number of workers that still served. */
   #taken: { readonly machine: SimulatedMachine; readonly left: number; readonly holds: readonly Hold[] }[] = [];
@@ -147,6 +149,10 @@ export class Judge {
     this.#givenUp.add(machine);
   }
 
+  keepHost(machine: string): void {
+    this.#keptHosts.add(machine);
+  }
+
   /** A recovery stops etcd and brings back an older manifest, so only the data is judged until it is over. */
   beginRecovery(): void {
     this.#isRecovering = true;
@@ -159,11 +165,14 @@ export class Judge {
     { version, controlPlane, pools }: Manifest,
     { isExact = false, drained = 0 } = {},
   ): readonly string[] {
-    const wanted = [controlPlane, ...pools].flatMap(({ name, replicas, template }) =>
+    const groups = [controlPlane, ...pools];
+    const templateOf = ({ name, owner, timing }: SimulatedMachine): number | undefined =>
+      this.#keptHosts.has(name) ? groups.find((group) => owner === `${cluster.name}-${group.name}`)?.template : timing.node;
+    const wanted = groups.flatMap(({ name, replicas, template }) =>
       Array.from({ length: replicas }, () => `${cluster.name}-${name} at ${version} with template ${template}`),
     );
     const healthy = serving(cluster).filter(({ name }) => isExact || !this.#excused.has(name));
-    const found = healthy.map((machine) => `${machine.owner} at ${machine.version} with template ${machine.timing.node}`);
+    const found = healthy.map((machine) => `${machine.owner} at ${machine.version} with template ${templateOf(machine)}`);
     const slack = isExact ? 0 : this.#excused.size + drained;
     return [
       ...[...new Set([...wanted, ...found])].flatMap((kind) => {

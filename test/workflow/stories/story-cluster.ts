@@ -117,6 +117,7 @@ export class StoryCluster {
     // Such a plan says that it cannot show all steps, and a retry accepts a plan that has changed.
     const isOpenEnded = /(?<!first) waits?: /.test(output) || /--retry|^resume fleet/.test(command);
     this.judge.allowDrains(isOpenEnded ? Infinity : drains);
+    for (const [, machine = ''] of output.matchAll(/(\S+) stays on its host/g)) this.judge.keepHost(machine);
     if (/continues operation \S+, which \S+ cancelled/.test(output)) this.judge.release('cancel');
   }
 }

@@ -57,6 +57,15 @@ describe('a recovery without a free host', () => {
     expect(state.machines).toMatchObject(three.machines.map(({ name, address }) => ({ name, address, phase: 'Running' })));
   });
 
+  test('keeps hosts that the backup would not choose, and names them', () => {
+    const infrastructure = { ssh: { pool: 'former' }, extraMounts: [] };
+    const facts = { ...own, desired: { ...three.desired, controlPlane: { ...three.desired.controlPlane, infrastructure } } };
+    const survey = surveyOf(three.machines, noFreeHost);
+    const named = decideRecovery(three, backup(facts), survey).reasons.flatMap((line) => /^(\S+) stays on its host/.exec(line)?.[1] ?? []);
+    expect(named).toEqual(['cp-1', 'cp-2', 'cp-3']);
+    expect(play(recovering(three, facts, survey)).rounds.join()).not.toContain('RemoveMachine');
+  });
+
   test.for([[['cp-1']], [['cp-1', 'cp-3']]])('succeeds without %j, and leaves the missing replicas to a scale', ([lost = []]) => {
     const begun = recovering(three, own, surveyOf(but(three, ...lost), noFreeHost));
     expect(replicasToName(begun, 'Running').controlPlane.replicas).toBe(0);
