@@ -57,7 +57,7 @@ export async function followAdviceOnce(story: Story, choice: number): Promise<'f
 
 async function applyToFleet(story: Story): Promise<void> {
   const { stderr } = await story.commit(story.manifest, '--force');
-  const version = /To keep its version, write (v[\d.]+\d)/.exec(stderr)?.[1];
+  const version = /(?:To keep its version, write|finish the upgrade, by slipway apply of) (v[\d.]+\d)/.exec(stderr)?.[1];
   if (version !== undefined) await story.commit({ ...story.manifest, version }, '--force');
 }
 
