@@ -1,5 +1,6 @@
 import { decideDefragmentation } from '../quorum/decide-defragmentation.ts';
 import { hasNoSpace } from '../quorum/etcd-member.ts';
+import { startsMachine } from '../remediation/plan-restarts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { runningMaintenanceStep, isMaintenanceStep } from '../state/maintenance.ts';
 import type { Operation } from '../state/operation.ts';
@@ -51,6 +52,7 @@ function waitForEtcd(state: ClusterState, reasons: readonly string[]): StepPlan 
 
 /**
  * Lets no other operation start a step while a maintenance runs or starts its own, because that interrupts API servers or etcd's members.
+ * Stopped Machines are still started.
  * @param plans plans of the unfinished operations, by the operations' IDs
  */
 export function maintenanceFirst(state: ClusterState, plans: ReadonlyMap<string, StepPlan>): ReadonlyMap<string, StepPlan> {
@@ -59,5 +61,9 @@ export function maintenanceFirst(state: ClusterState, plans: ReadonlyMap<string,
   if (first === undefined) return plans;
   const reason = `${first} goes first`;
   const held = waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: first } }], reason);
-  return new Map([...plans].map(([id, plan]) => [id, id !== first && plan.action === 'start' ? held : plan]));
+  const holdBack = (plan: StepPlan): StepPlan => {
+    const start = plan.start.filter((step) => startsMachine(state, step));
+    return start.length === 0 ? held : { ...held, action: 'start', start };
+  };
+  return new Map([...plans].map(([id, plan]) => [id, id !== first && plan.action === 'start' ? holdBack(plan) : plan]));
 }

@@ -1,4 +1,5 @@
 import { isBeingUncordoned } from '../progress/cordons.ts';
+import { startsMachine } from '../remediation/plan-restarts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import { runningSteps, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
@@ -41,7 +42,8 @@ export function toStepPlan(state: ClusterState, operation: Operation, wanted: Pi
   const { waiting, lanes, running, ...own } = ownShare(state, operation, { waiting: [], lanes: [], ...wanted });
   const ids = new Set(running.map((step) => step.id));
   const patched = running.find(({ kind }) => hostUpdates.includes(kind))?.machine;
-  const isFree = (step: PlannedStep): boolean => (patched === undefined || step.machine !== patched) && !isBeingUncordoned(state, step);
+  const isFree = (step: PlannedStep): boolean =>
+    startsMachine(state, step) || ((patched === undefined || step.machine !== patched) && !isBeingUncordoned(state, step));
   const start = own.start.filter((step) => !ids.has(plannedId(state.identity.name, step)) && isFree(step));
   const surge = lanes.flatMap((lane) => lane.surge ?? []);
   if (start.length > 0 || surge.length > 0) {

@@ -31,7 +31,7 @@ export const passingErrors: readonly string[] = [
 /**
  * Whether a step's phase waits for a lost connection to return.
  *   full         it waits
- *   whileItRuns  it fails if the Machine is stopped. A join then recreates the Machine; an update in place leaves it to remediation
+ *   whileItRuns  it fails if the Machine is stopped, because the step can recreate the Machine
  *   none         it fails at once, because the step has a fallback
  */
 export type Patience = 'full' | 'whileItRuns' | 'none';

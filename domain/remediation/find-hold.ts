@@ -26,9 +26,9 @@ const usualRetries = 3;
 /** Returns why the remediation of a Machine has to wait. Undefined: it may start. */
 export function findHold(state: ClusterState, wanted: Wanted, now: number): Hold | undefined {
   const { asked } = wanted;
-  const forStep = forUpgrade(state, wanted) ?? forMaintenance(state, wanted);
-  if (forStep !== undefined) return forStep;
   if (isStart(wanted)) return asked ? undefined : forMaxInFlight(state, wanted);
+  const forStep = forUpgrade(state, wanted) ?? forMaintenance(state);
+  if (forStep !== undefined) return forStep;
   const forMembers = forQuorum(state) ?? forAddress(state, wanted) ?? forControlPlane(state, wanted);
   if (forMembers !== undefined || asked) return forMembers;
   return (
@@ -48,7 +48,7 @@ function isGone(signal: Signal): boolean {
   return signal === 'MachineGone';
 }
 
-/** True if the remediation only starts a stopped Machine. This is always safe, and may restore etcd's majority. */
+/** True if the remediation only starts a stopped Machine. This is always safe, and etcd or a running step may be waiting for it. */
 function isStart({ signal, rung }: Wanted): boolean {
   return signal === 'MachineStopped' && rung === 'restart';
 }
@@ -57,9 +57,10 @@ function isStart({ signal, rung }: Wanted): boolean {
  * Delays remediation while a Machine is being patched or upgraded in place, because its services restart then. Other running control-plane
  * Machines are not restarted meanwhile either, because etcd needs their votes.
  */
-function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
-  const { machine, asked, signal } = wanted;
-  const isNeeded = machine.role === 'control-plane' && !isStart(wanted) && !isGone(signal);
+function forUpgrade(state: ClusterState, { machine, asked, signal }: Wanted): Hold | undefined {
+  // A patch brings back neither a Node nor a machine, so it would wait for them in vain. The Machine's removal cancels its patch.
+  if (isBeingPatched(state, machine) && (isGone(signal) || signal === 'NodeGone')) return undefined;
+  const isNeeded = machine.role === 'control-plane' && !isGone(signal);
   const upgraded = state.machines.find(
     (other) => (other.name === machine.name || (isNeeded && other.role === 'control-plane')) && isStepRunning(state, other, updatesInPlace),
   );
@@ -67,7 +68,7 @@ function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
     const [work, done] = isBeingPatched(state, upgraded) ? ['patch', 'patched'] : ['upgrade', 'upgraded'];
     return { reasons: [`Machine ${upgraded.name} is being ${done}`], waitsFor: `the ${work} of ${upgraded.name} to end` };
   }
-  if (machine.upgrading === undefined || asked || isStart(wanted)) return undefined;
+  if (machine.upgrading === undefined || asked) return undefined;
   return {
     reasons: [`on Machine ${machine.name}, ${describeUpgrade(machine.upgrading)} has stopped halfway: ${goAhead(machine)}`],
     waitsFor: 'a person to resume the upgrade',
@@ -75,10 +76,10 @@ function forUpgrade(state: ClusterState, wanted: Wanted): Hold | undefined {
   };
 }
 
-/** Delays remediation during a maintenance, which may cure the fault and restarts services itself. A stopped Machine is still started. */
-function forMaintenance(state: ClusterState, wanted: Wanted): Hold | undefined {
+/** Delays remediation during a maintenance, which may cure the fault and restarts services itself. */
+function forMaintenance(state: ClusterState): Hold | undefined {
   const operation = runningMaintenanceStep(state)?.operation;
-  if (operation === undefined || isStart(wanted)) return undefined;
+  if (operation === undefined) return undefined;
   return { reasons: [`operation ${operation} is under way`], waitsFor: `operation ${operation} to end` };
 }
 

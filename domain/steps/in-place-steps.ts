@@ -3,9 +3,11 @@ import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { probesToCure } from '../signals/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying } from '../state/machine.ts';
+import { isMaintenanceStep } from '../state/maintenance.ts';
 import { findOwner } from '../state/owner.ts';
 import { machinesToPatch, openPatch } from '../state/patch.ts';
 import { drainPhases } from '../state/phase.ts';
+import { runningSteps } from '../state/plan-parts.ts';
 import { recordRestart, recordRestartOfLeaving } from '../state/record-remediation.ts';
 import type { Step } from '../state/step.ts';
 import { defineStep } from './define-step.ts';
@@ -28,7 +30,8 @@ export const restartMachineStep = defineStep({
   inPlan: 'listed',
   takes: { minutes: 5 },
   sees: 'control planes',
-  input: (state, { machine }) => (machine === undefined ? undefined : { machine, probes: probesToCure(state, machine) }),
+  input: (state, { machine }) =>
+    machine === undefined ? undefined : { machine, probes: probesToCure(state, machine), onlyStarts: isWorkedOn(state, machine) },
   record: {
     started: recordRestartOfLeaving,
     done: (state, step, result: RestartResult, now) => recordRestart(state, step, { ...result, kind: 'done' }, now),
@@ -36,6 +39,11 @@ export const restartMachineStep = defineStep({
   },
   isObsolete: (state, step) => isLeaving(state, step) && machineOfStep(state, step)?.restartedToLeaveAt === undefined,
 });
+
+/** True if another step works on the Machine, which a restart would interrupt. */
+function isWorkedOn(state: ClusterState, machine: string): boolean {
+  return runningSteps(state).some((step) => step.kind !== 'RestartMachine' && (step.machine === machine || isMaintenanceStep(step)));
+}
 
 export const upgradeMachineStep = defineStep({
   id: 'machine/*/upgrade',

@@ -37,7 +37,7 @@ export function runHostUpdate<Kind extends StepKind>(
 
 async function patch(input: StepInput<'PatchMachine'>, run: RunOf<'PatchMachine'>): Promise<StepResult<'PatchMachine'> | PutOff> {
   const task = machineTask(input);
-  const found = await run.phase('find updates', ({ delivery }) => delivery.findUpdates(task), 'whileItRuns');
+  const found = await run.phase('find updates', ({ delivery }) => delivery.findUpdates(task));
   const hasWork = found.packages.length > 0 || found.needsReboot;
   if (hasWork) await emptyNode(input, run);
   const installed = found.packages.length > 0 ? await install(input, run) : found;
@@ -54,10 +54,8 @@ async function patch(input: StepInput<'PatchMachine'>, run: RunOf<'PatchMachine'
 /** A cancel waits for apt, so that the Node gets no Pods and no other change begins while containerd restarts. */
 function install(input: OnMachine, run: StepRun): Promise<SystemUpdates> {
   const task = { ...machineTask(input), generation: input.generation };
-  return run.phase(
-    'install updates',
-    ({ delivery }, retries) => CancellationScope.nonCancellable(() => delivery.installUpdates({ ...task, retries })),
-    'whileItRuns',
+  return run.phase('install updates', ({ delivery }, retries) =>
+    CancellationScope.nonCancellable(() => delivery.installUpdates({ ...task, retries })),
   );
 }
 

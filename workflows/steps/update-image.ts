@@ -28,7 +28,7 @@ export async function updateImage(input: StepInput<'UpdateImage'>): Promise<Step
 async function update(input: StepInput<'UpdateImage'>, run: RunOf<'UpdateImage'>): Promise<StepResult<'UpdateImage'> | PutOff> {
   const { image } = input;
   const task = { ...machineTask(input), image };
-  const found = await run.phase('download image', ({ delivery }) => delivery.changeImage({ ...task, part: 'download' }), 'whileItRuns');
+  const found = await run.phase('download image', ({ delivery }) => delivery.changeImage({ ...task, part: 'download' }));
   const did = `runs image ${shortCommit(image.commit)}`;
   if (found.commit === image.commit && !found.isTrial) {
     // Repeats "keep", because an earlier run of this step may have stopped before it removed the host's trial timer.

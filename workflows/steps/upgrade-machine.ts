@@ -40,15 +40,13 @@ async function prepare(
 ): Promise<readonly string[]> {
   const task = machineTask(input);
   const { desired, generation: step } = input;
-  await run.phase('software', ({ delivery }) => delivery.stageSoftware({ ...task, version }), 'whileItRuns');
+  await run.phase('software', ({ delivery }) => delivery.stageSoftware({ ...task, version }));
   if (drainsForUpgrade(desired)) await emptyNode(input, run);
   const holdUps = task.machine.role === 'control-plane' ? await preflightAgain(input, run) : [];
   if (holdUps.length > 0) return holdUps;
   await repeatKubeadm(input, run, ({ generation, suffix }) =>
-    run.phase(
-      `${upgradePartNames['node-preflight']}${suffix}`,
-      ({ kubeadm }, retries) => kubeadm.upgradeNode({ ...task, part: 'node-preflight', desired, version, step, generation, retries }),
-      'whileItRuns',
+    run.phase(`${upgradePartNames['node-preflight']}${suffix}`, ({ kubeadm }, retries) =>
+      kubeadm.upgradeNode({ ...task, part: 'node-preflight', desired, version, step, generation, retries }),
     ),
   );
   // Checks for a cancel explicitly, because an activity that ends while it is being cancelled returns its result instead of throwing.

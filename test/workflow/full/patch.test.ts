@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { controlTaskQueue, workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { clusterWorkflowId } from '../../../workflows/contracts/messages.ts';
-import { isBlocked, namesOf, operationOf } from '../cluster-fixture.ts';
+import { namesOf, operationOf } from '../cluster-fixture.ts';
 import { createTwoWorkers } from '../patch-fixture.ts';
 import { simulatedDesired } from '../simulated-world.ts';
 import { useClusters } from '../use-clusters.ts';
@@ -29,8 +29,8 @@ test('cancelling an OS patch during the drain uncordons the Node, and a patch co
   const { operationId: second } = await send(name, 'patch', {});
   await expect.poll(updates).toContain('installed');
   await world.power(uid, first, false);
-  const away = await world.lookUntil(name, ({ health }) => health?.lost.some((lost) => lost.name === first) === true);
-  expect(away.remediations).toBeUndefined();
+  const away = await world.lookUntil(name, ({ remediations }) => remediations !== undefined);
+  expect(away.remediations).toMatchObject([{ machine: first, tried: [{ rung: 'restart' }] }]);
 
   await world.heal(uid);
   await send(name, 'replace', { machine: first });
@@ -101,13 +101,4 @@ test('Temporal has the patch schedule that the cluster has stored, also one of a
   await send(name, 'delete', {});
   await handleOf(name).result();
   expect(await hasSchedule(name)).toBe(false);
-});
-
-test('a patch does not wait for a host that is switched off, because it holds up the remediation that would switch it on', async () => {
-  await using world = await startSimulation();
-  const name = 'sim-patch-off';
-  const { uid, first } = await createTwoWorkers(world, name, 1);
-  await world.call('control/setPower', { cluster: uid, machine: first, on: false });
-  await send(name, 'patch', { machines: [first] });
-  expect(operationOf(await until(name, isBlocked)).evidence).toMatchObject({ phase: 'find updates', error: 'MachineDownError' });
 });

@@ -143,6 +143,11 @@ describe('a maintenance beside other operations', () => {
     expect(starts(endSteps(second, { kind: 'done' }))).toEqual([expect.stringContaining('RemoveMachine w-')]);
   });
 
+  test.for(['renewCertificates', 'defragmentEtcd'] as const)('lets a stopped Machine be started during %s', (command) => {
+    const stopped = told(pass(after(whole, command, { actor })), { lost: [{ name: 'cp-1', state: 'stopped' }] });
+    expect(starts(beginRemediations(stopped, now))).toEqual(['RestartMachine cp-1']);
+  });
+
   test('waits for a step of the control plane, unless that may be waiting for the maintenance', () => {
     const [renew, defragment] = [after(removing, 'renewCertificates', { actor }), after(removing, 'defragmentEtcd', { actor })];
     expect(starts(renew)).not.toContain('RenewCertificates');

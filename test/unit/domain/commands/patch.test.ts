@@ -184,6 +184,21 @@ describe('other operations during an OS patch', () => {
     expect(beginRemediations(notBack, now + 1000).remediations).toBeUndefined();
     expect(beginRemediations(notBack, now + minute).remediations).toMatchObject([{ machine: 'w-1' }]);
   });
+
+  test('a host that loses power during its patch is switched on, and the patch goes on', () => {
+    const health = { lost: [{ name: 'w-1', state: 'stopped', since: now }] } as const;
+    const state = beginRemediations({ ...pass(patching()), health }, now);
+    expect([starts(state), stepsToStop(state)]).toEqual([['RestartMachine w-1'], []]);
+  });
+
+  test.for([
+    ['Node', { lost: [], nodes: [{ machine: 'w-1', signal: 'NodeGone', message: 'deleted', since: now }] }],
+    ['host', { lost: [{ name: 'w-1', state: 'absent', since: now }] }],
+  ] as const)('a Machine that loses its %s during its patch is replaced, which stops that step', ([, health]) => {
+    const state = beginRemediations({ ...pass(patching()), health }, now);
+    expect(state.remediations).toMatchObject([{ machine: 'w-1', phase: 'Replacing' }]);
+    expect(stepsToStop(state)).toMatchObject([{ kind: 'PatchMachine' }]);
+  });
 });
 
 describe('a host that does not come back during an OS patch', () => {

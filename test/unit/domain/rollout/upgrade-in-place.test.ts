@@ -275,6 +275,13 @@ describe('during an upgrade in place of a control plane, remediation', () => {
     expect(holds[index]?.reasons.join() ?? 'is not held').toContain(reason);
   });
 
+  test('starts the Machine that is being upgraded if it has lost power', () => {
+    const holds = marked(running).map((machine) =>
+      findHold(running, { machine, signal: 'MachineStopped', rung: 'restart', asked: false }, later),
+    );
+    expect(holds).toEqual([undefined]);
+  });
+
   test("a user's remediation request is refused for a Machine that is being upgraded in place", () => {
     expect(remediate(running, { machine: marked(running)[0]?.name ?? '', actor }, later)).toMatchObject({ action: 'refuse' });
   });
