@@ -1,6 +1,5 @@
 import { decideDefragmentation } from '../quorum/decide-defragmentation.ts';
 import { hasNoSpace } from '../quorum/etcd-member.ts';
-import { startsMachine } from '../remediation/plan-restarts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { runningMaintenanceStep, isMaintenanceStep } from '../state/maintenance.ts';
 import type { Operation } from '../state/operation.ts';
@@ -9,7 +8,7 @@ import { controlPlaneWait, runningSteps } from '../state/plan-parts.ts';
 import type { StepKind } from '../state/step.ts';
 import { windowWaitOf } from '../state/windows.ts';
 import type { PlanFacts } from './plan-facts.ts';
-import { recheckEveryMs, waitForRunning, waitingPlan, type StepPlan } from './step-plan.ts';
+import { holdBack, recheckEveryMs, waitForRunning, waitingPlan, type StepPlan } from './step-plan.ts';
 
 /** Plans the renewal of certificates. It waits for the control plane's steps, unless the API is down: they may then be waiting for it. */
 export function planRenewal(state: ClusterState, operation: Operation): StepPlan {
@@ -52,7 +51,6 @@ function waitForEtcd(state: ClusterState, reasons: readonly string[]): StepPlan 
 
 /**
  * Lets no other operation start a step while a maintenance runs or starts its own, because that interrupts API servers or etcd's members.
- * Stopped Machines are still started.
  * @param plans plans of the unfinished operations, by the operations' IDs
  */
 export function maintenanceFirst(state: ClusterState, plans: ReadonlyMap<string, StepPlan>): ReadonlyMap<string, StepPlan> {
@@ -61,9 +59,5 @@ export function maintenanceFirst(state: ClusterState, plans: ReadonlyMap<string,
   if (first === undefined) return plans;
   const reason = `${first} goes first`;
   const held = waitingPlan([{ subject: state.identity.name, reasons: [reason], cause: { type: 'operation', id: first } }], reason);
-  const holdBack = (plan: StepPlan): StepPlan => {
-    const start = plan.start.filter((step) => startsMachine(state, step));
-    return start.length === 0 ? held : { ...held, action: 'start', start };
-  };
-  return new Map([...plans].map(([id, plan]) => [id, id !== first && plan.action === 'start' ? holdBack(plan) : plan]));
+  return new Map([...plans].map(([id, plan]) => [id, id !== first && plan.action === 'start' ? holdBack(state, plan, held) : plan]));
 }

@@ -6,7 +6,7 @@ import type { Wait } from '../state/wait.ts';
 import type { PlanFacts } from './plan-facts.ts';
 import { maintenanceFirst } from './plan-maintenance.ts';
 import { planDelete, planStages } from './plan-stages.ts';
-import { waitingPlan, finished, waitForRunning, type StepPlan } from './step-plan.ts';
+import { holdBack, waitingPlan, finished, waitForRunning, type StepPlan } from './step-plan.ts';
 import { planWhileBlocked } from './beside-blocked.ts';
 import { combinePlans } from './side-by-side.ts';
 import type { Operation } from '../state/operation.ts';
@@ -31,7 +31,10 @@ export function planSteps(state: ClusterState, facts?: PlanFacts, awaited: reado
     );
   const held = waitingPlan([], 'hosts are ordered');
   const heeded = { ...state, desired: withoutSurgeIfNoHosts(state) };
-  const planOf = (operation: Operation): StepPlan => (isHeld(operation) ? held : planOperation(heeded, operation, facts));
+  const planOf = (operation: Operation): StepPlan => {
+    const plan = planOperation(heeded, operation, facts);
+    return isHeld(operation) ? holdBack(state, plan, held) : plan;
+  };
   const plans = new Map(plannedOperations(state).map((operation) => [operation.id, planOf(operation)]));
   return joinPlans(maintenanceFirst(state, plans), state);
 }

@@ -80,6 +80,12 @@ export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan 
   return { action: 'wait', start: [], waiting, reasons: [reason] };
 }
 
+/** Holds back the steps of `plan`, except those that start a stopped Machine. `held` says what the others wait for. */
+export function holdBack(state: ClusterState, plan: StepPlan, held: StepPlan): StepPlan {
+  const start = plan.start.filter((step) => startsMachine(state, step));
+  return start.length === 0 ? held : { ...held, action: 'start', start };
+}
+
 /** True if the operation may finish although rollouts are pending, because they wait for a person, a window or another operation. */
 function isLeftToOthers(state: ClusterState, operation: Operation, waiting: readonly Wait[]): boolean {
   if (isRollingOut(operation) || waiting.length === 0) return false;

@@ -26,7 +26,7 @@ export function planRestarts(state: ClusterState, operation: Operation): LanePla
   };
 }
 
-/** True if the step starts a stopped Machine. No running step holds it back, because that step may be waiting for the Machine. */
+/** True if the step starts a stopped Machine. It waits for no other work, because that work may be waiting for the Machine. */
 export function startsMachine({ health }: ClusterState, { kind, machine }: PlannedStep): boolean {
   return kind === 'RestartMachine' && health?.lost.some(({ name, state }) => name === machine && state === 'stopped') === true;
 }

@@ -1,4 +1,5 @@
 import type { HostImage } from '../../api/desired-cluster.ts';
+import { startsMachine } from '../remediation/plan-restarts.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { probesToCure } from '../signals/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -30,8 +31,11 @@ export const restartMachineStep = defineStep({
   inPlan: 'listed',
   takes: { minutes: 5 },
   sees: 'control planes',
-  input: (state, { machine }) =>
-    machine === undefined ? undefined : { machine, probes: probesToCure(state, machine), onlyStarts: isWorkedOn(state, machine) },
+  input: (state, planned) => {
+    const { machine } = planned;
+    if (machine === undefined) return undefined;
+    return { machine, probes: probesToCure(state, machine), onlyStarts: startsMachine(state, planned) && isWorkedOn(state, machine) };
+  },
   record: {
     started: recordRestartOfLeaving,
     done: (state, step, result: RestartResult, now) => recordRestart(state, step, { ...result, kind: 'done' }, now),

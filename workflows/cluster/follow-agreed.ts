@@ -7,7 +7,7 @@ import type { PlanFacts } from '../../domain/plan/plan-facts.ts';
 import { joinPlans, type ClusterStepPlan } from '../../domain/plan/plan-steps.ts';
 import { projectSteps } from '../../domain/plan/project-steps.ts';
 import { followPlan, planChanged, compareOrders, orderOf } from '../../domain/plan/agreed-plan.ts';
-import type { StepPlan } from '../../domain/plan/step-plan.ts';
+import { holdBack, type StepPlan } from '../../domain/plan/step-plan.ts';
 import { chore } from '../contracts/activity-options.ts';
 import type { ClusterInbox } from './cluster-inbox.ts';
 import { factsRequest } from '../contracts/facts-request.ts';
@@ -43,13 +43,11 @@ async function followOne(inbox: ClusterInbox, { operation, plan, facts }: Own): 
   const checked = await checkAtStart(inbox, operation, facts);
   if (checked.action === 'lookAgain') {
     const { reasons } = checked;
-    return {
-      action: 'wait',
-      start: [],
-      waiting: [{ subject: inbox.current().identity.name, reasons, recheck: true }],
-      reasons,
-      recheckMs: lookAgainMs,
-    };
+    const state = inbox.current();
+    const waiting = [{ subject: state.identity.name, reasons, recheck: true } as const];
+    const held: StepPlan = { action: 'wait', start: [], waiting, reasons, recheckMs: lookAgainMs };
+    // The plan may not be comparable until a stopped control plane runs again.
+    return state.paused === undefined ? holdBack(state, plan, held) : held;
   }
   if (checked.action === 'stop') return stop(inbox, [operation], checked.reasons);
   const followed = followPlan(inbox.current(), operation, plan.start);

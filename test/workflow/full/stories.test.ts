@@ -91,6 +91,7 @@ test.concurrent.for<readonly [string, Opening, ...Line[]]>([
     ['recover', 0],
     ['revert'],
   ],
+  ['a control plane is switched on while its upgrade waits at a gate', { gate: 'control-plane' }, ['upgrade'], ['a Machine loses power']],
   ['a failing check can be skipped', { hasCheck: true }, ['change a pool'], ['the check fails'], ['undo'], ['skip']],
   ['production does not get what staging has undone', fleet, ['change a pool'], ['undo'], ['approve the wave']],
   ['an unchanged apply ends no stop', fleet, ['pause'], ['change a pool'], ['cancel'], ['resume'], ['apply unchanged']],

@@ -1,7 +1,13 @@
 import { expect, test } from 'vitest';
+import { beginRemediations } from '../../../../domain/commands/remediate.ts';
+import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { planRestarts } from '../../../../domain/remediation/plan-restarts.ts';
+import { stepKinds } from '../../../../domain/steps/step-kinds.ts';
+import { poolOwner, wholeCluster } from '../rollout/support/rolling.ts';
 import { clusterWith, machine, now } from '../support/clusters.ts';
+import { scaled } from '../support/commands.ts';
 import { newestOperation } from '../support/newest-operation.ts';
+import { startStep } from '../support/steps.ts';
 
 test.for([
   { phase: 'Running', restarted: [] },
@@ -15,3 +21,20 @@ test.for([
     expect(planRestarts(state, newestOperation(state)).start.map((step) => step.machine)).toEqual(restarted);
   },
 );
+
+const stopped = { lost: [{ name: 'w-1', state: 'stopped', since: now }] } as const;
+
+test('a stopped Machine is started while its MachineDeployment waits for ordered hosts', () => {
+  const state = beginRemediations({ ...scaled(wholeCluster(), poolOwner, 3), health: stopped }, now);
+  const ordered = { subject: poolOwner.name, role: poolOwner.role, reasons: ['a host is ordered'] };
+  expect(planSteps(state, undefined, [ordered]).start).toMatchObject([{ kind: 'RestartMachine', machine: 'w-1' }]);
+});
+
+test.for([
+  ['stopped', 'w-1', true, stopped],
+  ['stopped', 'w-2', false, stopped],
+  ['running', 'w-1', false, { lost: [] }],
+] as const)('w-1 is %s and a step works on %s: its restart only starts it (%s)', ([, worked, onlyStarts, health]) => {
+  const state = { ...startStep(scaled(wholeCluster(), poolOwner, 3), 'UncordonNode', worked), health };
+  expect(stepKinds.RestartMachine.input(state, { kind: 'RestartMachine', machine: 'w-1', reasons: [] }, now)).toMatchObject({ onlyStarts });
+});
