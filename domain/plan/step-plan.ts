@@ -1,6 +1,6 @@
 import { isBeingUncordoned } from '../progress/cordons.ts';
-import { startsMachine } from '../remediation/plan-restarts.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { startsMachine } from '../state/lost-machines.ts';
 import { operationKind } from '../state/operation-kinds.ts';
 import { runningSteps, type LanePlan, type PlannedStep, type PlannedSurge } from '../state/plan-parts.ts';
 import type { Step } from '../state/step.ts';

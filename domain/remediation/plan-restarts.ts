@@ -1,7 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isStaying, controlPlanesOf, mayHaveJoined } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
-import type { LanePlan, PlannedStep } from '../state/plan-parts.ts';
+import type { LanePlan } from '../state/plan-parts.ts';
 import { remediationsUnderWay } from '../state/remediation.ts';
 import { isRecovering } from '../state/recovery.ts';
 import { isHeldBack } from '../state/machine-annotations.ts';
@@ -24,11 +24,6 @@ export function planRestarts(state: ClusterState, operation: Operation): LanePla
         : [],
     ),
   };
-}
-
-/** True if the step starts a stopped Machine. It waits for no other work, because that work may be waiting for the Machine. */
-export function startsMachine({ health }: ClusterState, { kind, machine }: PlannedStep): boolean {
-  return kind === 'RestartMachine' && health?.lost.some(({ name, state }) => name === machine && state === 'stopped') === true;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { ControlPlaneHealth, LostMachine } from './control-plane-health.ts';
 import { hasJoined } from './machine.ts';
+import type { PlannedStep } from './plan-parts.ts';
 
 /**
  * Returns the lost Machines that still belong to the cluster. Machines that are being removed, or are removed already,
@@ -9,6 +10,11 @@ import { hasJoined } from './machine.ts';
 export function lostMachines({ health, machines }: ClusterState): ControlPlaneHealth['lost'] {
   const counting = new Set(machines.filter(hasJoined).map(({ name }) => name));
   return (health?.lost ?? []).filter(({ name }) => counting.has(name));
+}
+
+/** True if the step starts a stopped Machine. It waits for no other work, because that work may be waiting for the Machine. */
+export function startsMachine({ health }: ClusterState, { kind, machine }: PlannedStep): boolean {
+  return kind === 'RestartMachine' && health?.lost.some(({ name, state }) => name === machine && state === 'stopped') === true;
 }
 
 export function describeLost({ machines }: Pick<ClusterState, 'machines'>, { name, state }: LostMachine): string {

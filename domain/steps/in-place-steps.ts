@@ -1,8 +1,8 @@
 import type { HostImage } from '../../api/desired-cluster.ts';
-import { startsMachine } from '../remediation/plan-restarts.ts';
 import { planUpgrade } from '../rollout/upgrade-way.ts';
 import { probesToCure } from '../signals/signals.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { startsMachine } from '../state/lost-machines.ts';
 import { isStaying } from '../state/machine.ts';
 import { isMaintenanceStep } from '../state/maintenance.ts';
 import { findOwner } from '../state/owner.ts';
