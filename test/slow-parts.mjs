@@ -10,7 +10,6 @@ const [full, matrix] = [inFolder('test/full'), inFolder('test/workflow/fault-mat
 /** The tests that only `npm run test:full` runs, in parts of at most 40 minutes on two cores. Each value lists paths. */
 export const slowParts = {
   'long-workflows': ['test/workflow/full/'],
-  // 500 stories take about an hour.
   stories: ['test/workflow/stories/'],
   'matrix-scale': matrix('workers', 'control-plane', 'autoscaler', 'pools'),
   'matrix-change': matrix('rollouts', 'remediation'),
