@@ -53,13 +53,13 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
       touchesOwner(scope, ownerOf(machine)) ? asBefore(machine, { since, isAsked: asked.has(machine.name) }) : machine,
     ),
   };
-  // A MachineDeployment that has an operation stays with it, so that a cancel still holds.
+  // The scope leaves out lowered MachineDeployments with an operation of their own, because superseding it could override a user's cancel.
   const wider = scope && [...scope, ...lowered.filter((owner) => operationOfOwner(state, owner) === undefined)];
   const start = { verb: 'apply', ...operationFor(decision, reasons, decision.at), ...defined({ scope: wider }) } as const;
   return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
 }
 
-/** Lowers the version of MachineDeployments to that of the control plane, for which their rollouts would otherwise wait for ever. */
+/** Gives newer MachineDeployments the control plane's version. Their rollouts would otherwise wait for ever for its upgrade. */
 function withoutNewerWorkers(restored: DesiredCluster): { readonly desired: DesiredCluster; readonly lowered: readonly Owner[] } {
   const { version } = restored.controlPlane;
   const newer = restored.machineDeployments.filter((deployment) => isOlder(version, deployment.version));

@@ -80,7 +80,7 @@ export function waitingPlan(waiting: readonly Wait[], reason: string): StepPlan 
   return { action: 'wait', start: [], waiting, reasons: [reason] };
 }
 
-/** Holds back the steps of `plan`, except those that start a stopped Machine. `held` says what the others wait for. */
+/** Returns the waiting plan `held` in place of `plan`, but keeps the steps of `plan` that switch on a stopped Machine. */
 export function holdBack(state: ClusterState, plan: StepPlan, held: StepPlan): StepPlan {
   const start = plan.start.filter((step) => startsMachine(state, step));
   return start.length === 0 ? held : { ...held, action: 'start', start };

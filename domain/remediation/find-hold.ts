@@ -58,7 +58,7 @@ function isStart({ signal, rung }: Wanted): boolean {
  * Machines are not restarted meanwhile either, because etcd needs their votes.
  */
 function forUpgrade(state: ClusterState, { machine, asked, signal }: Wanted): Hold | undefined {
-  // A patch would wait in vain for a Node or host that is gone. The Machine's removal cancels its patch.
+  // Lets the replacement begin, which cancels the PatchMachine step. That step would otherwise wait for the missing Node or host.
   if (isBeingPatched(state, machine) && (isGone(signal) || signal === 'NodeGone')) return undefined;
   const isNeeded = machine.role === 'control-plane' && !isGone(signal);
   const upgraded = state.machines.find(

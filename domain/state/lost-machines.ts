@@ -12,7 +12,7 @@ export function lostMachines({ health, machines }: ClusterState): ControlPlaneHe
   return (health?.lost ?? []).filter(({ name }) => counting.has(name));
 }
 
-/** True if the step starts a stopped Machine. It waits for no other work, because that work may be waiting for the Machine. */
+/** True if the step switches on a stopped Machine. The planner starts it beside other steps, because they may need that Machine. */
 export function startsMachine({ health }: ClusterState, { kind, machine }: PlannedStep): boolean {
   return kind === 'RestartMachine' && health?.lost.some(({ name, state }) => name === machine && state === 'stopped') === true;
 }

@@ -44,7 +44,7 @@ export const restartMachineStep = defineStep({
   isObsolete: (state, step) => isLeaving(state, step) && machineOfStep(state, step)?.restartedToLeaveAt === undefined,
 });
 
-/** True if another step works on the Machine, which a restart would interrupt. */
+/** True if a restart would interrupt a running step: one on this Machine, a renewal of certificates, or a defragmentation. */
 function isWorkedOn(state: ClusterState, machine: string): boolean {
   return runningSteps(state).some((step) => step.kind !== 'RestartMachine' && (step.machine === machine || isMaintenanceStep(step)));
 }

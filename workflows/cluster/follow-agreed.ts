@@ -46,7 +46,7 @@ async function followOne(inbox: ClusterInbox, { operation, plan, facts }: Own): 
     const state = inbox.current();
     const waiting = [{ subject: state.identity.name, reasons, recheck: true } as const];
     const held: StepPlan = { action: 'wait', start: [], waiting, reasons, recheckMs: lookAgainMs };
-    // The plan may not be comparable until a stopped control plane runs again.
+    // Still switches on stopped Machines, because `checkAtStart` cannot read Nodes and etcd until the control plane runs.
     return state.paused === undefined ? holdBack(state, plan, held) : held;
   }
   if (checked.action === 'stop') return stop(inbox, [operation], checked.reasons);
