@@ -98,7 +98,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   lookAtMachine: { in: ['repairs'] },
   restartServices: { in: ['repairs'] },
   restartMachine: { in: ['repairs'] },
-  waitForKubelet: { in: ['repairs'] },
+  waitForKubelet: { in: ['repairs', 'rollouts'] },
   waitForProbes: { not: 'needs hosts that have probes, and changes nothing: test/workflow/full/probes.test.ts' },
   findUpdates: { in: ['repairs'] },
   installUpdates: { in: ['repairs'] },
