@@ -32,7 +32,7 @@ const own = [
 const lifeTimeoutMs = 20 * 60_000;
 const cluster = 'recovered';
 
-const { env, ask } = useTemporal();
+const { env, ask } = useTemporal({ isShared: true });
 let world: MatrixWorld;
 let uid = '';
 let backup: CheckedBackup;
