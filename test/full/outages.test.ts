@@ -86,13 +86,14 @@ test("a rollout waits while etcd's members cannot reach each other, at its start
 
 test("a control plane is replaced when the disk of etcd's leader is full, and the others keep serving", async () => {
   const writer = await startWriter('disk');
-  const [full = ''] = await machineNames();
+  const [full = '', other = ''] = await machineNames();
   await readInside(full, smallDiskScript);
   await until('etcd to lead from the small disk', () => moveEtcdLeader(full, full).then(() => true), slowly);
   // A database with free pages would need no more space for a long time.
   await etcdctl(full, 'defrag');
   expect((await execInside(full, fillScript)).stderr).toContain('No space left');
   note(`the disk of ${full} is full`);
+  await outgrowDatabase(other);
 
   await untilTrue('HAProxy to use the other two', async () => (await countServersUp(cluster)) === 2, slowly);
   await untilWritten(writer);
@@ -105,6 +106,13 @@ test("a control plane is replaced when the disk of etcd's leader is full, and th
   note(await slipway('get', 'remediations'));
   await expectWhole(writer);
 });
+
+/** Writes more than the 16 MiB that etcd's database reserves ahead, because a member only then notices a full disk. */
+async function outgrowDatabase(machine: string): Promise<void> {
+  await readInside(machine, 'head -c 1M /dev/urandom >/tmp/ballast');
+  // The write during which the leader ends may fail.
+  for (let key = 0; key < 18; key += 1) await etcdctl(machine, `put ballast-${key} </tmp/ballast || true`);
+}
 
 /** The count bounds the file even if the small disk is not mounted. */
 const fillScript = 'dd if=/dev/zero of=/var/lib/etcd/filler bs=1M count=401';
