@@ -125,7 +125,9 @@ function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since:
  * operation created is marked to be removed first, regardless of deletePolicy.
  */
 function asBefore({ deletion, ...machine }: Machine, { since, isAsked }: { readonly since: number; readonly isAsked: boolean }): Machine {
-  const kept = deletion !== undefined && (isAsked || deletion.beside === true) ? { ...machine, deletion } : machine;
+  // A removal that continues must still end in breakfix. Without `keep`, it would delete the Machine or lose track of it.
+  const goesToBreakfix = machine.phase === 'Deleting' && deletion?.keep === true;
+  const kept = deletion !== undefined && (isAsked || deletion.beside === true || goesToBreakfix) ? { ...machine, deletion } : machine;
   return machine.createdAt < since ? kept : { ...kept, madeInVain: true };
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { DEFAULT_BACKUP_SCHEDULE } from '../../../../api/backup-schedule.ts';
+import { remediate } from '../../../../domain/commands/remediate.ts';
 import { resume } from '../../../../domain/commands/resume.ts';
 import { currentOperation, type ClusterState } from '../../../../domain/state/cluster-state.ts';
 import { deletionPolicy } from '../../../../domain/state/deletion-policy.ts';
@@ -95,6 +96,22 @@ test('if an abort keeps a Machine, an earlier request to skip its drain is forgo
   const blocked = endSteps({ ...removal, skipped }, failed, ['cordon', 'drain', 'volumes detached'], now + 30);
   expect(scaleTo(blocked, 0).skipped).toEqual(skipped);
   expect(abort(blocked).skipped).toBeUndefined();
+});
+
+describe('a Machine whose removal continues after an abort still goes to breakfix', () => {
+  const asked = accepted(remediate(atRest, { machine: 'w-1', rung: 'breakfix', actor: 'ada@laptop' }, now + 10));
+  const removal = startStep(asked, 'RemoveMachine', 'w-1', now + 20);
+  const inBreakfix = (state: ClusterState) => finish(state).breakfix?.map((ticket) => ticket.machine.name);
+
+  test('if the removal is running', () => {
+    expect(inBreakfix(abort(inPhase(removal, 'Blocked')))).toEqual(['w-1']);
+  });
+
+  test('if the removal has failed too late to be taken back', () => {
+    const aborted = abort(endSteps(removal, failed, ['evidence', 'cordon', 'drain', 'taint'], now + 30));
+    expect(starts(aborted)).toContain('RemoveMachine w-1');
+    expect(inBreakfix(startStep(aborted, 'RemoveMachine', 'w-1', now + 100))).toEqual(['w-1']);
+  });
 });
 
 test('a scale that succeeds during a paused rollout is kept if that rollout is aborted later', () => {
