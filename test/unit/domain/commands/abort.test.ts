@@ -98,10 +98,11 @@ test('if an abort keeps a Machine, an earlier request to skip its drain is forgo
   expect(abort(blocked).skipped).toBeUndefined();
 });
 
+const inBreakfix = (state: ClusterState) => finish(state).breakfix?.map((ticket) => ticket.machine.name);
+
 describe('a Machine whose removal continues after an abort still goes to breakfix', () => {
   const asked = accepted(remediate(atRest, { machine: 'w-1', rung: 'breakfix', actor: 'ada@laptop' }, now + 10));
   const removal = startStep(asked, 'RemoveMachine', 'w-1', now + 20);
-  const inBreakfix = (state: ClusterState) => finish(state).breakfix?.map((ticket) => ticket.machine.name);
 
   test('if the removal is running', () => {
     expect(inBreakfix(abort(inPhase(removal, 'Blocked')))).toEqual(['w-1']);
