@@ -18,7 +18,7 @@ const listMachines = (cluster: string) => ['get', 'machines', '--cluster', clust
 beforeAll(async () => {
   const installation = installed();
   lab = await startHomeLab(installation.home.root, { count: 2, label: 'last' });
-  const released = await startLastRelease(installation);
+  const { released, upgrade } = await startLastRelease(installation);
   await released(lab.importHosts);
   for (const provider of providers) {
     const cluster = installation.clusterName(provider);
@@ -27,13 +27,14 @@ beforeAll(async () => {
     await released(await lab.write(manifest));
     const kubectl = await kubectlFor({ ...installation, succeed: released }, cluster);
     await kubectl('create', 'secret', 'generic', 'word', '--from-literal=word=before');
+    // A Deployment that is still starting in the backup would be past its progress deadline as soon as it is restored.
+    await kubectl('--namespace', 'kube-system', 'rollout', 'status', 'deployment', 'coredns');
     const backup = (await released(['backup', 'create', `cluster/${cluster}`])).trim();
     made.set(provider, { cluster, manifest, backup, machines: await released(listMachines(cluster)) });
     note(`the last release has made ${cluster}`);
   }
-  await released(['down']);
-  await installation.up();
-}, 20 * 60_000);
+  await upgrade();
+});
 
 afterAll(() => lab?.[Symbol.asyncDispose]());
 

@@ -25,12 +25,11 @@ test(
     onTestFinished(lab[Symbol.asyncDispose]);
     const address = lab.freeAddress(200);
 
-    const released = await startLastRelease(installation);
+    const { released, upgrade } = await startLastRelease(installation);
     await released(lab.importHosts);
     const generated = await released(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--kubernetes-version', releaseBefore]);
     await released(await lab.write(generated));
-    await released(['down']);
-    await installation.up();
+    await upgrade();
 
     let edits: Edits = {};
     const change = async (more: Edits): Promise<void> => {
