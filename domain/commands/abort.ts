@@ -53,13 +53,13 @@ export function abort(state: ClusterState, operation: Operation, decision: Opera
       touchesOwner(scope, ownerOf(machine)) ? asBefore(machine, { since, isAsked: asked.has(machine.name) }) : machine,
     ),
   };
-  // The scope leaves out lowered MachineDeployments with an operation of their own, because superseding it could override a user's cancel.
+  // Adds the `lowered` MachineDeployments to the scope, unless they have an operation: superseding that could undo a user's cancel.
   const wider = scope && [...scope, ...lowered.filter((owner) => operationOfOwner(state, owner) === undefined)];
   const start = { verb: 'apply', ...operationFor(decision, reasons, decision.at), ...defined({ scope: wider }) } as const;
   return accept(startOperation(withDesired(before, desired), start), 'started', { reasons });
 }
 
-/** Gives newer MachineDeployments the control plane's version. Their rollouts would otherwise wait for ever for its upgrade. */
+/** Gives newer MachineDeployments the control plane's version. Otherwise they would wait for ever for the aborted upgrade. */
 function withoutNewerWorkers(restored: DesiredCluster): { readonly desired: DesiredCluster; readonly lowered: readonly Owner[] } {
   const { version } = restored.controlPlane;
   const newer = restored.machineDeployments.filter((deployment) => isOlder(version, deployment.version));
@@ -125,7 +125,7 @@ function withSettingsOfBefore({ overrides = [], ...state }: ClusterState, since:
  * operation created is marked to be removed first, regardless of deletePolicy.
  */
 function asBefore({ deletion, ...machine }: Machine, { since, isAsked }: { readonly since: number; readonly isAsked: boolean }): Machine {
-  // A removal that continues must still end in breakfix. Without `keep`, it would delete the Machine or lose track of it.
+  // The RemoveMachine step continues after the abort. Without `deletion.keep`, it would delete the Machine or open no breakfix ticket.
   const goesToBreakfix = machine.phase === 'Deleting' && deletion?.keep === true;
   const kept = deletion !== undefined && (isAsked || deletion.beside === true || goesToBreakfix) ? { ...machine, deletion } : machine;
   return machine.createdAt < since ? kept : { ...kept, madeInVain: true };

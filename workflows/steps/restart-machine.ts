@@ -38,7 +38,7 @@ async function restart(input: StepInput<'RestartMachine'>, run: RunOf<'RestartMa
   const task = machineTask(input);
   const { state } = await run.phase('look', ({ quick }) => quick.lookAtMachine(task));
   if (state === 'absent') return { notHelped: 'its container or host no longer exists' };
-  // The Machine came on by itself, and a restart of its services would interrupt another step.
+  // `onlyStarts` is set while another step runs, which a restart of the Machine or its services would interrupt.
   if (state === 'running' && input.onlyStarts) return {};
   if (state === 'running') {
     const tried = (await restartServices(input, run)) ?? (await whyProbesFail(input, run, 'its services were', afterServicesMs));
