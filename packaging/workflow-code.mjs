@@ -1,6 +1,14 @@
 // @ts-check
 /** Bundles the Temporal workflows of the module whose path is the first argument, and prints the bundle. */
+import { createRequire } from 'node:module';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
+
+/** Takes the place of the SDK's rule, which compiles to ES2017 and so turns each object spread and private field into a slow function call. */
+const typeScript = {
+  test: /\.ts$/,
+  loader: createRequire(import.meta.resolve('@temporalio/worker')).resolve('swc-loader'),
+  options: { sourceMap: true, jsc: { target: 'es2022', parser: { syntax: 'typescript' } } },
+};
 
 const [workflowsPath = ''] = process.argv.slice(2);
 const { code } = await bundleWorkflowCode({
@@ -9,8 +17,12 @@ const { code } = await bundleWorkflowCode({
   // modules must therefore not keep mutable state.
   preloadModules: [workflowsPath],
   logger: new DefaultLogger('WARN'),
-  // Omits the source text from the source map to save memory, because a worker holds several copies and stack traces need only positions.
-  webpackConfigHook: (config) => ({ ...config, devtool: 'inline-nosources-source-map' }),
+  webpackConfigHook: (config) => ({
+    ...config,
+    // Omits the source text from the source map to save memory, because a worker holds several copies and stack traces need only positions.
+    devtool: 'inline-nosources-source-map',
+    module: { ...config.module, rules: [{ oneOf: [typeScript, ...(config.module?.rules ?? []).filter((rule) => rule !== '...')] }] },
+  }),
 });
 // Escapes characters beyond Latin-1, because with a single one V8 would store the whole bundle with two bytes per character.
 process.stdout.write(code.replace(/[\u0100-\uffff]/g, (wide) => `\\u${wide.charCodeAt(0).toString(16).padStart(4, '0')}`));

@@ -1,14 +1,14 @@
 // @peculiar/x509 requires this import first, for its side effect.
 // oxlint-disable-next-line import/no-unassigned-import
 import 'reflect-metadata';
-import { createPublicKey, generateKeyPairSync, KeyObject, webcrypto } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import {
   BasicConstraintsExtension,
   KeyUsageFlags,
   KeyUsagesExtension,
   SubjectAlternativeNameExtension,
   SubjectKeyIdentifierExtension,
-  X509Certificate,
+  type X509Certificate as GeneratedCertificate,
   X509CertificateGenerator,
 } from '@peculiar/x509';
 import { AUTHORITY_DAYS } from '../../api/defaults.ts';
@@ -68,7 +68,7 @@ export function createServiceAccountKeys(
 
 /** Returns when a certificate expires, in epoch milliseconds. */
 export function certificateExpiry(certificatePem: string): number {
-  return new X509Certificate(firstCertificate(certificatePem)).notAfter.getTime();
+  return new X509Certificate(firstCertificate(certificatePem)).validToDate.getTime();
 }
 
 /** Returns the first certificate of a file. An intermediate CA's file also contains the certificates of its issuers. */
@@ -76,7 +76,7 @@ export function firstCertificate(pem: string): string {
   return /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.exec(pem)?.[0] ?? pem;
 }
 
-export function encodeCertificate(certificate: X509Certificate): string {
+export function encodeCertificate(certificate: GeneratedCertificate): string {
   return `${certificate.toString('pem').trim()}\n`;
 }
 
