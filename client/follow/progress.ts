@@ -1,3 +1,4 @@
+import type { WorkflowExecutionDescription } from '@temporalio/client';
 import { decodeFromPayloadsAtIndex } from '@temporalio/common/internal/internal-non-workflow';
 import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
@@ -46,6 +47,8 @@ export type StepProgress = {
   readonly attempts?: number;
   /** When the step was queried, in epoch milliseconds of this host's clock. */
   readonly askedAt?: number;
+  /** Run ID and history length of the step's workflow before its last answered query. */
+  readonly position?: string;
 };
 
 /** State of a cluster and progress of its running steps. A step that does not answer has its last known progress. */
@@ -76,7 +79,9 @@ export async function fetchProgress(session: TemporalSession, name: string, befo
   const state = await fetchCluster(session, name);
   const running = state.steps.filter((step) => step.state === 'Running');
   // Steps without a child workflow run their activities in the cluster workflow, so one request fetches the activities of all of them.
-  const pending = running.some(isOfCluster) ? fetchActivities(session, clusterWorkflowId(name)).catch(() => undefined) : undefined;
+  const pending = running.some(isOfCluster)
+    ? describeWorkflow(session, clusterWorkflowId(name)).then((found) => readActivities(session, found))
+    : undefined;
   const host = servingHost(state);
   const isAsked = before === undefined || before.awayHost !== undefined || Math.floor(Date.now() / HOST_REST_MS) > before.at / HOST_REST_MS;
   const isServed = host !== anyHost && isAsked ? hasWorker(session, undefined, hostTaskQueue(host)).catch(() => true) : true;
@@ -118,19 +123,31 @@ function progressOf(
  */
 async function fetchStep(session: TemporalSession, step: Step, before: StepProgress | undefined): Promise<StepProgress> {
   if (before?.askedAt !== undefined && Date.now() - before.askedAt < STEP_REST_MS) return before;
+  // Ignores errors, because a step's workflow cannot be read until it has started. The next poll tries again.
+  const description = await describeWorkflow(session, step.id);
+  const activities = (await readActivities(session, description)) ?? before?.activities ?? [];
+  const known = { phases: step.phases, ...defined({ attempts: step.attempts }), ...before, activities, askedAt: Date.now() };
+  // The answer to a query changes only with the history, and a query costs the worker and the server far more than a description.
+  const position = description && `${description.runId}/${description.historyLength}`;
+  if (position === undefined || position === before?.position) return known;
   // Queries only an open run of the step's workflow, because a deleted cluster with the same name may have left a closed run with the same
   // workflow ID.
-  const handle = session.openClient.getHandle(step.id);
-  // Ignores errors, because a step's workflow cannot be queried until it has started. The next poll tries again.
-  const [{ phases, attempts }, activities] = await Promise.all([
-    withDeadline(session, () => handle.query(stepQuery), STEP_CALL_MS).catch(() => before ?? step),
-    fetchActivities(session, step.id).catch(() => before?.activities ?? []),
-  ]);
-  return { phases, activities, askedAt: Date.now(), ...defined({ attempts }) };
+  return withDeadline(session, () => session.openClient.getHandle(step.id).query(stepQuery), STEP_CALL_MS).then(
+    ({ phases, attempts }) => ({ phases, activities, position, askedAt: Date.now(), ...defined({ attempts }) }),
+    () => known,
+  );
 }
 
-async function fetchActivities(session: TemporalSession, workflowId: string): Promise<readonly PendingActivity[]> {
-  const description = await withDeadline(session, () => session.client.getHandle(workflowId).describe(), STEP_CALL_MS);
+/** Returns undefined if Temporal does not know the workflow or does not answer in time. */
+function describeWorkflow(session: TemporalSession, workflowId: string): Promise<WorkflowExecutionDescription | undefined> {
+  return withDeadline(session, () => session.client.getHandle(workflowId).describe(), STEP_CALL_MS).catch(() => undefined);
+}
+
+async function readActivities(
+  session: TemporalSession,
+  description: WorkflowExecutionDescription | undefined,
+): Promise<readonly PendingActivity[] | undefined> {
+  if (description === undefined) return undefined;
   const converter = session.client.options.loadedDataConverter;
   return Promise.all(
     (description.raw.pendingActivities ?? []).map(async (activity): Promise<PendingActivity> => {

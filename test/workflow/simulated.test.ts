@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { fetchProgress } from '../../client/follow/progress.ts';
+import { retriedSignal } from '../../workflows/contracts/messages.ts';
 import { namesOf, operationOf } from './cluster-fixture.ts';
 import { simulatedDesired } from './simulated-world.ts';
 import { sessionOf } from './temporal.ts';
@@ -82,11 +84,8 @@ test('a removal retries the deletion of its Node until nodeDeletionTimeout, and 
   await using world = await startSimulation();
   const name = 'sim-node-stays';
   const { uid } = (await world.create(simulatedDesired(name, 1, 2))).identity;
-  const shrink = (workers: number, nodeDeletionTimeoutMs: number) => {
-    const desired = simulatedDesired(name, 1, workers);
-    const machineDeployments = desired.machineDeployments.map((pool) => ({ ...pool, deletion: { nodeDeletionTimeoutMs } }));
-    return world.apply({ ...desired, machineDeployments });
-  };
+  const shrink = (workers: number, timeoutMs: number) =>
+    world.apply(withNodeDeletionTimeout(simulatedDesired(name, 1, workers), timeoutMs));
   await world.fail(uid, 'deleteNode', 'a webhook denies it');
   const patient = await shrink(1, 3_600_000);
   await expect.poll(() => waitsOf(name)).toEqual([expect.stringMatching(/to be deleted .*a webhook denies it/)]);
@@ -102,6 +101,34 @@ test('a removal retries the deletion of its Node until nodeDeletionTimeout, and 
     expect.stringContaining('a webhook denies it'),
   ]);
 });
+
+test('a command that follows a step queries it again only when its history has grown', async () => {
+  await using world = await startSimulation();
+  const name = 'sim-followed';
+  const { uid } = (await world.create(simulatedDesired(name, 1, 1))).identity;
+  await world.fail(uid, 'deleteNode', 'a webhook denies it');
+  const { operationId } = await world.apply(withNodeDeletionTimeout(simulatedDesired(name, 1, 0), 3_600_000));
+  await expect.poll(() => waitsOf(name)).toEqual([expect.stringContaining('a webhook denies it')]);
+
+  const session = sessionOf(env());
+  let progress = await fetchProgress(session, name);
+  const [id = ''] = Object.keys(progress.steps);
+  /** Polls without the phases and activities of the last poll, so that the result has only what was fetched again. */
+  const pollAgain = async () => {
+    const steps = { [id]: { ...progress.steps[id], phases: [], activities: [], askedAt: 0 } };
+    progress = await fetchProgress(session, name, { ...progress, steps });
+    return progress.steps[id];
+  };
+  await expect.poll(pollAgain).toMatchObject({ phases: [], activities: [{ attempt: 1 }] });
+  await session.client.getHandle(id).signal(retriedSignal, { attempt: 7 });
+  await expect.poll(pollAgain).toMatchObject({ attempts: 7 });
+  await world.heal(uid);
+  await untilEnded(name, operationId);
+});
+
+function withNodeDeletionTimeout(desired: DesiredCluster, nodeDeletionTimeoutMs: number): DesiredCluster {
+  return { ...desired, machineDeployments: desired.machineDeployments.map((each) => ({ ...each, deletion: { nodeDeletionTimeoutMs } })) };
+}
 
 /** Returns what each running activity of a cluster waits for. */
 async function waitsOf(name: string): Promise<readonly string[]> {
