@@ -9,7 +9,7 @@ import { runningRecord } from '../client/local/process-record.ts';
 import { readProcessCost, type ProcessCost } from './process-cost.ts';
 import { runCommand, type Timed } from './run-command.ts';
 
-const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
+export const thisCheckout = fileURLToPath(new URL('..', import.meta.url));
 
 /** An installation of Slipway with a home, a Temporal server and a worker of its own, for one benchmark. */
 export type Installation = AsyncDisposable & {

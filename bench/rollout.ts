@@ -9,7 +9,6 @@ import { coveredMs, type Interval } from './intervals.ts';
 import { activitiesOf, timersOf } from './read-spans.ts';
 import { summarizeRollouts, type Replaced, type RolloutRound, type SimulatedRollout } from './rollout-results.ts';
 import { describeRun, inRounds, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
-import { runCommand } from './run-command.ts';
 import { simulatedManifest } from './simulated-manifest.ts';
 import { parseSize, type Size } from './size.ts';
 
@@ -18,15 +17,8 @@ import { parseSize, type Size } from './size.ts';
  * --rounds 0, only simulated Machines are replaced.
  *
  *   npm run bench:rollout -- --rounds 3 --size 3+2 --port 19350 --ui-port 19351
- *
- * With --against, it compares an upgrade in Docker with the same upgrade by another checkout instead:
- *
- *   npm run bench:rollout -- --against ../older-checkout --from vX.Y.Z --to vX.Y.Z
- *
- * With --against and --machines simulated, both checkouts replace a hundred simulated Machines, so only Slipway's overhead is timed.
  */
-const versionFlags: Record<'from' | 'to', string> = { from: releaseBefore, to: versions.kubernetes };
-const flags = readFlags({ rounds: 3, size: '3+2', against: '', machines: 'docker', ...versionFlags, port: 19_350, 'ui-port': 19_351 });
+const flags = readFlags({ rounds: 3, size: '3+2', port: 19_350, 'ui-port': 19_351 });
 const size = parseSize(flags.size);
 if (size.workers === 0) throw new RangeError(`--size takes at least one worker, not ${flags.size}: there would be none to replace`);
 
@@ -51,15 +43,6 @@ async function measureRollout(installation: Installation): Promise<RolloutRound>
   return { ...(await restartAll(installation, name, size)), load };
 }
 
-/** Returns the seconds that the upgrade of a new Docker cluster takes. Uses only the CLI, so that it works with any release of Slipway. */
-async function upgradeWith(checkout?: string): Promise<number> {
-  await using installation = await startInstallation(flags, checkout);
-  const name = 'bench-upgrade';
-  await using _cluster = deleteAtEnd(installation, name);
-  await applyGenerated(installation, name, size, flags.from);
-  return await applyGenerated(installation, name, size, flags.to);
-}
-
 /** Replaces a hundred simulated Machines that start instantly, so that only Slipway's own time is measured. */
 async function measureSimulatedRollout(installation: Installation): Promise<SimulatedRollout> {
   const [name, maxSurge] = ['bench-hundred', '10%'];
@@ -67,13 +50,6 @@ async function measureSimulatedRollout(installation: Installation): Promise<Simu
   await using _cluster = deleteAtEnd(installation, name);
   await applyManifest(installation, name, simulatedManifest(name, hundred, { maxSurge }));
   return { ...(await restartAll(installation, name, hundred)), maxSurge };
-}
-
-/** Returns the seconds that a checkout takes to replace a hundred simulated Machines. */
-async function replaceHundredWith(checkout?: string): Promise<number> {
-  await using installation = await startInstallation(flags, checkout);
-  const { controlPlane, workers } = await measureSimulatedRollout(installation);
-  return (controlPlane.ms + workers.ms) / 1000;
 }
 
 /** Simulated startup times in seconds: ten times those of real containers on two idle cores, because the simulator runs at 10x speed. */
@@ -130,18 +106,5 @@ async function measureRollouts(): Promise<void> {
   await writeResults(results, 'rollout');
 }
 
-async function compareWith(checkout: string): Promise<void> {
-  const isSimulated = flags.machines === 'simulated';
-  const measure = isSimulated ? replaceHundredWith : upgradeWith;
-  const against = (await runCommand('git', ['-C', checkout, 'rev-parse', '--short', 'HEAD'])).output.trim();
-  const rounds = await inRounds(flags.rounds, async () => {
-    const [theirs, ours] = [await measure(checkout), await measure()];
-    return { seconds: { ours, theirs }, ratio: ours / theirs };
-  });
-  const { date, machine } = await describeRun();
-  if (isSimulated) return writeResults({ date, machine, against, rounds }, 'hundred');
-  await writeResults({ date, machine, size, from: flags.from, to: flags.to, against, rounds }, 'upgrade');
-}
-
 removeOnSignals();
-await (flags.against === '' ? measureRollouts() : compareWith(flags.against));
+await measureRollouts();
