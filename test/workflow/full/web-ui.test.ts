@@ -71,7 +71,7 @@ test('a Blocked cluster is found by its search attribute, and shows where and wh
   );
   const [evidence, commands] = await details.locator('pre').allInnerTexts();
   expect(evidence?.trim()).toBe(complaint);
-  expect(commands).toContain('slipway resume cluster/stuck --retry');
+  expect(commands).toContain('slipway resume cluster stuck --retry');
   const step = details.getByRole('link', { name: /^cluster\/stuck\/machine\/.*\/init$/ });
   const [stepPage] = await Promise.all([page().waitForEvent('popup'), step.click()]);
   await stepPage.getByRole('heading', { name: await step.innerText() }).waitFor();
