@@ -16,6 +16,8 @@ function run(
     clock="$(mktemp)"; left="$(mktemp)"; trap 'rm -f "$clock" "$left"' EXIT
     echo "$now" > "$clock"; echo "$processes" > "$left"
     systemctl() { echo "systemctl $*" >&2; }
+    # The script runs ctr through timeout, and must not reach the containerd of this computer.
+    timeout() { :; }
     mkdir() { :; }
     find() { :; }
     sleep() { :; }
