@@ -14,7 +14,7 @@ import { formatSeconds, median } from './statistics.ts';
 const flags = readFlags({ checkout: '', rounds: 3, port: 19_360, 'ui-port': 19_361 });
 if (flags.checkout === '') throw new RangeError('--checkout takes the folder of the checkout to compare with');
 
-/** Seconds, by the name of the work that took them. */
+/** Seconds for each row of the results, such as "create 3 + 3". */
 type Timings = Readonly<Record<string, number>>;
 const name = 'bench-against';
 
@@ -43,7 +43,7 @@ async function readRehearsalSeconds({ client }: Installation): Promise<number> {
   return seconds;
 }
 
-/** Runs the checkout's own benchmark, because that starts workflows directly, and their inputs differ between releases. */
+/** Runs the checkout's own bench/fleet.ts, because it bypasses the CLI, and the workflows' inputs differ between releases. */
 async function createSimulated(checkout: string): Promise<Timings> {
   const { seconds, output } = await runCommand(process.execPath, [join(checkout, 'bench/fleet.ts'), '--clusters', '200']);
   say(output.trimEnd());

@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 
-/** Takes the place of the SDK's rule, which compiles to ES2017 and so turns each object spread and private field into a slow function call. */
+/** Webpack rule for TypeScript. Temporal's own compiles to ES2017, which turns object spreads and private fields into slow calls. */
 const typeScript = {
   test: /\.ts$/,
   loader: createRequire(import.meta.resolve('@temporalio/worker')).resolve('swc-loader'),

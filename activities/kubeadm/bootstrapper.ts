@@ -1,4 +1,4 @@
-import { createHash, randomUUID, X509Certificate } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { noSourcesExitCode, readUpdates } from '../../domain/hosts/system-updates.ts';
 import { findUpdatesScript, installUpdatesScript } from '../../domain/hosts/system/linux.ts';
 import { printCertificatesScripts, renewalScript } from '../../domain/kubeadm/certificate-scripts.ts';
@@ -16,6 +16,7 @@ import { kubeadmScript, resetScript, type KubeadmStage } from '../../domain/kube
 import { stopApiServerScript, stopControlPlaneScript } from '../../domain/kubeadm/stop-control-plane.ts';
 import { kubeadmLimits, longestWaitSeconds } from '../../domain/kubeadm/time-limits.ts';
 import { upgradeScript, deprecatedUseScript } from '../../domain/kubeadm/upgrade-scripts.ts';
+import { certificateExpiry } from '../pki/certificate-authority.ts';
 import type { Bootstrapper } from '../seams/bootstrapper.ts';
 import type { CommandRunner, RemoteFile, SshTarget } from '../seams/command-runner.ts';
 import { CommandFailedError } from '../ssh/command-errors.ts';
@@ -160,7 +161,7 @@ export function createKubeadmBootstrapper(runner: CommandRunner): Bootstrapper {
       const { stdout, stderr } = await read(target, printCertificatesScripts[owner], signal);
       const certificates = stdout.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
       if (certificates === null) throw new CertificateUnreadableError(target.machine, stderr.trim());
-      return Math.min(...certificates.map((pem) => new X509Certificate(pem).validToDate.getTime()));
+      return Math.min(...certificates.map(certificateExpiry));
     },
     async renewCertificates(target, { step, generation, ...renewal }, options) {
       const [operation, script] = [`renew-${renewal.part}-${step}`, renewalScript(renewal)];

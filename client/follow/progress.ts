@@ -47,7 +47,7 @@ export type StepProgress = {
   readonly attempts?: number;
   /** When the step was queried, in epoch milliseconds of this host's clock. */
   readonly askedAt?: number;
-  /** Run ID and history length of the step's workflow before its last answered query. */
+  /** Run ID and history length of the step's workflow when `phases` and `attempts` were fetched. */
   readonly position?: string;
 };
 
@@ -123,11 +123,10 @@ function progressOf(
  */
 async function fetchStep(session: TemporalSession, step: Step, before: StepProgress | undefined): Promise<StepProgress> {
   if (before?.askedAt !== undefined && Date.now() - before.askedAt < STEP_REST_MS) return before;
-  // Ignores errors, because a step's workflow cannot be read until it has started. The next poll tries again.
   const description = await describeWorkflow(session, step.id);
   const activities = (await readActivities(session, description)) ?? before?.activities ?? [];
   const known = { phases: step.phases, ...defined({ attempts: step.attempts }), ...before, activities, askedAt: Date.now() };
-  // The answer to a query changes only with the history, and a query costs the worker and the server far more than a description.
+  // Skips `stepQuery`, which costs the worker time, while the history has not grown: its answer would be the same.
   const position = description && `${description.runId}/${description.historyLength}`;
   if (position === undefined || position === before?.position) return known;
   // Queries only an open run of the step's workflow, because a deleted cluster with the same name may have left a closed run with the same
@@ -138,7 +137,7 @@ async function fetchStep(session: TemporalSession, step: Step, before: StepProgr
   );
 }
 
-/** Returns undefined if Temporal does not know the workflow or does not answer in time. */
+/** Returns undefined on any error, because a step's workflow may not have started yet. The next poll tries again. */
 function describeWorkflow(session: TemporalSession, workflowId: string): Promise<WorkflowExecutionDescription | undefined> {
   return withDeadline(session, () => session.client.getHandle(workflowId).describe(), STEP_CALL_MS).catch(() => undefined);
 }
