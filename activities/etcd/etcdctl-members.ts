@@ -7,6 +7,7 @@ import type { EtcdMembers } from '../seams/etcd-members.ts';
 import { countEncryptedScript, readCount } from './count-encrypted.ts';
 import { etcdctl as etcdctlOfMachine } from './etcdctl.ts';
 import {
+  mayHaveAlarms,
   parseAlarms,
   parseAnswering,
   parseLeader,
@@ -82,7 +83,7 @@ export function createEtcdctlMembers(runner: CommandRunner): EtcdMembers {
       const [members, status] = await Promise.all([list(via, signal), readStatus(via, signal)]);
       const leader = parseLeader(status.stdout);
       const statuses = parseStatuses(status.stdout);
-      const alarms = parseAlarms(await run(via, 'alarm list', signal));
+      const alarms = mayHaveAlarms(status.stdout) ? parseAlarms(await run(via, 'alarm list', signal)) : [];
       return members.map(({ clientUrls: _urls, ...member }) => {
         const raised = alarms.flatMap(({ memberId, alarm }) => (memberId === member.id ? [alarm] : []));
         return { ...member, leader: member.id === leader, ...statuses.get(member.id), ...(raised.length === 0 ? {} : { alarms: raised }) };

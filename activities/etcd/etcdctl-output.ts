@@ -53,19 +53,28 @@ const endpointStatus = z.array(
       version: z.string().default(''),
       dbSize: z.number().optional(),
       dbSizeQuota: z.number().optional(),
+      errors: z.array(z.string()).default([]),
       header: z.object({ member_id: z.string().optional() }).optional(),
     }),
   }),
 );
 
+function parseEndpointStatus(json: string) {
+  return json.trim() === '' ? [] : endpointStatus.parse(JSON.parse(withExactIds(json))).map(({ Status }) => Status);
+}
+
+/** False if `endpoint status` rules out an alarm. Each member reports the alarms of all members as errors. */
+export function mayHaveAlarms(json: string): boolean {
+  const statuses = parseEndpointStatus(json);
+  return statuses.length === 0 || statuses.some(({ errors }) => errors.length > 0);
+}
+
 type MemberStatus = Pick<EtcdMember, 'version' | 'dbBytes' | 'quotaBytes'>;
 
 /** Returns version, size and quota of the members that answer, by hexadecimal member ID. */
 export function parseStatuses(json: string): ReadonlyMap<string, MemberStatus> {
-  if (json.trim() === '') return new Map();
-  const statuses = endpointStatus.parse(JSON.parse(withExactIds(json))).map(({ Status }) => Status);
   return new Map(
-    statuses.flatMap(({ header, version, dbSize: dbBytes, dbSizeQuota = 0 }) => {
+    parseEndpointStatus(json).flatMap(({ header, version, dbSize: dbBytes, dbSizeQuota = 0 }) => {
       if (header?.member_id === undefined || version === '') return [];
       return [
         [BigInt(header.member_id).toString(16), { version, ...defined({ dbBytes }), ...(dbSizeQuota > 0 && { quotaBytes: dbSizeQuota }) }],
@@ -79,9 +88,7 @@ export function parseStatuses(json: string): ReadonlyMap<string, MemberStatus> {
  * first answer counts.
  */
 export function parseLeader(json: string): string | undefined {
-  if (json.trim() === '') return undefined;
-  const leaders = endpointStatus.parse(JSON.parse(withExactIds(json))).map(({ Status }) => Status.leader);
-  const leader = leaders.find((id) => id !== '0');
+  const leader = parseEndpointStatus(json).find((status) => status.leader !== '0')?.leader;
   return leader === undefined ? undefined : BigInt(leader).toString(16);
 }
 

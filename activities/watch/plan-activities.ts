@@ -28,7 +28,7 @@ import type { ClusterScope } from '../seams/cluster-scope.ts';
 
 /** Timeout in milliseconds for each read of a cluster's state. After it the result counts as unknown, and the planner waits. */
 const patienceMs = 8000;
-/** Timeout for reading etcd's members, which takes three etcdctl commands in a row. Each takes seconds on a busy Machine. */
+/** Timeout for reading etcd's members, which takes up to three etcdctl commands in a row. Each takes seconds on a busy Machine. */
 const etcdPatienceMs = 15_000;
 
 /** Activities that read a cluster's workflow state, Nodes, machines and etcd for the planner. They change nothing. */

@@ -13,6 +13,7 @@ const memberList = `{"header":{"cluster_id":14841639068965178418,"member_id":102
 {"ID":17970319243120123903,"peerURLs":["https://172.30.1.11:2380"],"isLearner":true}]}`;
 const health = '[{"endpoint":"https://172.30.1.10:2379","health":true,"took":"3ms"}]';
 const status = `[{"Endpoint":"https://172.30.1.10:2379","Status":{"header":{"member_id":10276657743932975437},"version":"3.5.35","leader":10276657743932975437}}]`;
+const alarmedStatus = { stdout: status.replace('"version"', '"errors":["memberID:10276657743932975437 alarm:NOSPACE "],"version"') };
 const usual = {
   'member list': { stdout: memberList },
   'endpoint health': { stdout: health },
@@ -96,7 +97,10 @@ describe('etcdctl on a Machine', () => {
 
 describe('observing the members before a change', () => {
   test('observing etcd returns the leader, and the versions and alarms of the members', async () => {
-    const { members } = runnerOf({ 'alarm list': { stdout: 'memberID:10276657743932975437 alarm:NOSPACE\n' } });
+    const { members } = runnerOf({
+      'endpoint status': alarmedStatus,
+      'alarm list': { stdout: 'memberID:10276657743932975437 alarm:NOSPACE\n' },
+    });
     const observed = await members.observe(via, signal);
     expect(observed).toMatchObject([
       { id: '8e9e05c52164694d', leader: true, version: '3.5.35', alarms: ['NOSPACE'] },
@@ -106,8 +110,20 @@ describe('observing the members before a change', () => {
     expect(observed[1]).not.toHaveProperty('version');
   });
 
+  test.each([
+    ['are not listed if the members report no error', status, false],
+    ['are listed if no member reports its status', '', true],
+  ])('alarms %s', async (_name, stdout, isListed) => {
+    const { members, scripts } = runnerOf({ 'endpoint status': { stdout } });
+    await members.observe(via, signal);
+    expect(scripts.some((script) => script.endsWith('alarm list'))).toBe(isListed);
+  });
+
   test('an alarm is read although etcdctl 3.7 prints two spaces before it', async () => {
-    const { members } = runnerOf({ 'alarm list': { stdout: 'memberID:10276657743932975437  alarm:NOSPACE\n' } });
+    const { members } = runnerOf({
+      'endpoint status': alarmedStatus,
+      'alarm list': { stdout: 'memberID:10276657743932975437  alarm:NOSPACE\n' },
+    });
     expect((await members.observe(via, signal))[0]?.alarms).toEqual(['NOSPACE']);
   });
 
@@ -124,6 +140,7 @@ describe('observing the members before a change', () => {
         ]),
         exitCode: 1,
       },
+      'endpoint status': alarmedStatus,
       'alarm list': { stdout: 'memberID:10276657743932975437 alarm:NOSPACE\n' },
     };
     const observed = await runnerOf(answers).members.observe(via, signal);
