@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { newestRelease, releaseBefore } from '../api/kubernetes-releases.mjs';
+import { nodeImage } from '../api/versions.mjs';
 import { applyGenerated, deleteAtEnd, readState } from './by-slipway.ts';
 import { startInstallation, thisCheckout, type Installation } from './installation.ts';
 import { describeRun, printTable, readFlags, removeOnSignals, say, writeResults } from './run-bench.ts';
@@ -7,7 +8,8 @@ import { runCommand } from './run-command.ts';
 import { formatSeconds, median } from './statistics.ts';
 
 /**
- * Compares this checkout with another one, in which `npm ci` has run. They take turns, with this checkout's Machine images.
+ * Compares this checkout with another one, in which `npm ci` has run. They take turns, each with its own Machine images.
+ * These replace the images in Docker while the benchmark runs, so create no other cluster meanwhile.
  *
  *   npm run bench:against -- --checkout ../last-release --rounds 3 --port 19360 --ui-port 19361
  */
@@ -50,20 +52,47 @@ async function createSimulated(checkout: string): Promise<Timings> {
   return { 'create 200 simulated clusters': seconds };
 }
 
+type Side = 'theirs' | 'ours';
+const checkouts = { theirs: flags.checkout, ours: thisCheckout };
+const releases = [releaseBefore, newestRelease];
+const keptImage = (side: Side, version: string): string => `slipway-bench/${side}:${version}`;
+
+/** Builds a checkout's Machine images, and keeps them under a second name, because both checkouts use the same names. */
+async function buildImages(side: Side): Promise<void> {
+  for (const version of releases) {
+    say(`${side}: setting up the image of ${version}`);
+    await runCommand(process.execPath, [join(checkouts[side], 'setup/main.mjs'), '--only', 'image', '--kubernetes-version', version]);
+    await runCommand('docker', ['tag', nodeImage(version), keptImage(side, version)]);
+  }
+}
+
+async function useImages(side: Side): Promise<void> {
+  for (const version of releases) await runCommand('docker', ['tag', keptImage(side, version), nodeImage(version)]);
+}
+
+const seconds: Record<string, Record<Side, number[]>> = {};
+
+async function takeTurn(side: Side, measure: (checkout: string) => Promise<Timings>): Promise<void> {
+  await useImages(side);
+  for (const [work, took] of Object.entries(await measure(checkouts[side]))) {
+    (seconds[work] ??= { theirs: [], ours: [] })[side].push(took);
+    say(`${side}, ${work}: ${formatSeconds(took)}`);
+  }
+}
+
 removeOnSignals();
 const against = (await runCommand('git', ['-C', flags.checkout, 'rev-parse', '--short', 'HEAD'])).output.trim();
-const checkouts = { theirs: flags.checkout, ours: thisCheckout };
 const sides = ['theirs', 'ours'] as const;
-const seconds: Record<string, { readonly theirs: number[]; readonly ours: number[] }> = {};
-for (let round = 1; round <= flags.rounds; round += 1) {
-  for (const measure of [create, scaleAndUpgrade, createSimulated]) {
-    for (const side of round % 2 === 1 ? sides : sides.toReversed()) {
-      for (const [work, took] of Object.entries(await measure(checkouts[side]))) {
-        (seconds[work] ??= { theirs: [], ours: [] })[side].push(took);
-        say(`round ${round}, ${side}, ${work}: ${formatSeconds(took)}`);
-      }
-    }
-  }
+const orders = Array.from({ length: flags.rounds }, (_, round) => (round % 2 === 0 ? sides : sides.toReversed()));
+const turns = orders.flatMap((order) =>
+  [create, scaleAndUpgrade, createSimulated].flatMap((measure) => order.map((side) => ({ side, measure }))),
+);
+for (const side of sides) await buildImages(side);
+try {
+  for (const { side, measure } of turns) await takeTurn(side, measure);
+} finally {
+  await useImages('ours');
+  await runCommand('docker', ['rmi', ...sides.flatMap((side) => releases.map((version) => keptImage(side, version)))]);
 }
 
 const rows = Object.entries(seconds).map(([work, each]) => {
