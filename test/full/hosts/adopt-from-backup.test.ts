@@ -17,7 +17,8 @@ let lent: TestHosts;
 beforeAll(async () => void (lent = await startTestHosts({ count: 2, label: 'adopt-backup' })));
 afterAll(() => lent.remove());
 
-const containers = () => Promise.all(lent.hosts.map(({ name }) => readInside(name, 'crictl ps --quiet | sort; pgrep -x kubelet')));
+const listProcesses = () =>
+  Promise.all(lent.hosts.map(({ name }) => readInside(name, "pgrep -lx 'containerd|kubelet|etcd|kube-apiserver|probe'")));
 
 test('a new installation adopts a cluster without a free host, nothing restarts, and the old installation changes nothing', async () => {
   const lost = installed();
@@ -26,9 +27,9 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   await writeFile(keyFile, lent.key.privateKey, { mode: 0o600 });
   const add = (address = '') => ['host', 'add', address, '--user', lent.user, '--key-file', keyFile, '--trust-on-first-use'];
   for (const { address } of lent.hosts) await lost.succeed(add(address));
-  const generate = ['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count'];
+  const generated = await lost.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
   for (const workers of ['0', '1']) {
-    await writeFile(manifest, await lost.succeed([...generate, workers]));
+    await writeFile(manifest, generated.replace('replicas: 0', `replicas: ${workers}`));
     await lost.succeed(['apply', '-f', manifest, '--yes']);
     if (workers === '0') await lost.succeed(['backup', 'create', cluster]);
   }
@@ -44,7 +45,8 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   const backups = join(next.home.root, 'backups');
   const files = (await readdir(backups, { recursive: true })).filter((path) => path.endsWith('.slipway-backup'));
   for (const path of files.toSorted().slice(1)) await rm(join(backups, path));
-  const before = await containers();
+  const before = await listProcesses();
+  expect(before.join()).toContain('kube-apiserver');
 
   const advised = await next.run(['recover', `cluster/${cluster}`, '--key', key]);
   expect(advised.stderr).toMatch(/answers\. .*\n +slipway adopt cluster/);
@@ -80,7 +82,7 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
   await lost.succeed(['delete', 'cluster', cluster, '--yes']);
   expect(JSON.parse(await lost.succeed(['host', 'list', '-o', 'json']))).toMatchObject({ items: [] });
 
-  expect.soft(await containers()).toEqual(before);
+  expect.soft(await listProcesses()).toEqual(before);
   expect(await getMachines(next, cluster)).toMatchObject(machines.map(({ name, address }) => ({ name, address, phase: 'Running' })));
   expect(await kubectl('get', 'nodes')).not.toMatch(/NotReady|SchedulingDisabled/);
   for (const { name, address } of machines) {

@@ -61,6 +61,7 @@ export async function makePlainCluster(
   );
   const join = (await run(first, 'kubeadm token create --print-join-command')).trim();
   await Promise.all(workers.map((name) => run(name, `${join} --ignore-preflight-errors=${ignored}`)));
+  for (const name of workers) await run(first, `kubectl wait --for=create node/${name} --timeout=10m`);
   await run(
     first,
     'kubectl wait --for=condition=Ready node --all --timeout=10m && kubectl -n kube-system rollout status deployment/coredns --timeout=10m',

@@ -119,6 +119,8 @@ test("a host joins a released cluster with plain kubeadm, by the owner's list", 
 
   const command = (await readInside(plane, 'kubeadm token create --print-join-command')).trim();
   await readInside(joiner, `${command} --ignore-preflight-errors=${ignored}`);
+  // kubeadm ends when the kubelet has its certificate, which can be before it has registered the Node.
+  await kubectl(`wait --for=create node/${joiner} --timeout=5m`);
   await kubectl(`wait --for=condition=Ready node/${joiner} --timeout=5m`);
   const requests = await kubectl('get csr --field-selector spec.signerName=kubernetes.io/kubelet-serving -o name');
   await kubectl(`certificate approve ${requests.trim().replaceAll('\n', ' ')}`);
