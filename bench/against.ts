@@ -9,7 +9,7 @@ import { formatSeconds, median } from './statistics.ts';
 
 /**
  * Compares this checkout with another one, in which `npm ci` has run. They take turns, each with its own Machine images.
- * These replace the images in Docker while the benchmark runs, so create no other cluster meanwhile.
+ * Create no other cluster meanwhile, because the benchmark moves the tags of slipway/node before each turn.
  *
  *   npm run bench:against -- --checkout ../last-release --rounds 3 --port 19360 --ui-port 19361
  */

@@ -63,7 +63,7 @@ function parseEndpointStatus(json: string) {
   return json.trim() === '' ? [] : endpointStatus.parse(JSON.parse(withExactIds(json))).map(({ Status }) => Status);
 }
 
-/** False if `endpoint status` rules out an alarm. Each member reports the alarms of all members as errors. */
+/** True if no member answered `endpoint status`, or one reported an error. A member lists all alarms of the cluster among its errors. */
 export function mayHaveAlarms(json: string): boolean {
   const statuses = parseEndpointStatus(json);
   return statuses.length === 0 || statuses.some(({ errors }) => errors.length > 0);
