@@ -13,6 +13,7 @@ import { findFreePorts } from '../test/e2e/harness/free-ports.ts';
 import { untilTrue } from '../test/e2e/harness/until.ts';
 import { startPostgres } from '../test/integration/store/postgres-server.ts';
 import { searchAttributes } from '../client/temporal/search-attributes.ts';
+import { repeatEarlyQueries } from '../workflows/contracts/early-queries.ts';
 
 /** Duration of a network cut. It exceeds the ten seconds after which Temporal times out an activity without heartbeats. */
 const cutMs = 15_000;
@@ -66,7 +67,7 @@ export async function startFaultyInstallation(root: string, started: AsyncDispos
       DOCKER_HOST: `unix://${join(root, 'no-docker.sock')}`,
     }),
   }));
-  const client = new Client({ connection, dataConverter: compactPayloads });
+  const client = new Client({ connection, dataConverter: compactPayloads, interceptors: { workflow: [repeatEarlyQueries] } });
   return {
     client,
     store,

@@ -1,6 +1,7 @@
 // @ts-check
 /** Bundles the Temporal workflows of the module whose path is the first argument, and prints the bundle. */
 import { createRequire } from 'node:module';
+import { dirname, extname, join } from 'node:path';
 import { bundleWorkflowCode, DefaultLogger } from '@temporalio/worker';
 
 /** Webpack rule for TypeScript. Temporal's own compiles to ES2017, which turns object spreads and private fields into slow calls. */
@@ -11,11 +12,13 @@ const typeScript = {
 };
 
 const [workflowsPath = ''] = process.argv.slice(2);
+const interceptors = join(dirname(workflowsPath), `interceptors${extname(workflowsPath)}`);
 const { code } = await bundleWorkflowCode({
   workflowsPath,
+  workflowInterceptorModules: [interceptors],
   // Loads the workflow modules once per worker instead of once per workflow, which makes starting and caching workflows much cheaper. The
   // modules must therefore not keep mutable state.
-  preloadModules: [workflowsPath],
+  preloadModules: [workflowsPath, interceptors],
   logger: new DefaultLogger('WARN'),
   webpackConfigHook: (config) => ({
     ...config,

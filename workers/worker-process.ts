@@ -20,6 +20,7 @@ import { untilGone } from './until-gone.ts';
 import { freeBuffersEarly } from './free-buffers-early.ts';
 import { createDrillRecords } from '../activities/store/drill-records.ts';
 import { removeLeftScratch } from '../activities/backup/scratch.ts';
+import { repeatEarlyQueries } from '../workflows/contracts/early-queries.ts';
 
 type Composed = Awaited<ReturnType<typeof composeActivities>>;
 
@@ -41,7 +42,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   const temporal = await connectTemporal();
   const { connection, namespace } = temporal;
   const dataConverter = payloadConverter(config.payloadKeys);
-  const client = new Client({ connection, namespace, dataConverter });
+  const client = new Client({ connection, namespace, dataConverter, interceptors: { workflow: [repeatEarlyQueries] } });
   const activities = await compose({ config, client });
   const { store, clusterHosts, admitsHosts, watch } = activities;
   await claimNamespace({ connection, namespace, store, payloadKeys: config.payloadKeys, host: config.host, clusterHosts, admitsHosts });

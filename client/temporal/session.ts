@@ -7,6 +7,7 @@ import { loadPayloadKeys } from './payload-keys.ts';
 import { hostOf, isThisHost } from './proxies.ts';
 import { explainRefusal } from './refusal.ts';
 import { renewedToken, type TemporalTarget } from './target.ts';
+import { repeatEarlyQueries } from '../../workflows/contracts/early-queries.ts';
 
 /** Longest time to connect to a server on another host, in milliseconds. */
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -55,7 +56,12 @@ export async function openSession(
     throw unreachable(target, cause, isBusy ? `: it accepts connections, but has not answered for ${patienceMs / 1000} s` : '');
   }
   reporter.trace(`connected to Temporal at ${target.address}, namespace ${target.namespace} (${target.origin}): ${sinceMs(startedAt)}`);
-  const options = { connection, namespace: target.namespace, interceptors: [tracingInterceptor(reporter)], dataConverter };
+  const options = {
+    connection,
+    namespace: target.namespace,
+    interceptors: [repeatEarlyQueries, tracingInterceptor(reporter)],
+    dataConverter,
+  };
   return {
     target,
     connection,

@@ -14,6 +14,7 @@ import type { InputOf, ResultOf, WorkflowType } from '../../client/temporal/run-
 import { controlTaskQueue } from '../../workflows/contracts/contracts.ts';
 import { terminalReporter } from '../../cli/terminal.ts';
 import { searchAttributes } from '../../client/temporal/search-attributes.ts';
+import { repeatEarlyQueries } from '../../workflows/contracts/early-queries.ts';
 
 /**
  * Creates a Temporal namespace for one test file, and replays its workflows after the last test. With `isShared`, workflows keep running
@@ -28,6 +29,7 @@ export function useTemporal({ isShared = false }: { readonly isShared?: boolean 
       address: inject('temporal').address,
       namespace: namespaceOf(testPath),
       plugins: [patience],
+      client: { interceptors: { workflow: [repeatEarlyQueries] } },
     });
   });
   // Terminates all workflows after each test, because otherwise the next test's Temporal worker would continue them.
@@ -69,7 +71,7 @@ export function sessionOf({ address, connection, client }: TestWorkflowEnvironme
     connection,
     client: client.workflow,
     reporter: terminalReporter,
-    openClient: new WorkflowClient({ connection, namespace, queryRejectCondition: 'NOT_OPEN' }),
+    openClient: new WorkflowClient({ connection, namespace, queryRejectCondition: 'NOT_OPEN', interceptors: [repeatEarlyQueries] }),
   };
 }
 

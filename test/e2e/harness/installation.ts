@@ -12,6 +12,7 @@ import { findFreePorts } from './free-ports.ts';
 import { killRecorded, requireProcess } from './local-processes.ts';
 import { note } from './note.ts';
 import { describeOwner } from './owner.ts';
+import { repeatEarlyQueries } from '../../../workflows/contracts/early-queries.ts';
 
 const storeIdentity = z.object({ id: z.uuid() });
 
@@ -80,7 +81,7 @@ export async function createInstallation(name: string): Promise<Installation> {
     },
     async temporal() {
       connection ??= await Connection.connect({ address: requireProcess(home, 'temporal').address });
-      return new Client({ connection });
+      return new Client({ connection, interceptors: { workflow: [repeatEarlyQueries] } });
     },
     storeId: () => readStoreId(root),
     clusterName: (short) => `e2e-${short}-${randomBytes(2).toString('hex')}`,
