@@ -52,11 +52,12 @@ test('the autoscaler switches on the available hosts for unschedulable Pods, and
   await installation.succeed(['host', 'check', '--all']);
 
   const documents = parseAllDocuments(
-    await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']),
+    await installation.succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']),
   );
   if (!Array.isArray(documents)) throw new Error('nothing was generated');
   for (const document of documents) {
     if (!isMap(document.contents) || document.get('kind') !== 'MachineDeployment') continue;
+    document.setIn(['spec', 'replicas'], 0);
     document.setIn(
       ['metadata', 'annotations'],
       document.createNode({

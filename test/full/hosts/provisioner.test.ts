@@ -21,6 +21,7 @@ function withProvisioner(generated: string, cluster: string, provisioner: object
     const kind = document.get('kind');
     if (kind === 'SSHMachineTemplate') document.setIn(['spec', 'template', 'spec'], document.createNode({ pool: 'cloud' }));
     if (kind === 'MachineDeployment') {
+      document.setIn(['spec', 'replicas'], 0);
       document.setIn(['metadata', 'annotations'], document.createNode({ [`${group}-min-size`]: '0', [`${group}-max-size`]: '3' }));
     }
     if (document.getIn(['metadata', 'name']) !== `${cluster}-md-0`) return [String(document)];
@@ -47,7 +48,7 @@ test('all machines of a cluster are created on demand by a provisioner, and none
   const cluster = installation.clusterName('own');
   const [manifest, podsFile] = [join(home.root, 'own.yaml'), join(home.root, 'pods.yaml')];
   const hosts = async () => hostList.parse(JSON.parse(await succeed(['host', 'list', '-o', 'json']))).items;
-  const generated = await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '0']);
+  const generated = await succeed(['generate', 'cluster', cluster, '--infrastructure', 'ssh', '--worker-machine-count', '1']);
   await writeFile(manifest, withProvisioner(generated, cluster, await createProvisioner(home.root)));
 
   await succeed(['apply', '-f', manifest, '--yes', '--detach']);
