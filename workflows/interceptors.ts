@@ -11,7 +11,7 @@ export function interceptors(): WorkflowInterceptors {
  * later sends its commands, which can differ from those of a replay. Failing the query makes the worker discard them.
  */
 function refuseEarlyQueries(): WorkflowInternalsInterceptor {
-  /** Length of the history at the current activation. Undefined unless that activation replays events. */
+  /** `historyLength` when the workflow's code last ran. Undefined if it ran for a query or for new events, and not in a replay. */
   let replayedLength: number | undefined;
   let hasCommand = false;
   return {
