@@ -43,7 +43,8 @@ export async function tellStory(
       ...story.clusters.flatMap(({ name }) => [`get operations --cluster ${name} -o wide`, `describe cluster ${name}`]),
       `history fleet ${story.name}`,
     ];
-    const shown = await Promise.all(looks.map(async (command) => (await installation.slipway(command.split(' '))).stdout));
+    const results = await Promise.all(looks.map((command) => installation.slipway(command.split(' '))));
+    const shown = results.map(({ stdout, stderr }) => stdout + stderr);
     throw new Error([String(cause), ...story.transcript, ...shown].join('\n'), { cause });
   }
 }
