@@ -92,6 +92,7 @@ test("a control plane is replaced when the disk of etcd's leader is full, and th
   // A database with free pages would need no more space for a long time.
   await etcdctl(full, 'defrag');
   expect((await execInside(full, fillScript)).stderr).toContain('No space left');
+  await readInside(full, refillScript);
   note(`the disk of ${full} is full`);
   await outgrowDatabase(other);
 
@@ -116,6 +117,10 @@ async function outgrowDatabase(machine: string): Promise<void> {
 
 /** The count bounds the file even if the small disk is not mounted. */
 const fillScript = 'dd if=/dev/zero of=/var/lib/etcd/filler bs=1M count=401';
+
+/** Takes all space that becomes free, as a runaway log does. Otherwise etcd can free enough to run on by repairing its WAL. */
+const refillScript = `systemd-run --property=RuntimeMaxSec=20min --property=LimitFSIZE=401M \\
+  sh -c 'while sleep 1; do cat /dev/zero >>/var/lib/etcd/filler; done'`;
 
 /** Moves etcd's data to a tmpfs of 400 MB. A reboot removes that, so the Machine then mounts one without room. */
 const smallDiskScript = `set -eu
