@@ -11,6 +11,7 @@ import { localHome } from '../client/local/home.ts';
 import { runningRecord, type LocalProcessName } from '../client/local/process-record.ts';
 import { dynamicConfigArgs } from '../cli/local/temporal-server.ts';
 import { toolPath } from '../config/tool-paths.mjs';
+import { repeatEarlyQueries } from '../workflows/contracts/early-queries.ts';
 import { runCommand, type Timed } from './run-command.ts';
 
 const bin = fileURLToPath(new URL('../cli/bin.mjs', import.meta.url));
@@ -51,7 +52,12 @@ export async function startFleetInstallation(options: { readonly port: number; r
   const remove = (): Promise<void> => running.disposeAsync();
   // Stops the worker and the simulator on a signal, because they would otherwise outlive this process.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => void remove().finally(() => process.exit(1)));
-  return { client: new Client({ connection, dataConverter: compactPayloads }), processes, slipway, [Symbol.asyncDispose]: remove };
+  return {
+    client: new Client({ connection, dataConverter: compactPayloads, interceptors: { workflow: [repeatEarlyQueries] } }),
+    processes,
+    slipway,
+    [Symbol.asyncDispose]: remove,
+  };
 }
 
 async function endServer(server: ChildProcess): Promise<void> {

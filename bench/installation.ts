@@ -6,6 +6,7 @@ import { Client, Connection } from '@temporalio/client';
 import { compactPayloads } from '../api/compact-payloads.ts';
 import { localHome } from '../client/local/home.ts';
 import { runningRecord } from '../client/local/process-record.ts';
+import { repeatEarlyQueries } from '../workflows/contracts/early-queries.ts';
 import { readProcessCost, type ProcessCost } from './process-cost.ts';
 import { runCommand, type Timed } from './run-command.ts';
 
@@ -34,7 +35,7 @@ export async function startInstallation(
   return {
     root,
     slipway,
-    client: new Client({ connection, dataConverter: compactPayloads }),
+    client: new Client({ connection, dataConverter: compactPayloads, interceptors: { workflow: [repeatEarlyQueries] } }),
     async workerCost() {
       const worker = runningRecord(localHome(env), 'worker');
       if (worker === undefined) throw new Error('no worker runs');
