@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf, SetupError } from '../../client/errors.ts';
-import { accepts } from '../../client/temporal/listening.ts';
+import { isServing } from '../../client/temporal/listening.ts';
 
 /** The latest addition to the schema of the pinned Temporal. A database without it is from an older one. */
 const NEWEST_TABLE = 'current_chasm_executions';
@@ -66,7 +66,7 @@ async function createDatabase(program: string, path: string): Promise<void> {
   const server = spawn(program, args, { stdio: ['ignore', 'ignore', 'inherit'] });
   await once(server, 'spawn');
   const closed = once(server, 'close');
-  while (!(await accepts(`127.0.0.1:${port}`, 500))) {
+  while (!(await isServing(`127.0.0.1:${port}`))) {
     const ended = server.exitCode ?? server.signalCode;
     if (ended !== null) throw new Error(`Temporal's server ended (${ended})`);
     await delay(25);

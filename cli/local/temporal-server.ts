@@ -6,7 +6,7 @@ import type { LocalHome } from '../../client/local/home.ts';
 import { runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { lastLogLines } from '../../client/local/read-files.ts';
 import { startProcess, untilReady } from '../../client/local/start-process.ts';
-import { accepts } from '../../client/temporal/listening.ts';
+import { accepts, isServing } from '../../client/temporal/listening.ts';
 import { searchAttributes } from '../../client/temporal/search-attributes.ts';
 import { hasStuckDatabase } from '../../client/temporal/stuck-database.ts';
 import { cacheDir, toolPath } from '../../config/tool-paths.mjs';
@@ -106,7 +106,7 @@ async function startServer(command: string, request: { home: LocalHome; port: nu
   rememberPorts(home, { port, uiPort });
   await untilReady(
     server,
-    () => accepts(record.address, 500),
+    () => isServing(record.address),
     (ended) => startFailed(record, ended),
   );
   return record;

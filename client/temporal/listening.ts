@@ -1,3 +1,4 @@
+import { connect as connectHttp2 } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Reporter } from '../reporter.ts';
@@ -27,6 +28,19 @@ export async function untilAnswered<T>(address: string, answer: Promise<T>, repo
   } finally {
     answered.abort();
   }
+}
+
+/**
+ * Returns whether a server completes an HTTP/2 handshake without TLS. An open port does not show that Temporal's development server has
+ * started: it first listens there for a moment, to check that the port is free.
+ */
+export async function isServing(address: string, timeoutMs = 2_000): Promise<boolean> {
+  const session = connectHttp2(`http://${address}`);
+  return new Promise<boolean>((resolve) => {
+    session.setTimeout(timeoutMs);
+    session.once('remoteSettings', () => resolve(true));
+    for (const event of ['error', 'close', 'timeout']) session.on(event, () => resolve(false));
+  }).finally(() => session.destroy());
 }
 
 /** Returns whether a server listens at an address. */

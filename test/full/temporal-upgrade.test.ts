@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { prepareHome } from '../../client/local/home.ts';
 import { isRunning, writeRecord } from '../../client/local/process-record.ts';
 import { startProcess } from '../../client/local/start-process.ts';
-import { accepts } from '../../client/temporal/listening.ts';
+import { isServing } from '../../client/temporal/listening.ts';
 import { cacheDir, partDir } from '../../config/tool-paths.mjs';
 import { installPythonPackages } from '../contract/backup/moto-server.ts';
 import { findFreePorts } from '../e2e/harness/free-ports.ts';
@@ -38,7 +38,7 @@ test("`slipway up` replaces the running Temporal of an earlier release and keeps
   const { pid, identity } = await startProcess({ command, args, env: {}, cwd: home.root, log });
   const old = { name: 'temporal', pid, identity, startedAt: Date.now(), log, address, version: 'v1.5.1' } as const;
   writeRecord(home, old);
-  await expect.poll(() => accepts(address)).toBe(true);
+  await expect.poll(() => isServing(address)).toBe(true);
   const temporal = (line: string): string => execFileSync(command, [...line.split(' '), '--address', address], { encoding: 'utf8' });
   temporal('workflow start --workflow-id kept --type waiting --task-queue unused');
 
