@@ -1,4 +1,3 @@
-import { connect as connectHttp2 } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Reporter } from '../reporter.ts';
@@ -31,11 +30,12 @@ export async function untilAnswered<T>(address: string, answer: Promise<T>, repo
 }
 
 /**
- * Returns whether a server completes an HTTP/2 handshake without TLS. An open port does not show that Temporal's development server has
- * started: it first listens there for a moment, to check that the port is free.
+ * Returns whether a server completes an HTTP/2 handshake without TLS. Use this, not `accepts`, to wait for `temporal server start-dev`:
+ * that command opens and closes its port once before it starts the server, to check that the port is free.
  */
 export async function isServing(address: string, timeoutMs = 2_000): Promise<boolean> {
-  const session = connectHttp2(`http://${address}`);
+  const http2 = await import('node:http2');
+  const session = http2.connect(`http://${address}`);
   return new Promise<boolean>((resolve) => {
     session.setTimeout(timeoutMs);
     session.once('remoteSettings', () => resolve(true));
@@ -44,12 +44,13 @@ export async function isServing(address: string, timeoutMs = 2_000): Promise<boo
 }
 
 /** Returns whether a server listens at an address. */
-export async function accepts(address: string, timeoutMs = 2_000): Promise<boolean> {
-  return (await tryConnection(address, timeoutMs)) === undefined;
+export async function accepts(address: string): Promise<boolean> {
+  return (await tryConnection(address)) === undefined;
 }
 
 /** Returns why no connection to an address is possible; undefined if one is. */
-export async function tryConnection(address: string, timeoutMs = 2_000): Promise<Error | undefined> {
+export async function tryConnection(address: string): Promise<Error | undefined> {
+  const timeoutMs = 2_000;
   return new Promise((resolve) => {
     const socket = connectSocket({ host: hostOf(address), port: Number(address.split(':').at(-1)), timeout: timeoutMs });
     const settle = (refusal?: Error): void => {
