@@ -59,7 +59,7 @@ export async function restartHost(deps: Deps, { host, since, signal, keepsPower 
   }
   const deadline = now() + bootTimeoutMs;
   do {
-    if (now() > deadline) throw new HostNotBackError(host.name, Math.round((now() - since) / 1000));
+    if (now() > deadline) throw new HostNotBackError(host.name, bootTimeoutMs / 1000);
     await delay(pollMs, undefined, { signal });
   } while (!(await hasRestarted().catch(falseWhileAway)));
 }

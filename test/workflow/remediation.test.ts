@@ -3,11 +3,13 @@ import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterState } from '../../domain/state/cluster-state.ts';
 import type { MachineRole } from '../../domain/state/machine.ts';
 import type { Owner } from '../../domain/state/owner.ts';
+import type { HostActivities } from '../../workflows/contracts/host-activities.ts';
 import { namesOf, operationEnded, refusedAs } from './cluster-fixture.ts';
+import { createFakeWorld } from './fake-activities.ts';
 import { simulatedDesired } from './simulated-world.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startSimulation, send, until, untilEnded } = useClusters();
+const { startSimulation, startWithCluster, send, until, untilEnded } = useClusters();
 
 /** Removes all waiting times from the remediation rules. */
 function atOnce(desired: DesiredCluster): DesiredCluster {
@@ -202,4 +204,24 @@ test('a worker or control-plane Machine whose join exceeds nodeStartupTimeout is
     expect(namesOf(settled, role)).not.toContain(late.remediations?.[0]?.machine);
   };
   await Promise.all([giveUp('worker', 2), giveUp('control-plane', 3)]);
+});
+
+test('a host that has booted while the restart waited for its Node is not rebooted again', async () => {
+  const boots: number[] = [];
+  const host: Pick<HostActivities, 'restartMachine' | 'waitForKubelet'> = {
+    async waitForKubelet() {
+      if (boots.length > 0) return {};
+      boots.push(Date.now());
+      return { missing: 'its Node' };
+    },
+    async restartMachine({ since }) {
+      if (boots.every((at) => at <= since)) boots.push(Date.now());
+    },
+  };
+  const name = 'slow-boot';
+  await using world = await startWithCluster(name, 1, 1, { world: createFakeWorld({ host }) });
+  const [machine = ''] = namesOf(world.created, 'worker');
+  await send(name, 'remediate', { machine, rung: 'restart' });
+  await until(name, ({ remediations }) => remediations?.[0]?.phase === 'Recovered');
+  expect(boots).toHaveLength(1);
 });

@@ -36,6 +36,7 @@ export async function restartMachine(input: StepInput<'RestartMachine'>): Promis
 
 async function restart(input: StepInput<'RestartMachine'>, run: RunOf<'RestartMachine'>): Promise<StepResult<'RestartMachine'>> {
   const task = machineTask(input);
+  const begunAt = Date.now();
   const { state } = await run.phase('look', ({ quick }) => quick.lookAtMachine(task));
   if (state === 'absent') return { notHelped: 'its container or host no longer exists' };
   // `onlyStarts` is set while another step runs, which a restart of the Machine or its services would interrupt.
@@ -47,7 +48,8 @@ async function restart(input: StepInput<'RestartMachine'>, run: RunOf<'RestartMa
     if (unsafe.length > 0) return { notHelped: [tried, ...unsafe].join('; ') };
   }
   const since = Date.now();
-  await run.phase('machine', ({ boot }) => boot.restartMachine({ ...task, since }));
+  // A host that has booted during this step is not rebooted, because its kubelet may be just starting.
+  await run.phase('machine', ({ boot }) => boot.restartMachine({ ...task, since: begunAt }));
   if (state === 'stopped' && task.machine.role === 'control-plane') await startEndpoint(input, run);
   const { missing } = await run.phase('Node ready', ({ wait }) => wait.waitForKubelet({ ...task, since, patienceMs: afterBootMs }));
   if (missing !== undefined) return { notHelped: `its machine was restarted, but Slipway timed out waiting for ${missing}` };
