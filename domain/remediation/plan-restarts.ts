@@ -1,4 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
+import { hasRunningControlPlane } from '../state/lost-machines.ts';
 import { isStaying, controlPlanesOf, mayHaveJoined } from '../state/machine.ts';
 import type { Operation } from '../state/operation.ts';
 import type { LanePlan } from '../state/plan-parts.ts';
@@ -39,10 +40,8 @@ function neededToLeave(state: ClusterState): readonly { readonly machine: string
   const isNoneLeft = members.every(
     ({ name, phase }) => phase === 'Deleting' || [...off, ...withoutNode].some(({ machine }) => machine === name),
   );
-  const failures = [
-    ...(members.length - off.length < quorumOf(members.length) || health.quorumLost !== undefined ? off : []),
-    ...(isNoneLeft ? withoutNode : []),
-  ];
+  const lacksQuorum = members.length - off.length < quorumOf(members.length) || health.quorumLost !== undefined;
+  const failures = [...(lacksQuorum || !hasRunningControlPlane(state) ? off : []), ...(isNoneLeft ? withoutNode : [])];
   return members
     .filter((member) => !isStaying(member) && !isHeldBack(state, member))
     .filter(({ name, restartedToLeaveAt = 0 }) => failures.some(({ machine, since }) => machine === name && since > restartedToLeaveAt))

@@ -1,6 +1,6 @@
 import type { ClusterState } from './cluster-state.ts';
 import type { ControlPlaneHealth, LostMachine } from './control-plane-health.ts';
-import { hasJoined } from './machine.ts';
+import { controlPlanesOf, hasJoined } from './machine.ts';
 import type { PlannedStep } from './plan-parts.ts';
 
 /**
@@ -21,4 +21,9 @@ export function describeLost({ machines }: Pick<ClusterState, 'machines'>, { nam
   const isWorker = machines.some((machine) => machine.name === name && machine.role === 'worker');
   const machine = `${isWorker ? 'worker' : 'control-plane'} Machine ${name}`;
   return state === 'absent' ? `${machine} is gone: its container or host no longer exists` : `${machine} is stopped`;
+}
+
+/** True if a control plane has finished its join and is not lost. A joining one votes in etcd, but needs another's API server to finish. */
+export function hasRunningControlPlane({ machines, health }: ClusterState): boolean {
+  return controlPlanesOf(machines).some(({ name, phase }) => phase === 'Running' && !health?.lost.some((lost) => lost.name === name));
 }

@@ -4,6 +4,7 @@ import { quorumOf } from '../quorum/membership.ts';
 import { needsPerson } from '../remediation/decide-remediation.ts';
 import { currentOperation, type ClusterState } from '../state/cluster-state.ts';
 import type { Condition } from '../state/conditions.ts';
+import { hasRunningControlPlane } from '../state/lost-machines.ts';
 import { joinedControlPlanes, type Machine } from '../state/machine.ts';
 import type { ClusterObservation } from '../state/observation.ts';
 import { hasRank } from '../state/operation-kinds.ts';
@@ -49,6 +50,16 @@ export function nextForExpired({ identity, health }: ClusterState): string | und
   const downSince = health?.quorumLost?.since ?? health?.apiSilentSince ?? 0;
   const haveExpired = health?.expiring?.certificates.some(({ kind, endsAt }) => kind === 'machine' && endsAt <= downSince) === true;
   return haveExpired ? `slipway certs renew cluster/${identity.name}   (the control plane's certificates have expired)` : undefined;
+}
+
+/** Suggests a recovery from etcd's present data if only joining control planes are left. */
+export function nextWithoutApiServer(state: ClusterState): readonly string[] {
+  if (hasRunningControlPlane(state)) return [];
+  const cluster = `cluster/${state.identity.name}`;
+  return [
+    `slipway backup create ${cluster}   (only joining control planes are left: they have the data, but need an API server to finish)`,
+    `slipway recover ${cluster}   (restores that backup; use it if no older control plane can be started again)`,
+  ];
 }
 
 /** True if etcd has lost its majority, according to the running Machines or to etcd itself. */

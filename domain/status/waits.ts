@@ -17,7 +17,7 @@ import { describePause } from '../state/pause-cluster.ts';
 import { type DatedWait, causeOf, heldMachines } from '../state/wait.ts';
 import { explainHeld } from './held-machines.ts';
 import { heldRemediations } from './held-remediations.ts';
-import { isMajorityLost, nextForExpired, nextForLost, type Seen } from './lost-next.ts';
+import { isMajorityLost, nextForExpired, nextForLost, nextWithoutApiServer, type Seen } from './lost-next.ts';
 import { describeFailures } from './record-failure.ts';
 import { patienceMs, type ExplainedWait } from './waiting.ts';
 import { nextForCancelled, waysOutOf } from './ways-out.ts';
@@ -43,7 +43,7 @@ export function findWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   return [
     ...quorumWaits(seen, now),
     ...(isFirst ? held : []),
-    ...apiWaits(seen),
+    ...apiWaits(seen, now),
     ...state.operations.filter(({ phase }) => phase === 'Blocked').map((operation) => blockedWait(state, operation)),
     ...pauseWaits(state),
     ...failureWaits(state),
@@ -77,7 +77,7 @@ function quorumWaits(seen: Seen, now: number): readonly ExplainedWait[] {
 }
 
 /** Reports that the API server does not answer, unless etcd has lost its quorum, which is reported separately. */
-function apiWaits(seen: Seen): readonly ExplainedWait[] {
+function apiWaits(seen: Seen, now: number): readonly ExplainedWait[] {
   const { phase, health, desired } = seen.state;
   const { apiSilentSince: since, unseen } = health ?? {};
   if (phase !== 'Provisioned' || since === undefined || unseen === undefined || isRecovering(seen.state) || isMajorityLost(seen)) return [];
@@ -89,7 +89,7 @@ function apiWaits(seen: Seen): readonly ExplainedWait[] {
       reasons: [`the API server does not answer requests to list Nodes: ${unseen}`],
       waitsFor: 'the API server to answer again',
       since,
-      next: lookAtApiServer(seen),
+      next: [...lookAtApiServer(seen), ...(now - since < patienceMs ? [] : nextWithoutApiServer(seen.state))],
       tellAt: since + patienceMs,
     },
   ];

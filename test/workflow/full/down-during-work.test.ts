@@ -2,6 +2,9 @@ import { expect, test } from 'vitest';
 import { newestRelease, releaseBefore } from '../../../api/kubernetes-releases.mjs';
 import type { ClusterState } from '../../../domain/state/cluster-state.ts';
 import { runningSteps } from '../../../domain/state/plan-parts.ts';
+import { patienceMs } from '../../../domain/status/waiting.ts';
+import { findWaits } from '../../../domain/status/waits.ts';
+import { workflowTypes } from '../../../workflows/contracts/contracts.ts';
 import { stepQuery } from '../../../workflows/contracts/messages.ts';
 import { ofVersion } from '../agreed-plan.ts';
 import { namesOf } from '../cluster-fixture.ts';
@@ -10,7 +13,7 @@ import { createTwoWorkers } from '../patch-fixture.ts';
 import { simulatedDesired, type SimulatedWorld } from '../simulated-world.ts';
 import { useClusters } from '../use-clusters.ts';
 
-const { env, startSimulation, send, until } = useClusters();
+const { ask, env, startSimulation, send, until } = useClusters();
 
 type Begin = (world: SimulatedWorld, state: ClusterState) => Promise<unknown>;
 
@@ -93,4 +96,47 @@ test('a Machine whose Node is deleted during its patch is replaced, and the patc
   ]);
   expect(namesOf(done, 'worker')).not.toContain(first);
   expect((await updates()).toSorted()).toEqual(['in effect', 'pending', 'pending']);
+});
+
+/** Scales one control plane to three, and holds the new members of etcd just before their API servers start. */
+async function growUntilJoined(world: SimulatedWorld, name: string) {
+  const { identity, machines } = await world.create(simulatedDesired(name, 1, 0));
+  await world.fail(identity.uid, 'listObjects', 'the API server is busy');
+  await world.apply(simulatedDesired(name, 3, 0));
+  await until(name, (state) => state.machines.filter(({ phase }) => phase === 'Joined').length === 2);
+  return { uid: identity.uid, first: { machine: machines[0]?.name ?? '', uid: machines[0]?.uid ?? '' } };
+}
+
+test('a leaving control plane with the only API server is switched on, although etcd has a majority without it', async () => {
+  await using world = await startSimulation();
+  const name = 'sim-only-api-off';
+  const { uid, first } = await growUntilJoined(world, name);
+  await world.power(uid, first.machine, false);
+  await send(name, 'replace', { machine: first.machine });
+  await world.heal(uid);
+
+  const done = await world.lookUntil(name, isAtRest);
+  expect(done.machines.map(({ phase }) => phase)).toEqual(Array(3).fill('Running'));
+  expect(namesOf(done, 'control-plane')).not.toContain(first.machine);
+});
+
+test('if the Machine with the only API server is gone, the advised backup and recovery lose no write', async () => {
+  await using world = await startSimulation();
+  const name = 'sim-only-api-gone';
+  const { uid, first } = await growUntilJoined(world, name);
+  await world.write(uid, 'last');
+  await world.call('deleteMachine', { cluster: uid, ...first });
+  await world.heal(uid);
+  const state = await world.lookUntil(name, ({ health }) => health?.apiSilentSince !== undefined && health.lost.length === 1);
+  const adviceAt = (now: number) => findWaits({ state }, now).flatMap(({ next }) => next.map((command) => command.split(' ')[1]));
+  expect(adviceAt(Date.now())).not.toContain('recover');
+  expect(adviceAt(Date.now() + patienceMs)).toEqual(expect.arrayContaining(['backup', 'recover']));
+
+  await ask(workflowTypes.backup, { cluster: name, origin: 'manual', actor: 'tester' });
+  const checked = await ask('checkBackup', { cluster: name, uid });
+  const { etcdRevision: _revision, bytes: _bytes, ...backup } = checked;
+  await send(name, 'recover', { backup, survey: await ask('surveyRecovery', { ...state, backup: checked }) });
+  const done = await world.lookUntil(name, isAtRest);
+  expect(done.machines.map(({ phase }) => phase)).toEqual(Array(3).fill('Running'));
+  expect((await world.read(uid)).etcd.values).toHaveProperty('last');
 });

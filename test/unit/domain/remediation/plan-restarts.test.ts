@@ -22,6 +22,16 @@ test.for([
   },
 );
 
+test.for([
+  { phase: 'Running', restarted: [] },
+  { phase: 'Joined', restarted: ['cp-1'] },
+] as const)('a leaving control plane that is off, beside two that are $phase, leads to the restarts $restarted', ({ phase, restarted }) => {
+  const leaving = { ...machine('cp-1', 'Running'), deletion: { actor: 'admin', at: now } };
+  const health = { lost: [{ name: 'cp-1', state: 'stopped', since: now }] } as const;
+  const state = clusterWith([leaving, machine('cp-2', phase), machine('cp-3', phase)], { health });
+  expect(planRestarts(state, newestOperation(state)).start.map((step) => step.machine)).toEqual(restarted);
+});
+
 const stopped = { lost: [{ name: 'w-1', state: 'stopped', since: now }] } as const;
 
 test('a stopped Machine is started while its MachineDeployment waits for ordered hosts', () => {
