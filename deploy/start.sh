@@ -3,6 +3,16 @@
 set -eu
 cd "$(dirname "$0")/.."
 
+# The container counts as healthy once its port is open, also if the server then fails to start.
+wait_for_temporal() {
+  for attempt in $(seq 20); do
+    docker compose run --rm --no-deps -T --entrypoint temporal temporal-namespace operator cluster health >/dev/null 2>&1 && return
+    sleep 10
+  done
+  echo "Temporal $1 does not answer, so the upgrade stops at this version. See: docker compose logs temporal. Then run deploy/start.sh again." >&2
+  exit 1
+}
+
 docker compose up --detach --wait postgresql
 schema=$(docker compose exec -T postgresql psql --username=temporal --tuples-only --no-align temporal_visibility \
   --command='select curr_version from schema_version' 2>/dev/null || true)
@@ -17,6 +27,7 @@ for version in $versions; do
   echo "Upgrading Temporal to $version. It then runs for $seconds seconds, to load every shard." >&2
   SLIPWAY_TEMPORAL_VERSION=$version docker compose run --rm --no-deps -T temporal-schema
   SLIPWAY_TEMPORAL_VERSION=$version docker compose up --detach --wait --no-deps temporal
+  wait_for_temporal "$version"
   sleep "$seconds"
 done
 
