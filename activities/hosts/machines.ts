@@ -37,6 +37,8 @@ import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
+/** A retry reads all images again, so the slowest host must finish in one attempt. SSH's keep-alives notice a frozen host sooner. */
+const importTimeoutMs = 30 * 60_000;
 /** mkfs discards all blocks first, which takes minutes on a large disk. */
 const disksTimeoutMs = 30 * 60_000;
 
@@ -133,7 +135,7 @@ export function createHostMachines(
         if (!stdout.includes(`unpacked=${id}\n`)) {
           await sendTo(host, what, unpackScript({ id }), { signal, input: read() });
         }
-        await runOn(host, what, installScript(), { signal, timeoutMs: installTimeoutMs });
+        await runOn(host, what, installScript(), { signal, timeoutMs: importTimeoutMs });
       }
       await runOn(host, 'starting containerd and the services of a Machine', readyScript, { signal, timeoutMs: installTimeoutMs });
     },
@@ -147,7 +149,7 @@ export function createHostMachines(
       if (!stdout.includes(`staged=${id}\n`)) {
         await sendTo(host, what, receiveStagedScript({ id }), { signal, input: read() });
       }
-      await runOn(host, what, importStagedScript, { signal, timeoutMs: installTimeoutMs });
+      await runOn(host, what, importStagedScript, { signal, timeoutMs: importTimeoutMs });
     },
     async changeImage(request, signal) {
       const { host } = await requireHostOf(inventory, request.cluster, request.machine);
