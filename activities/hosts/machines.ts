@@ -37,7 +37,7 @@ import { lookForKeepalivedScript } from '../../domain/hosts/address-scripts.ts';
 
 const changeTimeoutMs = 30_000;
 const installTimeoutMs = 5 * 60_000;
-/** A retry reads all images again, so the slowest host must finish in one attempt. SSH's keep-alives notice a frozen host sooner. */
+/** `ctr images import` starts over on each retry, so one attempt must be long enough for a slow host. */
 const importTimeoutMs = 30 * 60_000;
 /** mkfs discards all blocks first, which takes minutes on a large disk. */
 const disksTimeoutMs = 30 * 60_000;

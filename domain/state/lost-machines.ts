@@ -23,7 +23,10 @@ export function describeLost({ machines }: Pick<ClusterState, 'machines'>, { nam
   return state === 'absent' ? `${machine} is gone: its container or host no longer exists` : `${machine} is stopped`;
 }
 
-/** True if a control plane has finished its join and is not lost. A joining one votes in etcd, but needs another's API server to finish. */
+/**
+ * True if a control-plane Machine is in the phase Running, and is neither stopped nor gone. A Machine in the phase Joined does not count:
+ * its etcd member votes, but its join needs the API server of another Machine to finish.
+ */
 export function hasRunningControlPlane({ machines, health }: ClusterState): boolean {
   return controlPlanesOf(machines).some(({ name, phase }) => phase === 'Running' && !health?.lost.some((lost) => lost.name === name));
 }

@@ -52,7 +52,7 @@ export function nextForExpired({ identity, health }: ClusterState): string | und
   return haveExpired ? `slipway certs renew cluster/${identity.name}   (the control plane's certificates have expired)` : undefined;
 }
 
-/** Suggests a recovery from etcd's present data if only joining control planes are left. */
+/** Returns the commands `backup create` and `recover` if no remaining control-plane Machine has finished its join; otherwise none. */
 export function nextWithoutApiServer(state: ClusterState): readonly string[] {
   if (hasRunningControlPlane(state)) return [];
   const cluster = `cluster/${state.identity.name}`;

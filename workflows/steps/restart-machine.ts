@@ -48,7 +48,7 @@ async function restart(input: StepInput<'RestartMachine'>, run: RunOf<'RestartMa
     if (unsafe.length > 0) return { notHelped: [tried, ...unsafe].join('; ') };
   }
   const since = Date.now();
-  // A host that has booted during this step is not rebooted, because its kubelet may be just starting.
+  // With `begunAt`, the activity skips the reboot of a host that has booted during this step, whose kubelet may still be starting.
   await run.phase('machine', ({ boot }) => boot.restartMachine({ ...task, since: begunAt }));
   if (state === 'stopped' && task.machine.role === 'control-plane') await startEndpoint(input, run);
   const { missing } = await run.phase('Node ready', ({ wait }) => wait.waitForKubelet({ ...task, since, patienceMs: afterBootMs }));
