@@ -1,9 +1,7 @@
 import type { TestWorkflowEnvironment } from '@temporalio/testing';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
-import type { ApplyRequest } from '../../domain/commands/apply.ts';
 import type { ClusterPlan } from '../../domain/plan/cluster-plan.ts';
-import { commandUpdate } from '../../workflows/contracts/messages.ts';
-import { clusterHandle } from './cluster-fixture.ts';
+import { sendApply } from './cluster-fixture.ts';
 import { runRequest } from './temporal.ts';
 
 export function ofVersion(desired: DesiredCluster, version: string): DesiredCluster {
@@ -18,11 +16,5 @@ export async function planOf(env: TestWorkflowEnvironment, desired: DesiredClust
 /** Applies a manifest as the CLI does after a person has agreed to the plan. */
 export async function applyAgreed(env: TestWorkflowEnvironment, desired: DesiredCluster, plan: Pick<ClusterPlan, 'order'>) {
   const admitted = await runRequest(env, 'admitCluster', { desired });
-  const request: ApplyRequest = {
-    ...admitted,
-    actor: 'tester',
-    onFailure: 'block',
-    ...(plan.order === undefined ? {} : { plan: plan.order }),
-  };
-  return clusterHandle(env, desired.name).executeUpdate(commandUpdate('apply'), { args: [request] });
+  return sendApply(env, { ...admitted, onFailure: 'block', ...(plan.order === undefined ? {} : { plan: plan.order }) });
 }

@@ -86,16 +86,29 @@ export async function applyCluster(
   options: { readonly onFailure?: OnFailure; readonly continueAsNewEveryPass?: boolean } = {},
 ): Promise<CommandAccepted> {
   const { onFailure = 'block', continueAsNewEveryPass = false } = options;
-  const startWorkflowOperation = new WithStartWorkflowOperation('clusterWorkflow', {
-    workflowId: clusterWorkflowId(desired.name),
-    taskQueue: controlTaskQueue,
-    args: [{ name: desired.name, continueAsNewEveryPass }],
-    workflowIdConflictPolicy: 'USE_EXISTING',
-  });
-  return env.client.workflow.executeUpdateWithStart(commandUpdate('apply'), {
-    startWorkflowOperation,
-    args: [{ desired, placement: { installation: 'test', uid: `uid-${desired.name}`, host: 'local' }, actor: 'tester', onFailure }],
-  });
+  const placement = { installation: 'test', uid: `uid-${desired.name}`, host: 'local' };
+  return sendApply(env, { desired, placement, onFailure }, { continueAsNewEveryPass });
+}
+
+/** Sends `apply` as the actor "tester", and starts the cluster's workflow if it is not running. */
+export function sendApply(
+  env: TestWorkflowEnvironment,
+  request: Omit<Requests['apply'], 'actor'>,
+  options: { readonly continueAsNewEveryPass?: boolean } = {},
+): Promise<CommandAccepted> {
+  const { name } = request.desired;
+  return deliverTo(clusterHandle(env, name), (updateId) =>
+    env.client.workflow.executeUpdateWithStart(commandUpdate('apply'), {
+      startWorkflowOperation: new WithStartWorkflowOperation('clusterWorkflow', {
+        workflowId: clusterWorkflowId(name),
+        taskQueue: controlTaskQueue,
+        args: [{ name, ...options }],
+        workflowIdConflictPolicy: 'USE_EXISTING',
+      }),
+      args: [{ ...request, actor: 'tester' }],
+      updateId,
+    }),
+  );
 }
 
 export function clusterHandle(env: TestWorkflowEnvironment, name: string): WorkflowHandle<typeof clusterWorkflow> {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { commandUpdate } from '../../workflows/contracts/messages.ts';
-import { operationEnded, poolOf, refusedAs } from './cluster-fixture.ts';
+import { deliverTo, operationEnded, poolOf, refusedAs } from './cluster-fixture.ts';
 import { sessionOf } from './temporal.ts';
 import { useClusters } from './use-clusters.ts';
 import { sendCommand } from '../../client/change/send-command.ts';
@@ -28,10 +28,12 @@ test('a command that is sent again after continue-as-new gets its original answe
   const before = await untilEnded('again');
   const handle = handleOf('again');
   const restart = (updateId: string) =>
-    handle.executeUpdate(commandUpdate('restart'), {
-      args: [{ owner: poolOf('again'), actor: 'tester', seenRevision: before.revision }],
-      updateId,
-    });
+    deliverTo(handle, () =>
+      handle.executeUpdate(commandUpdate('restart'), {
+        args: [{ owner: poolOf('again'), actor: 'tester', seenRevision: before.revision }],
+        updateId,
+      }),
+    );
   const first = await restart('once');
   const runOf = async () => (await handle.describe()).runId;
   const run = await runOf();

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { MockActivityEnvironment, type TestWorkflowEnvironment } from '@temporalio/testing';
-import { WithStartWorkflowOperation } from '@temporalio/client';
 import type { WorkerOptions } from '@temporalio/worker';
 import { onTestFinished } from 'vitest';
 import { z } from 'zod';
@@ -25,11 +24,9 @@ import type { Operation, RequestOf } from '../../simulator/protocol.ts';
 import { ActivityGuard } from '../../workers/activity-interceptor.ts';
 import { directoryAddress } from '../../api/store-address.ts';
 import { composeActivities } from '../../workers/dependencies.ts';
-import { controlTaskQueue, workflowTypes } from '../../workflows/contracts/contracts.ts';
 import type { CommandAccepted } from '../../domain/commands/command.ts';
-import { clusterWorkflowId, commandUpdate } from '../../workflows/contracts/messages.ts';
 import { startSimulator } from '../start-simulator.ts';
-import { hasEnded, runWorkers, untilState, workerOptions } from './cluster-fixture.ts';
+import { hasEnded, runWorkers, sendApply, untilState, workerOptions } from './cluster-fixture.ts';
 import { anyAnswer, unlessItHangs } from './simulator-calls.ts';
 import { runRequest } from './temporal.ts';
 
@@ -163,16 +160,7 @@ export async function applyDesired(
   options: { readonly continueAsNewEveryPass?: boolean } = {},
 ): Promise<CommandAccepted> {
   const admitted = await runRequest(env, 'admitCluster', { desired });
-  const startWorkflowOperation = new WithStartWorkflowOperation(workflowTypes.cluster, {
-    workflowId: clusterWorkflowId(desired.name),
-    taskQueue: controlTaskQueue,
-    args: [{ name: desired.name, ...options }],
-    workflowIdConflictPolicy: 'USE_EXISTING',
-  });
-  return env.client.workflow.executeUpdateWithStart(commandUpdate('apply'), {
-    startWorkflowOperation,
-    args: [{ ...admitted, actor: 'tester', onFailure: 'block' }],
-  });
+  return sendApply(env, { ...admitted, onFailure: 'block' }, options);
 }
 
 /** Changes the Machine template of these pools, or of all. */

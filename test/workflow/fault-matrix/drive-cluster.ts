@@ -10,7 +10,7 @@ import { draw } from '../../../simulator/rules/random.ts';
 import type { CommandAccepted } from '../../../domain/commands/command.ts';
 import type { ResumeHow } from '../../../domain/commands/resume.ts';
 import { clusterQuery } from '../../../workflows/contracts/messages.ts';
-import { clusterHandle, deliverTo, namesOf, sendTo } from '../cluster-fixture.ts';
+import { clusterHandle, namesOf, sendTo } from '../cluster-fixture.ts';
 import { applyDesired } from '../simulated-world.ts';
 import { runRequest } from '../temporal.ts';
 import { startWriting } from '../write-sequence.ts';
@@ -117,7 +117,7 @@ export function driveCluster(life: Life): {
     const send = () =>
       scenario.continueAsNewEveryPass === undefined
         ? runRequest(world.env, 'applyCluster', { desired, isPlanned: true, actor: 'tester', onFailure: 'block' })
-        : deliverTo(handle, () => applyDesired(world.env, desired, { continueAsNewEveryPass: true }));
+        : applyDesired(world.env, desired, { continueAsNewEveryPass: true });
     try {
       return await send();
     } catch (error) {
