@@ -1,6 +1,7 @@
 import type { CheckedSource } from '../../domain/recovery/checked-backup.ts';
 import type { RecoverySource } from '../../domain/state/recovery.ts';
 import { clusterEndpoint } from '../../domain/network/reach.ts';
+import { isCordonedBySlipway } from '../../domain/node/cordon.ts';
 import { scrub } from '../../domain/secrets/scrub.ts';
 import type { BackupCatalog } from '../backup/backup-catalog.ts';
 import type { BackupKeys } from '../backup/backup-keys.ts';
@@ -43,8 +44,8 @@ export function createRecoveryActivities(deps: {
   readonly keys: Pick<BackupKeys, 'list'>;
   readonly snapshots: Pick<EtcdSnapshots, 'deliver'>;
   readonly bootstrapper: Pick<Bootstrapper, 'stopControlPlane'>;
-  readonly maintenance: Pick<NodeMaintenance, 'deleteNode' | 'listPods' | 'deletePod'>;
-  readonly workload: Pick<WorkloadCluster, 'listNodes' | 'listComponents' | 'moveEndpoint' | 'isServing'>;
+  readonly maintenance: Pick<NodeMaintenance, 'deleteNode' | 'listPods' | 'deletePod' | 'uncordon'>;
+  readonly workload: Pick<WorkloadCluster, 'listNodes' | 'readNodes' | 'listComponents' | 'moveEndpoint' | 'isServing'>;
 }) {
   const { catalog, keys, snapshots, bootstrapper, maintenance, workload } = deps;
   return {
@@ -101,6 +102,16 @@ export function createRecoveryActivities(deps: {
       await removeStaticPodsOfLostNodes({ workload, maintenance, access, signal });
       await removePodsOfLostNodes({ maintenance, access, nodes: deleted, signal, onNode: tellNode });
       return { deleted };
+    },
+
+    /** Removes Slipway's cordons from these Nodes. A snapshot that was taken during a drain has one, and no step is left to remove it. */
+    async uncordonRestoredNodes(request: ClusterScope & { readonly nodes: readonly string[] }): Promise<void> {
+      const signal = cancellationSignal();
+      const access = apiAccess(request);
+      const cordoned = (await workload.readNodes(access, signal)).filter(
+        (node) => isCordonedBySlipway(node) && request.nodes.includes(node.name),
+      );
+      for (const { name } of cordoned) await maintenance.uncordon(access, name, signal);
     },
 
     /**

@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { releaseHash } from '../helm/plan-releases.ts';
 import { breakfixTaint } from '../node/breakfix-taint.ts';
+import { isCordonedBySlipway } from '../node/cordon.ts';
 import type { NamedNode } from '../node/node-drift.ts';
 import { templateHash } from '../rollout/machine-template.ts';
 import { wantedPublished } from '../rollout/published.ts';
@@ -100,7 +101,13 @@ function machineOf(
   };
   // A removal that the backup caught may have been taken back since.
   const { deletion: _deletion, drained: _drained, ...staying } = withoutReturn(base);
-  const machine: Machine = { ...staying, ...place, version, phase: 'Running' };
+  const machine: Machine = {
+    ...staying,
+    ...place,
+    version,
+    phase: 'Running',
+    ...(isCordonedBySlipway(node) && { cordonedForPatch: true }),
+  };
   if (known?.version === version) return machine;
   const { upgrading: _upgrading, etcd: _etcd, ...changed } = machine;
   return { ...changed, ...defined({ template: templateHash(desired, machine) }) };

@@ -24,7 +24,7 @@ export function correctDrift(state: ClusterState, now: number): ClusterState {
 function uncordonPatched(state: ClusterState, now: number): ClusterState {
   const machine = leftCordoned(state).find((each) => operationOfOwner(state, ownerOf(each)) === undefined);
   if (machine === undefined) return state;
-  const reason = `a host patch could not uncordon Node ${machine.name}`;
+  const reason = `an earlier operation left Node ${machine.name} cordoned`;
   const scope = [{ ...ownerOf(machine), machine: machine.name }];
   return startAutomatic(state, { verb: 'repair', scope, reason, now });
 }

@@ -1,3 +1,6 @@
+import { breakfixTaint } from './breakfix-taint.ts';
+import type { NamedNode } from './node-drift.ts';
+
 /**
  * Annotation that a removal or a patch sets on a Node together with `unschedulable`. Only Nodes with it are made schedulable
  * again, so that a cordon set by a person stays.
@@ -16,4 +19,9 @@ export function decideCordon({ unschedulable }: CordonState): CordonChange | und
 
 export function decideUncordon({ annotations }: CordonState): CordonChange | undefined {
   return CORDONED_ANNOTATION in annotations ? { unschedulable: false, annotations: { [CORDONED_ANNOTATION]: null } } : undefined;
+}
+
+/** True if Slipway keeps Pods off the Node, by its cordon or by the breakfix taint. */
+export function isCordonedBySlipway({ annotations, taints }: NamedNode): boolean {
+  return CORDONED_ANNOTATION in annotations || taints.some(({ key }) => key === breakfixTaint.key);
 }

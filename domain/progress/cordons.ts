@@ -30,7 +30,7 @@ export function planUncordons(state: ClusterState): readonly PlannedStep[] {
   return [...new Set([...takenBack, ...leftCordoned(state)])].map((machine) => ({
     kind: 'UncordonNode',
     machine: machine.name,
-    reasons: [takenBack.includes(machine) ? 'its removal was cancelled' : 'its patch has ended'],
+    reasons: [takenBack.includes(machine) ? 'its removal was cancelled' : 'an earlier step left its Node cordoned'],
   }));
 }
 

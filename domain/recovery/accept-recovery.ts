@@ -73,14 +73,11 @@ function reuse(machine: Machine, desired: DesiredCluster, now: number): Machine 
   const { deletion: _deletion, drained: _drained, upgrading: _upgrading, etcd: _etcd, parts: _parts, ...rest } = withoutReturn(machine);
   const { version, infrastructure } = findOwner(desired, machine) ?? machine;
   const template = templateHash(desired, { ...machine, version });
-  // The snapshot may have a cordon of Slipway's on its Node, which `takenBack` has the planner remove.
-  const wasCordoned = machine.phase === 'Deleting' || machine.upgrading !== undefined;
   return {
     ...rest,
     version,
     infrastructure,
     ...defined({ template }),
-    ...(wasCordoned && { takenBack: true }),
     phase: 'Pending',
     phaseSince: now,
     renewedAt: now,

@@ -71,7 +71,7 @@ export const restoreControlPlaneStep = defineStep({
   onMachine: 'bootstrap',
   disturbs: 'API',
   destroys: "etcd's data",
-  skippable: ['add-on images', 'kubeconfigs', 'flannel version', 'flannel images', 'flannel', 'Node ready'],
+  skippable: ['add-on images', 'kubeconfigs', 'uncordon', 'flannel version', 'flannel images', 'flannel', 'Node ready'],
   inPlan: 'listed',
   takes: { minutes: 5 },
   sees: 'all Machines',

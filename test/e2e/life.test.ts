@@ -5,7 +5,7 @@ import { newestRelease, releaseBefore } from '../../api/kubernetes-releases.mjs'
 import { readInside, docker } from './harness/docker.ts';
 import { expectSound, type SoundCluster } from './harness/expect-sound.ts';
 import { countServersUp } from './harness/haproxy.ts';
-import { getNodes, kubectlFor, type Kubectl } from './harness/kubectl.ts';
+import { cordonWorkersAsSlipway, getNodes, kubectlFor, type Kubectl } from './harness/kubectl.ts';
 import { killProcess, requireProcess } from './harness/local-processes.ts';
 import { writeManifest } from './harness/manifest.ts';
 import { note } from './harness/note.ts';
@@ -210,6 +210,7 @@ test('a cluster that has lost its control plane is recovered from its backup, an
   const installation = installed();
   const kubectl = await kubectlFor(installation, cluster);
   await kubectl('create', 'secret', 'generic', 'before', '--from-literal=word=here');
+  await cordonWorkersAsSlipway(kubectl);
   const backup = (await installation.succeed(['backup', 'create', `cluster/${cluster}`])).trim();
   await kubectl('create', 'configmap', 'after', '--from-literal=word=gone');
   const machines = await getMachines(installation, cluster);
@@ -225,4 +226,5 @@ test('a cluster that has lost its control plane is recovered from its backup, an
   expect(atob(await kubectl('get', 'secret', 'before', '-o', 'jsonpath={.data.word}'))).toBe('here');
   expect(await kubectl('-n', 'kube-system', 'logs', '-l', 'component=etcd')).not.toBe('');
   await expect(kubectl('get', 'configmap', 'after')).rejects.toThrow(/NotFound/);
+  expect(await kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].spec.unschedulable}')).toBe('');
 });

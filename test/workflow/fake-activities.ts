@@ -241,6 +241,7 @@ function hostActivities(act: Act): HostActivities {
     moveEndpoint: () => act('moveEndpoint'),
     isSourceServing: answering('isSourceServing', false),
     deleteLostNodes: answering('deleteLostNodes', { deleted: [] }),
+    uncordonRestoredNodes: () => act('uncordonRestoredNodes'),
   };
 }
 

@@ -44,3 +44,21 @@ test('a recovery after a lost quorum restores the backup, drops later writes, an
   expect(state.machines.map(({ name }) => name)).toEqual(expect.arrayContaining(workers));
   await world.write(uid, 'afterwards');
 });
+
+test("a recovery from a backup that was taken during a drain removes Slipway's cordons and taints, and keeps a person's", async () => {
+  await using world = await startSimulation(50);
+  const created = await world.create(simulatedDesired('sim-drained', 1, 2));
+  const { uid } = created.identity;
+  const nodes = created.machines.map(({ name }) => name);
+  const byHand = created.machines.find(({ role }) => role === 'worker')?.name ?? '';
+  for (const node of nodes) await world.call('cordonNode', { cluster: uid, node, unschedulable: true, marked: node !== byHand });
+  await world.call('taintBreakfix', { cluster: uid, node: byHand });
+  await ask(workflowTypes.backup, { cluster: 'sim-drained', origin: 'manual', actor: 'tester' });
+  for (const node of nodes) await world.call('cordonNode', { cluster: uid, node, unschedulable: false, marked: true });
+
+  const backup = await ask('checkBackup', { cluster: 'sim-drained', uid });
+  const { operationId } = await send('sim-drained', 'recover', { backup, survey: await ask('surveyRecovery', { ...created, backup }) });
+  expect(operationOf(await untilEnded('sim-drained', operationId))).toMatchObject({ phase: 'Succeeded' });
+  const cordoned = (await world.read(uid)).nodes.filter(({ unschedulable }) => unschedulable);
+  expect(cordoned).toMatchObject([{ name: byHand, taints: [] }]);
+});

@@ -35,6 +35,8 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
       await run.skippable('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
       const known = input.machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
       await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...clusterScope(input), known }));
+      const nodes = input.machines.filter(({ phase }) => phase !== 'Deleting').map(({ name }) => name);
+      await run.skippable('uncordon', ({ quick }) => quick.uncordonRestoredNodes({ ...clusterScope(input), nodes }));
       for (const machine of controlPlanesOf(input.machines).filter(({ name }) => name !== input.machine && isReused(input, name))) {
         await run.phase('Node not Ready', ({ quick }) => quick.markNodeNotReady({ ...task, machine }));
       }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { z } from 'zod';
 import { toolPath } from '../../../config/tool-paths.mjs';
+import { CORDONED_ANNOTATION } from '../../../domain/node/cordon.ts';
 import type { Installation } from './installation.ts';
 
 export type Kubectl = (...args: readonly string[]) => Promise<string>;
@@ -41,4 +42,11 @@ export async function getNodes(kubectl: Kubectl): Promise<readonly Node[]> {
 
 export function isReady(node: Node): boolean {
   return node.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+}
+
+/** Leaves the workers' Nodes as Slipway has them during a drain. */
+export async function cordonWorkersAsSlipway(kubectl: Kubectl): Promise<void> {
+  const workers = '--selector=!node-role.kubernetes.io/control-plane';
+  await kubectl('annotate', 'nodes', workers, `${CORDONED_ANNOTATION}=drain`);
+  await kubectl('cordon', workers);
 }

@@ -2,7 +2,7 @@ import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { readInside } from '../../e2e/harness/docker.ts';
-import { kubectlFor } from '../../e2e/harness/kubectl.ts';
+import { cordonWorkersAsSlipway, kubectlFor } from '../../e2e/harness/kubectl.ts';
 import { killProcess, requireProcess } from '../../e2e/harness/local-processes.ts';
 import { loseInstallation } from '../../e2e/harness/lose-installation.ts';
 import { note } from '../../e2e/harness/note.ts';
@@ -40,6 +40,7 @@ test('a new installation adopts a cluster without a free host, nothing restarts,
     await applyObjects(lost, kubectl, [await makeLocalVolume(name, hostAt(address)), ...readerOf(name)]);
   }
   for (const { name } of machines) await untilPodRuns(kubectl, name, name);
+  await cordonWorkersAsSlipway(kubectl);
   const { installation: next, key } = await loseInstallation(lost);
   // Keeps only the first backup, which lacks the worker. The schedule may have made others.
   const backups = join(next.home.root, 'backups');

@@ -15,8 +15,8 @@ function stop(attempt: number, answer: (target: SshTarget) => Promise<CommandRes
     keys: { list: notAsked },
     snapshots: { deliver: notAsked },
     bootstrapper: { stopControlPlane: answer },
-    maintenance: { deleteNode: notAsked, listPods: notAsked, deletePod: notAsked },
-    workload: { listNodes: notAsked, listComponents: notAsked, moveEndpoint: notAsked, isServing: notAsked },
+    maintenance: { deleteNode: notAsked, listPods: notAsked, deletePod: notAsked, uncordon: notAsked },
+    workload: { listNodes: notAsked, readNodes: notAsked, listComponents: notAsked, moveEndpoint: notAsked, isServing: notAsked },
   });
   return new MockActivityEnvironment({ attempt }).run(() =>
     activities.stopControlPlane({ cluster, allocation, machine: machine('cp-1', 'Running'), retries }),

@@ -27,6 +27,7 @@ const own = [
   'putWebhooksBack',
   'restoreKubeconfigs',
   'deleteLostNodes',
+  'uncordonRestoredNodes',
 ];
 const lifeTimeoutMs = 20 * 60_000;
 const old = 'original';

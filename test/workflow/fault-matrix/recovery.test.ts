@@ -25,6 +25,7 @@ const own = [
   'waitForApiServer',
   'restoreKubeconfigs',
   'deleteLostNodes',
+  'uncordonRestoredNodes',
   'resetForReuse',
   'markNodeNotReady',
   'removeFormerData',

@@ -133,6 +133,7 @@ export const rows: Readonly<Record<Subject, Row>> = {
   putWebhooksBack: recovering,
   moveEndpoint: recovering,
   deleteLostNodes: recovering,
+  uncordonRestoredNodes: recovering,
   restoreKubeconfigs: recovering,
   deliverSnapshot: recovering,
   stopControlPlane: recovering,

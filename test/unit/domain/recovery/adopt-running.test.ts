@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { readSecretsKeys, renderEncryptionConfig } from '../../../../domain/kubeadm/encryption-config.ts';
 import { breakfixTaint } from '../../../../domain/node/breakfix-taint.ts';
+import { CORDONED_ANNOTATION } from '../../../../domain/node/cordon.ts';
 import { nodeMetadata } from '../../../../domain/node/node-labels.ts';
 import { planSteps } from '../../../../domain/plan/plan-steps.ts';
 import { decideRunningAdoption, stateOfRunningCluster, type RunningNode } from '../../../../domain/adopt/adopt-running.ts';
@@ -42,6 +43,11 @@ test('only workers can be left unknown', () => {
 test('a Machine in breakfix stays there', () => {
   const nodes = nodesOf(1, 3).map((node, index) => (index === 3 ? { ...node, taints: [breakfixTaint] } : node));
   expect(decide(nodes)).toMatchObject({ keptAside: [{ name: nodes[3]?.name }], desired: backup.desired });
+});
+
+test('a Node that the lost installation was draining is marked to be uncordoned', () => {
+  const nodes = nodesOf(1, 2).map((node, index) => (index === 2 ? { ...node, annotations: { [CORDONED_ANNOTATION]: 'drain' } } : node));
+  expect(decide(nodes).machines.map(({ cordonedForPatch }) => cordonedForPatch)).toEqual([undefined, undefined, true]);
 });
 
 test("the API servers' keys for Secrets replace the backup's", () => {
