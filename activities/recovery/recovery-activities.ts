@@ -104,7 +104,7 @@ export function createRecoveryActivities(deps: {
       return { deleted };
     },
 
-    /** Removes Slipway's cordons from these Nodes. A snapshot that was taken during a drain has one, and no step is left to remove it. */
+    /** Uncordons those of `nodes` that Slipway had cordoned when the backup was taken, because the restore brings these cordons back. */
     async uncordonRestoredNodes(request: ClusterScope & { readonly nodes: readonly string[] }): Promise<void> {
       const signal = cancellationSignal();
       const access = apiAccess(request);

@@ -82,7 +82,7 @@ export type Machine = SshReach & {
    * recovered. Among healthy Machines it is removed first.
    */
   readonly madeInVain?: true;
-  /** True from the start of the Machine's patch, or from its adoption with a cordon of Slipway's, until Slipway has uncordoned its Node. */
+  /** True while Slipway must still uncordon the Node. Set when a patch starts, or when `adopt` finds that Slipway had cordoned it. */
   readonly cordonedForPatch?: true;
   /** When the Machine's last patch ended, whatever its result (epoch milliseconds, workflow time). */
   readonly patchEndedAt?: number;
