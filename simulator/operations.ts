@@ -1,6 +1,6 @@
 import { defined } from '../api/defined.ts';
 import { fixedAddresses, listSubnetCandidates, withoutOverlaps } from '../domain/network/allocation.ts';
-import { breakfixTaint } from '../domain/node/breakfix-taint.ts';
+import { breakfixTaint, hasBreakfixTaint } from '../domain/node/breakfix-taint.ts';
 import type { NodeTaint } from '../domain/node/node-update.ts';
 import { applyObject, listObjects, storeObject, deleteClaim, deleteObject } from './rules/apply-objects.ts';
 import { backendIsUp, endpointAnswers } from './rules/endpoint.ts';
@@ -235,7 +235,7 @@ function explainNode(node: SimulatedNode): string {
 }
 
 function observeNode(node: SimulatedNode) {
-  const kept = node.taints?.some(({ key }) => key === breakfixTaint.key) && { inBreakfix: true as const };
+  const kept = hasBreakfixTaint(node.taints) && { inBreakfix: true as const };
   return { name: node.name, ready: node.ready, ...describeNode(node), kubeletVersion: node.version, readySince: node.since, ...kept };
 }
 

@@ -1,7 +1,7 @@
 import type { V1Node } from '@kubernetes/client-node';
 import { UNINITIALIZED_TAINT } from '../../api/cloud-controller.ts';
 import { defined } from '../../api/defined.ts';
-import { breakfixTaint } from '../../domain/node/breakfix-taint.ts';
+import { hasBreakfixTaint } from '../../domain/node/breakfix-taint.ts';
 import type { NodeCondition, ObservedNode } from '../../domain/state/observation.ts';
 
 /** Reads the Ready condition that the kubelet reports. A missing condition counts as Unknown, never as False. */
@@ -15,7 +15,7 @@ export function observeNode(node: V1Node): ObservedNode {
     kubeletVersion: node.status?.nodeInfo?.kubeletVersion ?? '',
     readySince: ready?.lastTransitionTime === undefined ? 0 : new Date(ready.lastTransitionTime).getTime(),
     ...(node.spec?.taints?.some(({ key }) => key === UNINITIALIZED_TAINT) && { uninitialized: true }),
-    ...(node.spec?.taints?.some(({ key }) => key === breakfixTaint.key) && { inBreakfix: true }),
+    ...(hasBreakfixTaint(node.spec?.taints) && { inBreakfix: true }),
   };
 }
 

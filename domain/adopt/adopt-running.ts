@@ -1,7 +1,7 @@
 import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { releaseHash } from '../helm/plan-releases.ts';
-import { breakfixTaint } from '../node/breakfix-taint.ts';
+import { hasBreakfixTaint } from '../node/breakfix-taint.ts';
 import { isCordonedBySlipway } from '../node/cordon.ts';
 import type { NamedNode } from '../node/node-drift.ts';
 import { templateHash } from '../rollout/machine-template.ts';
@@ -46,7 +46,7 @@ export function decideRunningAdoption({ backup, nodes, secretsKey, leavesUnknown
     const machine = machineOf(node, known, { desired: keyed, createdAt: backup.createdAt });
     const subject = `Machine ${node.name}${known === undefined ? ', which is not in the backup,' : ''}`;
     if (typeof machine !== 'string') {
-      (node.taints?.some(({ key }) => key === breakfixTaint.key) ? keptAside : machines).push(machine);
+      (hasBreakfixTaint(node.taints) ? keptAside : machines).push(machine);
       if (known === undefined) changes.push(`${subject} is adopted too`);
     } else if (leavesUnknown && (known?.role ?? roleOf(node)) === 'worker') {
       changes.push(`${subject} keeps running without Slipway, because ${machine}`);

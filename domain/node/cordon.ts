@@ -1,4 +1,4 @@
-import { breakfixTaint } from './breakfix-taint.ts';
+import { hasBreakfixTaint } from './breakfix-taint.ts';
 import type { NamedNode } from './node-drift.ts';
 
 /**
@@ -23,5 +23,5 @@ export function decideUncordon({ annotations }: CordonState): CordonChange | und
 
 /** True if Slipway keeps Pods off the Node, by its cordon or by the breakfix taint. */
 export function isCordonedBySlipway({ annotations, taints }: NamedNode): boolean {
-  return CORDONED_ANNOTATION in annotations || taints.some(({ key }) => key === breakfixTaint.key);
+  return CORDONED_ANNOTATION in annotations || hasBreakfixTaint(taints);
 }
