@@ -11,7 +11,7 @@ const parallelDeletes = 8;
 export async function removePodsOfLostNodes(request: {
   readonly maintenance: Pick<NodeMaintenance, 'listPods' | 'deletePod'>;
   readonly access: ApiAccess;
-  /** Names of the Nodes. All of them must be deleted already, so that no replacement is scheduled there. */
+  /** Names of the Nodes. All of them must be deleted or cordoned already, so that no replacement is scheduled there. */
   readonly nodes: readonly string[];
   readonly signal: AbortSignal;
   readonly onNode: (node: string) => void;

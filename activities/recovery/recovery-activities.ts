@@ -92,15 +92,21 @@ export function createRecoveryActivities(deps: {
       await snapshots.deliver(sshTarget(task), { id, bytes, sha256, content }, signal);
     },
 
-    /** Deletes Nodes that belong to no Machine. Deletes their Pods too, because controllers would otherwise wait for those Pods. */
-    async deleteLostNodes(request: ClusterScope & { readonly known: readonly string[] }): Promise<{ readonly deleted: readonly string[] }> {
+    /**
+     * Deletes Nodes that belong to no Machine. Deletes their Pods too, because controllers would otherwise wait for those Pods.
+     * The Nodes `inBreakfix` lose only their Pods, which the restore may have brought back.
+     */
+    async deleteLostNodes(
+      request: ClusterScope & { readonly known: readonly string[]; readonly inBreakfix: readonly string[] },
+    ): Promise<{ readonly deleted: readonly string[] }> {
+      const { known, inBreakfix } = request;
       const signal = cancellationSignal();
       const access = apiAccess(request);
       const nodes = await workload.listNodes(access, signal);
-      const deleted = nodes.map(({ name }) => name).filter((name) => !request.known.includes(name));
+      const deleted = nodes.map(({ name }) => name).filter((name) => !known.includes(name) && !inBreakfix.includes(name));
       for (const name of deleted) await maintenance.deleteNode(access, name, signal);
       await removeStaticPodsOfLostNodes({ workload, maintenance, access, signal });
-      await removePodsOfLostNodes({ maintenance, access, nodes: deleted, signal, onNode: tellNode });
+      await removePodsOfLostNodes({ maintenance, access, nodes: [...deleted, ...inBreakfix], signal, onNode: tellNode });
       return { deleted };
     },
 

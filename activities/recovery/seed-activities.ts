@@ -77,6 +77,7 @@ export function createSeedActivities(deps: Services & RestoreDeps & { readonly f
       createdAt,
       ...(record.standing === undefined ? {} : { sayings: userSettingsOf(record.standing) }),
       machines,
+      ...defined({ breakfix: record.standing?.breakfix }),
       found: [],
     };
     const { pools = [], hosts = [] } = read.secrets;

@@ -1,7 +1,7 @@
 import type { ClusterCheck } from '../../api/cluster-check.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import { withoutEmpty } from '../../api/generate/without-empty.ts';
-import { isDroppedByRecovery } from '../recovery/plan-recovery.ts';
+import { isUnusableAfterRestore } from '../recovery/plan-recovery.ts';
 import { claimsOn, describeClaims } from '../state/machine-data.ts';
 import { hooksOf, nextHook } from '../state/machine-annotations.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -79,7 +79,7 @@ export function decideData(
 function mustMakeWay(state: ClusterState, machine: Machine, { nodes }: PlanFacts): boolean {
   // A Machine that a user retires from breakfix is drained, and would otherwise return there.
   if (machine.drained === true) return false;
-  return isGivenUp(state, machine.name) || isDroppedByRecovery(state, machine, nodes);
+  return isGivenUp(state, machine.name) || isUnusableAfterRestore(state, machine, nodes);
 }
 
 function withData(state: ClusterState, machine: Machine, step: PlannedStep, data: RemovalData): PlannedStep {

@@ -10,7 +10,7 @@ import { claimsOf, dataOn, describeClaims } from '../state/machine-data.ts';
 import { type Machine, controlPlanesOf, isStaying, isUntouched, hasJoined } from '../state/machine.ts';
 import type { HeldData } from '../state/observation.ts';
 import { describeOwner, findDesired, findOwner, machinesOf, ownerOf, ownerOfControlPlane, ownersIn } from '../state/owner.ts';
-import { type Recovery, isReused } from '../state/recovery.ts';
+import { type Recovery, isDropped, isReused } from '../state/recovery.ts';
 import { isOlder } from '../version/oldest-version.ts';
 import { type Restorable, restoredSpecification } from './restorable.ts';
 
@@ -116,7 +116,7 @@ function whyUnusable({ state, desired, survey }: Situation, machine: Machine): s
   if (survey.withOtherKey.includes(machine.name)) return 'its host shows another host key';
   if (!survey.answering.some(({ name }) => name === machine.name)) return 'it does not answer';
   // A control plane that was being removed may be the last one, and a cancelled recovery's verdict is made anew.
-  const mayReturn = machine.role === 'control-plane' ? !isUntouched(machine) : isDroppedBefore(state, machine);
+  const mayReturn = machine.role === 'control-plane' ? !isUntouched(machine) : isDropped(state, machine) && hasJoined(machine);
   if (!isStaying(machine) && !mayReturn) return machine.deletion?.reason ?? 'its removal had begun';
   const wanted = findOwner(desired, machine);
   if (wanted === undefined || abilitiesOf(machine.infrastructure).upgradesInPlace === true) return undefined;
@@ -126,10 +126,6 @@ function whyUnusable({ state, desired, survey }: Situation, machine: Machine): s
 
 function hasOtherInfrastructure(desired: DesiredCluster, machine: Machine): boolean {
   return canonicalHash(machine.infrastructure) !== canonicalHash((findOwner(desired, machine) ?? machine).infrastructure);
-}
-
-function isDroppedBefore({ recovery }: ClusterState, machine: Machine): boolean {
-  return recovery !== undefined && machine.deletion?.at === recovery.acceptedAt && hasJoined(machine);
 }
 
 /** Returns how many Machines each owner can have that has too few hosts. Owners that ask for the same hosts share the free ones. */

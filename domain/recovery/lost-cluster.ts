@@ -1,6 +1,8 @@
+import { defined } from '../../api/defined.ts';
 import type { DesiredCluster } from '../../api/desired-cluster.ts';
 import type { ClusterAllocation } from '../network/cluster-network.ts';
 import type { SshReach } from '../network/reach.ts';
+import { type BreakfixTicket, existingMachines } from '../state/breakfix.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ClusterIdentity } from '../state/identity.ts';
 import type { UserSettings } from '../state/standing.ts';
@@ -28,6 +30,8 @@ export type LostCluster = {
   readonly sayings?: UserSettings;
   /** The cluster's Machines as the backup lists them, or as a cluster record lists them that is newer than the backup. */
   readonly machines: readonly Machine[];
+  /** The breakfix tickets in the cluster's record. A backup has none. */
+  readonly breakfix?: readonly BreakfixTicket[];
   /** Machines whose infrastructure exists, running or not. */
   readonly found: readonly FoundMachine[];
 };
@@ -55,7 +59,7 @@ export function countersAfterLoss(
 export function stateOfLostCluster(lost: LostCluster, changeRequest: { readonly actor: string; readonly now: number }): ClusterState {
   const { identity, host, allocation, desired, revision, version, createdAt, found } = lost;
   const there = new Set(found.map(({ uid }) => uid));
-  const known = new Set(lost.machines.map(({ uid }) => uid));
+  const known = new Set(existingMachines(lost).map(({ uid }) => uid));
   const kept = lost.machines
     .filter(({ uid }) => there.has(uid))
     .map((machine) =>
@@ -78,6 +82,7 @@ export function stateOfLostCluster(lost: LostCluster, changeRequest: { readonly 
     infrastructureReady: false,
     addonsReady: true,
     machines: [...kept, ...unknown],
+    ...defined({ breakfix: lost.breakfix }),
     operations: [],
     operationCount: lost.operationCount,
     steps: [],

@@ -4,7 +4,7 @@ import { hasJoined, type Machine, controlPlanesOf, isMade, isStaying } from '../
 import type { ObservedNode, Observed } from '../state/observation.ts';
 import { type Owner, describeOwner } from '../state/owner.ts';
 import { isStepRunning, type PlannedStep, runningSteps } from '../state/plan-parts.ts';
-import { pendingRecovery, isRecovering, isReused } from '../state/recovery.ts';
+import { pendingRecovery, isDropped, isRecovering, isReused } from '../state/recovery.ts';
 
 /**
  * Plans the first step of a recovery: stopping the old control plane. Otherwise, both control planes could accept
@@ -60,15 +60,14 @@ export function roomInRecovery(state: ClusterState, owner: Owner): number {
 }
 
 /** True if the restored cluster cannot use the Machine. Its removal then waits for no person, and keeps it if it holds data. */
-export function isDroppedByRecovery(
+export function isUnusableAfterRestore(
   { recovery, desired }: ClusterState,
   machine: Machine,
   nodes: Observed<readonly ObservedNode[]>,
 ): boolean {
   if (recovery === undefined) return false;
-  return (
-    recovery.lost.includes(machine.name) || (nodes.known && whyStranded(machine, nodes.value, desired.controlPlane.version) !== undefined)
-  );
+  if (recovery.lost.includes(machine.name) || isDropped({ recovery }, machine)) return true;
+  return nodes.known && whyStranded(machine, nodes.value, desired.controlPlane.version) !== undefined;
 }
 
 /** Plans the step that creates the first control-plane Machine: by kubeadm init, or from a backup. */

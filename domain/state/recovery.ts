@@ -1,3 +1,4 @@
+import type { Machine } from './machine.ts';
 import type { Step } from './step.ts';
 
 /** A recovery of the control plane from a backup. The state keeps it until the whole recovery is complete, not just the restore. */
@@ -65,4 +66,9 @@ export function isReused({ recovery }: { readonly recovery?: Recovery }, machine
  */
 export function isOfBefore({ recovery }: { readonly recovery?: Recovery }, step: Pick<Step, 'startedAt'>): boolean {
   return recovery !== undefined && step.startedAt < recovery.acceptedAt;
+}
+
+/** True if the recovery marked the Machine for removal when it was accepted. */
+export function isDropped({ recovery }: { readonly recovery?: Recovery }, { deletion }: Machine): boolean {
+  return recovery !== undefined && deletion?.at === recovery.acceptedAt;
 }

@@ -77,7 +77,9 @@ export const restoreControlPlaneStep = defineStep({
   sees: 'all Machines',
   input: (state, planned) => {
     const input = newMachineInput(state, planned);
-    return input && state.recovery && { ...input, recovery: state.recovery };
+    // Control planes are left out: they cannot return from breakfix, and cannot register again without their own API server.
+    const workersInBreakfix = state.breakfix?.map(({ machine }) => machine).filter(({ role }) => role === 'worker');
+    return input && state.recovery && { ...input, recovery: state.recovery, ...defined({ workersInBreakfix }) };
   },
   record: {
     started: (state) => recordWebhooksAside(state, true),

@@ -119,8 +119,16 @@ test('delete machine waits for the volume, also across a killed worker, and an a
   expect(await workers()).toEqual([holder]);
 });
 
-test('a remediation keeps the machine in breakfix, from where it returns with its volume', async () => {
+test('a remediation keeps the machine in breakfix, also across a recovery and a reboot, and it returns with its volume', async () => {
+  await slipway('backup', 'create', cluster);
   await slipway('remediate', holder, '--action', 'reprovision');
+  await slipway('recover', cluster, '--yes');
+  await docker.getContainer(holder).restart();
+  const restartedAt = Date.now();
+  const renewedAt = () => kubectl('get', 'lease', holder, '-n', 'kube-node-lease', '-o', 'jsonpath={.spec.renewTime}');
+  await untilTrue('the kubelet to report', async () => Date.parse(await renewedAt()) > restartedAt, seldom);
+  expect(await kubectl('get', 'node', holder, '-o', 'jsonpath={.spec.taints[*].key}')).toContain('slipway.dev/breakfix');
+  expect(await kubectl('get', 'pods', '--field-selector', `spec.nodeName=${holder}`, '-o', 'name')).toBe('');
   expect(await slipway('get', 'breakfix')).toContain(claim);
   const refused = await installed().run(['breakfix', 'retire', holder, '--reason', 'old']);
   expect(refused.stderr).toContain(`holds the data of claim ${claim}`);

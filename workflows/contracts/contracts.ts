@@ -13,7 +13,7 @@ import { anyHost } from '../../domain/state/serving-host.ts';
  * has its own task queues, so a worker never gets tasks of an older generation. Instead it restarts the workflows of that generation's
  * clusters from their recorded state (docs/adr/0014-new-versions-restart-workflows.md).
  */
-export const workflowGeneration = 26;
+export const workflowGeneration = 27;
 
 export const controlTaskQueue = `slipway-${workflowGeneration}`;
 

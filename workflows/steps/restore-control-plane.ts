@@ -1,12 +1,13 @@
 import { defined } from '../../api/defined.ts';
 import { controlPlanesOf } from '../../domain/state/machine.ts';
-import { isReused } from '../../domain/state/recovery.ts';
+import { isDropped, isReused } from '../../domain/state/recovery.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import { apiServerBackends } from './api-server-backends.ts';
 import { bootstrapMachine } from './bootstrap-machine.ts';
 import { finishNode } from './finish-node.ts';
 import { updateFlannel } from './flannel.ts';
+import type { StepRun } from './perform-step.ts';
 import { beginBootstrap } from './provision-machine.ts';
 import { clusterScope, machineTask } from './step-context.ts';
 import { runStep } from './step-run.ts';
@@ -33,13 +34,7 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
       result = await setWebhooksAside();
       // Skippable, because an admission policy of the snapshot may refuse bindings. The health watch then catches up.
       await run.skippable('kubeconfigs', ({ quick }) => quick.restoreKubeconfigs({ ...clusterScope(input), ...defined({ from }) }));
-      const known = input.machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
-      await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...clusterScope(input), known }));
-      const nodes = input.machines.filter(({ phase }) => phase !== 'Deleting').map(({ name }) => name);
-      await run.skippable('uncordon', ({ quick }) => quick.uncordonRestoredNodes({ ...clusterScope(input), nodes }));
-      for (const machine of controlPlanesOf(input.machines).filter(({ name }) => name !== input.machine && isReused(input, name))) {
-        await run.phase('Node not Ready', ({ quick }) => quick.markNodeNotReady({ ...task, machine }));
-      }
+      await updateRestoredNodes(input, run);
       if (from !== undefined) {
         const { apiServerPort } = input.desired.network;
         await run.phase("API server's new address", ({ remote }) => remote.moveEndpoint({ ...clusterScope(input), apiServerPort, from }));
@@ -55,6 +50,25 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
     await finishNode(input, run);
     return result;
   });
+}
+
+/** Brings the Nodes, which are as the backup had them, in line with the Machines of today. */
+async function updateRestoredNodes(input: StepInput<'RestoreControlPlane'>, run: StepRun<'uncordon'>): Promise<void> {
+  const { machines, recovery, workersInBreakfix = [] } = input;
+  const [scope, task] = [clusterScope(input), machineTask(input)];
+  // These Nodes stay, because the kubelet of a deleted one would register without the taint when a repair restarts it.
+  for (const machine of workersInBreakfix) {
+    await run.phase('cordon', ({ quick }) => quick.cordonNode({ ...task, machine }));
+    await run.phase('taint', ({ quick }) => quick.taintBreakfix({ ...task, machine }));
+  }
+  const inBreakfix = workersInBreakfix.map(({ name }) => name);
+  const known = machines.filter(({ name }) => !recovery.lost.includes(name)).map(({ name }) => name);
+  await run.phase('Nodes of lost Machines', ({ quick }) => quick.deleteLostNodes({ ...scope, known, inBreakfix }));
+  const nodes = machines.filter((machine) => machine.phase !== 'Deleting' && !isDropped(input, machine)).map(({ name }) => name);
+  await run.skippable('uncordon', ({ quick }) => quick.uncordonRestoredNodes({ ...scope, nodes }));
+  for (const machine of controlPlanesOf(machines).filter(({ name }) => name !== input.machine && isReused(input, name))) {
+    await run.phase('Node not Ready', ({ quick }) => quick.markNodeNotReady({ ...task, machine }));
+  }
 }
 
 /**
