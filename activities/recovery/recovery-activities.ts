@@ -94,7 +94,7 @@ export function createRecoveryActivities(deps: {
 
     /**
      * Deletes Nodes that belong to no Machine. Deletes their Pods too, because controllers would otherwise wait for those Pods.
-     * The Nodes `inBreakfix` lose only their Pods, which the restore may have brought back.
+     * Keeps the Nodes named in `inBreakfix`, but deletes their Pods, because the backup may be older than their drain.
      */
     async deleteLostNodes(
       request: ClusterScope & { readonly known: readonly string[]; readonly inBreakfix: readonly string[] },

@@ -68,7 +68,7 @@ export function isOfBefore({ recovery }: { readonly recovery?: Recovery }, step:
   return recovery !== undefined && step.startedAt < recovery.acceptedAt;
 }
 
-/** True if the recovery marked the Machine for removal when it was accepted. */
+/** True if the current recovery has marked the Machine for removal, which sets `deletion.at` to the recovery's `acceptedAt`. */
 export function isDropped({ recovery }: { readonly recovery?: Recovery }, { deletion }: Machine): boolean {
   return recovery !== undefined && deletion?.at === recovery.acceptedAt;
 }

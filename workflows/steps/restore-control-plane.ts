@@ -52,11 +52,14 @@ export async function restoreControlPlane(input: StepInput<'RestoreControlPlane'
   });
 }
 
-/** Brings the Nodes, which are as the backup had them, in line with the Machines of today. */
+/**
+ * Corrects the Nodes from the backup: taints those of workers in breakfix, deletes those of lost Machines, removes Slipway's old cordons,
+ * and marks the other reused control planes as not Ready.
+ */
 async function updateRestoredNodes(input: StepInput<'RestoreControlPlane'>, run: StepRun<'uncordon'>): Promise<void> {
   const { machines, recovery, workersInBreakfix = [] } = input;
   const [scope, task] = [clusterScope(input), machineTask(input)];
-  // These Nodes stay, because the kubelet of a deleted one would register without the taint when a repair restarts it.
+  // Keeps the Nodes of workers in breakfix. If one were deleted, its kubelet would register it again at the next reboot, without the taint.
   for (const machine of workersInBreakfix) {
     await run.phase('cordon', ({ quick }) => quick.cordonNode({ ...task, machine }));
     await run.phase('taint', ({ quick }) => quick.taintBreakfix({ ...task, machine }));
