@@ -16,6 +16,9 @@ import { readState, writePrivately } from './saved-state.ts';
 
 const homeCheckMs = 2000;
 
+// Without a listener, output that cannot be written, as on a full disk, would end the simulator.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+
 const { values } = parseArgs({
   options: {
     'access-file': { type: 'string' },
@@ -49,11 +52,12 @@ const access = JSON.stringify({ address, token, pid: process.pid });
 writePrivately(path, access);
 process.stdout.write(`simulator ready: ${address}, ${options.speed} times real time, process ${process.pid}\n`);
 
+let isEnding = false;
 const watch = setInterval(() => {
-  if (!isOurs()) end();
+  if (isEnding || !isOurs()) end();
 }, homeCheckMs);
-process.once('SIGTERM', end);
-process.once('SIGINT', end);
+process.on('SIGTERM', end);
+process.on('SIGINT', end);
 
 function isOurs(): boolean {
   try {
@@ -64,12 +68,23 @@ function isOurs(): boolean {
 }
 
 function end(): void {
-  clearInterval(watch);
+  isEnding = true;
   const isHome = isOurs();
   // Saves the simulator's state only if its access file is still there. Otherwise the folder was probably deleted on purpose.
-  if (isHome && stateFile !== undefined) writePrivately(stateFile, JSON.stringify(simulator.save()));
+  if (isHome && stateFile !== undefined && !save(stateFile)) return;
+  clearInterval(watch);
   if (isHome) rmSync(path, { force: true });
   server.close();
   server.closeAllConnections();
   process.exitCode = 0;
+}
+
+function save(file: string): boolean {
+  try {
+    writePrivately(file, JSON.stringify(simulator.save()));
+    return true;
+  } catch (error) {
+    process.stderr.write(`the simulator keeps running until it can save its clusters in ${file}: ${String(error)}\n`);
+    return false;
+  }
 }

@@ -2,6 +2,9 @@ import { scrub } from '../domain/secrets/scrub.ts';
 import { composeActivities } from './dependencies.ts';
 import { runWorkerProcess } from './worker-process.ts';
 
+// Without a listener, output that cannot be written, as on a full disk, would end the worker.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+
 try {
   await runWorkerProcess(process.env, composeActivities);
 } catch (error) {

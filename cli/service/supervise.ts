@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { prepareHome, type LocalHome } from '../../client/local/home.ts';
 import { processIdentity } from '../../client/local/process-identity.ts';
-import { isRunning, readRecord, removeRecord, runningRecord, writeRecord } from '../../client/local/process-record.ts';
+import { isRunning, readRecord, removeRecord, runningRecord, writeRecord, type ProcessRecord } from '../../client/local/process-record.ts';
 import { slipwayVersion } from '../../client/version.ts';
 import { writePrivateFile } from '../kubeconfig/private-file.ts';
 import { stopProcesses } from '../local/stop-process.ts';
@@ -16,6 +16,8 @@ import { readSettings, type ServiceSettings } from './service-settings.ts';
 const POLL_MS = 1_000;
 const [FIRST_RETRY_MS, LONGEST_RETRY_MS] = [5_000, 60_000];
 
+type UpResult = { readonly succeeded: boolean; readonly output: string };
+
 /** Returns the file with `{ succeeded }` of the service's latest start. The CLI deletes it to request another start. */
 export const resultFile = (home: LocalHome): string => join(home.run, 'service-result.json');
 /** Returns the file with the output of the service's latest start. */
@@ -26,7 +28,9 @@ export async function supervise(home: LocalHome): Promise<void> {
   const settings = readSettings(home);
   prepareHome(home);
   rmSync(resultFile(home), { force: true });
-  writeRecord(home, {
+  // Without a listener, output that cannot be written, as on a full disk, would end the service.
+  process.stderr.on('error', () => undefined);
+  const record: ProcessRecord = {
     name: 'service',
     pid: process.pid,
     identity: processIdentity(process.pid) ?? '',
@@ -34,12 +38,12 @@ export async function supervise(home: LocalHome): Promise<void> {
     log: serviceLog(home),
     address: serviceName(home),
     version: slipwayVersion(),
-  });
+  };
   const stopped = new AbortController();
   await withSignalHandler(
     () => stopped.abort(),
     async () => {
-      await keepRunning(home, settings, stopped.signal);
+      await keepRunning(home, { settings, record }, stopped.signal);
       await stopProcesses(home);
     },
   );
@@ -47,19 +51,44 @@ export async function supervise(home: LocalHome): Promise<void> {
 }
 
 /** Never gives up, because at boot the network, Docker or PostgreSQL may start later, and a user's service cannot depend on them. */
-async function keepRunning(home: LocalHome, settings: ServiceSettings, signal: AbortSignal): Promise<void> {
+async function keepRunning(
+  home: LocalHome,
+  { settings, record }: { readonly settings: ServiceSettings; readonly record: ProcessRecord },
+  signal: AbortSignal,
+): Promise<void> {
   let [failures, retryAt] = [0, 0];
+  let isRecorded = false;
+  /** Result of the latest start, until its files are written. */
+  let unsaved: UpResult | undefined;
   while (!signal.aborted) {
-    if (!existsSync(resultFile(home)) || (failures > 0 ? performance.now() >= retryAt : hasCrashed(home))) {
-      const { succeeded, output } = await runUp(home, settings, signal);
+    isRecorded ||= isWritten(() => writeRecord(home, record));
+    const isRequested = unsaved === undefined && !existsSync(resultFile(home));
+    if (isRequested || (failures > 0 ? performance.now() >= retryAt : hasCrashed(home))) {
+      unsaved = await runUp(home, settings, signal);
       if (signal.aborted) return;
-      writeStory(output);
-      writePrivateFile(serviceLog(home), output);
-      writePrivateFile(resultFile(home), JSON.stringify({ succeeded }));
+      writeStory(unsaved.output);
       retryAt = performance.now() + Math.min(FIRST_RETRY_MS * 2 ** failures, LONGEST_RETRY_MS);
-      failures = succeeded ? 0 : failures + 1;
+      failures = unsaved.succeeded ? 0 : failures + 1;
     }
+    if (unsaved !== undefined && saveResult(home, unsaved)) unsaved = undefined;
     await delay(POLL_MS);
+  }
+}
+
+function saveResult(home: LocalHome, { succeeded, output }: UpResult): boolean {
+  return isWritten(() => {
+    writePrivateFile(serviceLog(home), output);
+    writePrivateFile(resultFile(home), JSON.stringify({ succeeded }));
+  });
+}
+
+/** Returns false if `write` throws, as on a full disk. The service retries at its next poll. */
+function isWritten(write: () => void): boolean {
+  try {
+    write();
+    return true;
+  } catch {
+    return false;
   }
 }
 
@@ -69,11 +98,7 @@ function hasCrashed(home: LocalHome): boolean {
 }
 
 /** Runs `slipway up` in a new process, because Slipway's code may have been upgraded since the service started. */
-function runUp(
-  home: LocalHome,
-  { node, program, variables }: ServiceSettings,
-  signal: AbortSignal,
-): Promise<{ readonly succeeded: boolean; readonly output: string }> {
+function runUp(home: LocalHome, { node, program, variables }: ServiceSettings, signal: AbortSignal): Promise<UpResult> {
   const env = { ...process.env, ...variables, SLIPWAY_HOME: home.root };
   return new Promise((resolve) => {
     execFile(node, [program, 'up', '--supervised'], { env, signal }, (error, _stdout, stderr) =>

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { readFile, rm, stat } from 'node:fs/promises';
+import { mkdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
@@ -119,4 +119,18 @@ test('a hanging call to the simulator ends when its caller aborts, and a delayed
   const wait = longPoll(poll, () => undefined);
   await home.client.send('control/advance', { milliseconds: 60_000 }, signal);
   await wait;
+});
+
+test('a simulator that cannot save its clusters keeps running until it can', async () => {
+  const usual = createHome();
+  const folder = join(usual.folder, 'not yet there');
+  const home = { ...usual, stateFile: join(folder, 'state.json') };
+  const child = await start(home);
+  const allocated = await allocate(home);
+  child.kill('SIGTERM');
+  expect(await allocate(home)).toEqual(allocated);
+  expect(await allocate(home)).toEqual(allocated);
+  await mkdir(folder);
+  await stop(child);
+  expect([child.exitCode, existsSync(home.stateFile)]).toEqual([0, true]);
 });

@@ -1,5 +1,6 @@
+import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { createLogger } from '../../../workers/logger.ts';
+import { createLogger, droppingLines } from '../../../workers/logger.ts';
 
 test.each([
   [
@@ -24,4 +25,21 @@ test.each([
   createLogger({ write: (line) => lines.push(line) }).warn('password: hunter2', meta);
   const line = { level: 40, time: expect.any(String), ...fields, meta, msg: 'password: [removed: credential]' };
   expect(lines.map((text) => JSON.parse(text))).toEqual([line]);
+});
+
+test('log lines that nothing reads are dropped after a megabyte, and their number is logged afterwards', () => {
+  const written: string[] = [];
+  const stream = new Writable({
+    write(chunk, _encoding, done) {
+      written.push(String(chunk));
+      done();
+    },
+  });
+  const destination = droppingLines(stream);
+  stream.cork();
+  for (let count = 0; count < 30; count += 1) destination.write('x'.repeat(100_000));
+  expect(stream.writableLength).toBe(1_100_000);
+  stream.uncork();
+  destination.write('next\n');
+  expect(written.at(-1)).toMatch(/"lines":19\},"msg":"log lines could not be written"\}\nnext\n$/);
 });
