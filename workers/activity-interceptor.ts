@@ -1,7 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApplicationFailure, CancelledFailure, type Context } from '@temporalio/activity';
 import type { ActivityExecuteInput, ActivityInboundCallsInterceptor, Next } from '@temporalio/worker';
-import { latestProgress } from '../activities/runtime/progress.ts';
+import { latestProgress, setGuarded } from '../activities/runtime/progress.ts';
+import { awakeSince } from './standstill.ts';
+import { workerDiskFullError, workerLostError } from '../domain/state/own-failures.ts';
+import { finalErrors } from '../workflows/contracts/activity-options.ts';
 import { scrub } from '../domain/secrets/scrub.ts';
 import type * as workflows from '../workflows/all.ts';
 import type { StepKind } from '../domain/state/step.ts';
@@ -26,20 +29,35 @@ const steps: readonly string[] = (allStepKinds satisfies readonly Served[]).map(
 /**
  * Intercepts every activity to send heartbeats, so that Temporal notices a killed worker within seconds. It also strips secrets, causes and
  * stack traces from failures, because Temporal stores failures as plain text.
+ *
+ * If the worker has stood still during a step's activity, the attempt ends as interrupted whatever its result, because its timeouts
+ * have run out while nothing was watching.
  */
 export class ActivityGuard implements ActivityInboundCallsInterceptor {
   readonly #context: Context;
+  readonly #awakeSince = awakeSince();
+  readonly #startedAt: number;
+  readonly #stop = new AbortController();
+  /** Milliseconds from the activity's start until the last moment at which the worker was known to run. */
+  #watchedMs = 0;
 
   constructor(context: Context) {
     this.#context = context;
+    this.#startedAt = Math.max(context.info.scheduledTimestampMs, this.#awakeSince);
   }
 
   async execute(input: ActivityExecuteInput, next: Next<ActivityInboundCallsInterceptor, 'execute'>): Promise<unknown> {
+    const { cancellationSignal: cancelled } = this.#context;
+    if (cancelled.aborted) this.#stop.abort(cancelled.reason);
+    cancelled.addEventListener('abort', () => this.#stop.abort(cancelled.reason), { once: true });
+    setGuarded(this.#context, { signal: this.#stop.signal, startedAt: this.#startedAt });
     // Sends no heartbeat at the activity's start, because most activities end before the first interval.
-    const timer = setInterval(() => this.#context.heartbeat(latestProgress(this.#context)), heartbeatMs);
+    const timer = setInterval(() => this.#beat(), heartbeatMs);
     try {
       await this.#tellRetry();
-      return await next(input);
+      const result = await next(input);
+      if (this.#hasStoodStill()) throw new CancelledFailure('the worker has stood still');
+      return result;
     } catch (error) {
       throw this.#describe(error);
     } finally {
@@ -47,16 +65,33 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
     }
   }
 
+  #beat(): void {
+    // Sends no heartbeat after a standstill, because Temporal would then end the attempt by its start-to-close timeout, which is a failure.
+    if (this.#hasStoodStill()) return this.#stop.abort(new CancelledFailure('the worker has stood still'));
+    const progress = latestProgress(this.#context);
+    this.#context.heartbeat(progress && { ...progress, watchedMs: this.#watchedMs });
+  }
+
+  /** True if a standstill has interrupted a step's activity. Otherwise counts the time until now as watched. */
+  #hasStoodStill(): boolean {
+    if (awakeSince() !== this.#awakeSince && this.#isOfStep()) return true;
+    this.#watchedMs = Math.max(0, Date.now() - this.#startedAt);
+    return false;
+  }
+
+  /** A step is either its own workflow, or activities whose IDs start with the cluster's workflow ID. */
+  #isOfStep(): boolean {
+    const { activityId, workflowExecution, workflowType = '' } = this.#context.info;
+    return steps.includes(workflowType) || activityId.startsWith(`${workflowExecution?.workflowId}/`);
+  }
+
   /**
    * Signals the workflow when an activity is retried, so that Slipway can show the number of attempts; Temporal itself does not tell
    * workflows about retries. A failed signal never fails the activity.
    */
   async #tellRetry(): Promise<void> {
-    const { attempt, activityId, workflowExecution, workflowType } = this.#context.info;
-    if (attempt === 1 || workflowExecution === undefined || workflowType === undefined) return;
-    // Only retries within a step are reported. A step is either its own workflow, or activities whose IDs start with the cluster's workflow
-    // ID.
-    if (!steps.includes(workflowType) && !activityId.startsWith(`${workflowExecution.workflowId}/`)) return;
+    const { attempt, activityId, workflowExecution } = this.#context.info;
+    if (attempt === 1 || workflowExecution === undefined || !this.#isOfStep()) return;
     try {
       const handle = this.#context.client.workflow.getHandle(workflowExecution.workflowId, workflowExecution.runId);
       await Promise.race([handle.signal(retriedSignal, { attempt, activityId }), sleep(tellMs, undefined, { ref: false })]);
@@ -66,12 +101,21 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
   }
 
   #describe(error: unknown): unknown {
+    const { cancellationSignal, cancellationDetails } = this.#context;
+    const isLost = this.#hasStoodStill() || cancellationDetails?.workerShutdown === true;
+    if (isLost && cancellationDetails?.cancelRequested !== true) {
+      return this.#fail(ApplicationFailure.create({ type: workerLostError, message: "Slipway's worker was stopped or asleep" }));
+    }
     if (error instanceof CancelledFailure) return error;
     // A cancelled activity can fail with any error. Reports it as cancelled, because Temporal would otherwise retry it.
-    if (this.#context.cancellationSignal.aborted) return new CancelledFailure('cancelled');
-    const details: FailureDetails = { attempt: this.#context.info.attempt };
+    return cancellationSignal.aborted ? new CancelledFailure('cancelled') : this.#fail(error);
+  }
+
+  #fail(error: unknown): ApplicationFailure {
+    const details: FailureDetails = { attempt: this.#context.info.attempt, watchedMs: this.#watchedMs };
+    const type = (error instanceof ApplicationFailure ? error.type : undefined) ?? (error instanceof Error ? error.name : 'Error');
     const failure = ApplicationFailure.create({
-      type: (error instanceof ApplicationFailure ? error.type : undefined) ?? (error instanceof Error ? error.name : 'Error'),
+      type: isDiskFull(error) && ![...finalErrors, 'StoreUnavailableError'].includes(type) ? workerDiskFullError : type,
       message: scrub(error instanceof Error ? error.message : String(error)).slice(0, maxMessage),
       nonRetryable: error instanceof ApplicationFailure ? (error.nonRetryable ?? false) : false,
       details: [details],
@@ -81,4 +125,10 @@ export class ActivityGuard implements ActivityInboundCallsInterceptor {
     failure.stack = '';
     return failure;
   }
+}
+
+/** True if a file on the worker's own computer could not be written for lack of room. */
+function isDiskFull(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return ('code' in error && (error.code === 'ENOSPC' || error.code === 'EDQUOT')) || isDiskFull(error.cause);
 }

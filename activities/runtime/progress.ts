@@ -32,9 +32,19 @@ export function latestProgress(context: Context): Progress | undefined {
   return latest.get(context);
 }
 
-/** Signal that aborts when the activity is cancelled, its heartbeat is rejected or the worker shuts down. */
+/** An activity's signal and start (epoch milliseconds) as the worker's interceptor sees them, which notices when the worker stands still. */
+type Guarded = { readonly signal: AbortSignal; readonly startedAt: number };
+
+const guarded = new WeakMap<Context, Guarded>();
+
+export function setGuarded(context: Context, attempt: Guarded): void {
+  guarded.set(context, attempt);
+}
+
+/** Signal that aborts when the activity is cancelled, its heartbeat is rejected, or the worker shuts down or has stood still. */
 export function cancellationSignal(): AbortSignal {
-  return Context.current().cancellationSignal;
+  const context = Context.current();
+  return guarded.get(context)?.signal ?? context.cancellationSignal;
 }
 
 /** Number of the activity's current attempt, from 1. */
@@ -46,7 +56,7 @@ export function currentAttempt(): number {
 export type CommandTask = {
   /** Generation of the workflow step, which grows each time the step is restarted. A failed command only runs again in a new generation. */
   readonly generation: number;
-  /** Number of times that the workflow has rescheduled this activity after a lost connection. Each time, Temporal's attempts restart at 1. */
+  /** Number of times that the workflow has rescheduled this activity after a lost connection or an interruption. Each time, Temporal's attempts restart at 1. */
   readonly retries: number;
 };
 
@@ -66,9 +76,10 @@ export function currentWorkflow(): { readonly workflowId: string; readonly runId
 }
 
 /**
- * Epoch milliseconds at which Temporal scheduled the activity's first attempt. Timeouts that start here include all
- * attempts.
+ * Epoch milliseconds at which Temporal scheduled the activity's first attempt, or at which this worker began or woke up if that was later.
+ * Timeouts that start here include all attempts, but no time in which Slipway did not run.
  */
 export function activityStartedAt(): number {
-  return Context.current().info.scheduledTimestampMs;
+  const context = Context.current();
+  return guarded.get(context)?.startedAt ?? context.info.scheduledTimestampMs;
 }

@@ -2,6 +2,7 @@ import { defined } from '../../api/defined.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type Operation, isDeleting } from '../state/operation.ts';
 import { operationServedBy } from '../state/operations-of.ts';
+import { isOwnFailure } from '../state/own-failures.ts';
 import { isOfBefore, isReused } from '../state/recovery.ts';
 import { type ResultOf, destroys, stepKinds, workOf } from '../steps/step-kinds.ts';
 import { advanceMachine } from './machine-phases.ts';
@@ -41,8 +42,14 @@ export function applyReport(state: ClusterState, report: StepReport<ResultOf<Ste
     }
     case 'blocked':
     case 'cancelled':
-      return applyStop(report.joined === true ? advanced('Joined') : state, reported, outcome, now);
+      return applyStop(report.joined === true ? advanced('Joined') : state, reported, excuse(step, outcome), now);
   }
+}
+
+/** Counts a remediation's step that Slipway itself has lost as cancelled, because a failed one would lead to the next, harder action. */
+function excuse({ kind }: Step, outcome: StoppedOutcome): StoppedOutcome {
+  const isExcused = outcome.kind === 'blocked' && stepKinds[kind].onMachine === 'remediation' && isOwnFailure(outcome.evidence.error);
+  return isExcused ? { kind: 'cancelled', reasons: [outcome.evidence.message] } : outcome;
 }
 
 function applyStop(state: ClusterState, reported: Step, outcome: StoppedOutcome, now: number): ClusterState {

@@ -1,3 +1,5 @@
+import { interruptions } from '../state/own-failures.ts';
+
 /** State of a Machine's infrastructure according to its provider. Undefined: it could not be read. */
 export type MachineFound = 'running' | 'stopped' | 'absent' | undefined;
 
@@ -23,7 +25,7 @@ export const passingErrors: readonly string[] = [
   'LoadBalancerError',
   'DockerUnreachableError',
   'SimulatorUnreachableError',
-  'StoreUnavailableError',
+  ...interruptions,
   'BackupDestinationUnreachableError',
   'ObjectsNotAcceptedError',
 ];
@@ -68,4 +70,12 @@ export function decideAfterFailure(failure: {
   if (machine === 'absent' || (machine === 'stopped' && patience === 'whileItRuns')) return { action: 'stop', machine };
   if (failingForMs >= patienceMs) return { action: 'stop', waitedMs: failingForMs };
   return { action: 'retry', afterMs: Math.min(longestPauseMs, 1000 * 2 ** (times - 1)) };
+}
+
+/**
+ * Returns the pause before a phase starts again after an interruption. The pause grows to five minutes, so that a disk that stays full
+ * for days does not fill the step's history. `pausedMs` is the sum of the phase's earlier pauses of this kind.
+ */
+export function pauseAfterInterruption(pausedMs: number): number {
+  return Math.min(5 * 60_000, Math.max(1000, Math.round(pausedMs / 5)));
 }

@@ -1,5 +1,6 @@
 import type { Evidence } from './evidence.ts';
 import { type OperationVerb, followsSpecification, hasRank, isOperationVerb, operationKind, isRollout } from './operation-kinds.ts';
+import { isOwnFailure } from './own-failures.ts';
 import type { Scope } from './scope.ts';
 import type { StepKind } from './step.ts';
 
@@ -158,6 +159,7 @@ export function mayBeCancelled(id: string): boolean {
 
 /** Returns what the operation does when a step has failed. --on-failure counts only for an operation that can be undone. */
 export function onFailureOf(operation: Operation): OnFailure {
+  if (operation.phase === 'Blocked' && isOwnFailure(operation.evidence?.error)) return 'block';
   return operationKind(operation).waysOut.undo ? operation.onFailure : 'block';
 }
 

@@ -59,16 +59,16 @@ test('a cluster is created even if the Temporal server and worker are killed and
   const written = await writtenAt();
   await killProcess(requireProcess(installation.home, 'worker'));
   await installation.up();
-  await untilAttached(11_002);
-  await signalSessions('KILL');
   await untilAttached(11_011);
+  await signalSessions('KILL');
+  await untilAttached(11_021);
   const hung = await signalSessions('STOP');
   await untilTrue('watch to show something', () => watching.story().includes('kubeadm init'));
   watching.kill('SIGINT');
   const detached = await watching.ended;
   expect([detached.code, detached.stderr]).toEqual([130, expect.stringContaining(`slipway watch cluster ${cluster}`)]);
 
-  await untilAttached(11_021);
+  await untilAttached(11_031);
   await signalInside(controlPlane, 'CONT', hung);
   note('the hung connection was given up');
   expect(await writtenAt()).toBe(written);

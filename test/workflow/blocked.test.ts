@@ -2,11 +2,12 @@ import { ApplicationFailure } from '@temporalio/activity';
 import { describe, expect, test } from 'vitest';
 import { attemptGeneration, type CommandTask } from '../../activities/runtime/progress.ts';
 import { lateStarts } from '../../domain/remediation/late-starts.ts';
+import { stepQuery } from '../../workflows/contracts/messages.ts';
 import { countCalls, desiredCluster, everyPassToo, isBlocked, operationEnded, operationOf } from './cluster-fixture.ts';
 import { createFakeWorld, kubeadmFailure } from './fake-activities.ts';
 import { useClusters } from './use-clusters.ts';
 
-const { startWorld, startWithCluster, apply, create, send, until, untilEnded, handleOf } = useClusters();
+const { env, startWorld, startWithCluster, apply, create, send, until, untilEnded, handleOf } = useClusters();
 
 const findBackupSource = (): never => {
   throw ApplicationFailure.nonRetryable('there are no backups here');
@@ -273,18 +274,24 @@ describe('an operation that lacks addresses, hosts or a worker', () => {
     expect(state.machines.filter(({ name: kept }) => machines.some((old) => old.name === kept))).toEqual([]);
   });
 
-  test('the error for an activity whose Temporal worker stopped answering names the activity and its timeout', async () => {
+  test('a lost heartbeat and an unavailable store use up no attempt and undo nothing, and the phase shows why it starts again', async () => {
     await using world = await startWorld();
-    // Only the last attempt hangs without heartbeats. The others fail at once, because each hang costs the test a heartbeat timeout.
-    world.failing.set('waitForApiServer', ({ attempt }) => (attempt < 4 ? new Error('connection refused') : undefined));
     world.silent.add('waitForApiServer');
-    await apply(desiredCluster('silent', 1, 0));
-    const state = await until('silent', isBlocked);
-    expect(operationOf(state).evidence).toMatchObject({
-      at: expect.stringMatching(/\/init: API server$/),
-      error: 'TimeoutFailure',
-      message: expect.stringMatching(/^timed out \(HEARTBEAT\)/),
-      attempts: expect.any(Number),
-    });
+    world.failing.set('runKubeadm', () =>
+      countCalls(world, 'runKubeadm') === 1 ? unavailable('StoreUnavailableError', 'cannot write to the store: ENOSPC') : undefined,
+    );
+    await apply(desiredCluster('silent', 1, 0), { onFailure: 'undo' });
+    const { steps } = await until('silent', () => countCalls(world, 'runKubeadm') === 1);
+    const step = env().client.workflow.getHandle(steps.find(({ kind }) => kind === 'InitControlPlane')?.id ?? '');
+    const troubles = async () => (await step.query(stepQuery)).phases.map(({ trouble }) => trouble);
+    await until('silent', () => countCalls(world, 'waitForApiServer') === 1);
+    world.hanging.add('waitForApiServer');
+    world.silent.clear();
+    await until('silent', () => countCalls(world, 'waitForApiServer') === 2);
+    expect(await troubles()).toContain("Slipway's worker was stopped, asleep or cut off from Temporal");
+    world.hanging.clear();
+    expect(operationOf(await untilEnded('silent')).phase).toBe('Succeeded');
+    expect(world.calls.filter(({ attempt }) => attempt > 1)).toEqual([]);
+    await expect.poll(() => world.recorded.journal.find(({ action }) => action === 'InitControlPlane')?.attempts).toBe(1);
   });
 });

@@ -9,10 +9,10 @@ import { useClusters } from './use-clusters.ts';
 
 const { env, startWorld, startWithCluster, apply, send, until, untilEnded, handleOf } = useClusters();
 
-test("terminating a step's workflow in Temporal's Web UI blocks its operation, and the cluster can still be deleted", async () => {
+test("terminating a step's workflow in Temporal's Web UI blocks its operation even with on-failure undo, and the cluster can still be deleted", async () => {
   await using world = await startWorld();
   world.hanging.add('runKubeadm init');
-  await apply(desiredCluster('cut', 1, 0));
+  await apply(desiredCluster('cut', 1, 0), { onFailure: 'undo' });
   const state = await until('cut', () => countCalls(world, 'runKubeadm') === 1);
   const [machine] = state.machines;
   await env().client.workflow.getHandle(`cluster/cut/machine/${machine?.name}/init`).terminate();

@@ -1,6 +1,7 @@
 import type { Duration, RetryPolicy } from '@temporalio/common';
 import { ActivityCancellationType, type ActivityOptions } from '@temporalio/workflow';
 import { callAttempts } from '../../domain/hosts/order.ts';
+import { interruptions } from '../../domain/state/own-failures.ts';
 
 /**
  * Timeouts and retries of activities, as named profiles. The worker's interceptor sends a heartbeat every two seconds,
@@ -71,6 +72,17 @@ export const finalErrors: readonly string[] = [
   'OnlyFormerBackupError',
   'WebhookRefusedError',
 ];
+
+/**
+ * Failures that Temporal hands to a step's workflow at once, because each of its own retries would use up an attempt. The step then starts
+ * the phase again. The last entry is Temporal's name for a heartbeat timeout.
+ */
+export const interruptionTypes: readonly string[] = [...interruptions, 'TemporalTimeout:Heartbeat'];
+
+/** Returns the options with more error types that Temporal does not retry. */
+export function notRetrying({ retry = {}, ...options }: ActivityOptions, types: readonly string[]): ActivityOptions {
+  return { ...options, retry: { ...retry, nonRetryableErrorTypes: [...(retry.nonRetryableErrorTypes ?? []), ...types] } };
+}
 
 const backOff: RetryPolicy = { initialInterval: '500 milliseconds', backoffCoefficient: 2, maximumInterval: '10 seconds' };
 

@@ -12,7 +12,22 @@ import type { createHelmActivities } from '../../activities/helm/helm-activities
 import type { createInfrastructureActivities } from '../../activities/providers/infrastructure-activities.ts';
 import type { createKubernetesActivities } from '../../activities/kubernetes/kubernetes-activities.ts';
 import type { createLoginActivities } from '../../activities/kubeadm/login-activities.ts';
-import { boot, brief, delivery, helm, kubeadm, making, draining, probing, quick, remote, wait } from './activity-options.ts';
+import {
+  boot,
+  brief,
+  delivery,
+  helm,
+  kubeadm,
+  making,
+  draining,
+  probing,
+  quick,
+  remote,
+  wait,
+  interruptionTypes,
+  notRetrying,
+} from './activity-options.ts';
+import { sshErrors } from '../../domain/progress/outlast-failure.ts';
 import type { createNetworkActivities } from '../../activities/providers/network-activities.ts';
 import type { createPatchActivities } from '../../activities/patch/patch-activities.ts';
 import type { createRemovalActivities } from '../../activities/providers/removal-activities.ts';
@@ -64,27 +79,25 @@ export type ActivityName = { readonly summary: string; readonly activityId?: str
 
 /**
  * Returns the activities of a host, grouped by their timeout and retry profile.
- * @param toldAtOnce class names of errors that are not retried, because the caller handles them after the first attempt
+ * @param isOfStepWorkflow true if the caller handles interruptions, and in most profiles SSH errors, after the first attempt
  */
-export function onHost(host: string, name: ActivityName, toldAtOnce: readonly string[] = []) {
+export function onHost(host: string, name: ActivityName, isOfStepWorkflow = false) {
   const working = { taskQueue: hostTaskQueue(host), ...name };
   const beingMade = { taskQueue: makingTaskQueue(host), ...name };
   const waiting = { taskQueue: waitingTaskQueue(host), ...name };
-  const decided = ({ retry = {}, ...options }: ActivityOptions): ActivityOptions => ({
-    ...options,
-    retry: { ...retry, nonRetryableErrorTypes: [...(retry.nonRetryableErrorTypes ?? []), ...toldAtOnce] },
-  });
+  const plain = (options: ActivityOptions) => (isOfStepWorkflow ? notRetrying(options, interruptionTypes) : options);
+  const decided = (options: ActivityOptions) => (isOfStepWorkflow ? notRetrying(plain(options), sshErrors) : options);
   return {
     quick: proxyActivities<HostActivities>({ ...decided(quick), ...working }),
-    brief: proxyActivities<HostActivities>({ ...brief, ...working }),
-    boot: proxyActivities<HostActivities>({ ...boot, ...working }),
-    making: proxyActivities<HostActivities>({ ...making, ...beingMade }),
+    brief: proxyActivities<HostActivities>({ ...plain(brief), ...working }),
+    boot: proxyActivities<HostActivities>({ ...plain(boot), ...working }),
+    making: proxyActivities<HostActivities>({ ...plain(making), ...beingMade }),
     remote: proxyActivities<HostActivities>({ ...decided(remote), ...working }),
     kubeadm: proxyActivities<HostActivities>({ ...decided(kubeadm), ...working }),
     delivery: proxyActivities<HostActivities>({ ...decided(delivery), ...working }),
-    draining: proxyActivities<HostActivities>({ ...draining, ...waiting }),
-    probing: proxyActivities<HostActivities>({ ...probing, ...waiting }),
-    helm: proxyActivities<HostActivities>({ ...helm, ...waiting }),
+    draining: proxyActivities<HostActivities>({ ...plain(draining), ...waiting }),
+    probing: proxyActivities<HostActivities>({ ...plain(probing), ...waiting }),
+    helm: proxyActivities<HostActivities>({ ...plain(helm), ...waiting }),
     wait: proxyActivities<HostActivities>({ ...decided(wait), ...waiting }),
   };
 }

@@ -1,8 +1,23 @@
 import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/workflow';
 import type { Evidence } from '../../domain/state/evidence.ts';
+import { interruptions, workerLostError } from '../../domain/state/own-failures.ts';
 
 /** Details that the worker's failure interceptor adds to errors of activities. */
-export type FailureDetails = { readonly attempt: number };
+export type FailureDetails = {
+  readonly attempt: number;
+  /** Milliseconds for which a worker has watched the activity's attempts. Heartbeats carry this field too. */
+  readonly watchedMs: number;
+};
+
+/** Returns how many of the `elapsedMs` until an activity's failure a worker has watched. Only these count towards a timeout. */
+export function watchedPart(error: unknown, elapsedMs: number): number {
+  const cause = error instanceof ActivityFailure ? error.cause : error;
+  const details: unknown =
+    cause instanceof TimeoutFailure ? cause.lastHeartbeatDetails : cause instanceof ApplicationFailure ? cause.details?.[0] : undefined;
+  const watchedMs = typeof details === 'object' && details !== null && 'watchedMs' in details ? details.watchedMs : undefined;
+  if (typeof watchedMs === 'number') return Math.min(watchedMs, elapsedMs);
+  return interruptions.includes(describeFailure(error).error) ? 0 : elapsedMs;
+}
 
 /**
  * Converts an error to the failure description that users see, using the innermost cause that has a message. Secrets were already removed
@@ -18,6 +33,9 @@ function describeFailure(error: unknown): Pick<Evidence, 'error' | 'message' | '
   const cause = error instanceof ActivityFailure ? error.cause : error;
   if (cause instanceof ApplicationFailure) {
     return { error: cause.type ?? 'Error', message: cause.message, attempts: attemptOf(cause.details?.[0]) };
+  }
+  if (cause instanceof TimeoutFailure && cause.timeoutType === 'HEARTBEAT') {
+    return { error: workerLostError, message: "Slipway's worker was stopped, asleep or cut off from Temporal", attempts: 1 };
   }
   if (cause instanceof TimeoutFailure) {
     const waitingFor = waitingForOf(cause.lastHeartbeatDetails);

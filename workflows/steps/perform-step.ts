@@ -1,6 +1,7 @@
-import { isCancellation, proxyActivities } from '@temporalio/workflow';
+import { isCancellation, proxyActivities, sleep } from '@temporalio/workflow';
 import { defined } from '../../api/defined.ts';
-import { jumpHostErrors, type Patience, sshErrors } from '../../domain/progress/outlast-failure.ts';
+import { jumpHostErrors, type Patience } from '../../domain/progress/outlast-failure.ts';
+import { interruptions } from '../../domain/state/own-failures.ts';
 import type { PhaseName } from '../../domain/state/phase.ts';
 import {
   limitWarnings,
@@ -14,7 +15,7 @@ import {
 } from '../../domain/state/step.ts';
 import type { MachineInput } from '../../domain/steps/machine-inputs.ts';
 import type { StepContext } from '../../domain/steps/step-input.ts';
-import type { ResultOf, SkippableOf } from '../../domain/steps/step-kinds.ts';
+import { bootstraps, type ResultOf, type SkippableOf } from '../../domain/steps/step-kinds.ts';
 import { controlTaskQueue } from '../contracts/contracts.ts';
 import { summaryLine } from '../details/markdown.ts';
 import { toEvidence } from '../details/evidence.ts';
@@ -22,11 +23,14 @@ import { findMachine, retryTransientFailures } from './retry-transient-failures.
 import { SkippedPhases } from './skipped-phases.ts';
 import type { createPlanActivities } from '../../activities/watch/plan-activities.ts';
 import type { createRecordActivities } from '../../activities/store/record-activities.ts';
-import { persistent, quick } from '../contracts/activity-options.ts';
+import { interruptionTypes, notRetrying, persistent, quick } from '../contracts/activity-options.ts';
 import { onHost, type ActivityName } from '../contracts/host-activities.ts';
 
-/** The work of one phase of a step. `retries` is how often the workflow has already repeated the phase after a transient error. */
-type PhaseWork<T> = (activities: StepActivities, retries: number) => Promise<T>;
+/**
+ * The work of one phase of a step. `retries` is how often the workflow has already repeated the phase, and `failures` how many of these
+ * runs ended with a transient error and not with an interruption.
+ */
+type PhaseWork<T> = (activities: StepActivities, retries: number, failures: number) => Promise<T>;
 
 /** Functions that a step's body uses to run its phases and to report to the cluster workflow. */
 export type StepRun<Skippable = never> = {
@@ -50,6 +54,8 @@ export type StepRun<Skippable = never> = {
   readonly joined: (tell: 'at once' | 'at the end') => Promise<void>;
   /** Records that the step has begun this attempt of a kubeadm run, counted from 1. */
   readonly tried: (attempt: number) => void;
+  /** Returns how often Slipway's own failures have interrupted the step's phases so far. */
+  readonly timesInterrupted: () => number;
   /** Reports a milestone to the cluster workflow. The step continues. */
   readonly reached: (milestone: Milestone) => Promise<void>;
 };
@@ -98,11 +104,11 @@ type Surroundings = {
  * users more information than a failed child workflow.
  */
 export async function performStep<Kind extends StepKind>(
-  input: StepContext & Partial<MachineInput>,
+  input: StepContext & Partial<MachineInput> & { readonly kind: Kind },
   body: StepBody<Kind>,
   { progress, skips, show, tell, activityId, ended }: Surroundings,
 ): Promise<StepReport> {
-  let hasJoined = false;
+  let [hasJoined, isProvisioning, timesInterrupted] = [false, false, 0];
   const report = (outcome: StepOutcome): StepReport => ({
     stepId: input.stepId,
     generation: input.generation,
@@ -114,6 +120,12 @@ export async function performStep<Kind extends StepKind>(
   const activities = (phase: string): StepActivities => {
     const summary = summaryLine(`${input.machine ?? input.identity.name}: ${phase}`);
     return stepActivities(input.host, { summary, ...defined({ activityId }) });
+  };
+
+  const onInterruption = async (): Promise<void> => {
+    timesInterrupted += 1;
+    // Starts nodeStartupTimeout again, because the delay is not the Machine's fault.
+    if (!isProvisioning && bootstraps.includes(input.kind)) await run.reached({ kind: 'provisioned' });
   };
 
   const run: StepRun<PhaseName> = {
@@ -129,13 +141,14 @@ export async function performStep<Kind extends StepKind>(
         show();
       };
       const end = (how: Pick<PhaseRecord, 'failed'>): void => update({ ...started, endedAt: Date.now(), ...how });
-      const attempt = (retries: number): Promise<T> => {
-        progress.tried(retries + 1);
-        return work(activities(name), retries);
+      const attempt = (retries: number, failures: number): Promise<T> => {
+        progress.tried(failures + 1);
+        return work(activities(name), retries, failures);
       };
       let isCutOff = false;
       const onPause = async (trouble: string, type: string): Promise<void> => {
         update({ ...started, trouble });
+        if (interruptions.includes(type)) return onInterruption();
         if (isCutOff || !jumpHostErrors.includes(type)) return;
         // Suspends nodeStartupTimeout until the phase has ended, because the delay is not the Machine's fault.
         isCutOff = true;
@@ -144,12 +157,12 @@ export async function performStep<Kind extends StepKind>(
       try {
         // If the cluster workflow runs the step itself, it does not wait out an outage (ADR 13). The planner starts the step again.
         const result = await (run.isOneActivity
-          ? attempt(0)
+          ? attempt(0, 0)
           : retryTransientFailures(attempt, {
               patience,
               machine: input.machine,
               lookAtMachine: (machine) => findMachine({ ...input, machine }, activities(`${name}: look at the machine`)),
-              onPause,
+              pause: (ms, trouble, type) => onPause(trouble, type).then(() => sleep(ms)),
             }));
         ended?.();
         end({});
@@ -175,7 +188,11 @@ export async function performStep<Kind extends StepKind>(
       show();
     },
     tried: (attempt) => progress.tried(attempt),
-    reached: (milestone) => tell(report(milestone)),
+    timesInterrupted: () => timesInterrupted,
+    reached: (milestone) => {
+      if (milestone.kind !== 'waiting') isProvisioning = milestone.kind === 'provisioning';
+      return tell(report(milestone));
+    },
     joined: async (when) => {
       hasJoined = true;
       if (when === 'at once') await tell(report({ kind: 'joined' }));
@@ -212,13 +229,13 @@ export type StepActivities = ReturnType<typeof onHost> & { readonly records: Rec
 
 /**
  * Returns the activity proxies for one phase of a step. Temporal does not retry SSH errors, because the step first checks whether the
- * Machine still runs. Only for steps inside the cluster workflow does Temporal retry these too.
+ * Machine still runs, nor interruptions, which must use up no attempt. Only for steps inside the cluster workflow does Temporal retry these too.
  */
 function stepActivities(host: string, named: ActivityName): StepActivities {
   const inStore = { taskQueue: controlTaskQueue, ...named };
   return {
-    ...onHost(host, named, named.activityId === undefined ? sshErrors : []),
-    records: proxyActivities<RecordActivities>({ ...quick, ...inStore }),
+    ...onHost(host, named, named.activityId === undefined),
+    records: proxyActivities<RecordActivities>({ ...notRetrying(quick, interruptionTypes), ...inStore }),
     facts: proxyActivities<PlanActivities>({ ...persistent, ...inStore }),
   };
 }

@@ -9,6 +9,7 @@ import type { DrainPhase } from '../../domain/state/phase.ts';
 import type { StepReport } from '../../domain/state/step.ts';
 import type { StepInput } from '../../domain/steps/step-input.ts';
 import type { StepActivities, StepRun } from './perform-step.ts';
+import { watchedPart } from '../details/evidence.ts';
 import { runStep } from './step-run.ts';
 import { remainingBackends } from './api-server-backends.ts';
 import { clusterScope, machineTask, type OnDrainedMachine, type OnMachine } from './step-context.ts';
@@ -136,19 +137,27 @@ async function waitAndReport<Result extends { readonly outcome?: string; readonl
   wait: (activities: StepActivities, timeoutMs: number) => Promise<Result>,
 ): Promise<Result | undefined> {
   const [since, limitMs] = [Date.now(), limitOfPhase(limits, phase)];
-  let waitedMs = 0;
-  const result = await run.skippable(phase, async (activities, retries) => {
-    // After an outage of the API server, the time that has already passed counts towards the reports and the user's timeout.
-    const leftUntil = (ms: number): number => Math.max(1, ms - (retries === 0 ? waitedMs : Date.now() - since));
+  let [waitedMs, watchedMs] = [0, 0];
+  const result = await run.skippable(phase, async (activities) => {
+    // An outage of the API server counts towards the reports and the user's timeout, but time in which Slipway stood still does not.
+    const waitUntil = async (ms: number): Promise<Result> => {
+      const startedAt = Date.now();
+      try {
+        return await wait(activities, Math.max(1, ms - watchedMs));
+      } catch (error) {
+        watchedMs += watchedPart(error, Date.now() - startedAt);
+        throw error;
+      }
+    };
     for (const afterMs of reportAfterMs.filter((ms) => ms > waitedMs && (limitMs === 0 || ms < limitMs))) {
-      const waited = await wait(activities, leftUntil(afterMs));
+      const waited = await waitUntil(afterMs);
       if (waited.outcome !== 'timeout') return waited;
-      waitedMs = afterMs;
+      [waitedMs, watchedMs] = [afterMs, Math.max(afterMs, watchedMs)];
       const person = limitMs === 0 && afterMs === reportAfterMs[1] ? ({ person: true } as const) : {};
       const cause = { type: 'drain', phase, limitMs, ...defined({ rules: hashRules(drainRules) }) } as const;
       await run.reached({ kind: 'waiting', wait: { subject, cause, reasons: waited.left, since, ...person } });
     }
-    return wait(activities, limitMs === 0 ? 0 : leftUntil(limitMs));
+    return limitMs === 0 ? wait(activities, 0) : waitUntil(limitMs);
   });
   if (waitedMs > 0) await run.reached({ kind: 'waiting' });
   return result;

@@ -85,8 +85,8 @@ export async function stopControlPlane(input: StepInput<'StopControlPlane'>): Pr
     const old = machines.filter(({ name }) => recovery.lost.includes(name));
     await Promise.all(
       old.map((machine) =>
-        phase(`${machine.name}: control plane stopped`, ({ quick }, retries) =>
-          quick.stopControlPlane({ ...clusterScope(input), machine, retries }),
+        phase(`${machine.name}: control plane stopped`, ({ quick }, _retries, failures) =>
+          quick.stopControlPlane({ ...clusterScope(input), machine, retries: failures }),
         ),
       ),
     );

@@ -1,12 +1,15 @@
-import { ActivityFailure, ApplicationFailure, isCancellation, sleep } from '@temporalio/workflow';
+import { ActivityFailure, ApplicationFailure, isCancellation } from '@temporalio/workflow';
 import {
   decideAfterFailure,
   machineDownError,
   patienceMs,
+  pauseAfterInterruption,
   sshErrors,
   type MachineFound,
   type Patience,
 } from '../../domain/progress/outlast-failure.ts';
+import { interruptions } from '../../domain/state/own-failures.ts';
+import { toEvidence, watchedPart } from '../details/evidence.ts';
 import type { onHost } from '../contracts/host-activities.ts';
 import { machineTask, type OnMachine } from './step-context.ts';
 
@@ -15,35 +18,51 @@ type Surroundings = {
   /** Name of the step's Machine. Undefined: the step has none. */
   readonly machine: string | undefined;
   readonly lookAtMachine: (name: string) => Promise<MachineFound>;
-  /** Called with the first line and the class name of the error before each pause between retries. */
-  readonly onPause: (failure: string, type: string) => Promise<void>;
+  /** Waits before a retry. Gets the first line and the class name of the error. */
+  readonly pause: (ms: number, failure: string, type: string) => Promise<void>;
 };
 
-/** Retries a phase of a step as long as it fails with errors that are usually transient. */
-export async function retryTransientFailures<T>(work: (retries: number) => Promise<T>, surroundings: Surroundings): Promise<T> {
-  const { patience, machine, lookAtMachine, onPause } = surroundings;
-  let failingSince: number | undefined;
-  for (let times = 1; ; times += 1) {
+/**
+ * Retries a phase of a step as long as it fails with errors that are usually transient. After an interruption by Slipway's own failure,
+ * it retries without limit and whatever the patience. `work` gets the number of all earlier runs, and of those that count as failures.
+ */
+export async function retryTransientFailures<T>(
+  work: (retries: number, failures: number) => Promise<T>,
+  surroundings: Surroundings,
+): Promise<T> {
+  const { patience, machine, lookAtMachine, pause } = surroundings;
+  // The time is added up from attempts and pauses, because the clock also runs while Slipway stands still.
+  let [failures, failingForMs, interruptedMs] = [0, 0, 0];
+  for (let retries = 0; ; retries += 1) {
     const startedAt = Date.now();
     try {
-      return await work(times - 1);
+      return await work(retries, failures);
     } catch (error) {
-      const cause = error instanceof ActivityFailure ? error.cause : undefined;
-      if (isCancellation(error) || !(cause instanceof ApplicationFailure)) throw error;
-      const now = Date.now();
+      if (isCancellation(error) || !(error instanceof ActivityFailure)) throw error;
+      const { error: type, message } = toEvidence(error, '');
+      const trouble = message.split('\n', 1)[0] ?? type;
+      if (interruptions.includes(type)) {
+        const pauseMs = pauseAfterInterruption(interruptedMs);
+        interruptedMs += pauseMs;
+        await pause(pauseMs, trouble, type);
+        continue;
+      }
+      const { cause } = error;
+      if (!(cause instanceof ApplicationFailure)) throw error;
+      const tookMs = watchedPart(error, Date.now() - startedAt);
       // If the failed attempt ran for longer than `patienceMs`, the connection worked meanwhile, so the time limit for retries starts
       // again.
-      if (failingSince === undefined || now - startedAt > patienceMs) failingSince = now;
-      const type = cause.type ?? 'Error';
+      failingForMs = failures === 0 || tookMs > patienceMs ? 0 : failingForMs + tookMs;
+      failures += 1;
       const isLookedAt = machine !== undefined && patience !== 'none' && sshErrors.includes(type);
       const found = isLookedAt ? await lookAtMachine(machine) : undefined;
-      const next = decideAfterFailure({ error: type, patience, times, failingForMs: now - failingSince, machine: found });
+      const next = decideAfterFailure({ error: type, patience, times: failures, failingForMs, machine: found });
       if (next.action === 'stop') {
         if (next.machine !== undefined) throw downError(machine ?? '', next.machine);
         throw next.waitedMs === undefined ? error : inVain(cause, next.waitedMs);
       }
-      await onPause(cause.message.split('\n', 1)[0] ?? type, type);
-      await sleep(next.afterMs);
+      await pause(next.afterMs, trouble, type);
+      failingForMs += next.afterMs;
     }
   }
 }

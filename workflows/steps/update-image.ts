@@ -40,12 +40,18 @@ async function update(input: StepInput<'UpdateImage'>, run: RunOf<'UpdateImage'>
   if (unsafe.length > 0) return { putOff: unsafe };
   await moveEtcdLeader(input, run);
   if (found.isTrial && (await goBack(task, run)).commit === image.commit) return { did };
+  const interrupted = run.timesInterrupted();
   const failure = await tryImage(input, task, run).catch(async (error: unknown) => {
     if (!isCancellation(error)) return toEvidence(error, input.stepId).message.replace(/\.$/, '');
     await goBack(task, run);
     throw error;
   });
   if (failure === undefined) return { did };
+  // The host ends its trial by its own clock, so an interrupted trial says nothing about the image.
+  if (run.timesInterrupted() > interrupted) {
+    await goBack(task, run);
+    return { putOff: ['Slipway was interrupted during the trial of the image'] };
+  }
   const what = `the host of Machine ${task.machine.name} has not kept image ${shortCommit(image.commit)}: ${failure}.`;
   const after = await goBack(task, run).then(
     ({ commit }) => `It runs image ${shortCommit(commit)} again.`,

@@ -55,7 +55,23 @@ const started = z.object({
   }),
 });
 
-/** Returns the activity types whose Temporal worker died, as shown by a heartbeat timeout and a retry in the workflow histories. */
+const timedOut = z.object({
+  activityTaskTimedOutEventAttributes: z.object({
+    scheduledEventId: z.coerce.string(),
+    failure: z.object({ timeoutFailureInfo: z.object({ timeoutType: z.string() }) }),
+  }),
+});
+
+/** Temporal retries the cluster workflow's activities after a timeout, but reports the timeout to a step's workflow. */
+const afterTimeout = z.union([
+  started.transform(({ activityTaskStartedEventAttributes: { scheduledEventId, lastFailure } }) => ({
+    scheduledEventId,
+    failure: lastFailure,
+  })),
+  timedOut.transform((event) => event.activityTaskTimedOutEventAttributes),
+]);
+
+/** Returns the activity types whose Temporal worker died, as shown by a heartbeat timeout in the workflow histories. */
 function typesOfLostAttempts(dumps: readonly WorkflowDump[]): ReadonlySet<string> {
   const lost = new Set<string>();
   for (const { history } of dumps) {
@@ -63,11 +79,11 @@ function typesOfLostAttempts(dumps: readonly WorkflowDump[]): ReadonlySet<string
     for (const event of history.events) {
       const schedule = scheduled.safeParse(event);
       if (schedule.success) names.set(schedule.data.eventId, schedule.data.activityTaskScheduledEventAttributes.activityType.name);
-      const start = started.safeParse(event);
-      if (!start.success) continue;
-      const { scheduledEventId, lastFailure } = start.data.activityTaskStartedEventAttributes;
+      const timeout = afterTimeout.safeParse(event);
+      if (!timeout.success) continue;
+      const { scheduledEventId, failure } = timeout.data;
       const name = names.get(scheduledEventId);
-      if (name !== undefined && lastFailure.timeoutFailureInfo.timeoutType.endsWith('HEARTBEAT')) lost.add(name);
+      if (name !== undefined && failure.timeoutFailureInfo.timeoutType.endsWith('HEARTBEAT')) lost.add(name);
     }
   }
   return lost;

@@ -1,5 +1,8 @@
+import { once } from 'node:events';
 import { MockActivityEnvironment } from '@temporalio/testing';
-import { expect, test } from 'vitest';
+import { DefaultLogger } from '@temporalio/worker';
+import { afterEach, expect, test, vi } from 'vitest';
+import { activityStartedAt, cancellationSignal } from '../../../activities/runtime/progress.ts';
 import { ActivityGuard } from '../../../workers/activity-interceptor.ts';
 
 type Told = { readonly workflow: string; readonly run: string | undefined; readonly signal: string; readonly attempt: number };
@@ -39,4 +42,58 @@ test.each([
 
 test("a retried activity runs even if the signal to its step's workflow fails", async () => {
   expect(await attemptAt({ attempt: 2, refuses: true })).toEqual({ answer: 'done', told: [] });
+});
+
+afterEach(() => void vi.useRealTimers());
+
+function guarded(workflowType = 'joinMachine'): MockActivityEnvironment {
+  const info = { workflowType, scheduledTimestampMs: Date.now() };
+  return new MockActivityEnvironment(info, {
+    interceptors: [(context) => ({ inbound: new ActivityGuard(context) })],
+    logger: new DefaultLogger('ERROR'),
+  });
+}
+
+const sleepForAnHour = (): void => void vi.setSystemTime(Date.now() + 3_600_000);
+
+async function timesOutInSleep(): Promise<string> {
+  sleepForAnHour();
+  return 'timed out';
+}
+
+test("the result of a step's activity does not count if the worker has slept meanwhile, but that of another activity does", async () => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  await expect(guarded().run(timesOutInSleep)).rejects.toMatchObject({ type: 'WorkerLostError', details: [{ watchedMs: 0 }] });
+  expect(await guarded('readMachineLogs').run(timesOutInSleep)).toBe('timed out');
+});
+
+test("a step's activity is stopped after a sleep, and reports only the time before the sleep as watched", async () => {
+  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'], now: Date.now() + 86_400_000 });
+  const result = guarded().run(async () => {
+    const aborted = once(cancellationSignal(), 'abort');
+    vi.advanceTimersByTime(30_000);
+    sleepForAnHour();
+    vi.advanceTimersByTime(2000);
+    await aborted;
+  });
+  await expect(result).rejects.toMatchObject({ type: 'WorkerLostError', details: [{ watchedMs: 30_000 }] });
+});
+
+test('the timeouts of an activity that was scheduled before a sleep start after the sleep', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 2 * 86_400_000 });
+  const environment = new MockActivityEnvironment(
+    { scheduledTimestampMs: Date.now() - 3_600_000 },
+    { interceptors: [(context) => ({ inbound: new ActivityGuard(context) })] },
+  );
+  expect(await environment.run(async () => activityStartedAt())).toBe(Date.now());
+});
+
+test.each([
+  ['Error', 'WorkerDiskFullError'],
+  ['StoreUnavailableError', 'StoreUnavailableError'],
+  ['BackupDestinationFullError', 'BackupDestinationFullError'],
+])('an %s that a full disk has caused reaches the workflow as %s', async (name, type) => {
+  const cause = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+  const error = Object.assign(new Error('cannot write', { cause }), { name });
+  await expect(guarded().run(() => Promise.reject(error))).rejects.toMatchObject({ type });
 });

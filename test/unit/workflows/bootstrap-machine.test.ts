@@ -57,10 +57,11 @@ function stepThat(failures: readonly string[], reset: unknown) {
   });
   const run: StepRun<'add-on images'> = {
     isOneActivity: false,
-    phase: async (_name, work) => work(activities, 0),
-    skippable: async (_name, work) => work(activities, 0),
+    phase: async (_name, work) => work(activities, 0, 0),
+    skippable: async (_name, work) => work(activities, 0, 0),
     gaveUp: () => undefined,
     warn: () => undefined,
+    timesInterrupted: () => 0,
     tried: () => undefined,
     reached: async () => undefined,
     joined: async () => undefined,

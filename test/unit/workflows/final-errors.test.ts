@@ -19,7 +19,8 @@ describe('errors that are not retried', () => {
 
   test('no transient error is listed as non-retryable, and each listed transient error names an existing error class', () => {
     // AbortSignal.timeout() throws TimeoutError, so Slipway has no error class of that name.
-    const platform = ['TimeoutError'];
+    // The others come from the worker's interceptor and from Temporal's SDK.
+    const platform = ['TimeoutError', 'WorkerLostError', 'WorkerShutdown', 'WorkerDiskFullError'];
     expect(passingErrors.filter((name) => !named.has(name))).toEqual(platform);
     expect(passingErrors.filter((name) => finalErrors.includes(name))).toEqual([]);
   });

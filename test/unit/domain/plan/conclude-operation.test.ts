@@ -88,3 +88,16 @@ test('an operation does not succeed while surge Machines still have to be create
   expect(currentOperation(concludeOperations(scaled, { operations, surge }, later))?.phase).toBe('Running');
   expect(currentOperation(concludeOperations(scaled, { operations }, later))?.phase).toBe('Succeeded');
 });
+
+test.each([
+  ['KubeadmFailedError', 'Blocked', 'Undoing'],
+  ['StepTerminatedError', 'Blocked', 'Blocked'],
+  ['StepUnderWayError', 'Blocked', 'Blocked'],
+  ['WorkerLostError', 'Blocked', 'Blocked'],
+  ['StoreUnavailableError', 'Blocked', 'Blocked'],
+  ['StepTerminatedError', 'Cancelling', 'Undoing'],
+] as const)('with --on-failure=undo, a create that has met %s and is %s becomes %s', (error, phase, to) => {
+  const evidence = { at: 'a step', error, message: '', attempts: 1 };
+  const state = withOperations(clusterWith([machine('cp-1')]), { verb: 'create', phase, onFailure: 'undo', evidence });
+  expect(currentOperation(concludeOperation(state, newestOperation(state).id, waiting, later))?.phase).toBe(to);
+});

@@ -8,6 +8,7 @@ import type { MachinePhase } from '../../../../domain/state/machine.ts';
 import type { Evidence } from '../../../../domain/state/evidence.ts';
 import type { OperationVerb } from '../../../../domain/state/operation-kinds.ts';
 import type { OperationPhase } from '../../../../domain/state/operation.ts';
+import type { Remediation } from '../../../../domain/state/remediation.ts';
 import type { Step, StepKind, StepOutcome, PhaseRecord } from '../../../../domain/state/step.ts';
 import { allStepKinds } from '../../../../domain/steps/step-kinds.ts';
 import { withOperations, clusterWith, machine, now, step } from '../support/clusters.ts';
@@ -37,6 +38,7 @@ test.each([
     { runsIn: 'cluster' },
     'Running',
   ],
+  ['as a single activity whose worker was lost leaves its operation Running', 'WorkerLostError', { runsIn: 'cluster' }, 'Running'],
   ['with a permanent error blocks its operation', 'AllocationError', { runsIn: 'cluster' }, 'Blocked'],
   ['with a temporary error after all retries of its own workflow blocks its operation', 'DockerUnreachableError', {}, 'Blocked'],
 ] as const)('a step that fails %s', (_how, error, where, phase) => {
@@ -195,4 +197,26 @@ test.for(allStepKinds)('a wait for a jump host does not end a step %s', (kind) =
   const state = clusterWith([machine('w-1', 'Running')], { steps: [step(kind, { machine: 'w-1' })] });
   const after = endSteps(state, { kind: 'provisioning' });
   expect([after.steps[0]?.state, after.machines]).toEqual(['Running', state.machines]);
+});
+
+const restarting: Remediation = {
+  machine: 'cp-1',
+  owner: { role: 'control-plane', name: 'cp' },
+  phase: 'Restarting',
+  operation: 'demo-remediate-2',
+  signal: 'NodeNotReady',
+  message: 'its Node is not Ready',
+  since: now,
+  attempt: 1,
+  tried: [],
+};
+
+test.each([
+  ['SshError', 'Waiting'],
+  ['StepTerminatedError', 'CalledOff'],
+  ['StepUnderWayError', 'CalledOff'],
+])('after a restart that ends with %s, the remediation is %s', (error, phase) => {
+  const { state, running } = during('RestartMachine', 'Running');
+  const after = report({ ...state, remediations: [restarting] }, running, { kind: 'blocked', evidence: { ...evidence, error } });
+  expect(after.remediations?.map((remediation) => remediation.phase)).toEqual([phase]);
 });
