@@ -24,6 +24,9 @@ export function slipwayHome(env = process.env) {
   return chosen ? resolve(chosen) : join(homedir(), '.slipway');
 }
 
+/** Size in bytes above which a log in `SLIPWAY_HOME/logs` is rotated. */
+export const LOG_KEPT_BYTES = 20 * 1024 * 1024;
+
 /**
  * Returns operating system and processor with Go's names, such as `linux-amd64`.
  * @param {string} [os] as in process.platform

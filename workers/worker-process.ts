@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { Client } from '@temporalio/client';
 import type { UntypedActivities } from '@temporalio/common';
 import { Runtime, type Worker, type WorkerOptions } from '@temporalio/worker';
@@ -14,6 +15,8 @@ import { createControlWorker, createHostWorkers } from './host-workers.ts';
 import { createLogger } from './logger.ts';
 import { countClusters } from './metrics.ts';
 import { acceptReaders, readerSinks } from './readers.ts';
+import { keepRotatingLogs } from './rotate-logs.ts';
+import { slipwayHome } from '../config/tool-paths.mjs';
 import { runWorkers, stopWorkers } from './run-workers.ts';
 import { connectTemporal } from './temporal-link.ts';
 import { untilGone } from './until-gone.ts';
@@ -100,6 +103,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
     listenForEnds(watch, { ends, signal, failed: warnOf('Docker events are unavailable; stopped machines are found by polling') }),
   );
   const tending = activities.maintainHosts(signal);
+  const rotating = keepRotatingLogs(join(slipwayHome(env), 'logs'), { signal, failed: warnOf('a log could not be rotated') });
   const workers = [control, ...host];
   const keeping = config.storeKey.kind === 'file' ? endWithoutKey(workers, { file: config.storeKey.path, signal }) : undefined;
   process.stdout.write(`worker ready: ${config.identity}, store ${store.id}, host ${config.host}\n`);
@@ -108,7 +112,7 @@ export async function runWorkerProcess(env: NodeJS.ProcessEnv, compose: ComposeA
   await runWorkers(workers).finally(() => stopped.abort());
   alerts?.close();
   alerts?.closeAllConnections();
-  await Promise.all([counting, watching, tending, keeping, renewing, ...listening]);
+  await Promise.all([counting, watching, tending, rotating, keeping, renewing, ...listening]);
   await activities.close();
   await temporal.close();
 }

@@ -2,6 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, renameSync, statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { LOG_KEPT_BYTES } from '../../config/tool-paths.mjs';
 import { errnoOf, messageOf, SetupError } from '../errors.ts';
 import { processIdentity } from './process-identity.ts';
 
@@ -10,8 +11,6 @@ import { processIdentity } from './process-identity.ts';
  * still detected immediately.
  */
 export const START_LIMIT_MS = 15 * 60_000;
-
-const LOG_KEPT_BYTES = 20 * 1024 * 1024;
 
 export type StartedProcess = {
   readonly pid: number;
@@ -22,7 +21,7 @@ export type StartedProcess = {
 
 /**
  * Starts a program in its own session, so that neither Ctrl-C nor closing the terminal ends it. Appends its output to
- * `log`, which only the user can read; a large log is first renamed to `<log>.1`.
+ * `log`, which only the user can read; a large log is first renamed to `<log>.1`. Later the worker rotates it, which relies on the append mode.
  * @throws SetupError if the program cannot be started
  */
 export async function startProcess(request: {
